@@ -1,11 +1,11 @@
-//! Generates what the functions look like from the C side, from the metadata that windows-bindgen carries: `sys.rs` with types,
-//! constants and a pointer type for each function; `functions.rs` with the names and signatures of all functions; and `bare_calls.rs`, with
-//! which tests call every function with nothing in its arguments.
+//! Generates the C-side declarations from the metadata in windows-bindgen: `sys.rs` (types, constants and a pointer
+//! type for each function), `functions.rs` (names and signatures of all functions) and `bare_calls.rs` (lets tests call
+//! every function with null and zero arguments).
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
-/// The major version of the library's interface.
+/// The soname, with the major version of the library's ABI.
 const SONAME: &str = "libclusapi.so.0";
 
 fn main() {
@@ -32,7 +32,7 @@ fn generate(file: &Path) -> String {
     std::fs::read_to_string(file).expect("it was just written")
 }
 
-/// Name, size and alignment of every structure, for the header's assertions.
+/// Generates the table with name, size and alignment of every struct, for the static assertions in the header.
 fn layouts(types: &str) -> String {
     let tokens: Vec<&str> = types.split_whitespace().collect();
     let named = tokens.windows(3).filter(|tokens| tokens[0] == "pub" && ["struct", "union"].contains(&tokens[1]));
@@ -47,17 +47,18 @@ fn layouts(types: &str) -> String {
     )
 }
 
-/// A function of WSFC's libraries.
+/// A function declaration from the metadata.
 struct Function<'a> {
     library: &'a str,
     name: &'a str,
-    /// `name : type, ...`
+    /// The parameter list, as `name : type, ...`.
     arguments: &'a str,
-    /// Empty for none.
+    /// The return type; empty if there is none.
     result: &'a str,
 }
 
-/// The declarations, which would only be in the way of the definitions, apart from the rest.
+/// Splits the generated code into types and function declarations. The declarations would conflict with this crate's
+/// definitions.
 fn split_declarations(generated: &str) -> (String, Vec<Function<'_>>) {
     let mut parts = generated.split("windows_link::link!(");
     let mut types = parts.next().expect("a split has a first part").to_owned();
@@ -70,7 +71,7 @@ fn split_declarations(generated: &str) -> (String, Vec<Function<'_>>) {
     (types, functions)
 }
 
-/// `"clusapi.dll" "system" fn Name(argument : Type) -> Result`
+/// Parses `"clusapi.dll" "system" fn Name(argument : Type) -> Result`.
 fn parse_declaration(declaration: &str) -> Function<'_> {
     let mut quoted = declaration.split('"');
     let library = quoted.nth(1).expect("a library").trim_end_matches(".dll");
@@ -95,7 +96,8 @@ fn function_tables(functions: &[Function<'_>]) -> String {
     )
 }
 
-/// Calls of every function of WSFC: bare ones, and one for each text that a function writes.
+/// Generates test calls for every WSFC function: one with bare arguments, and one for each string that the function
+/// outputs.
 fn bare_calls(functions: &[Function<'_>]) -> String {
     let (mut declarations, mut bare, mut writing) = (String::new(), String::new(), String::new());
     for function in functions.iter().filter(|function| !["kernel32", "advapi32"].contains(&function.library)) {
@@ -130,7 +132,7 @@ fn bare_calls(functions: &[Function<'_>]) -> String {
     )
 }
 
-/// What stands for an argument of a bare call.
+/// Returns the expression that a bare call passes for an argument.
 fn bare_value((name, ty): (&str, &str)) -> String {
     match ty {
         kind if is_handle(kind) => format!("bare.handle({kind:?}) as _"),
@@ -140,20 +142,20 @@ fn bare_value((name, ty): (&str, &str)) -> String {
     }
 }
 
-/// The places of the buffers for text that have a length behind them.
+/// Returns the indexes of the string output buffers, recognized by the length parameter that follows.
 fn output_strings(arguments: &[(&str, &str)]) -> Vec<usize> {
     let pairs = arguments.windows(2).enumerate();
     pairs.filter(|(_, pair)| pair[0].1 == "PWSTR" && pair[1].1 == "*mut u32").map(|(index, _)| index).collect()
 }
 
-/// The arguments of a call that wants one of the texts that a function writes, and of the others the length alone.
+/// Returns the arguments of a call that requests one output string, and only the lengths of the others.
 fn arguments_for_output(arguments: &[(&str, &str)], text: usize) -> Vec<String> {
     let value = |(index, argument): (usize, &(&str, &str))| {
         match argument.1 {
             _ if index == text => "buffer".to_owned(),
             _ if index == text + 1 => "length".to_owned(),
             "PWSTR" | "*mut u8" => "core::ptr::null_mut()".to_owned(),
-            // It would have to say its size.
+            // The struct would need its size field set.
             "*mut CLUSTERVERSIONINFO" => "core::ptr::null_mut()".to_owned(),
             ty if ty.starts_with("*mut ") => "(&mut [0_u64; 64]).as_mut_ptr().cast()".to_owned(),
             _ => bare_value(*argument),
@@ -162,7 +164,7 @@ fn arguments_for_output(arguments: &[(&str, &str)], text: usize) -> Vec<String> 
     arguments.iter().enumerate().map(value).collect()
 }
 
-/// A type of handles that lead to an object through the table.
+/// Returns true for handle types that are looked up in the handle table.
 fn is_handle(name: &str) -> bool {
     name.starts_with('H')
         && name.bytes().all(|byte| byte.is_ascii_uppercase())

@@ -1,8 +1,9 @@
-//! Generates the bindings from the metadata that windows-bindgen carries.
+//! Generates the bindings from the metadata that ships with windows-bindgen.
 
 use std::path::Path;
 
-/// Constants that a program may name though no function of clusters gives them. (Those of drivers, `STATUS_*`, would double the time that this takes.)
+/// Constants that programs may use although no cluster function returns them. The driver codes (`STATUS_*`) are omitted
+/// because they would double the generation time.
 const CONSTANTS: &[&str] = &["ERROR_*", "WAIT_*", "NO_ERROR", "STILL_ACTIVE", "S_*", "E_*"];
 
 fn main() {
@@ -25,7 +26,8 @@ fn main() {
         .expect("cargo's folder can be written");
 }
 
-/// `CLUSTER_CHANGE_GROUP_V2_STATE` beside `CLUSTER_CHANGE_GROUP_STATE_V2`, and so on: published samples write both.
+/// Generates aliases such as `CLUSTER_CHANGE_GROUP_V2_STATE` for `CLUSTER_CHANGE_GROUP_STATE_V2`, because published
+/// samples use both spellings.
 fn aliases(bindings: &str) -> String {
     let constants = bindings.split("pub const ").skip(1).filter_map(|rest| rest.split_once(':'));
     let changes = constants.filter_map(|(name, rest)| {

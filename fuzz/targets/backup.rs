@@ -1,4 +1,4 @@
-//! Backups of the cluster database: whatever the file holds behind a sound checksum, what is read is written again the same.
+//! Fuzzes backups of the cluster database, with and without a valid checksum. Whatever decodes must round-trip.
 
 #![no_main]
 

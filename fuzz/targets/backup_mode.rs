@@ -1,4 +1,4 @@
-//! A backup mode that can be read is written as it was read.
+//! Fuzzes `BackupMode`. Whatever decodes must round-trip.
 
 #![no_main]
 

@@ -1,5 +1,8 @@
-//! Commands of clients, to the end of `apply`: no sequence of them breaks the state machine, and a refusal says what to do.
-//! Reaches more with the names that the cluster has: `cargo fuzz run client_command -- -dict=fuzz/client_command.dict`.
+//! Fuzzes sequences of client commands through `apply`. None may corrupt the state machine, and every refusal must name
+//! a next step.
+//!
+//! A dictionary of the cluster's names improves coverage: `cargo fuzz run client_command --
+//! -dict=fuzz/client_command.dict`.
 
 #![no_main]
 
@@ -10,7 +13,7 @@ use model::{ClusterTime, GroupId, Guid, NodeId, ResourceId, WallTime};
 use prost::Message;
 use std::sync::LazyLock;
 
-/// What the first byte of a piece says its length is, at most.
+/// Maximum length of a chunk, which is given by its first byte.
 const PIECE_BYTES_MAX: usize = 255;
 
 static FORMED: LazyLock<State> = LazyLock::new(|| {
@@ -45,7 +48,7 @@ fn apply(state: &mut State, command: LogCommand) {
     }
 }
 
-/// A client command after the other, each behind a byte with its length.
+/// Splits the input into client commands, each prefixed with a length byte.
 fn commands(mut data: &[u8]) -> impl Iterator<Item = Command> + '_ {
     std::iter::from_fn(move || {
         let (&length, rest) = data.split_first()?;

@@ -1,5 +1,5 @@
-//! Files that `quorate apply` reads: whatever they hold, they are refused with a line, or what they make of a cluster can be exported, and the export
-//! changes nothing there.
+//! Fuzzes the files that `quorate apply` reads. A file is either rejected with a line number, or yields a configuration
+//! that can be exported, and applying that export changes nothing.
 
 #![no_main]
 

@@ -1,4 +1,5 @@
-//! Heartbeat datagrams, from any machine: what is read is written again, and never speaks for a resource host.
+//! Fuzzes heartbeat datagrams, which any machine can send. Whatever decodes must round-trip, and is never a resource
+//! host's release message.
 
 #![no_main]
 

@@ -1,4 +1,4 @@
-//! Dependency expressions, typed by people: one that is read reads the same after it was written.
+//! Fuzzes dependency expressions, which users type. Whatever parses must parse the same after it is formatted.
 
 #![no_main]
 

@@ -1,4 +1,4 @@
-//! What stands on the way to a name server, or in its place, answers to an update.
+//! Fuzzes responses to a DNS update, which may come from the name server, or from anything on the path or posing as it.
 
 #![no_main]
 

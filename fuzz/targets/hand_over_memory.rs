@@ -1,5 +1,5 @@
-//! What a service leaves to the program that it becomes, written by another version: what is read is written again. The mark and the
-//! checksum are put in front, which no fuzzer guesses.
+//! Fuzzes the memory image that a service passes to its successor in a hand-over, possibly written by another version.
+//! Whatever decodes must round-trip. The target prepends the magic bytes and the checksum, which no fuzzer would guess.
 
 #![no_main]
 

@@ -1,4 +1,4 @@
-//! Frames between a service and its resource host, in both directions.
+//! Fuzzes the frames between a service and its resource host, in both directions.
 
 #![no_main]
 

@@ -1,4 +1,5 @@
-//! What any caller can say to a machine that waits to become a node: the request, its proof, and the configuration in it.
+//! Fuzzes what any caller can send to a machine that is waiting to join: the request, its proof, and the configuration
+//! in it.
 
 #![no_main]
 

@@ -1,6 +1,7 @@
-//! A damaged journal: its node starts with everything that was acknowledged, or not at all.
+//! Fuzzes corruption of the Raft log on disk. The node must start with everything that it acknowledged, or not at all.
 //!
-//! The input is a list of changes: four bytes of position, one byte that is laid over what is there.
+//! The input is a list of five-byte changes: one byte selects the file, three the offset, and the last is XORed into
+//! the byte there.
 
 #![no_main]
 
@@ -15,14 +16,14 @@ use raft_log::{DiskLog, LogStore};
 const CLUSTER: Guid = Guid([7; 16]);
 const VOTER: VoterId = VoterId { node: NodeId(1), storage: 1 };
 
-/// In memory where there is such a place: every run reads it again.
+/// The log directory. It is on tmpfs if possible, because every run rereads it.
 static DIRECTORY: LazyLock<PathBuf> = LazyLock::new(|| {
     let memory = Path::new("/dev/shm");
     let parent = if memory.is_dir() { memory.to_owned() } else { std::env::temp_dir() };
     parent.join(format!("quorate-fuzz-journal-{}", std::process::id()))
 });
 
-/// Every file of a good log, and its entries.
+/// The files of an intact log, and its entries.
 static GOOD: LazyLock<(Vec<(PathBuf, Vec<u8>)>, Vec<LogEntry>)> = LazyLock::new(|| {
     let _ = std::fs::remove_dir_all(&*DIRECTORY);
     let (mut writer, _, _) = open().expect("a new log");
@@ -36,7 +37,7 @@ static GOOD: LazyLock<(Vec<(PathBuf, Vec<u8>)>, Vec<LogEntry>)> = LazyLock::new(
     let files = std::fs::read_dir(&*DIRECTORY).expect("it is there").map(|file| file.expect("readable").path());
     let files = files.map(|path| {
         let mut bytes = std::fs::read(&path).expect("readable");
-        // The zeros that a segment is filled up with are read, too: a few of them are enough.
+        // The zero padding of a segment is read too, so keep only a little of it.
         if bytes.len() > 1 << 20 {
             bytes.truncate(used(&bytes));
         }
@@ -48,7 +49,7 @@ static GOOD: LazyLock<(Vec<(PathBuf, Vec<u8>)>, Vec<LogEntry>)> = LazyLock::new(
     (files, stored.entries)
 });
 
-/// What was written, and a little more.
+/// Returns the length of the written data, plus a little padding.
 fn used(bytes: &[u8]) -> usize {
     bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 65).min(bytes.len())
 }

@@ -1,10 +1,10 @@
-//! What any machine on a link says of an address (ARP, neighbour discovery), and what answers a question to DHCP servers.
+//! Fuzzes the frames that any machine on a link can send: ARP, neighbour discovery and DHCP replies.
 
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
 
-/// Ethernet, IPv4 without options, and UDP to the port of clients.
+/// Headers for Ethernet, IPv4 without options, and UDP to the DHCP client port.
 const HEADERS: [u8; 42] = {
     let mut headers = [0; 42];
     (headers[12], headers[14], headers[23]) = (8, 0x45, 17);

@@ -1,4 +1,4 @@
-//! Entries of the log, from a peer or from the disk: what is read is written again.
+//! Fuzzes log entries from a peer or from disk. Whatever decodes must round-trip.
 
 #![no_main]
 

@@ -1,4 +1,5 @@
-//! Whatever a guest writes to the beginning of its disk, it does not make QEMU open another file of the node.
+//! Fuzzes the format detection of disk images. Nothing that a guest writes to the start of its disk may make QEMU open
+//! another file on the node.
 
 #![no_main]
 

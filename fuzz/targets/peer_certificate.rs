@@ -1,4 +1,4 @@
-//! The certificate of a caller that opens a TLS connection, before it has proved that it has the key.
+//! Fuzzes the certificate of a TLS client, which is parsed before the client has proved that it holds the key.
 
 #![no_main]
 

@@ -1,4 +1,4 @@
-//! Messages of the log from other nodes: what is read is written again.
+//! Fuzzes Raft messages from other nodes. Whatever decodes must round-trip.
 
 #![no_main]
 

@@ -1,5 +1,5 @@
-//! Property lists, as clients of the API of WSFC send them: what is read is written again byte for byte. What only walks over a list,
-//! as the functions do that find a property in it or read the value at a place of it, finds the same, and stays in its bytes.
+//! Fuzzes property lists as WSFC API clients send them. Whatever decodes must re-encode to stable bytes. The raw
+//! iterators, which find a property or read the value at an offset, must agree with the decoder and stay in bounds.
 
 #![no_main]
 

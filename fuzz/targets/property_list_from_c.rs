@@ -1,6 +1,9 @@
-//! Property lists as programs in C hand them to resutils, with a table of any formats: nothing beside the list is read, whatever it says, and what a
-//! parameter block has taken from it can be asked for again.
-//! Reaches more with the syntaxes that lists have: `cargo fuzz run property_list_from_c -- -dict=fuzz/property_list.dict`.
+//! Fuzzes property lists as C programs pass them to resutils, with a property table of arbitrary formats. Nothing
+//! outside the list may be read, whatever it contains, and the values stored in a parameter block must be readable
+//! again.
+//!
+//! A dictionary of the list syntaxes improves coverage: `cargo fuzz run property_list_from_c --
+//! -dict=fuzz/property_list.dict`.
 
 #![no_main]
 
@@ -19,7 +22,7 @@ use std::ptr::{null, null_mut};
 
 /// The names of the properties in the table.
 static NAMES: [[u16; 2]; 4] = [[b'A' as u16, 0], [b'B' as u16, 0], [b'C' as u16, 0], [b'D' as u16, 0]];
-/// Those that a parameter block can have.
+/// The formats that a parameter block supports.
 const FORMATS: [i32; 9] = [
     CLUSPROP_FORMAT_BINARY,
     CLUSPROP_FORMAT_DWORD,
@@ -31,11 +34,11 @@ const FORMATS: [i32; 9] = [
     CLUSPROP_FORMAT_LARGE_INTEGER,
     CLUSPROP_FORMAT_FILETIME,
 ];
-/// Of a member; the largest has a pointer and a size.
+/// Size in bytes of a member of the block. The largest holds a pointer and a size.
 const MEMBER: usize = 16;
 type Block = [u8; NAMES.len() * MEMBER];
 
-/// A byte of the input for each row: its format, and its four flags.
+/// Builds a property table. One input byte per row selects its format and its four flags.
 fn table(rows: [u8; 4]) -> [RESUTIL_PROPERTY_ITEM; 5] {
     let mut table = [RESUTIL_PROPERTY_ITEM::default(); 5];
     for (index, (row, byte)) in table.iter_mut().zip(rows).enumerate() {
@@ -49,10 +52,10 @@ fn table(rows: [u8; 4]) -> [RESUTIL_PROPERTY_ITEM; 5] {
 
 fuzz_target!(|data: &[u8]| {
     let Some((&[place, ref rows @ ..], list)) = data.split_first_chunk::<5>() else { return };
-    // Of its own, so that it begins and ends where its memory does.
+    // Copy the list into an allocation of exactly its size, so that any out-of-bounds read is detected.
     let list: Box<[u8]> = list.into();
     let size = list.len() as u32;
-    // SAFETY: the list is as long as is said; names, tables, blocks and places are there.
+    // SAFETY: the list has the stated length, and all names, tables, blocks and output pointers are valid.
     unsafe {
         find(&list, size);
         read_at(&list, size, usize::from(place) * 4);
@@ -66,7 +69,7 @@ unsafe fn free<T>(memory: *mut T) {
     unsafe { quorate_LocalFree(memory.cast()) };
 }
 
-/// Looks for a property in each format.
+/// Looks up a property in each format.
 unsafe fn find(list: &[u8], size: u32) {
     let (list, name) = (list.as_ptr().cast(), NAMES[1].as_ptr());
     let (mut number, mut long, mut large, mut time) = (0, 0, 0, FILETIME::default());
@@ -89,7 +92,7 @@ unsafe fn find(list: &[u8], size: u32) {
     }
 }
 
-/// Reads a value at a place of the list, which may be behind it, in each format.
+/// Reads a value in each format at the offset `place`, which may be past the end of the list.
 unsafe fn read_at(list: &[u8], size: u32, place: usize) {
     let value = list.as_ptr().wrapping_add(place);
     let (mut number, mut long, mut time, none) = (0, 0, FILETIME::default(), FILETIME::default());
@@ -116,7 +119,7 @@ unsafe fn read_at(list: &[u8], size: u32, place: usize) {
     }
 }
 
-/// Has a parameter block filled from the list, and copies it.
+/// Fills a parameter block from the list, and copies it.
 unsafe fn fill(table: &[RESUTIL_PROPERTY_ITEM; 5], list: &[u8], size: u32) {
     let (mut block, mut copy): (Block, Block) = ([0; _], [0; _]);
     let rows = table.as_ptr();
@@ -132,7 +135,7 @@ unsafe fn fill(table: &[RESUTIL_PROPERTY_ITEM; 5], list: &[u8], size: u32) {
     }
 }
 
-/// What a block has, as a list.
+/// Returns the contents of a parameter block as a property list.
 unsafe fn held(table: &[RESUTIL_PROPERTY_ITEM; 5], block: &Block) -> Vec<u8> {
     let (mut capacity, mut returned, mut needed) = (0, 0, 0);
     let mut list: Vec<u8> = Vec::new();

@@ -1,4 +1,5 @@
-//! Last words of resource hosts, from any machine: without the seed none can be made that passes.
+//! Fuzzes the release messages of resource hosts, which any machine can send. Without the seed, none may pass
+//! verification.
 
 #![no_main]
 

@@ -1,4 +1,5 @@
-//! Security descriptors as callers give them: what is sound survives its own bytes, selecting, merging, and changes of its access list.
+//! Fuzzes security descriptors from callers. A valid one must round-trip, also after selecting parts, merging and
+//! changing its ACL.
 
 #![no_main]
 

@@ -1,4 +1,5 @@
-//! Snapshots, from a peer or from the disk, in pieces: what is read is written again, and makes a whole state or is refused.
+//! Fuzzes snapshots from a peer or from disk, whole and in chunks. Whatever decodes must round-trip, and either yields
+//! a consistent state or is rejected.
 
 #![no_main]
 

@@ -1,4 +1,5 @@
-//! Questions for states without gRPC, from any process that may open the socket: what is read is written again.
+//! Fuzzes the state queries that bypass gRPC, which any process with access to the socket can send, and their replies.
+//! Whatever decodes must round-trip.
 
 #![no_main]
 

@@ -1,4 +1,5 @@
-//! What the kernel's server of a shared volume says is understood in the same way, however the network cuts it.
+//! Fuzzes the parser for replies from a shared volume's kernel NFS server. The result must not depend on how the
+//! network splits the stream.
 
 #![no_main]
 

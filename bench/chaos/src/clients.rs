@@ -1,4 +1,4 @@
-//! Clients that read, write, and write under a condition all the time, and note what they were told.
+//! The database workload: clients that continuously read, write and compare-and-swap, and record the history.
 
 use crate::linearizability::{Operation, Record, Records, Value};
 use client::{BatchStep, Client, Endpoint, Refusal, Value as Stored, Win32Code};
@@ -11,19 +11,19 @@ use std::time::{Duration, Instant};
 use tokio::task::{JoinSet, LocalSet};
 use tokio::time::sleep;
 
-/// The key that all values are in.
+/// The database key that holds all values.
 pub const KEY: &str = "Chaos";
-/// How long a client waits for an answer before it calls the outcome unknown.
+/// Timeout for one request, after which its outcome counts as unknown.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 const PAUSE_MS: std::ops::Range<u64> = 5..100;
-/// Names written at one time.
+/// Number of value names in use at one time.
 const NAMES: usize = 3;
-/// After this long other names are written: the checker needs short histories.
+/// Time after which the clients switch to new value names, because the checker needs short histories.
 const NAME_ROTATION: Duration = Duration::from_secs(4);
-/// Besides those of one node each, clients that go on to the next node when theirs does not answer.
+/// Number of clients that fail over to the next node, in addition to one fixed client per node.
 const ROAMING_CLIENTS: usize = 2;
 
-/// What all clients share.
+/// The history and logical clock that all clients share.
 struct Recorder {
     started_at: Instant,
     clock: Cell<usize>,
@@ -36,7 +36,7 @@ impl Recorder {
     }
 }
 
-/// Works until told to stop.
+/// Runs all clients until `stop` is set, and returns their history.
 pub fn run(sockets: &[PathBuf], seed: u64, stop: &Arc<AtomicBool>) -> Records {
     let recorder = Rc::new(Recorder { started_at: Instant::now(), clock: Cell::new(1), records: RefCell::default() });
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime can be made");
@@ -64,7 +64,7 @@ async fn run_client(
     stop: Arc<AtomicBool>,
 ) {
     let mut connected = None;
-    // What this client believes to be there, for its conditions.
+    // The name and value that this client last observed, for its next compare-and-swap.
     let mut last_seen = (String::new(), 0);
     let mut is_answered = true;
     while !stop.load(Ordering::Relaxed) {
@@ -78,7 +78,7 @@ async fn run_client(
         let name = format!("{generation}-{}", rng.usize(0..NAMES));
         let known = if last_seen.0 == name { last_seen.1 } else { 0 };
         let called_at = recorder.tick();
-        // Its first word after an unknown outcome is a question: of a node that is gone only few outcomes are left open.
+        // After an unknown outcome the next operation is a read, so a dead node leaves only a few writes open.
         let choice = if is_answered { rng.u8(0..4) } else { 0 };
         let request = match choice {
             0 | 1 => Operation::Read(0),
@@ -98,7 +98,7 @@ async fn run_client(
     }
 }
 
-/// The value that was there after the operation, as far as the answer tells.
+/// Returns the value after the operation, or 0 if the response does not reveal it.
 fn observed_value(operation: Operation) -> Value {
     match operation {
         Operation::Read(value) | Operation::Write(value) => value,
@@ -107,7 +107,7 @@ fn observed_value(operation: Operation) -> Value {
     }
 }
 
-/// The operation with what was answered; nothing when the outcome is not known.
+/// Executes an operation and returns it with its result, or `None` if the outcome is unknown.
 async fn execute(client: &Client, name: &str, request: Operation) -> Option<Operation> {
     match request {
         Operation::Read(_) => match client.value(KEY, name).await {

@@ -1,4 +1,4 @@
-//! The cluster that is struck: its groups, and whether it is whole.
+//! The cluster under test: sets up its groups and witness, and checks whether it is healthy.
 
 use crate::witness::{Witness, WitnessKind};
 use client::{Client, Endpoint, Refusal};
@@ -10,17 +10,17 @@ use std::time::{Duration, Instant};
 use tokio::runtime::Runtime;
 
 pub const GROUPS: [&str; 3] = ["Ledger1", "Ledger2", "Ledger3"];
-/// Where the services keep what must not be lost: a disk of its own for each.
+/// The services' state directory, which is on a private disk on each node.
 const STATE_DIR: &str = "/var/lib/quorate";
 const START_TIMEOUT: Duration = Duration::from_secs(60);
-/// A node that does not answer is not waited for longer than this.
+/// Timeout for one request to a node.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 pub const VOTE_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-/// A group that is online writes more often.
+/// Maximum age of a ledger's last line. An online group writes more often than this.
 const SILENCE_MAX: Duration = Duration::from_millis(1_000);
 
-/// The lab with a cluster in it.
+/// The lab and the cluster that runs in it.
 pub struct TestCluster {
     runtime: Runtime,
     pub witness: Witness,
@@ -28,11 +28,11 @@ pub struct TestCluster {
     pub lab: Lab,
 }
 
-/// What one node says.
+/// The cluster as one node reports it.
 pub struct NodeReport {
     pub leader: Option<String>,
     pub owner: Option<String>,
-    /// What is missing to a whole cluster.
+    /// The nodes that are not up and the groups that are not online.
     problems: Vec<String>,
 }
 
@@ -60,12 +60,12 @@ impl TestCluster {
 
     fn make_groups(&self) -> Result<(), Skip> {
         let run = |node: &str, arguments: &[&str]| self.cluster.json(&self.lab, node, arguments).map(drop);
-        // Here nodes and applications are killed again and again on purpose.
+        // This test kills nodes and applications repeatedly on purpose.
         run("n1", &["cluster", "set", "QuarantineThreshold=0"])?;
         run("n1", &["db", "set", crate::clients::KEY])?;
         let program = std::env::current_exe().map_err(|error| Skip(error.to_string()))?;
         for (group, node) in GROUPS.iter().zip(self.lab.nodes().iter().cycle()) {
-            // A group begins its life on the node that is asked for it.
+            // A new group is owned by the node that received the request.
             run(node.name(), &["group", "create", group])?;
             run("n1", &["group", "set", group, "FailoverThreshold=1000000"])?;
             run("n1", &["resource", "create", group, "--group", group, "--type", "Generic Application"])?;
@@ -77,7 +77,7 @@ impl TestCluster {
         self.wait_until_healthy(START_TIMEOUT).map(drop).map_err(Skip)
     }
 
-    /// The file that a group's application writes.
+    /// Returns the path of the file that a group's application writes.
     pub fn ledger(&self, group: &str) -> PathBuf {
         self.lab.dir().join(group)
     }
@@ -86,7 +86,7 @@ impl TestCluster {
         self.lab.nodes().iter().map(|node| self.cluster.socket(node)).collect()
     }
 
-    /// Has something asked at the service of a node.
+    /// Connects to a node's service and runs `call` with the client.
     pub fn request<T, F>(&self, node: &Node, call: impl FnOnce(Client) -> F) -> Result<T, Refusal>
     where
         F: Future<Output = Result<T, Refusal>>,
@@ -111,14 +111,15 @@ impl TestCluster {
         })
     }
 
-    /// Waits until every node says that all nodes are up and all groups online, and all applications write. Answers how long that took.
+    /// Waits until every node reports all nodes up and all groups online, and all applications are writing. Returns the
+    /// elapsed time.
     pub fn wait_until_healthy(&self, deadline: Duration) -> Result<Duration, String> {
         let started_at = Instant::now();
         let mut problems = Vec::new();
         let healthy = wait::within(deadline, || {
             problems = self.problems();
             if !problems.is_empty() {
-                // One that ended by itself is started again, too.
+                // Also restart services that have exited on their own.
                 self.start_services();
                 std::thread::sleep(POLL_INTERVAL);
             }

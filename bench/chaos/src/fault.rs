@@ -1,84 +1,85 @@
-//! Which faults there are.
+//! The kinds of fault that a run can inject.
 
 use clap::ValueEnum;
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Fault {
-    /// SIGKILL to the application
+    /// Send SIGKILL to the application
     ApplicationKilled,
-    /// SIGKILL to the service
+    /// Send SIGKILL to the service
     ServiceKilled,
-    /// SIGKILL to the resource host
+    /// Send SIGKILL to the resource host
     HostKilled,
-    /// SIGKILL to the guard
+    /// Send SIGKILL to the guard
     GuardKilled,
-    /// SIGKILL to service, host and guard at one instant
+    /// Send SIGKILL to the service, resource host and guard at once
     DaemonsKilled,
-    /// SIGKILL to the services of all nodes
+    /// Send SIGKILL to the services of all nodes
     AllServicesKilled,
-    /// The machine loses its power
+    /// Cut the node's power
     PowerLost,
-    /// All machines do
+    /// Cut the power of all nodes
     AllPowerLost,
-    /// The machine loses its power, and its boot clock says something else afterwards
+    /// Cut the node's power and boot it with a different boot clock
     ClockStep,
-    /// SIGSTOP to the service
+    /// Send SIGSTOP to the service
     ServiceFrozen,
-    /// SIGSTOP to service and resource host; the guard goes on
+    /// Send SIGSTOP to the service and resource host, but not to the guard
     HostFrozen,
-    /// SIGSTOP to the services of all nodes
+    /// Send SIGSTOP to the services of all nodes
     AllServicesFrozen,
-    /// Both interfaces lose their carrier
+    /// Take both of the node's links down
     LinkDown,
-    /// One node and the others do not reach each other
+    /// Isolate the node from all other nodes
     CutOff,
-    /// Two halves do not
+    /// Partition the nodes into two halves
     Halves,
-    /// Two halves do not, and one node reaches both
+    /// Partition the nodes into two halves, with one node that reaches both
     Bridge,
-    /// Each node reaches its two neighbours only
+    /// Let each node reach only its two neighbours
     Ring,
-    /// No other node hears the node, and it hears all
+    /// Drop all packets from the node to other nodes
     Mute,
-    /// The node hears no other, and all hear it
+    /// Drop all packets from other nodes to the node
     Deaf,
-    /// TCP from and to the node is cut, and UDP passes
+    /// Block TCP between the node and other nodes, but let UDP pass
     TcpCut,
-    /// Three of ten packets are lost
+    /// Drop 30 % of all packets
     Loss,
-    /// Nothing more can be written to the disk with the state
+    /// Fill the node's state disk
     DiskFull,
-    /// That disk hangs for most of the time
+    /// Freeze the node's state disk for most of the time
     DiskSlow,
-    /// That disk does not answer
+    /// Freeze the node's state disk
     DiskHangs,
-    /// The service is stopped in order
+    /// Stop the service gracefully
     ServiceStopped,
-    /// The service becomes the next program
+    /// Hand the service over to a new program, as an upgrade does
     HandOver,
-    /// The service becomes the next program, which is killed at once
+    /// Hand the service over, and kill the successor immediately
     HandOverKilled,
-    /// Groups move to the node
+    /// Move all groups to the node
     Moves,
-    /// The node becomes the leader
+    /// Make the node the leader
     LeaderTransfer,
-    /// No node reaches the witness
+    /// Make the witness unreachable for all nodes
     WitnessLost,
-    /// What the witness knew is deleted, and later it is set up again
+    /// Delete the witness's data, and set the witness up again later
     WitnessEmptied,
-    /// The cluster is to do without a witness, and then to have one again
+    /// Remove the witness from the cluster, and add it again later
     WitnessRemoved,
-    /// The node has no vote
+    /// Remove the node's vote
     VoteTaken,
 }
 
 impl Fault {
-    /// As it is written on the command line.
+    /// Returns the fault's name on the command line.
     pub fn name(self) -> String {
         self.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
     }
 
-    /// A ring of three is whole, and their halves are one node and the others.
+    /// Returns the minimum cluster size for this fault. With three nodes, a ring is fully connected and `Halves` is the
+    /// same as `CutOff`.
     pub fn nodes_needed(self) -> usize {
         match self {
             Fault::Ring | Fault::Halves => 4,

@@ -1,5 +1,5 @@
-//! What a group runs here: an application that writes down, every 10 ms, who it is and when. All its lives on all nodes write to one file,
-//! and the file tells whether two were alive at one moment.
+//! The application that every group runs, and the checker of its output. It appends its epoch, node and time to a
+//! ledger every 10 ms. All incarnations on all nodes share one file, which shows whether two ever ran at once.
 
 use rustix::time::{ClockId, clock_gettime};
 use std::fs::OpenOptions;
@@ -9,13 +9,13 @@ use std::time::Duration;
 
 const INTERVAL: Duration = Duration::from_millis(10);
 
-/// The boot clock of the host, which is one for all nodes. `ahead_ns`: what this node's is ahead of it.
+/// Returns the host's boot clock, which is common to all nodes. `ahead_ns` is this node's offset from it.
 fn now_ns(ahead_ns: i64) -> u64 {
     let now = clock_gettime(ClockId::Boottime);
     (now.tv_sec * 1_000_000_000 + now.tv_nsec - ahead_ns) as u64
 }
 
-/// What this process sees added to the boot clock (`time_namespaces(7)`).
+/// Returns the boot clock offset of this process's time namespace (`time_namespaces(7)`).
 fn ahead_ns() -> io::Result<i64> {
     let offsets = std::fs::read_to_string("/proc/self/timens_offsets")?;
     let fields = offsets.lines().find_map(|line| line.strip_prefix("boottime")).unwrap_or_default().split_whitespace();
@@ -24,7 +24,7 @@ fn ahead_ns() -> io::Result<i64> {
     Ok(seconds * 1_000_000_000 + ns)
 }
 
-/// The application. Ends when it is killed.
+/// Runs the application until it is killed.
 pub fn write(file: &Path) -> io::Result<()> {
     let ahead_ns = ahead_ns()?;
     let started_at = now_ns(ahead_ns);
@@ -32,13 +32,13 @@ pub fn write(file: &Path) -> io::Result<()> {
     let (epoch, node) = (variable("QUORATE_GROUP_EPOCH")?, variable("QUORATE_NODE")?);
     let mut file = OpenOptions::new().create(true).append(true).open(file)?;
     loop {
-        // One call, so that lines are whole and in the order of their writing.
+        // Use a single write, so that lines are complete and in the order in which they were written.
         file.write_all(format!("{epoch} {node} {started_at} {}\n", now_ns(ahead_ns)).as_bytes())?;
         std::thread::sleep(INTERVAL);
     }
 }
 
-/// One process, from its beginning to its last line.
+/// One run of the application, from its start to its last line.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AppIncarnation {
     pub epoch: u64,
@@ -60,7 +60,7 @@ impl AppIncarnation {
     }
 }
 
-/// The lives in the order of their first lines, or what is wrong.
+/// Returns the incarnations in order of their first lines, or an error if two overlap or a line is malformed.
 pub fn check(text: &str) -> Result<Vec<AppIncarnation>, String> {
     let mut incarnations: Vec<AppIncarnation> = Vec::new();
     for (line, number) in text.lines().zip(1..) {
@@ -82,7 +82,7 @@ pub fn check(text: &str) -> Result<Vec<AppIncarnation>, String> {
     Ok(incarnations)
 }
 
-/// The longest time in which no owner was alive.
+/// Returns the longest time during which no owner was running.
 pub fn longest_gap(incarnations: &[AppIncarnation]) -> Duration {
     let gaps = incarnations.windows(2).map(|pair| pair[1].started_ns - pair[0].last_ns);
     Duration::from_nanos(gaps.max().unwrap_or(0))
@@ -107,12 +107,12 @@ mod tests {
         for ledger in [
             // The old one writes once more.
             "3 n1 10 11\n4 n2 60 61\n3 n1 10 62\n",
-            // The new one began before the old one ended.
+            // The new one started before the old one stopped.
             "3 n1 10 70\n4 n2 60 71\n",
-            // An earlier epoch is back.
+            // An earlier epoch reappears.
             "4 n1 10 11\n3 n2 60 61\n",
             "4 n1 10 11\n4 n2 60 61\n",
-            // Two on one node.
+            // Two copies on one node.
             "3 n1 10 11\n3 n1 12 13\n3 n1 10 21\n",
         ] {
             assert!(check(ledger).unwrap_err().starts_with("two owners"), "{ledger}");

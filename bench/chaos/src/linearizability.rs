@@ -1,5 +1,5 @@
-//! What the clients did to the database, and whether that can be told as one thing after another (linearizability). The judge is the
-//! checker of `todc-utils`, after Wing, Gong and Lowe.
+//! Records the clients' database operations and checks that they are linearizable, with the Wing-Gong-Lowe checker of
+//! `todc-utils`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -8,14 +8,14 @@ use todc_utils::linearizability::history::Action::{Call, Response};
 use todc_utils::linearizability::history::History;
 use todc_utils::specifications::Specification;
 
-/// 0 is no value; no two writes write the same one.
+/// A register value. 0 means absent, and every write uses a unique value.
 pub type Value = u64;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Operation {
     Read(Value),
     Write(Value),
-    /// Writes `to` if the value is `from`. `done` is not known without an answer.
+    /// Writes `to` if the value is `from`. `swapped` is `None` if there was no response.
     CompareAndSwap {
         from: Value,
         to: Value,
@@ -23,13 +23,13 @@ pub enum Operation {
     },
 }
 
-/// An operation of one client on one key. Moments are counted, not measured.
+/// One operation by one client on one key. Times are logical clock ticks.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Record {
     pub client: usize,
     pub operation: Operation,
     pub called_at: usize,
-    /// Nothing when the outcome is not known: it may be done at any later moment.
+    /// Time of the response, or `None` if the outcome is unknown: the operation may then take effect at any later time.
     pub returned_at: Option<usize>,
 }
 
@@ -55,13 +55,13 @@ impl Specification for Register {
     }
 }
 
-/// All that was done to each key.
+/// The history of operations on each key.
 #[derive(Default)]
 pub struct Records(BTreeMap<String, Vec<Record>>);
 
 impl Records {
     pub fn add(&mut self, key: &str, record: Record) {
-        // A read without an answer says nothing.
+        // A read without a response carries no information.
         if record.returned_at.is_some() || !matches!(record.operation, Operation::Read(_)) {
             self.0.entry(key.to_owned()).or_default().push(record);
         }
@@ -75,7 +75,7 @@ impl Records {
         self.0.values().flatten().filter(|record| record.returned_at.is_none()).count()
     }
 
-    /// The first key whose history has no explanation, with that history.
+    /// Checks every key. The error lists the history of the first key that is not linearizable.
     pub fn check(&self) -> Result<(), String> {
         match self.0.iter().find(|(_, records)| !is_linearizable(records)) {
             None => Ok(()),
@@ -90,7 +90,8 @@ fn is_linearizable(records: &[Record]) -> bool {
     let last = records.iter().map(|record| record.returned_at.unwrap_or(record.called_at)).max().unwrap_or(0);
     let mut actions = Vec::new();
     for (index, record) in records.iter().enumerate() {
-        // An outcome that is not known stays open to the end, and each operation is a process of its own: its client goes on.
+        // An operation with an unknown outcome stays open until the end. Its client carries on, so each operation is
+        // modelled as its own process.
         let returned_at = record.returned_at.unwrap_or(last + 1 + index);
         actions.push((record.called_at, (index, Call(record.operation))));
         actions.push((returned_at, (index, Response(record.operation))));

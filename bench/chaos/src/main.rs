@@ -1,4 +1,5 @@
-//! A cluster under faults of every kind, and judges of what its users saw. See README.md.
+//! Chaos test: injects random faults into a cluster and checks what its clients and applications observed. See
+//! README.md.
 
 mod clients;
 mod cluster;
@@ -23,32 +24,32 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use witness::WitnessKind;
 
-/// Within this time after a fault the cluster has to be whole.
+/// Time within which the cluster must be healthy again after a fault is healed.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Parser)]
 #[command(args_conflicts_with_subcommands = true)]
 struct Arguments {
-    /// How long faults are done.
+    /// Duration of the run, in minutes.
     #[arg(long, default_value_t = 10.0)]
     minutes: f64,
-    /// Decides which faults, where, in which order and for how long; random when not given.
+    /// Seed that determines the faults, their targets, order and duration; random by default.
     #[arg(long)]
     seed: Option<u64>,
-    /// 2 to 5.
+    /// Number of nodes, from 2 to 5.
     #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u8).range(2..=5))]
     nodes: u8,
     #[arg(long, value_enum, default_value = "share")]
     witness: WitnessKind,
-    /// Only these faults.
+    /// Inject only these faults.
     #[arg(long, value_enum, value_delimiter = ',')]
     only: Vec<Fault>,
-    /// All but these faults.
+    /// Inject all faults except these.
     #[arg(long, value_enum, value_delimiter = ',')]
     without: Vec<Fault>,
     #[arg(long, default_value = "../../target/release/quorate")]
     quorate: PathBuf,
-    /// Takes logs and ledgers when something was wrong.
+    /// Directory that receives the logs and ledgers of a failed run.
     #[arg(long, default_value = "evidence")]
     evidence: PathBuf,
     #[command(subcommand)]
@@ -57,10 +58,10 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Role {
-    /// What the groups run.
+    /// Run the application of the groups.
     #[command(hide = true)]
     Write { ledger: PathBuf },
-    /// The server of `--witness bucket`.
+    /// Run the fake S3 server for `--witness bucket`.
     #[command(hide = true)]
     Bucket,
 }
@@ -75,7 +76,7 @@ impl Arguments {
         Fault::value_variants().iter().copied().filter(is_selected).collect()
     }
 
-    /// What repeats the run.
+    /// Returns the command line that repeats this run.
     fn command_line(&self, seed: u64) -> String {
         let list = |option: &str, faults: &[Fault]| {
             let names: Vec<String> = faults.iter().map(|fault| fault.name()).collect();
@@ -112,7 +113,7 @@ fn failed(error: &dyn std::fmt::Display) -> ExitCode {
     ExitCode::from(2)
 }
 
-/// `Err` when there can be no run.
+/// Runs the test. Returns `Err` if the run could not be carried out; violations are in the report.
 fn run(arguments: &Arguments, seed: u64) -> Result<Report, lab::Skip> {
     let faults = arguments.faults();
     if faults.is_empty() {
@@ -146,7 +147,7 @@ fn run(arguments: &Arguments, seed: u64) -> Result<Report, lab::Skip> {
     Ok(report)
 }
 
-/// How long it took until the cluster was whole again, or what is missing.
+/// Injects and heals one fault. The inner result is the recovery time, or the problems that remained.
 fn run_fault(target: &TestCluster, injection: &Injection) -> Result<Result<Duration, String>, lab::Skip> {
     let nodes = target.nodes_from(injection.target);
     let seconds = injection.duration.as_secs_f64();

@@ -1,4 +1,4 @@
-//! Does the faults, and undoes them.
+//! Injects the scheduled faults and heals them.
 
 use crate::cluster::{GROUPS, TestCluster, VOTE_TIMEOUT};
 use crate::fault::Fault;
@@ -9,12 +9,12 @@ use lab::{DiskCondition, Networks, Node, Process, Skip, wait};
 use rustix::process::Signal;
 
 const LOSS_PERCENT: u8 = 30;
-/// Another boot clock is ahead by a number of days.
+/// The clock fault moves the boot clock ahead by a whole number of days.
 const CLOCK_STEP_S: i64 = 86_400;
 const CLOCK_STEPS: i64 = 30;
 
 impl TestCluster {
-    /// The lab's nodes, that of the place first and the others in their order.
+    /// Returns all nodes in cyclic order, starting with the fault's target.
     pub fn nodes_from(&self, target: FaultTarget) -> Vec<&Node> {
         let nodes = self.lab.nodes();
         let named = |pick: fn(crate::cluster::NodeReport) -> Option<String>| {
@@ -29,7 +29,8 @@ impl TestCluster {
         nodes.iter().cycle().skip(first.unwrap_or(0)).take(nodes.len()).collect()
     }
 
-    /// Begins the fault at the first of these nodes. What is said is a refusal of something that was asked of the cluster.
+    /// Injects a fault, targeting the first of `nodes`. Returns the refusal if the fault is a request that the cluster
+    /// refused.
     pub fn inject(&self, injection: &Injection, nodes: &[&Node]) -> Result<Option<Refusal>, Skip> {
         let (target, name) = (nodes[0], nodes[0].name());
         let names: Vec<&str> = nodes.iter().map(|node| node.name()).collect();
@@ -97,7 +98,7 @@ impl TestCluster {
         })
     }
 
-    /// Undoes whatever was done, and starts what does not run.
+    /// Heals all faults, and restarts nodes and services that are down.
     pub fn heal(&self, injection: &Injection, nodes: &[&Node]) -> Result<(), Skip> {
         match injection.fault {
             Fault::WitnessLost => self.witness.set_reachable(true)?,
@@ -112,7 +113,7 @@ impl TestCluster {
         self.lab.cut(&[])?;
         self.lab.set_packet_loss(0)?;
         for node in self.lab.nodes() {
-            // First, because a process that waits for a disk can be neither killed nor thawed.
+            // Restore the disk first: a process that is blocked on it can be neither killed nor thawed.
             node.set_disk(DiskCondition::Healthy)?;
             if node.is_on() {
                 self.lab.thaw(node.name());
@@ -125,7 +126,7 @@ impl TestCluster {
         Ok(())
     }
 
-    /// As a service manager does with a service that ended.
+    /// Starts every service that is not running, as a service manager would.
     pub fn start_services(&self) {
         let is_running = |node: &&Node| node.processes().iter().any(|process| self.cluster.is_supervisor(process));
         for node in self.lab.nodes().iter().filter(|node| !is_running(node)) {

@@ -1,15 +1,15 @@
-//! Partitions: which nodes do not reach which.
+//! Maps each partition fault to the links that it cuts.
 
 use crate::fault::Fault;
 use lab::{Cut, Traffic};
 
-/// The cuts of a fault that begins at the first of these nodes; `None` when it is no partition.
+/// Returns the cuts for a fault that targets the first of `nodes`, or `None` if the fault is not a partition.
 pub fn cuts<'a>(fault: Fault, nodes: &[&'a str]) -> Option<Vec<Cut<'a>>> {
     let (count, half) = (nodes.len(), nodes.len() / 2);
     let is_blocked: &dyn Fn(usize, usize) -> bool = match fault {
         Fault::CutOff | Fault::TcpCut => &|from, to| from == 0 || to == 0,
         Fault::Halves => &|from, to| (from < half) != (to < half),
-        // The one in the middle reaches both.
+        // The middle node reaches both halves.
         Fault::Bridge => &|from, to| from != half && to != half && (from < half) != (to < half),
         Fault::Ring => &|from, to| ![1, count - 1].contains(&from.abs_diff(to)),
         Fault::Mute => &|from, _| from == 0,
@@ -26,7 +26,7 @@ pub fn cuts<'a>(fault: Fault, nodes: &[&'a str]) -> Option<Vec<Cut<'a>>> {
 mod tests {
     use super::*;
 
-    /// The nodes that each one still reaches.
+    /// Returns, for each node, the nodes that it can still reach.
     fn reached(fault: Fault, nodes: &[&'static str]) -> Vec<String> {
         let cuts = cuts(fault, nodes).unwrap();
         let is_cut = |from: &str, to: &str| cuts.iter().any(|cut| cut.from == from && cut.to == to);

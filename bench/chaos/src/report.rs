@@ -1,4 +1,4 @@
-//! What a run has shown.
+//! Collects and prints the results of a run, and saves the evidence of a failed one.
 
 use crate::cluster::{GROUPS, TestCluster};
 use crate::fault::Fault;
@@ -11,13 +11,13 @@ use std::time::Duration;
 
 #[derive(Default)]
 pub struct Report {
-    /// How often, and the longest time until the cluster was whole again.
+    /// Number of injections and longest recovery time for each fault.
     faults: BTreeMap<Fault, (usize, Duration)>,
     operations: usize,
     unknown: usize,
     incarnations: usize,
     longest_gap: Duration,
-    /// Empty for a clean run.
+    /// The violations found; empty for a clean run.
     pub violations: Vec<String>,
 }
 
@@ -33,7 +33,7 @@ impl Report {
         self.violations.extend(records.check().err());
     }
 
-    /// Judges what the groups have written up to now: whether all is well.
+    /// Checks what the groups have written so far. Returns whether the run is still clean.
     pub fn add_ledgers(&mut self, target: &TestCluster) -> bool {
         self.incarnations = 0;
         for group in GROUPS {
@@ -76,7 +76,7 @@ impl fmt::Display for Report {
     }
 }
 
-/// Copies logs and ledgers out of the lab, which removes them.
+/// Copies the logs and ledgers out of the lab before it deletes them.
 pub fn save_evidence(target: &TestCluster, dir: &Path) {
     let logs = target.lab.nodes().iter().map(|node| (node.log("service"), format!("{}.log", node.name())));
     let ledgers = GROUPS.iter().map(|group| (target.ledger(group), format!("{group}.txt")));

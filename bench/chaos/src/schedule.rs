@@ -1,4 +1,4 @@
-//! What is done to the cluster, in which order, where and for how long: decided by a seed alone.
+//! The fault schedule. The order, targets and durations of the faults depend only on the seed.
 
 use crate::fault::Fault;
 use fastrand::Rng;
@@ -8,13 +8,13 @@ use std::time::Duration;
 const DURATION_MS: std::ops::Range<u64> = 200..6_000;
 const PAUSE_MS: std::ops::Range<u64> = 0..1_500;
 
-/// The node at which a fault begins. Which one that is shows when it begins.
+/// The node that a fault targets. It is resolved when the fault is injected.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FaultTarget {
     /// The node that owns the first group.
     Owner,
     Leader,
-    /// By its place in the lab, from 0.
+    /// The node with this index in the lab, starting at 0.
     Node(usize),
 }
 
@@ -33,11 +33,11 @@ pub struct Injection {
     pub fault: Fault,
     pub target: FaultTarget,
     pub duration: Duration,
-    /// Between the cluster being whole again and the next fault.
+    /// Delay between the recovery and the next fault.
     pub pause: Duration,
 }
 
-/// Endless. Each fault comes once before any comes again.
+/// An endless sequence of faults. Every fault occurs once before any repeats.
 pub struct Schedule {
     rng: Rng,
     faults: Vec<Fault>,

@@ -1,4 +1,4 @@
-//! The cluster's witness: a directory, or a distant bucket that fails now and then.
+//! The cluster's witness: a shared directory, or a fake S3 bucket with high latency and occasional failures.
 
 use clap::ValueEnum;
 use client::{Client, CloudPlace, CloudSecret, Refusal};
@@ -12,14 +12,14 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 use std::time::Duration;
 
-/// In the network of the lab's client.
+/// Address of the fake S3 server, on the lab's client machine.
 const BUCKET_ADDRESS: &str = "10.77.0.250:9000";
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WitnessKind {
     /// A directory that all nodes share
     Share,
-    /// An S3 bucket that takes 50 to 400 ms for a request, and fails 2 % of them
+    /// An S3 bucket that takes 50 to 400 ms per request and fails 2 % of them
     Bucket,
 }
 
@@ -45,7 +45,7 @@ impl Witness {
         started.map_err(skip)
     }
 
-    /// Has the cluster use it.
+    /// Configures the cluster to use this witness.
     pub async fn set(&self, client: Client, timeout: Duration) -> Result<(), Refusal> {
         if let Witness::Share(share) = self {
             return client.set_file_share_witness(&share.display().to_string(), timeout).await;
@@ -100,7 +100,7 @@ impl BucketServer {
         Ok(kill_process(Pid::from_child(&self.process), signal)?)
     }
 
-    /// Its objects are in memory only.
+    /// Restarts the server, which loses all objects because they are only in memory.
     fn restart(&mut self) -> io::Result<()> {
         self.stop()?;
         self.process = self.command.spawn()?;
@@ -119,7 +119,7 @@ impl Drop for BucketServer {
     }
 }
 
-/// The process of the bucket.
+/// Runs the fake S3 server until it is killed.
 pub fn serve_bucket() -> io::Result<()> {
     let bucket = FakeBucket::default();
     bucket.behavior().latency_ms = Some(50..=400);

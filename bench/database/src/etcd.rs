@@ -1,4 +1,4 @@
-//! Three members of Debian's etcd on loopback, with its defaults.
+//! Runs three members of Debian's etcd on loopback, with its default settings.
 
 use crate::load::{Answer, Connection, Failure, Subject, Work};
 use etcd_client::Client;

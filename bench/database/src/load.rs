@@ -1,4 +1,4 @@
-//! A closed loop: each client sends its next request when the last one is answered.
+//! Closed-loop load generator: each client sends its next request when the previous one completes.
 
 use std::fmt;
 use std::future::Future;
@@ -11,16 +11,16 @@ pub type Failure = Box<dyn std::error::Error + Send + Sync>;
 pub type Answer<'a, T> = Pin<Box<dyn Future<Output = Result<T, Failure>> + Send + 'a>>;
 
 const WARM_UP: Duration = Duration::from_millis(500);
-/// Connections shared by the clients, as an application's pool would.
+/// Maximum number of connections. Clients share them, as with an application's connection pool.
 const CONNECTIONS_MAX: usize = 16;
-/// Keys written in turn.
+/// Number of keys, which are used in rotation.
 pub const KEYS: usize = 1_000;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Work {
-    /// Durable on a majority before it is answered.
+    /// A write that is durable on a majority before it completes.
     Write,
-    /// Linearizable.
+    /// A linearizable read.
     Read,
 }
 
@@ -36,7 +36,7 @@ impl fmt::Display for Work {
 /// A database under test.
 pub trait Subject {
     fn name(&self) -> &'static str;
-    /// Opens so many connections: to the leader for writes, to all nodes in turn for reads.
+    /// Opens `connections` connections: to the leader for writes, round-robin over all nodes for reads.
     fn connect(&self, work: Work, connections: usize) -> Answer<'_, Vec<Arc<dyn Connection>>>;
 }
 
@@ -45,7 +45,7 @@ pub trait Connection: Send + Sync {
     fn read<'a>(&'a self, key: &'a str) -> Answer<'a, ()>;
 }
 
-/// What one measurement gave.
+/// Throughput and latency of one measurement.
 #[derive(Clone, Debug)]
 pub struct Measured {
     pub per_second: f64,
@@ -91,7 +91,7 @@ pub async fn run(
     Ok(Measured { per_second: latencies.len() as f64 / duration.as_secs_f64(), median_ms: at(0.5), p99_ms: at(0.99) })
 }
 
-/// The latencies in microseconds of what was begun after the warm-up.
+/// Runs one client. Returns the latencies, in microseconds, of the requests sent after the warm-up.
 async fn one_client(
     connection: Arc<dyn Connection>,
     work: Work,

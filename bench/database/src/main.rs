@@ -1,4 +1,4 @@
-//! Writes and reads of the cluster database beside etcd's. See README.md.
+//! Benchmarks writes and reads of the cluster database against etcd. See README.md.
 
 mod etcd;
 mod load;
@@ -13,10 +13,10 @@ use std::time::Duration;
 
 #[derive(Parser)]
 struct Arguments {
-    /// How often each measurement is repeated; the median counts.
+    /// Number of times to repeat each measurement; the median is reported.
     #[arg(long, default_value_t = 5)]
     rounds: usize,
-    /// How long each measurement lasts, after half a second to warm up.
+    /// Duration of each measurement, after a warm-up of half a second.
     #[arg(long, default_value_t = 5)]
     seconds: u64,
     #[arg(long, value_delimiter = ',', default_values_t = [1, 32, 256])]
@@ -27,10 +27,11 @@ struct Arguments {
     quorate: PathBuf,
     #[arg(long, default_value = "etcd")]
     etcd: PathBuf,
-    /// A program of the first release: also measures a cluster that it has founded, whose nodes speak in the clear.
+    /// Path to a binary of the first release. Also measures a cluster created by it, whose nodes communicate without
+    /// encryption.
     #[arg(long)]
     first_release: Option<PathBuf>,
-    /// Measure Quorate alone.
+    /// Measure only Quorate.
     #[arg(long)]
     alone: bool,
 }

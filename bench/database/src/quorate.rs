@@ -1,4 +1,4 @@
-//! Three services of ours on loopback, started by `quorate dev`.
+//! Runs three Quorate services on loopback with `quorate dev`.
 
 use crate::load::{Answer, Connection, Failure, Subject, Work};
 use client::{Client, Endpoint};
@@ -20,7 +20,8 @@ pub struct Quorate {
 }
 
 impl Quorate {
-    /// Founded by a program of the first release, whose clusters speak in the clear until they are upgraded.
+    /// Creates the cluster with a binary of the first release, whose clusters are unencrypted until they are upgraded,
+    /// then restarts it with `binary`.
     pub async fn start_in_the_clear(founder: &Path, binary: &Path, folder: &Path) -> Result<Quorate, Failure> {
         let mut founded = Quorate::start(founder, folder).await?;
         let pid = founded.dev.id().ok_or("it has ended")?.to_string();

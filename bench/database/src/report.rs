@@ -1,4 +1,4 @@
-//! Medians, spread and ratios.
+//! Formats the results: medians, ranges and ratios.
 
 use crate::load::{Measured, Work};
 use std::collections::BTreeMap;
@@ -14,7 +14,7 @@ impl Results {
         self.rows.entry((work, clients)).or_default().entry(subject).or_default().push(measured.per_second);
     }
 
-    /// Each peer with the ratio of Quorate's median to its own.
+    /// Returns a Markdown table that includes the ratio of Quorate's median to each peer's.
     pub fn table(&self) -> String {
         let is_there = |peer: &&str| self.rows.values().any(|subjects| subjects.contains_key(*peer));
         let peers: Vec<&str> = ["quorate-clear", "etcd"].into_iter().filter(is_there).collect();

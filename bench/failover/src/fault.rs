@@ -1,4 +1,4 @@
-//! What is done to the owner, and undone.
+//! The faults that are injected into the owner node, and their repair.
 
 use crate::subject::{Failure, Subject, start_application};
 use clap::ValueEnum;
@@ -7,21 +7,21 @@ use rustix::process::Signal;
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Fault {
-    /// SIGKILL to the process that a service manager would know
+    /// SIGKILL to the main process, as a service manager sees it
     ServiceKilled,
-    /// SIGKILL to all daemons at once; the application and the kernel's address are left
+    /// SIGKILL to all daemons at once; the application and the address in the kernel remain
     DaemonsKilled,
-    /// The owner's power is cut
+    /// The owner loses power
     NodeLost,
-    /// Both networks are lost, the carrier stays
+    /// Both networks drop all traffic, but the links stay up
     CutOff,
-    /// Both networks are lost, with the carrier
+    /// Both network links go down
     LinkDown,
-    /// The client network is lost, with the carrier
+    /// The client network link goes down
     ClientLinkDown,
-    /// The network in which the nodes were added to the cluster is lost, and the carrier stays
+    /// The network over which the nodes joined the cluster drops all traffic, but the link stays up
     NetworkLost,
-    /// SIGSTOP to all daemons; the application goes on answering where it is let
+    /// SIGSTOP to all daemons; the application keeps responding unless it is blocked
     Frozen,
     /// SIGSTOP to all daemons and to the application
     FrozenAll,
@@ -54,7 +54,7 @@ impl Fault {
     pub fn repair(self, lab: &Lab, subject: &mut dyn Subject, owner: &str) -> Result<(), Failure> {
         match self {
             Fault::ServiceKilled | Fault::DaemonsKilled => {
-                // What was not killed is told to go first, as a service manager does.
+                // Kill the surviving daemons first, as a service manager would.
                 lab.node(owner).kill_at_once(|process| subject.is_daemon(process));
                 subject.start_node(lab, owner)?;
             }
@@ -72,7 +72,7 @@ impl Fault {
     }
 }
 
-/// For subjects whose application is started by hand.
+/// Starts the application on every node, for subjects that do not start it themselves.
 pub fn start_applications(lab: &Lab) -> Result<(), Failure> {
     lab.nodes().iter().try_for_each(|node| start_application(lab, node.name()))
 }

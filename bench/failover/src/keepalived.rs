@@ -1,4 +1,5 @@
-//! keepalived: VRRP version 3, three routers with priorities 150, 100 and 50, preemption on, as its manual starts.
+//! keepalived as a subject: VRRP version 3, three routers with priorities 150, 100 and 50, and preemption on, as in the
+//! introduction of its manual.
 
 use crate::fault::start_applications;
 use crate::subject::{Failure, Subject, start_application};
@@ -49,13 +50,13 @@ impl Subject for Keepalived {
         process.name.starts_with("keepalived")
     }
 
-    /// The one with the highest priority takes the role back as soon as it can.
+    /// Only checks that all daemons run: the router with the highest priority takes the role back as soon as it can.
     fn is_settled(&self, lab: &Lab) -> bool {
         let runs = |node: &lab::Node| node.processes().iter().any(|process| self.is_daemon(process));
         lab.nodes().iter().all(runs)
     }
 
-    /// There is no command: another priority is configured.
+    /// keepalived has no move command, so this lowers the owner's priority and reloads.
     fn move_away(&mut self, lab: &Lab, owner: &str) -> Result<(), Failure> {
         self.signal_reload(lab, owner, 20)
     }

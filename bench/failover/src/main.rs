@@ -1,4 +1,4 @@
-//! What a client sees of a failover: keepalived, Pacemaker and Quorate in the same lab. See README.md.
+//! Measures failovers as a client sees them, for keepalived, Pacemaker and Quorate in the same lab. See README.md.
 
 mod fault;
 mod keepalived;
@@ -26,51 +26,51 @@ use subject::{Failure, Subject};
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 enum Name {
-    /// Advertisements each second
+    /// Advertisements every second
     Keepalived,
-    /// Advertisements each 0.1 s
+    /// Advertisements every 0.1 s
     KeepalivedFast,
-    /// Corosync's default token
+    /// Corosync's default token timeout
     Pacemaker,
     /// token: 300
     PacemakerFast,
-    /// Corosync's default token: two nodes, and a third machine with corosync-qnetd
+    /// Corosync's default token timeout; two nodes, and corosync-qnetd on a third machine
     PacemakerTwo,
-    /// With its defaults
+    /// Default settings
     Quorate,
     /// SameSubnetDelay 50, SameSubnetThreshold 4
     QuorateFast,
-    /// With its defaults: two nodes, and a bucket on a third machine as the witness
+    /// Default settings; two nodes, and a bucket on a third machine as the witness
     QuorateTwo,
 }
 
 #[derive(Parser)]
 struct Arguments {
-    /// How often each measurement is repeated; the median counts.
+    /// Number of times to repeat each measurement; the median is reported.
     #[arg(long, default_value_t = 5)]
     runs: usize,
-    /// Only these subjects.
+    /// Measure only these subjects.
     #[arg(long, value_enum, value_delimiter = ',')]
     peers: Vec<Name>,
-    /// Only these faults.
+    /// Inject only these faults.
     #[arg(long, value_enum, value_delimiter = ',')]
     only: Vec<Fault>,
-    /// No fault: keep every core busy for so many minutes, and see whether anything moves.
+    /// Instead of injecting faults, load every core for this many minutes and check whether anything fails over.
     #[arg(long, value_name = "MINUTES")]
     steady: Option<u64>,
-    /// For --steady: the share of the time.
+    /// Percentage of the time that each core is busy with --steady.
     #[arg(long, default_value_t = 80, value_name = "PERCENT")]
     busy: u32,
-    /// No fault of one role: bring so many small resources online, and lose the node that has most of them. Quorate with each
-    /// in a group of its own and with all in one group, and Pacemaker.
+    /// Instead of failing over one role, bring this many small resources online and power off the node that has the
+    /// most. Measures Quorate, with one group per resource and with a single group, and Pacemaker.
     #[arg(long, value_name = "RESOURCES", conflicts_with = "steady")]
     many: Option<usize>,
-    /// A line of JSON for each run is appended to it.
+    /// File to which one line of JSON is appended per run.
     #[arg(long, default_value = "results.jsonl")]
     results: PathBuf,
     #[arg(long, default_value = "../../target/release/quorate")]
     quorate: PathBuf,
-    /// The application puts the address on its node itself: for a binary without the resource type IP Address.
+    /// Let the application add the address itself. For a binary without the IP Address resource type.
     #[arg(long)]
     no_address_resource: bool,
 }
@@ -120,7 +120,7 @@ fn measure(name: Name, arguments: &Arguments, results: &mut Results) -> Result<(
         let has_leader = subject.leader(&lab).is_some();
         for owner_leads in [false, true].into_iter().filter(|leads| has_leader || !leads) {
             let mut number = 0;
-            // A run whose beginning failed is made again, in a new lab; not forever.
+            // Retry a run whose setup failed in a new lab, a limited number of times.
             for _ in 0..2 * arguments.runs {
                 if number == arguments.runs {
                     break;

@@ -1,8 +1,8 @@
-//! Many small resources instead of one with an address: how long until all of them run, and until all run elsewhere after the
-//! node that had most of them lost its power.
+//! Benchmark with many small resources: the time until all of them run, and until all run again after the node with the
+//! most loses power.
 //!
-//! Seen from outside: processes of the applications (Quorate) and state files of the agents (Pacemaker), counted without
-//! asking the cluster. What calls itself done before the cluster's own word says so too is not done.
+//! Progress is observed without querying the cluster, by counting application processes (Quorate) or the agents' state
+//! files (Pacemaker). A step is complete only once the cluster's own status agrees.
 
 use crate::pacemaker::Pacemaker;
 use crate::subject::Failure;
@@ -14,25 +14,25 @@ use std::time::Duration;
 
 /// Pacemaker takes more than six minutes for 1,000 resources.
 const ONLINE_DEADLINE: Duration = Duration::from_secs(1_200);
-/// Commands of an administrator's script at the same time.
+/// Number of concurrent commands, as in an administrator's script.
 const AT_ONCE: usize = 8;
 
 /// A cluster that runs many small resources.
 pub trait Many {
-    /// The cluster, and so many resources in it that are offline.
+    /// Creates the cluster with `count` offline resources.
     fn make(&mut self, lab: &Lab, count: usize) -> Result<(), Failure>;
 
-    /// Asks for all of them.
+    /// Requests that all resources come online.
     fn bring_online(&self, lab: &Lab, count: usize) -> Result<(), Failure>;
 
-    /// How many of them run on a node, counted without the cluster's help.
+    /// Counts the resources that run on a node, without querying the cluster.
     fn running(&self, node: &Node) -> usize;
 
-    /// Whether the cluster itself calls all of them online.
+    /// Returns whether the cluster reports all resources online.
     fn says_all_online(&self, lab: &Lab) -> bool;
 }
 
-/// One run, with a lab of its own.
+/// Measures one run in a new lab.
 pub fn run(mut subject: Box<dyn Many>, title: &str, count: usize) -> Result<Json, Failure> {
     let lab = Lab::new()?;
     subject.make(&lab, count)?;
@@ -58,7 +58,8 @@ pub fn run(mut subject: Box<dyn Many>, title: &str, count: usize) -> Result<Json
     }))
 }
 
-/// Milliseconds until all are seen running on nodes that are on, and until the cluster says so too.
+/// Returns the milliseconds until all resources are seen running on powered nodes, and until the cluster reports that
+/// too.
 fn until_all_run(lab: &Lab, subject: &dyn Many, count: usize, begun_ns: u64) -> Option<(u64, u64)> {
     let passed_ms = || (monotonic_ns() - begun_ns) / 1_000_000;
     let running = || lab.nodes().iter().filter(|node| node.is_on()).map(|node| subject.running(node)).sum::<usize>();
@@ -67,25 +68,25 @@ fn until_all_run(lab: &Lab, subject: &dyn Many, count: usize, begun_ns: u64) -> 
     Some((seen_ms, said_ms))
 }
 
-/// Where they are before the node is lost.
+/// Placement of the resources before the node is lost.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Layout {
-    /// Each in a group of its own, all on one node, which is lost with all of them.
+    /// One group per resource, all on the node that is then lost.
     OnOneNode,
-    /// Each in a group of its own, a third of them on each node, as Pacemaker has its resources.
+    /// One group per resource, a third on each node, which is how Pacemaker places its resources.
     Spread,
-    /// All in one group, and so on one node.
+    /// All resources in one group, and therefore on one node.
     OneGroup,
 }
 
-/// Generic Applications of Quorate.
+/// Quorate with Generic Application resources.
 pub struct Applications {
     pub binary: PathBuf,
     pub layout: Layout,
     pub cluster: Option<Cluster>,
 }
 
-/// What each application runs, and nothing else does.
+/// Command line of each application. No other process has it.
 const APPLICATION: &str = "sleep 86399";
 const GROUP: &str = "Many";
 
@@ -98,7 +99,7 @@ impl Applications {
         if self.layout == Layout::OneGroup { GROUP.to_owned() } else { format!("{GROUP} {number}") }
     }
 
-    /// The same for every number, some at once.
+    /// Calls `act` for every number below `count`, on several threads.
     fn for_each(&self, count: usize, act: impl Fn(usize) -> Result<(), Failure> + Sync) -> Result<(), Failure> {
         let lanes: Vec<Result<(), Failure>> = std::thread::scope(|scope| {
             let lane = |first: usize| (first..count).step_by(AT_ONCE).try_for_each(&act);
@@ -113,7 +114,7 @@ impl Many for Applications {
     fn make(&mut self, lab: &Lab, count: usize) -> Result<(), Failure> {
         self.cluster = Some(Cluster::bootstrap(lab, &self.binary)?);
         let cluster = self.cluster();
-        // A group begins its life on the node that is asked for it.
+        // A new group is owned by the node that receives the request.
         let make_group = |node: &str, name: &str| cluster.json(lab, node, &["group", "create", name]).map(drop);
         if self.layout == Layout::OneGroup {
             make_group("n1", GROUP)?;
@@ -156,7 +157,7 @@ impl Many for Applications {
     }
 }
 
-/// `ocf:heartbeat:Dummy`, whose agent only writes a file.
+/// Pacemaker with `ocf:heartbeat:Dummy` resources, whose agent only writes a file.
 pub struct Dummies;
 
 impl Many for Dummies {
@@ -173,7 +174,7 @@ impl Many for Dummies {
         let file = "/etc/corosync/resources.xml";
         node.write(file, &format!("<resources>{all}</resources>"))?;
         node.run("cibadmin", &["--replace", "--scope", "resources", "--xml-file", file])?;
-        // Each is asked for on each node first.
+        // Pacemaker first probes every resource on every node.
         node.run("crm_resource", &["--wait", "--timeout=600"])?;
         Ok(())
     }
@@ -191,7 +192,8 @@ impl Many for Dummies {
             .count()
     }
 
-    /// Its word would cost it time that is not counted: the files say enough.
+    /// Always true: the state files are enough, and a status query would add time that should not count against
+    /// Pacemaker.
     fn says_all_online(&self, _lab: &Lab) -> bool {
         true
     }

@@ -1,5 +1,5 @@
-//! Pacemaker on Corosync, started by hand as their units do it: a group of IPaddr2 and Dummy, stickiness 100, no fencing. Corosync has a link
-//! over each of the two networks.
+//! Pacemaker on Corosync as a subject, started directly the way their systemd units do it: a group of IPaddr2 and
+//! Dummy, stickiness 100, no fencing. Corosync has a link on each of the two networks.
 
 use crate::fault::start_applications;
 use crate::subject::{Failure, Subject, start_application};
@@ -8,9 +8,9 @@ use std::process::Child;
 use std::time::Duration;
 
 pub struct Pacemaker {
-    /// `totem.token` in ms; the default of 3000 without it. Corosync adds 650 ms for the third node.
+    /// `totem.token` in ms, or `None` for the default of 3000. Corosync adds 650 ms for the third node.
     token_ms: Option<u32>,
-    /// The vote of two nodes' third machine: corosync-qnetd beside the client.
+    /// The third vote of a two-node cluster: corosync-qnetd on the client's machine.
     witness: Option<Child>,
 }
 
@@ -70,7 +70,7 @@ impl Pacemaker {
         Ok(())
     }
 
-    /// Any node that is reachable and answers.
+    /// Runs the program on the first powered node where it succeeds, and returns its output.
     fn ask(lab: &Lab, program: &str, arguments: &[&str]) -> Option<String> {
         lab.nodes().iter().filter(|node| node.is_on()).find_map(|node| node.run(program, arguments).ok())
     }
@@ -90,13 +90,13 @@ impl Pacemaker {
 }
 
 impl Pacemaker {
-    /// A cluster of all nodes, without fencing and with stickiness.
+    /// Forms a cluster of all nodes, with stickiness and without fencing.
     pub fn form(&mut self, lab: &Lab) -> Result<(), Failure> {
         if lab.nodes().len() == 2 {
             std::fs::create_dir_all("/run/corosync-qnetd")?;
             self.witness = Some(lab.client("corosync-qnetd").args(["-f", "-s", "off"]).spawn()?);
         }
-        // Any 256 bytes: the same on all nodes.
+        // Any 256 bytes will do, as long as all nodes have the same.
         let key: String = (0..256).map(|at: usize| char::from(b'a' + (at * 7 % 26) as u8)).collect();
         for node in lab.nodes() {
             node.write("/etc/corosync/corosync.conf", &self.configuration(lab.nodes().len()))?;
@@ -133,7 +133,7 @@ impl Subject for Pacemaker {
         said.split_whitespace().last().map(str::to_owned)
     }
 
-    /// The leader cannot be chosen: the role goes there, or away.
+    /// Pacemaker's leader (the DC) cannot be chosen, so this moves the role to it or away from it.
     fn arrange(&mut self, lab: &Lab, owner: &str, owner_leads: bool) -> Result<(), Failure> {
         let leader = self.leader(lab).ok_or("no node is the DC")?;
         if (leader == owner) == owner_leads {

@@ -1,4 +1,5 @@
-//! Quorate: three services, or two with a witness, and a group of an IP Address and the application that depends on it.
+//! Quorate as a subject: three nodes, or two with a witness, and a group with an IP Address and an application that
+//! depends on it.
 
 use crate::subject::{Failure, Subject};
 use lab::quorate::{Address, Cluster, FAST, GROUP};
@@ -11,7 +12,7 @@ pub struct Quorate {
     pub binary: PathBuf,
     pub fast: bool,
     pub address: Address,
-    /// Two nodes, and a bucket on the client's machine as the witness.
+    /// Use two nodes, with a bucket on the client's machine as the witness.
     pub witness: bool,
     pub cluster: Option<Cluster>,
     pub bucket: Option<Child>,
@@ -26,7 +27,7 @@ impl Drop for Quorate {
     }
 }
 
-/// Where the nodes reach the bucket, over the clients' network: a node that is cut off does not.
+/// Endpoint of the bucket. It is on the client network, so an isolated node cannot reach it.
 const S3: &str = "http://10.77.0.250:5000";
 
 impl Quorate {

@@ -1,11 +1,11 @@
-//! Medians and spread.
+//! Formats the results: medians and ranges.
 
 use crate::fault::Fault;
 use crate::run::{Phase, Run};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-/// By subject (in the order of measuring), fault and whether the owner led.
+/// All runs, by subject (in the order measured), fault, and whether the owner was the leader.
 #[derive(Default)]
 pub struct Results {
     subjects: Vec<String>,
@@ -21,7 +21,8 @@ impl Results {
         self.runs.entry((place, fault, run.owner_leads)).or_default().push(run);
     }
 
-    /// Where the time of each failover went, as the subject recorded it, in milliseconds after its first phase. Empty when none did.
+    /// Formats the phases of each failover as the subject recorded them, in milliseconds after the first phase. Empty
+    /// if no subject records any.
     pub fn phases(&self) -> String {
         let mut text = String::new();
         for ((subject, fault, leads), runs) in &self.runs {
@@ -30,7 +31,7 @@ impl Results {
                 figures.entry(phase).or_default().extend(ms.as_f64());
             }
             let mut medians: Vec<(&str, Vec<f64>)> = figures.into_iter().filter(|(_, ms)| !ms.is_empty()).collect();
-            // In the order in which they came.
+            // Sort the phases chronologically.
             medians.sort_by(|(_, a), (_, b)| mean(a).total_cmp(&mean(b)));
             if medians.is_empty() {
                 continue;
@@ -50,7 +51,8 @@ impl Results {
         text
     }
 
-    /// Milliseconds: median (lowest-highest). `!`: no node answered at the end of a window.
+    /// Returns a Markdown table in milliseconds, as "median (lowest-highest)". `!` means that no node responded at the
+    /// end of a window.
     pub fn table(&self) -> String {
         let mut text = String::from(
             "| subject | fault | owner leads | runs | gap | two answer | wrong answers | two kernels answer | two in kernel | repair: gap | repair: two answer | \
@@ -92,7 +94,7 @@ fn spread(runs: &[Run], figure: impl Fn(&Run) -> f64) -> String {
     spread_of(runs.iter().map(figure).collect())
 }
 
-/// Of at least one figure.
+/// Formats the median and the range. `figures` must not be empty.
 fn spread_of(mut figures: Vec<f64>) -> String {
     figures.sort_by(f64::total_cmp);
     let (low, high) = (figures[0], figures[figures.len() - 1]);

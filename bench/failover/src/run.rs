@@ -1,4 +1,5 @@
-//! One run: the role is settled, the fault strikes its owner, the repair is made, and everything is settled again.
+//! One benchmark run: wait for the role to settle, inject the fault into its owner, repair it, and wait for the role to
+//! settle again.
 
 use crate::fault::Fault;
 use crate::subject::{Failure, Subject, role, role_address};
@@ -7,25 +8,25 @@ use serde_json::{Value, json};
 use std::time::Duration;
 
 const SETTLE_DEADLINE: Duration = Duration::from_secs(90);
-/// After this the owner is one for good, and not only between two changes.
+/// Time for which one node must respond to count as the stable owner, not a transient one.
 const STEADY: Duration = Duration::from_millis(700);
 /// Time between two pings.
 const PING_US: u64 = 10_000;
-/// The last answers are on their way.
+/// Extra wait for responses that are still in flight.
 const TAIL: Duration = Duration::from_millis(150);
 
 pub struct Phase {
     pub seen: Outage,
-    /// As `seen`, by echoes of the kernels: they answer whatever their programs do.
+    /// Like `seen`, but measured with ICMP echoes, which the kernels answer whatever their programs do.
     pub pinged: Outage,
-    /// Two nodes had the address in their kernels: only for information.
+    /// Time for which two nodes had the address configured. Informational only.
     pub kernel_double_ms: u64,
     pub length_ms: f64,
 }
 
 pub struct Run {
     pub owner: String,
-    /// `None` where there is no leader.
+    /// Whether the owner was the leader; `None` if the subject has no leader.
     pub owner_leads: Option<bool>,
     pub fault: Phase,
     pub repair: Phase,
@@ -42,11 +43,11 @@ pub fn run(lab: &Lab, subject: &mut dyn Subject, fault: Fault, owner_leads: bool
     if leads.is_some_and(|leads| leads != owner_leads) {
         return Err("the leader is not where it was wanted".into());
     }
-    // The long settling is not part of what is looked at.
+    // Restart the probe, so that the long settling is not part of the measurement.
     drop(probe);
     let probe = Probe::start(lab, &[role()])?;
     let pings = Probe::start_pings(lab, &[role_address()], PING_US)?;
-    // The new clients have to learn where the role is.
+    // The new clients must first learn where the role is.
     let again = || steady(lab, subject, &probe).filter(|now| *now == owner);
     wait::within(SETTLE_DEADLINE, again).ok_or("the role is not settled before the run")?;
 
@@ -76,14 +77,14 @@ fn phase(probe: &Probe, pings: &Probe, kernel: &KernelAddresses, from: u64, to: 
     }
 }
 
-/// Waits until that instant and until what was sent before it was received.
+/// Sleeps until `instant_ns`, and then until responses sent before it have arrived.
 fn wait_until(instant_ns: u64) -> u64 {
     let rest = instant_ns.saturating_sub(monotonic_ns());
     std::thread::sleep(Duration::from_nanos(rest) + TAIL);
     instant_ns
 }
 
-/// Waits until the subject calls itself settled and one and the same node answers; that node.
+/// Waits until the subject reports that it is settled and a single node responds steadily. Returns that node.
 fn settle(lab: &Lab, subject: &dyn Subject, probe: &Probe) -> Option<String> {
     wait::within(SETTLE_DEADLINE, || subject.is_settled(lab).then(|| steady(lab, subject, probe))?)
 }
@@ -102,7 +103,7 @@ fn steady(lab: &Lab, subject: &dyn Subject, probe: &Probe) -> Option<String> {
 }
 
 impl Phase {
-    /// Answers that no client should have got: from an owner that had been replaced.
+    /// Counts the responses that no client should have received: those from a replaced owner.
     pub fn wrong_answers(&self) -> usize {
         self.seen.dual_answers.max(self.seen.late_answers)
     }

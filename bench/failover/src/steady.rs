@@ -1,4 +1,5 @@
-//! Nothing fails, and the machine is busy: does anything move? A failover without a fault is an outage that the cluster made itself.
+//! Checks for spurious failovers on a busy machine. A failover without a fault is an outage that the cluster itself
+//! caused.
 
 use crate::subject::{Failure, Subject, role};
 use lab::{Lab, Probe, monotonic_ns, outage, wait};
@@ -8,10 +9,10 @@ use std::time::{Duration, Instant};
 
 const PERIOD: Duration = Duration::from_millis(10);
 const SETTLE: Duration = Duration::from_secs(60);
-/// Not five milliseconds: ten minutes of four streams are long enough to read as they are.
+/// Probe interval. Longer than the usual 5 ms, because ten minutes of four streams already take long enough to read.
 const INTERVAL_US: u64 = 10_000;
 
-/// Keeps every core busy for this share of the time, and reports what the client and the cluster saw meanwhile.
+/// Keeps every core busy for `busy_percent` of the time, and reports what the client and the cluster saw meanwhile.
 pub fn steady(lab: &Lab, subject: &dyn Subject, time: Duration, busy_percent: u32) -> Result<Json, Failure> {
     let probe = Probe::start_every(lab, &[role()], INTERVAL_US)?;
     let settled = || (subject.is_settled(lab) && probe.responder(0).is_some()).then_some(());
@@ -53,7 +54,7 @@ fn keep_busy(time: Duration, percent: u32) {
     });
 }
 
-/// Of all cores: idle, and altogether (`proc_stat(5)`).
+/// Returns the idle and the total ticks of all cores (`proc_stat(5)`).
 fn processor_ticks() -> (u64, u64) {
     let text = std::fs::read_to_string("/proc/stat").unwrap_or_default();
     let ticks: Vec<u64> =

@@ -1,4 +1,4 @@
-//! What is measured: a cluster that keeps one address on one of three nodes.
+//! Interface to a system under test: a cluster that keeps one address on one of its nodes.
 
 use lab::{Lab, Process};
 use std::net::{IpAddr, SocketAddr};
@@ -17,64 +17,65 @@ pub fn role() -> SocketAddr {
 }
 
 pub trait Subject {
-    /// Brings everything up, with the role on some node.
+    /// Starts the cluster, with the role on any node.
     fn start(&mut self, lab: &Lab) -> Result<(), Failure>;
 
-    /// One of its processes, the application not counted.
+    /// Returns whether the process is one of the subject's daemons. The application is not.
     fn is_daemon(&self, process: &Process) -> bool;
 
-    /// The process that a service manager would know.
+    /// Returns whether the process is the main one, as a service manager sees it.
     fn is_service(&self, process: &Process) -> bool {
         self.is_daemon(process)
     }
 
-    /// The node that decides for the others, where there is one.
+    /// Returns the leader node, if the subject has one.
     fn leader(&self, _lab: &Lab) -> Option<String> {
         None
     }
 
-    /// Makes the owner the leader, or another node. Nothing where there is no leader.
+    /// Arranges for the owner to be the leader, or not to be. Does nothing if the subject has no leader.
     fn arrange(&mut self, _lab: &Lab, _owner: &str, _owner_leads: bool) -> Result<(), Failure> {
         Ok(())
     }
 
-    /// Whether the address is in no other kernel than the owner's when everything is settled.
+    /// Returns whether, once settled, only the owner has the address configured.
     fn leaves_no_address(&self) -> bool {
         true
     }
 
-    /// All nodes take part, and nothing is under way.
+    /// Returns whether all nodes are members and no operation is in progress.
     fn is_settled(&self, lab: &Lab) -> bool;
 
-    /// A planned move away from the owner. Returns when the command does.
+    /// Starts a planned move away from the owner. Returns when the command does.
     fn move_away(&mut self, lab: &Lab, owner: &str) -> Result<(), Failure>;
 
-    /// Takes back what the move has left behind.
+    /// Undoes any configuration that the move left behind.
     fn end_move(&mut self, _lab: &Lab, _owner: &str) -> Result<(), Failure> {
         Ok(())
     }
 
-    /// Starts what was killed, after the machine's power was cut or not.
+    /// Restarts the node's processes after they were killed or the node lost power.
     fn start_node(&mut self, lab: &Lab, node: &str) -> Result<(), Failure>;
 
-    /// How long to look at what a fault did.
+    /// Returns how long to observe the effects of a fault.
     fn window(&self) -> Duration;
 
-    /// How long to look, at the least, at what the repair did.
+    /// Returns the minimum time to observe the effects of a repair.
     fn heal_window(&self) -> Duration;
 
-    /// How many nodes were taken out of the cluster so far; `None` where that is not recorded.
+    /// Returns how often a node has been removed from the membership so far, or `None` if the subject does not record
+    /// that.
     fn removals(&self, _lab: &Lab) -> Option<usize> {
         None
     }
 
-    /// Where the time went, as the nodes that were not struck have recorded it; null when they do not.
+    /// Returns the phases of the failover as the surviving nodes recorded them, or null if they record none.
     fn phases(&self, _lab: &Lab, _struck: &str) -> serde_json::Value {
         serde_json::Value::Null
     }
 }
 
-/// The application of a subject that does not start it itself: it runs everywhere and waits for the address.
+/// Starts the application for a subject that does not start it itself. It runs on every node and waits for the address.
 pub fn start_application(lab: &Lab, node: &str) -> Result<(), Failure> {
     let tool = lab::tool()?.to_str().ok_or("the path of the lab's program is no text")?;
     lab.node(node).spawn("echo", &[lab.real_time_prefix(), &[tool, "echo", &role().to_string()]].concat());

@@ -1,4 +1,4 @@
-//! Three services on loopback, started by `quorate dev`, and a connection to one of them through the facade.
+//! Runs three services on loopback with `quorate dev`, and connects to one of them through the `windows` facade.
 
 use rustix::process::{Pid, Signal, kill_process};
 use std::path::FakePath;
@@ -40,10 +40,10 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// All nodes are.
+    /// Returns whether all nodes are up.
     fn is_up(&self) -> bool {
         let Ok(cluster) = self.open() else { return false };
-        // SAFETY: names are texts.
+        // SAFETY: the names are valid strings.
         unsafe {
             (1..=3).all(|id| {
                 let node = OpenClusterNode(cluster, &HSTRING::from(format!("n{id}")));
@@ -53,17 +53,17 @@ impl Cluster {
         }
     }
 
-    /// A connection to the first node.
+    /// Opens a connection to the first node.
     pub fn open(&self) -> Result<HCLUSTER, Failure> {
         let socket = self.folder.path().join("node1/quorate.sock");
-        // SAFETY: the name is a text.
+        // SAFETY: the name is a valid string.
         let cluster = unsafe { OpenCluster(&HSTRING::from(socket.to_string_lossy().as_ref())) };
         if cluster.is_invalid() { Err(last_error("the cluster")) } else { Ok(cluster) }
     }
 }
 
 impl Drop for Cluster {
-    /// In order, so that nothing is left of what the hosts ran.
+    /// Shuts down gracefully, so that no process of the resource hosts is left behind.
     fn drop(&mut self) {
         if let Some(pid) = Pid::from_raw(self.dev.id().cast_signed()) {
             let _ = kill_process(pid, Signal::TERM);
@@ -72,14 +72,14 @@ impl Drop for Cluster {
     }
 }
 
-/// What a call left in the last error.
+/// Builds an error from `GetLastError`.
 pub fn last_error(what: &str) -> Failure {
-    // SAFETY: it takes nothing.
+    // SAFETY: the function has no arguments.
     let code = unsafe { GetLastError() }.0;
     format!("{what}: {code}").into()
 }
 
-/// A call that returns its code.
+/// Checks the return code of a call. Success and `ERROR_IO_PENDING` (997) are both accepted.
 pub fn done(what: &str, code: u32) -> Result<(), Failure> {
     if [0, 997].contains(&code) { Ok(()) } else { Err(format!("{what}: {code}").into()) }
 }

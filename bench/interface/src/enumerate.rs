@@ -1,4 +1,4 @@
-//! Enumerations of many resources: all of them opened, and every item read.
+//! Benchmarks enumerations of many resources: opens each kind and reads every item.
 
 use crate::cluster::{Cluster, Failure, TYPE, last_error};
 use crate::report::{Demand, Results};
@@ -11,19 +11,19 @@ use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, PCWSTR, PWSTR};
 
 const RESOURCES_IN_A_GROUP: usize = 100;
-/// Each makes one resource after the other.
+/// Number of threads that create resources, each sequentially.
 const MAKERS: usize = 128;
-/// Each takes the ten seconds for which a service looks for a leader.
+/// Maximum number of retries. Each failed attempt takes the ten seconds that a service waits for a leader.
 const TRIES: usize = 3;
-/// A program's buffer, which grows when an item does not fit.
+/// Initial size in bytes of the caller's buffer, which grows when an item does not fit.
 const ROOM: usize = 512;
-/// What is demanded of the largest.
+/// Time limit for an enumeration of `DEMANDED_SIZE` resources.
 const LIMIT_MS: f64 = 1_000.0;
 const DEMANDED_SIZE: usize = 100_000;
 /// Two common properties, as a list of names.
 const PROPERTIES: &str = "RestartAction\0PendingTimeout\0\0";
 
-/// One size after the other, each with the resources that the ones before it had.
+/// Measures each size in turn, reusing the resources created for the previous ones.
 pub fn measure(cluster: &Cluster, rounds: usize, sizes: &[usize], results: &mut Results) -> Result<(), Failure> {
     let connection = cluster.open()?;
     let at_first = cluster_items(connection)?.len();
@@ -51,7 +51,7 @@ pub fn measure(cluster: &Cluster, rounds: usize, sizes: &[usize], results: &mut 
     Ok(())
 }
 
-/// From opening until all is read and the enumeration is closed.
+/// Times one enumeration, from opening it until all items are read and it is closed.
 fn run(
     what: &str,
     demand: Demand,
@@ -69,7 +69,7 @@ fn run(
     Ok(())
 }
 
-/// Resources with the numbers from `from` to `to`, each group's by one maker.
+/// Creates the resources numbered `from..to`. Each group is filled by one thread.
 fn make(cluster: HCLUSTER, from: usize, to: usize) -> Result<(), Failure> {
     let groups = (from / RESOURCES_IN_A_GROUP)..to.div_ceil(RESOURCES_IN_A_GROUP);
     let make_groups = |maker: usize| {
@@ -87,7 +87,7 @@ fn make(cluster: HCLUSTER, from: usize, to: usize) -> Result<(), Failure> {
 
 fn make_group(cluster: HCLUSTER, number: usize, resources: std::ops::Range<usize>) -> Result<(), Failure> {
     let name = HSTRING::from(format!("Group {number}"));
-    // SAFETY: names are texts, handles are open.
+    // SAFETY: the names are valid strings and the handles are open.
     unsafe {
         let mut group = OpenClusterGroup(cluster, &name);
         if group.is_invalid() {
@@ -104,11 +104,12 @@ fn make_group(cluster: HCLUSTER, number: usize, resources: std::ops::Range<usize
     Ok(())
 }
 
-/// Again when the cluster lost its leader on a busy machine: then it may have been made all the same.
+/// Creates a resource. Retries if the cluster lost its leader on a busy machine, in which case the first attempt may
+/// still have succeeded.
 fn make_resource(group: HGROUP, name: &HSTRING) -> Result<(), Failure> {
     let mut tries = 0;
     loop {
-        // SAFETY: names are texts, the handle is open.
+        // SAFETY: the names are valid strings and the handle is open.
         unsafe {
             let resource = CreateClusterResource(group, name, &HSTRING::from(TYPE), 0);
             if !resource.is_invalid() {
@@ -124,7 +125,7 @@ fn make_resource(group: HGROUP, name: &HSTRING) -> Result<(), Failure> {
     }
 }
 
-/// The names of all items, each read into a buffer of the caller that grows where it has to.
+/// Returns the names of all items. Each is read into a buffer that grows as needed.
 fn read(
     mut next: impl FnMut(u32, *mut u64, &mut u32) -> u32,
     name: impl Fn(*const u64) -> PWSTR,
@@ -134,7 +135,7 @@ fn read(
     loop {
         let mut bytes = (room.len() * 8) as u32;
         match next(names.len() as u32, room.as_mut_ptr(), &mut bytes) {
-            // SAFETY: the text is in the buffer.
+            // SAFETY: the string points into the buffer.
             0 => names.push(unsafe { name(room.as_ptr()).to_string() }?),
             code if code == ERROR_MORE_DATA.0 => room.resize((bytes as usize).div_ceil(8), 0),
             code if code == ERROR_NO_MORE_ITEMS.0 => return Ok(names),
@@ -144,7 +145,7 @@ fn read(
 }
 
 fn cluster_items(cluster: HCLUSTER) -> Result<Vec<String>, Failure> {
-    // SAFETY: the buffer is as long as is said.
+    // SAFETY: the buffer has the stated length.
     unsafe {
         let opened = ClusterOpenEnumEx(cluster, CLUSTER_ENUM_RESOURCE.0.cast_unsigned(), None);
         if opened.is_invalid() {
@@ -160,7 +161,7 @@ fn cluster_items(cluster: HCLUSTER) -> Result<Vec<String>, Failure> {
 fn resource_items(cluster: HCLUSTER) -> Result<Vec<String>, Failure> {
     let properties: Vec<u16> = PROPERTIES.encode_utf16().collect();
     let (list, bytes) = (PCWSTR(properties.as_ptr()), properties.len() as u32 * 2);
-    // SAFETY: the buffer and the list are as long as is said.
+    // SAFETY: the buffer and the list have the stated lengths.
     unsafe {
         let opened = ClusterResourceOpenEnumEx(cluster, list, bytes, PCWSTR::null(), 0, 0);
         if opened.is_invalid() {
@@ -174,7 +175,7 @@ fn resource_items(cluster: HCLUSTER) -> Result<Vec<String>, Failure> {
 }
 
 fn cluster_names(cluster: HCLUSTER) -> Result<Vec<String>, Failure> {
-    // SAFETY: the buffer is as long as is said.
+    // SAFETY: the buffer has the stated length.
     unsafe {
         let opened = ClusterOpenEnum(cluster, CLUSTER_ENUM_RESOURCE.0.cast_unsigned());
         if opened.is_invalid() {
@@ -184,7 +185,7 @@ fn cluster_names(cluster: HCLUSTER) -> Result<Vec<String>, Failure> {
             let (mut kind, name) = (0, PWSTR(room.cast()));
             let mut characters = *bytes / 2;
             let code = ClusterEnum(opened, index, &raw mut kind, name, &raw mut characters);
-            // With its end mark.
+            // Include the terminating NUL.
             *bytes = (characters + 1) * 2;
             code
         };

@@ -1,4 +1,4 @@
-//! The C interface under load: states, notification ports, enumerations. See README.md.
+//! Benchmarks the C interface: state queries, notification ports and enumerations. See README.md.
 
 mod cluster;
 mod enumerate;
@@ -20,25 +20,25 @@ enum Part {
 
 #[derive(Parser)]
 struct Arguments {
-    /// How often each measurement is repeated; the median counts.
+    /// Number of times to repeat each measurement; the median is reported.
     #[arg(long, default_value_t = 5)]
     rounds: usize,
-    /// Only this one.
+    /// Run only this part.
     #[arg(long, value_enum)]
     part: Option<Part>,
-    /// How many questions for states are asked in each round.
+    /// Number of state queries per round.
     #[arg(long, default_value_t = 200_000)]
     calls: usize,
-    /// How many notification ports there are.
+    /// Number of notification ports.
     #[arg(long, default_value_t = 64)]
     ports: usize,
-    /// How many changes of states they see in each round.
+    /// Number of state changes that each port receives per round.
     #[arg(long, default_value_t = 10_000)]
     changes: usize,
-    /// Over how many connections.
+    /// Numbers of connections to spread the ports over.
     #[arg(long, value_delimiter = ',', default_values_t = [1, 64])]
     connections: Vec<usize>,
-    /// How many resources are enumerated, one size after the other; in ascending order.
+    /// Numbers of resources to enumerate, in ascending order.
     #[arg(long, value_delimiter = ',', default_values_t = [1_000, 10_000, 100_000])]
     resources: Vec<usize>,
     #[arg(long, default_value = "../../target/release/quorate")]

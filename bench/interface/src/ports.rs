@@ -1,4 +1,4 @@
-//! Many notification ports beside each other, while the states of resources change.
+//! Benchmarks many concurrent notification ports while resources change state.
 
 use crate::cluster::{Cluster, Failure, TYPE, done, last_error};
 use crate::report::{Demand, Results};
@@ -11,12 +11,13 @@ const NO_PORT: HCHANGE = HCHANGE(-1);
 const RESOURCE: u32 = 3;
 const RESOURCE_STATE: i64 = 4;
 const RESOURCES: usize = 50;
-/// OnlinePending, Online, OfflinePending, Offline.
+/// The cycle of states: OnlinePending, Online, OfflinePending, Offline.
 const TURN: [i32; 4] = [129, 2, 130, 3];
-/// The longest that a port waits for the next change.
+/// Timeout for the next notification on a port.
 const PATIENCE_MS: u32 = 60_000;
 
-/// Every port has to see each change once, in the order in which it happened: all of them the same, and each resource's in turn.
+/// Measures delivery, and checks that every port sees each change exactly once, that all see the same order, and that
+/// each resource follows the cycle.
 pub fn measure(
     cluster: &Cluster,
     rounds: usize,
@@ -45,7 +46,7 @@ pub fn measure(
         let name = format!("{} ports of {connections} connections, {changes} state changes", ports.len());
         results.add(&format!("{name}: all seen by all, in order"), "s", Demand::None, seconds);
         for port in ports {
-            // SAFETY: it is open.
+            // SAFETY: the port is open.
             let _ = unsafe { CloseClusterNotifyPort(port) };
         }
     }
@@ -53,7 +54,7 @@ pub fn measure(
 }
 
 fn make_resources(cluster: HCLUSTER) -> Result<Vec<HRESOURCE>, Failure> {
-    // SAFETY: names are texts, lists are as long as is said.
+    // SAFETY: the names are valid strings and the lists have the stated lengths.
     unsafe {
         let group = CreateClusterGroup(cluster, w!("Told"));
         if group.is_invalid() {
@@ -75,7 +76,7 @@ fn make_resources(cluster: HCLUSTER) -> Result<Vec<HRESOURCE>, Failure> {
     }
 }
 
-/// A property list: what the resources run.
+/// Builds a property list that sets the command line of the resources.
 fn command_line() -> Vec<u8> {
     let text = |text: &str| text.encode_utf16().chain([0]).flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
     let mut list = 1_u32.to_le_bytes().to_vec();
@@ -91,12 +92,12 @@ fn command_line() -> Vec<u8> {
 
 fn open_port(cluster: HCLUSTER) -> Result<HCHANGE, Failure> {
     let filter = NOTIFY_FILTER_AND_TYPE { dwObjectType: RESOURCE, FilterFlags: RESOURCE_STATE };
-    // SAFETY: one filter.
+    // SAFETY: the pointer refers to one filter, as the count states.
     let port = unsafe { CreateClusterNotifyPortV2(NO_PORT, cluster, &raw const filter, 1, 1) };
     if port.is_invalid() { Err(last_error("a port")) } else { Ok(port) }
 }
 
-/// Brings all resources online and offline again, so many times.
+/// Brings all resources online and offline again, `turns` times.
 fn turn(resources: &[HRESOURCE], turns: usize) -> Result<(), Failure> {
     for _ in 0..turns {
         // SAFETY: the handles are open.
@@ -123,11 +124,11 @@ fn wait_for(resources: &[HRESOURCE], state: CLUSTER_RESOURCE_STATE) {
     }
 }
 
-/// Name and new state.
+/// Waits for the next notification, and returns the resource's name and new state.
 fn next(port: HCHANGE) -> Result<(String, i32), Failure> {
     let (mut key, mut told) = (0, NOTIFY_FILTER_AND_TYPE::default());
     let (mut name, mut name_length, mut buffer, mut bytes) = ([0_u16; 64], 64, [0_u8; 64], 64);
-    // SAFETY: buffers are as long as is said.
+    // SAFETY: the buffers have the stated lengths.
     let code = unsafe {
         GetClusterNotifyV2(
             port,

@@ -1,4 +1,4 @@
-//! Medians with the lowest and the highest round.
+//! Formats the results: the median, lowest and highest of the rounds.
 
 #[derive(Clone, Copy)]
 pub enum Demand {

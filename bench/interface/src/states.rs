@@ -1,4 +1,4 @@
-//! States on open handles, from one thread.
+//! Benchmarks state queries on open handles, from one thread.
 
 use crate::cluster::{Cluster, Failure, TYPE, last_error};
 use crate::report::{Demand, Results};
@@ -6,12 +6,12 @@ use std::time::{Duration, Instant};
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, w};
 
-/// Before it is measured.
+/// Number of calls before the measurement starts.
 const WARM_UP: usize = 2_000;
 
 pub fn measure(cluster: &Cluster, rounds: usize, calls: usize, results: &mut Results) -> Result<(), Failure> {
     let cluster = cluster.open()?;
-    // SAFETY: names are texts, handles are open.
+    // SAFETY: the names are valid strings and the handles are open.
     unsafe {
         let group = CreateClusterGroup(cluster, w!("Asked"));
         let resource = CreateClusterResource(group, w!("Asked Application"), &HSTRING::from(TYPE), 0);

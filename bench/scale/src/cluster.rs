@@ -1,4 +1,5 @@
-//! Three services on loopback: made by `quorate dev`, and then started and killed one by one.
+//! A cluster of three services on loopback. `quorate dev` creates it; after that, nodes are started and killed
+//! individually.
 
 use client::{Client, Consistency, Endpoint, LocalStatus};
 use rustix::process::{Pid, Signal, kill_process};
@@ -20,7 +21,7 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Agents are looked for in its folder, below `ocf`.
+    /// Creates and starts the cluster. Its services look for OCF agents in the subdirectory `ocf`.
     pub async fn start(binary: &Path, folder: &Path) -> Result<Cluster, Failure> {
         let binary = binary.canonicalize().map_err(|error| format!("{}: {error}", binary.display()))?;
         std::fs::create_dir_all(folder)?;
@@ -57,7 +58,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// SIGKILL. Its resource host lets go by itself.
+    /// Kills the node's service with SIGKILL. Its resource host releases the resources by itself.
     pub fn kill_node(&mut self, node: usize) -> Result<(), Failure> {
         if let Some(mut service) = self.services[node].take() {
             service.kill()?;
@@ -74,7 +75,7 @@ impl Cluster {
         Ok(Client::connect(&self.endpoint(node)).await?.with_request_timeout(LIMIT))
     }
 
-    /// What the service of a node knows, once it answers and `is_enough`.
+    /// Waits until the node's service responds with a status that satisfies `is_enough`, and returns that status.
     pub async fn wait_for(
         &self,
         node: usize,
@@ -108,7 +109,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Bytes of a node's log and snapshots.
+    /// Returns the size in bytes of a node's log and snapshots.
     pub fn disk_bytes(&self, node: usize) -> Result<u64, Failure> {
         fn below(path: &Path) -> std::io::Result<u64> {
             std::fs::read_dir(path)?.try_fold(0, |sum, entry| {
@@ -122,13 +123,13 @@ impl Cluster {
 }
 
 impl Drop for Cluster {
-    /// In order, so that nothing is left of what the hosts ran.
+    /// Shuts down gracefully, so that no process of the resource hosts is left behind.
     fn drop(&mut self) {
         for service in self.services.iter().flatten() {
             signal(service, Signal::TERM);
         }
         for service in self.services.iter_mut().flatten() {
-            // It has ended, or will; there is nobody to tell.
+            // The process has exited or is about to, and there is nowhere to report an error.
             let _ = service.wait();
         }
     }

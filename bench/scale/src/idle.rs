@@ -1,4 +1,4 @@
-//! What a node costs on which nothing happens but the health checks of its resources.
+//! Measures the CPU and memory use of a node that does nothing but the health checks of its resources.
 
 use crate::cluster::{Cluster, Failure};
 use crate::report::Results;
@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 const RESOURCES_IN_A_GROUP: usize = 10;
 const ONLINE_LIMIT: Duration = Duration::from_secs(120);
 
-/// As small as a check can be, so that what is measured is Quorate.
+/// The cheapest possible check, so that only Quorate's overhead is measured.
 const SCRIPT: &str = "#!/bin/sh\nexit 0\n";
 const AGENT: &str = r#"#!/bin/sh
 case $1 in
@@ -51,14 +51,14 @@ fn application() -> Kind {
     }
 }
 
-/// Generic Applications alone, which need no checks.
+/// Measures a node with only Generic Applications, which need no checks.
 pub async fn applications(cluster: &Cluster, arguments: &Arguments, results: &mut Results) -> Result<(), Failure> {
     bring_online(cluster, arguments.resources, &[application()]).await?;
     let demanded = Demanded { service: Some(1.0), both: None, memory_mb: Some(60.0) };
     watch(cluster, arguments, "idle", &demanded, results).await
 }
 
-/// As many of each type, with the intervals that it has by default.
+/// Measures a node with equally many resources of each type, at their default check intervals.
 pub async fn mixed(cluster: &Cluster, arguments: &Arguments, results: &mut Results) -> Result<(), Failure> {
     let (script, agents) = (cluster.folder.join("check"), cluster.folder.join("ocf/resource.d/bench"));
     std::fs::create_dir_all(&agents)?;
@@ -108,10 +108,10 @@ async fn create(client: &Client, group: &str, name: &str, kind: &Kind) -> Result
     Ok(())
 }
 
-/// Shares of a core in per cent, and memory.
+/// Limits for CPU use, in percent of one core, and for memory.
 struct Demanded {
     service: Option<f64>,
-    /// Of service and resource host together.
+    /// Limit for the service and the resource host together.
     both: Option<f64>,
     memory_mb: Option<f64>,
 }
@@ -157,7 +157,7 @@ async fn watch(
     Ok(())
 }
 
-/// Makes the measured node the leader, which has the most to do.
+/// Makes the measured node the leader, which is the busiest role.
 async fn lead(cluster: &Cluster, service: u32) -> Result<(), Failure> {
     let client = cluster.client(MEASURED).await?;
     let measured = client.nodes().await?.into_iter().find(|node| node.pid == service).ok_or("no such node")?;

@@ -1,4 +1,5 @@
-//! What size costs: an idle node with many resources, a node that was away for long, a large database. See README.md.
+//! Benchmarks scale: an idle node with many resources, catch-up after a long absence, and a large database. See
+//! README.md.
 
 mod cluster;
 mod idle;
@@ -26,33 +27,33 @@ enum Part {
 
 #[derive(Parser)]
 struct Arguments {
-    /// How often each measurement is repeated; the median counts.
+    /// Number of times to repeat each measurement; the median is reported.
     #[arg(long, default_value_t = 5)]
     rounds: usize,
-    /// Only this one.
+    /// Run only this part.
     #[arg(long, value_enum)]
     part: Option<Part>,
-    /// How many Generic Applications the idle node has.
+    /// Number of Generic Applications on the idle node.
     #[arg(long, default_value_t = 100)]
     resources: usize,
-    /// How many resources of several types it has.
+    /// Number of resources of mixed types on the idle node.
     #[arg(long, default_value_t = 1_000)]
     mixed_resources: usize,
-    /// How long the idle service is watched in each round.
+    /// Time for which the idle service is observed in each round.
     #[arg(long, default_value_t = 20)]
     seconds: u64,
-    /// How many commands the absent node misses.
+    /// Number of commands that the absent node misses.
     #[arg(long, default_value_t = 100_000)]
     commands: usize,
-    /// How many values of 64 bytes the large database has.
+    /// Number of 64-byte values in the large database.
     #[arg(long, default_value_t = 1 << 20)]
     values: usize,
-    /// How many commands of all kinds the soak takes.
+    /// Number of mixed commands in the soak test.
     #[arg(long, default_value_t = 100_000)]
     mixed: usize,
     #[arg(long, default_value = "../../target/release/quorate")]
     quorate: PathBuf,
-    /// Where the clusters are made and left, with their logs; a temporary folder without it.
+    /// Directory in which the clusters and their logs are created and kept. Defaults to a temporary directory.
     #[arg(long)]
     folder: Option<PathBuf>,
 }
@@ -60,7 +61,7 @@ struct Arguments {
 const VALUE_BYTES: usize = 64;
 const VALUES_IN_A_KEY: usize = 1_000;
 const CLIENTS: usize = 256;
-/// The node that is measured; another one is asked for the rest.
+/// Index of the measured node. All other requests go to another node.
 const MEASURED: usize = NODES - 1;
 
 #[tokio::main]
@@ -114,7 +115,7 @@ async fn catch_up(cluster: &mut Cluster, arguments: &Arguments, results: &mut Re
     Ok(())
 }
 
-/// Values of 64 bytes, each a command of its own, from many clients at once.
+/// Writes 64-byte values from many concurrent clients, one command per value.
 async fn write(client: &Client, commands: usize) -> Result<(), Failure> {
     let mut clients = JoinSet::new();
     for first in 0..CLIENTS {

@@ -1,10 +1,10 @@
-//! What a process costs, as the kernel counts it.
+//! Reads the CPU and memory use of processes from `/proc`.
 
 use std::time::Duration;
 
 #[derive(Clone, Copy)]
 pub struct Memory {
-    /// With the pages of the program itself.
+    /// Resident set size, including the pages of the executable.
     pub resident_mb: f64,
     pub anonymous_mb: f64,
 }
@@ -18,12 +18,12 @@ pub fn memory(pid: u32) -> Option<Memory> {
     Some(Memory { resident_mb: mb("VmRSS:")?, anonymous_mb: mb("RssAnon:")? })
 }
 
-/// Time on a processor, also of threads that have ended.
+/// Returns the process's CPU time, including threads that have exited.
 pub fn cpu_time(pid: u32) -> Option<Duration> {
     times(pid).map(|[own, _]| own)
 }
 
-/// The child of this process that was started with this argument.
+/// Returns the child of `pid` whose first argument is `argument`.
 pub fn child_with_argument(pid: u32, argument: &str) -> Option<u32> {
     children(pid)?.into_iter().find(|child| {
         let line = std::fs::read(format!("/proc/{child}/cmdline")).unwrap_or_default();
@@ -36,22 +36,24 @@ fn children(pid: u32) -> Option<Vec<u32>> {
     Some(list.split_whitespace().filter_map(|child| child.parse().ok()).collect())
 }
 
-/// Time on a processor of the children of this process that run, but for one; and of all that has ended below it.
+/// Returns the CPU time of the running children of `pid` except `but`, and that of all its descendants that have
+/// exited.
 pub fn cpu_time_below(pid: u32, but: u32) -> Option<(Duration, Duration)> {
     let [_, ended] = times(pid)?;
     let running: Vec<u32> = children(pid)?.into_iter().filter(|child| *child != but).collect();
-    // One that ends now is missed until its parent has reaped it.
+    // A process that has just exited is missed until its parent reaps it.
     let reaped = running.iter().filter_map(|child| times(*child)).map(|[_, reaped]| reaped).sum::<Duration>();
     Some((running.into_iter().filter_map(time_of_one_thread).sum(), ended + reaped))
 }
 
-/// Finer than [`times`], which would round a hundred processes down a hundred times.
+/// Returns the CPU time of a single-threaded process. More precise than [`times`], whose rounding error would add up
+/// over a hundred processes.
 fn time_of_one_thread(pid: u32) -> Option<Duration> {
     let text = std::fs::read_to_string(format!("/proc/{pid}/schedstat")).ok()?;
     text.split_whitespace().next()?.parse().ok().map(Duration::from_nanos)
 }
 
-/// Of the process itself, and of its children that have ended (`proc_pid_stat(5)`).
+/// Returns the CPU time of the process and that of its reaped children (`proc_pid_stat(5)`).
 fn times(pid: u32) -> Option<[Duration; 2]> {
     const TICK: Duration = Duration::from_millis(10);
     let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;

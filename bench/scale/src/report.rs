@@ -1,4 +1,4 @@
-//! Medians with the lowest and the highest round.
+//! Formats the results: the median, lowest and highest of the rounds.
 
 #[derive(Default)]
 pub struct Results(Vec<Line>);
@@ -11,7 +11,7 @@ struct Line {
 }
 
 impl Results {
-    /// `demanded`: what it has to stay below.
+    /// Records one measurement. `demanded` is the limit that the median must stay below.
     pub fn add(&mut self, what: &str, unit: &'static str, demanded: Option<f64>, measured: f64) {
         eprintln!("{what}: {measured:.2} {unit}");
         match self.0.iter_mut().find(|line| line.what == what) {

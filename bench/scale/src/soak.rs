@@ -1,4 +1,4 @@
-//! What stays in memory after commands of every kind that leave nothing behind.
+//! Soak test: looks for memory growth under a mix of commands that add no lasting state.
 
 use crate::cluster::{Cluster, Failure, NODES};
 use crate::report::Results;
@@ -9,12 +9,12 @@ use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 
 const CLIENTS: usize = 8;
-/// Of so many commands of a client one moves its group, and one restarts its resource.
+/// Length of a client's command cycle. In each cycle, one command moves its group and one restarts its resource.
 const ROUND: usize = 50;
 const SAMPLES: usize = 10;
 
-/// Runs so many commands, and looks at the memory of each service after every tenth of them. What is remembered of requests for some minutes
-/// grows first; then nothing may.
+/// Runs `commands` commands, and samples the memory of each service after every tenth of them. Memory grows at first,
+/// because requests are remembered for some minutes; after that it must stay flat.
 pub async fn soak(cluster: &Cluster, commands: usize, results: &mut Results) -> Result<(), Failure> {
     let client = cluster.client(0).await?;
     client.create_key("Soak").await?;

@@ -1,5 +1,5 @@
-//! Alerts: which events are reported, and how. Each is a key below [`ALERTS`], which the commands of the database write; here
-//! it is typed, for clients and for the service that tells.
+//! Alerts: which events are reported, and how. Each alert is a key below [`ALERTS`], written with ordinary registry
+//! commands. This module is the typed view of such a key, for clients and for the service that delivers alerts.
 
 mod choice;
 mod delivery;
@@ -11,23 +11,25 @@ use crate::command::BatchStep;
 use model::hive::join;
 use model::{ObjectKind, Value, fold, name};
 
-/// What is told, by the names of the alerts.
+/// Key with the definitions of the alerts, one subkey per alert name.
 pub const ALERTS: &str = "Alerts";
-/// What was told, by the same names. Apart, so that a restored configuration tells nothing again.
+/// Key with the delivery state, one subkey per alert name. Separate from [`ALERTS`], so that restoring a configuration
+/// does not send old events again.
 pub const DELIVERIES: &str = "AlertDeliveries";
 
-/// Of a key below [`DELIVERIES`]: the sequence number of the last event that was told, or given up.
+/// Value of a key below [`DELIVERIES`]: the sequence number of the last event that was delivered or given up on.
 pub const TOLD: &str = "Told";
-/// The newest deliveries, oldest first.
+/// Value of a key below [`DELIVERIES`]: the most recent deliveries, oldest first.
 pub const LOG: &str = "Log";
-/// A test of the alert is wanted; the caller waits until this value is gone.
+/// Value that requests a test message. The caller waits until the service has deleted it.
 pub const TEST: &str = "Test";
-/// Of [`DELIVERIES`] itself: the incarnation of the service that tells. Another one waits until it has finished.
+/// Value of [`DELIVERIES`] itself: the incarnation of the service that is delivering alerts. Any other service waits
+/// until that one has finished.
 pub const SENDER: &str = "Teller";
 
-/// Deliveries that are remembered of each alert.
+/// Maximum number of deliveries in the log of one alert.
 pub const DELIVERY_LOG_MAX: usize = 50;
-/// Within [`WINDOW_MS`], by default.
+/// Default for the maximum number of deliveries within [`WINDOW_MS`].
 pub const DEFAULT_RATE_LIMIT: u32 = 10;
 pub const WINDOW_MS: u64 = 600_000;
 
@@ -47,31 +49,34 @@ const MAIL: &str = "Mail";
 pub struct Alert {
     pub name: String,
     pub enabled: bool,
-    /// Any of these.
+    /// An event triggers the alert if it matches any of these.
     pub on: Vec<Choice>,
-    /// Only events about one of these; empty for all.
+    /// Restricts the alert to events about these objects; empty for all objects.
     pub about: Vec<About>,
-    /// Deliveries within [`WINDOW_MS`].
+    /// Rate limit: the maximum number of deliveries within [`WINDOW_MS`].
     pub at_most: u32,
     pub way: Way,
 }
 
-/// An object, by its id, so that it may be renamed. What happens to a group happens to its resources.
+/// An object that an alert is restricted to. Identified by id, so that it can be renamed. A group includes its
+/// resources.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct About {
     pub kind: ObjectKind,
     pub id: String,
 }
 
-/// How an alert is delivered.
+/// Delivery method of an alert.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Way {
-    /// A line for `/bin/sh`, on the node whose service tells. An empty user is the service's own.
+    /// Runs a command line with `/bin/sh` on the node that delivers alerts. An empty `user` means the user of the
+    /// service.
     Command {
         line: String,
         user: String,
     },
-    /// URL and secret are sealed by the cluster ([`crate::sealed`]); `host` is the part of the URL that is no secret.
+    /// Calls a webhook. The cluster encrypts `url` and `secret` ([`crate::sealed`]); `host` is the part of the URL that
+    /// may be shown.
     Webhook {
         url: String,
         host: String,
@@ -84,7 +89,7 @@ pub enum Way {
 }
 
 impl Way {
-    /// Why an alert cannot be delivered so.
+    /// Validates the delivery method. The error says why it cannot be used.
     pub fn check(&self) -> Result<(), String> {
         match self {
             Way::Command { line, .. } if line.trim().is_empty() || line.contains('\0') => {
@@ -106,7 +111,7 @@ impl Way {
     }
 }
 
-/// The part of a URL that is no secret: the rest may give access.
+/// Returns the scheme and host of a URL. Only these may be shown, because the rest can contain credentials.
 pub fn host_of(url: &str) -> Result<String, String> {
     let invalid = || format!("{:?} is not a URL that begins with http:// or https://", name::shorten(url));
     let (scheme, rest) = url.split_once("://").ok_or_else(invalid)?;
@@ -120,31 +125,33 @@ pub fn host_of(url: &str) -> Result<String, String> {
     }
 }
 
-/// One that a program for mail does not take for an option or for several.
+/// Returns whether `address` is safe to pass to a mail program, which must not read it as an option or as several
+/// addresses.
 fn is_mail_address(address: &str) -> bool {
     let is_forbidden = |c: char| c.is_whitespace() || c.is_control() || ",;<>()\"".contains(c);
     !address.is_empty() && !address.starts_with('-') && !address.contains(is_forbidden)
 }
 
-/// Of the health fault that says that an alert was not delivered.
+/// Provider of the health fault that reports a failed delivery.
 pub const FAULT_PROVIDER: &str = "quorate alerts";
 
 pub fn fault_id(name: &str) -> String {
     format!("alert {}", name::truncate(name, 100))
 }
 
-/// The key of an alert.
+/// Returns the path of the key that defines an alert.
 pub fn path(name: &str) -> String {
     join(ALERTS, name)
 }
 
-/// The key of what it has told.
+/// Returns the path of the key with an alert's delivery state.
 pub fn deliveries_path(name: &str) -> String {
     join(DELIVERIES, name)
 }
 
 impl Alert {
-    /// What the values of its key say, or what is wrong with them: any user who may change the database may have written them.
+    /// Parses and validates an alert from the values of its key. Any user who may change the database can have written
+    /// them.
     pub fn read(name: &str, values: impl Fn(&str) -> Option<Value>) -> Result<Alert, String> {
         let text = |name: &str| match values(name) {
             Some(Value::Sz(text) | Value::ExpandSz(text)) => text,
@@ -177,7 +184,7 @@ impl Alert {
         })
     }
 
-    /// What makes its key say the same, when that is the current one.
+    /// Returns the batch steps that write this alert to the batch's current key.
     pub fn steps(&self) -> Vec<BatchStep> {
         let (mut command, mut user, mut url, mut at, mut sealed, mut only, mut mail) = Default::default();
         match &self.way {
@@ -236,7 +243,7 @@ mod tests {
         Alert { name: "ops".into(), enabled: true, on, about, at_most: 3, way }
     }
 
-    /// As a key has it after the steps.
+    /// Parses the alert from the values that these steps set.
     fn read(steps: &[BatchStep]) -> Result<Alert, String> {
         let value = |wanted: &str| {
             steps.iter().find_map(|step| match step {

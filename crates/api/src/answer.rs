@@ -1,20 +1,20 @@
-//! What a client is told: what became of its request, and what has changed.
+//! Replies to requests, and notifications about changes.
 
 use model::Value;
 
 pub use model::ObjectKind;
 
-/// An accepted request.
+/// Outcome of an accepted request.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Reply {
     Done,
-    /// ERROR_IO_PENDING: accepted, goes on (policies 2).
+    /// ERROR_IO_PENDING: the operation was accepted and is still in progress (policies 2).
     Pending,
     /// ERROR_RESOURCE_PROPERTIES_STORED: stored, effective after the resource restarts.
     Stored,
 }
 
-/// Something changed: exactly one of the V2 filter flags of its kind.
+/// Notification about one change. `flag` is exactly one of the V2 filter flags of the object type.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Notification {
     /// CLUSTER_OBJECT_TYPE number.
@@ -27,8 +27,8 @@ pub struct Notification {
     pub buffer: Vec<u8>,
 }
 
-/// A batch as it is told about one key: paths are relative to it, values are of the key that the last record named, at first of
-/// that key itself.
+/// One record of a batch notification for a watched key. Paths are relative to that key. A value belongs to the key
+/// that the last key record named, initially the watched key itself.
 #[derive(Clone, PartialEq, Debug)]
 pub enum BatchRecord {
     CreateKey {
@@ -37,7 +37,7 @@ pub enum BatchRecord {
     DeleteKey {
         path: String,
     },
-    /// What the value was that the next record puts an end to.
+    /// Previous content of the value that the next record overwrites or deletes.
     ValueDeleted {
         name: String,
         value: Value,

@@ -1,13 +1,13 @@
-//! What a client may ask a cluster to change.
+//! Commands with which clients change a cluster.
 //!
-//! An object is named by its name or its id (a node, a group, a resource), resolved where the command takes effect, so that a name means
-//! the same object on every node.
+//! A node, group or resource is identified by its name or its id. Names are resolved when the command is applied, so
+//! that they mean the same object on every node.
 
 use crate::keys::{self, PathKind};
 use bytes::Bytes;
 use model::{FaultDomainId, GroupId, GroupSetId, Guid, NodeId, ResourceId, Value};
 
-/// One request. The change of members, which also concerns the voters, has its own call.
+/// A client request. Membership changes also affect the voters, so they have a separate call.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Command {
     Registry(RegistryCommand),
@@ -20,23 +20,25 @@ pub enum Command {
     Affinity(AffinityCommand),
     FaultDomain(FaultDomainCommand),
     Network(NetworkCommand),
-    /// From functional level 2 on.
+    /// Requires functional level 2.
     Transaction(Transaction),
 }
 
-/// Changes of the configuration that are done together: all of them, or none when one is refused (policies 29).
+/// Configuration changes that are applied atomically: if one is refused, none takes effect (policies 29).
 #[derive(Clone, PartialEq, Debug)]
 pub struct Transaction {
     pub steps: Vec<Command>,
-    /// The number of the latest change that who asks has seen, 0 for none: it is refused when there is a later one. `None`: whatever there is.
+    /// Number of the latest change that the client has seen, 0 for none. The transaction is refused if there is a later
+    /// change. `None` skips this check.
     pub seen: Option<u64>,
 }
 
-/// Steps of one transaction that a service takes, for the reason of [`BATCH_STEPS_MAX`].
+/// Maximum number of steps in one transaction, for the same reason as [`BATCH_STEPS_MAX`].
 pub const TRANSACTION_STEPS_MAX: usize = 20_000;
 
 impl Command {
-    /// Whether it is about how the cluster is set up, and not about what runs: such a command is kept as a change.
+    /// Returns whether the command changes the configuration rather than what is running. Such commands are recorded in
+    /// the change history.
     pub fn is_configuration(&self) -> bool {
         match self {
             Command::Registry(command) => command.is_configuration(),
@@ -71,7 +73,8 @@ impl Command {
         }
     }
 
-    /// Whether a transaction can have it for a step. What is done as a whole by itself is none.
+    /// Returns whether the command may be a step of a transaction. Transactions and batches may not: they are atomic
+    /// units themselves.
     pub fn is_step(&self) -> bool {
         let is_atomic_unit = matches!(self, Command::Transaction(_) | Command::Registry(RegistryCommand::Batch { .. }));
         self.is_configuration() && !is_atomic_unit
@@ -79,12 +82,12 @@ impl Command {
 }
 
 impl RegistryCommand {
-    /// Data of applications is none.
+    /// Returns whether the command may change properties. Application data does not count as configuration.
     fn is_configuration(&self) -> bool {
         match self {
             RegistryCommand::SetValue { path, .. } | RegistryCommand::DeleteValue { path, .. } => is_property_key(path),
             RegistryCommand::Batch { root, steps } if root.is_empty() => {
-                // Values are of the key that the last step named, at first of the root.
+                // A value belongs to the key that the last key step named, initially the root.
                 let mut in_property_key = true;
                 steps.iter().any(|step| match step {
                     BatchStep::CreateKey { path } => {
@@ -103,7 +106,7 @@ impl RegistryCommand {
     }
 }
 
-/// Whether the values of a key may be properties.
+/// Returns whether the values of this key can be properties of an object.
 fn is_property_key(path: &str) -> bool {
     matches!(
         keys::classify_path(path),
@@ -127,30 +130,32 @@ pub enum RegistryCommand {
         name: String,
         value: Value,
     },
-    /// A value that is not there is no error, unless `must_exist`: then it is ERROR_FILE_NOT_FOUND.
+    /// Deletes a value. A missing value is ERROR_FILE_NOT_FOUND if `must_exist` is set, and otherwise not an error.
     DeleteValue {
         path: String,
         name: String,
         must_exist: bool,
     },
-    /// `None` returns the key to its parent's descriptor. Else these parts ([`model::security::part`]) of the descriptor that
-    /// holds for the key are replaced, and it has the result as its own.
+    /// Replaces the given `parts` ([`model::security::part`]) of the key's effective security descriptor, and stores
+    /// the result on the key. With `None`, the key inherits its parent's descriptor again.
     SetSecurity {
         path: String,
         descriptor: Option<Bytes>,
         parts: u32,
     },
-    /// All or nothing (policies 26.3 to 26.5).
+    /// Applies all steps or none (policies 26.3 to 26.5).
     Batch {
         root: String,
         steps: Vec<BatchStep>,
     },
 }
 
-/// Steps of one batch that a service takes: all nodes apply it as one entry, and nothing else goes on meanwhile.
+/// Maximum number of steps in one batch. Every node applies a batch as one log entry, and does nothing else in the
+/// meantime.
 pub const BATCH_STEPS_MAX: usize = 50_000;
 
-/// One command of a batch (CLUSTER_REG_COMMAND). Key paths are relative to the batch root; values act on the current key.
+/// One command of a batch (CLUSTER_REG_COMMAND). Key paths are relative to the batch root; values act on the current
+/// key.
 #[derive(Clone, PartialEq, Debug)]
 pub enum BatchStep {
     SetValue { name: String, value: Value },
@@ -167,14 +172,14 @@ pub enum BatchStep {
     KeyNotExists { path: String },
 }
 
-/// Which of an object's property sets.
+/// Selects the common or the private properties of an object.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum PropertyScope {
     Common,
     Private,
 }
 
-/// One change of a property; `None` returns it to its default.
+/// A change to one property. A `value` of `None` resets it to its default.
 #[derive(Clone, PartialEq, Debug)]
 pub struct PropertyChange {
     pub name: String,
@@ -196,18 +201,18 @@ pub enum ClusterCommand {
     },
     /// CLUSCTL_CLUSTER_CLEAR_UPGRADE_IN_PROGRESS (policies 18.12).
     ClearUpgrade,
-    /// One with the same id is replaced.
+    /// Adds a health fault, replacing any with the same id.
     AddHealthFault(model::health::HealthFault),
     RemoveHealthFault {
         id: String,
     },
-    /// The resource that is the witness from now on; empty for none.
+    /// Makes this resource the witness; an empty name means no witness.
     SetWitness {
         resource: String,
     },
     /// CLUSCTL_CLUSTER_SHUTDOWN: every active node stops (policies 12.35).
     Shutdown,
-    /// The cluster is over: nothing is changed any more, and every node forgets that it was one (policies 19.14).
+    /// Destroys the cluster: no further change is accepted, and every node discards its membership (policies 19.14).
     Destroy,
 }
 
@@ -231,7 +236,8 @@ pub enum NodeCommand {
     ClearQuarantine {
         node: String,
     },
-    /// An administrator says that the machine is off: nothing that the node started runs there any more (policies 22.3).
+    /// An administrator confirms that the machine is powered off, so nothing that the node started is still running
+    /// (policies 22.3).
     ConfirmOff {
         node: String,
     },
@@ -279,29 +285,29 @@ pub enum GroupCommand {
         group: String,
         flags: u32,
     },
-    /// `flags`: [`model::flags::MoveFlags`]; `parameters`: by name of a resource type (policies 10).
+    /// `flags`: [`model::flags::MoveFlags`]. `parameters` are keyed by the name of a resource type (policies 10).
     Move {
         group: String,
         node: Option<String>,
         flags: u32,
         parameters: Vec<(String, Value)>,
     },
-    /// Ends a move that is under way or queued; `flags` are 0 (policies 10).
+    /// Cancels a move that is in progress or queued. `flags` must be 0 (policies 10).
     Cancel {
         group: String,
         flags: u32,
     },
-    /// What the group waits for when it starts (policies 11).
+    /// Changes which groups and group sets must start before this group (policies 11).
     Depend {
         group: String,
         change: GroupDependency,
     },
 }
 
-/// A change of what a group depends on.
+/// A change to the dependencies of a group.
 #[derive(Clone, PartialEq, Debug)]
 pub enum GroupDependency {
-    /// The groups, as `[name] and [id]`; empty clears.
+    /// Replaces the provider groups, written as `[name] and [id]`. An empty expression clears them.
     Set {
         expression: String,
     },
@@ -349,7 +355,8 @@ pub enum ResourceCommand {
         resource: String,
         provider: String,
     },
-    /// An AND of OR sets over `[name]` or `[id]`; empty clears (policies 1).
+    /// Replaces the dependencies with an AND of OR sets over `[name]` or `[id]`. An empty expression clears them
+    /// (policies 1).
     SetDependencies {
         resource: String,
         expression: String,
@@ -376,15 +383,15 @@ pub enum ResourceCommand {
         resource: String,
         flags: u32,
     },
-    /// Offline, then back to the persistent state, which stays as it is (policies 2).
+    /// Takes the resource offline, then returns it to its persistent state, which does not change (policies 2).
     Restart {
         resource: String,
     },
-    /// The administrator declares it failed: recovery runs as if it had failed.
+    /// Marks the resource as failed, which triggers the same recovery as a real failure.
     Fail {
         resource: String,
     },
-    /// While it is on, the health of the resource does not count (policies 4.12).
+    /// Turns maintenance mode on or off. While it is on, the health of the resource is ignored (policies 4.12).
     SetMaintenance {
         resource: String,
         on: bool,
@@ -412,7 +419,7 @@ pub enum GroupSetCommand {
         set: String,
         name: String,
     },
-    /// A group is in one set at most.
+    /// Adds a group. A group belongs to at most one set.
     AddGroup {
         set: String,
         group: String,
@@ -421,7 +428,7 @@ pub enum GroupSetCommand {
         set: String,
         group: String,
     },
-    /// A set whose groups are given fault and update domains (CreateClusterAvailabilitySet).
+    /// Creates a set whose groups are assigned to fault and update domains (CreateClusterAvailabilitySet).
     CreateAvailabilitySet {
         id: GroupSetId,
         name: String,
@@ -429,14 +436,14 @@ pub enum GroupSetCommand {
         update_domains: u32,
         reserve_spare_node: bool,
     },
-    /// Into domains of an availability set, counted from 0.
+    /// Adds a group to the given domains of an availability set. Domains are numbered from 0.
     AddGroupToDomains {
         set: String,
         group: String,
         fault_domain: u32,
         update_domain: u32,
     },
-    /// On a set of another cluster; the client has checked that it is there.
+    /// Adds a dependency on a set in another cluster. The client has checked that the set exists.
     AddRemoteDependency {
         set: String,
         cluster: String,
@@ -460,14 +467,14 @@ pub enum GroupSetCommand {
         set: String,
         provider: String,
     },
-    /// The sets, as `[id] and [name]`; empty clears.
+    /// Replaces the provider sets, written as `[id] and [name]`. An empty expression clears them.
     SetDependencies {
         set: String,
         expression: String,
     },
 }
 
-/// Affinity rules are named by their names only.
+/// Commands on affinity rules, which are identified by name only.
 #[derive(Clone, PartialEq, Debug)]
 pub enum AffinityCommand {
     Create {
@@ -496,7 +503,8 @@ pub enum AffinityCommand {
     },
 }
 
-/// A fault domain is named by its name or id; a node, which is one too, by its name.
+/// Commands on fault domains, which are identified by name or id. A node is also a fault domain, identified by its
+/// name.
 #[derive(Clone, PartialEq, Debug)]
 pub enum FaultDomainCommand {
     Create {
@@ -513,7 +521,7 @@ pub enum FaultDomainCommand {
         domain: String,
         name: String,
     },
-    /// `None` takes it out of every other one.
+    /// Sets the parent fault domain; `None` leaves it without one.
     SetParent {
         domain: String,
         parent: Option<String>,

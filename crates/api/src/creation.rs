@@ -1,4 +1,5 @@
-//! Making the objects that a cluster database lacks. Everything is offline, and hangs together with nothing yet.
+//! Builds the commands that create the objects missing from a cluster database. The new objects are offline and have no
+//! dependencies yet.
 
 use crate::command::{
     AffinityCommand, Command, FaultDomainCommand, GroupCommand, GroupSetCommand, ResourceCommand, ResourceTypeCommand,
@@ -9,17 +10,17 @@ use model::hive::Key;
 use model::{Guid, Hive, NodeId, Value};
 use std::str::FromStr;
 
-/// Of groups with no special purpose.
+/// Group type of groups with no special purpose.
 const GENERIC: u32 = 9_999;
 
-/// The commands that make what the present hive lacks, affinity rules with their groups at the end. Groups begin on `owner`. `new_id`: for
-/// affinity rules, whose keys are names.
+/// Returns the commands that create every object that `target` has and `present` lacks. Affinity rules come last, with
+/// their groups. New groups start out on `owner`. `new_id` supplies the ids of affinity rules, whose keys are names.
 pub fn creations(present: &Hive, target: &Hive, owner: NodeId, mut new_id: impl FnMut() -> Guid) -> Vec<Command> {
     let missing =
         |class| pairs(present, target, class).into_iter().filter_map(|(now, then)| now.is_none().then_some(then));
     let mut commands = Vec::new();
     let mut domains: Vec<&Key> = missing(keys::FAULT_DOMAINS).collect();
-    // Sites hold racks, and racks chassis.
+    // Create parents first: sites, then racks, then chassis.
     domains.sort_by_key(|domain| number(domain, keys::FAULT_DOMAIN_TYPE));
     commands.extend(domains.into_iter().map(fault_domain));
     commands.extend(missing(keys::RESOURCE_TYPES).map(resource_type));
@@ -31,7 +32,7 @@ pub fn creations(present: &Hive, target: &Hive, owner: NodeId, mut new_id: impl 
     commands
 }
 
-/// The keys of these objects are their ids; they were chosen a moment ago.
+/// Parses an object's id from the name of its key. The caller has just generated these ids, so they are valid.
 fn id<T: FromStr>(key: &Key) -> T {
     key.name().parse().unwrap_or_else(|_| panic!("{} is the id of an object", key.name()))
 }

@@ -1,7 +1,7 @@
-//! Changes of the configuration: what is kept of each, and how two versions of the cluster database differ in it.
+//! Configuration history: the record of each change, and the diff between two versions of the cluster database.
 //!
-//! Configuration is what objects are and how they are set up. What runs is not, although the database remembers some of it; nor are data of
-//! applications.
+//! Configuration means the objects and their settings. It excludes application data and runtime state, although the
+//! database stores some of that state.
 
 use crate::command::PropertyScope;
 use crate::keys::{self, PARAMETERS};
@@ -9,31 +9,31 @@ use model::fold::equals;
 use model::hive::{Key, diff_subkeys, diff_values, join};
 use model::{Hive, Reason, RequestId, Requester, Value, WallTime};
 
-/// One change, as it was requested.
+/// One requested configuration change.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Change {
-    /// From 1, without gaps.
+    /// Sequence number, from 1 and without gaps.
     pub number: u64,
     pub wall: WallTime,
     pub request: Option<RequestId>,
     pub reason: Option<Reason>,
     pub requester: Option<Requester>,
-    /// Class by class, in the order of their keys.
+    /// The changed objects, ordered by class and then by key.
     pub objects: Vec<ChangedObject>,
-    /// It was larger than what is kept of one change: its objects are without their values.
+    /// The change exceeded the size limit for one record, so its objects are listed without their values.
     pub is_cut: bool,
-    /// Names of resources that ran, and take what is new when they are restarted.
+    /// Names of running resources that need a restart for the change to take effect.
     pub to_restart: Vec<String>,
 }
 
-/// What was changed of one object.
+/// The changes to one object.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ChangedObject {
-    /// Its key, as `Groups\ID`; empty for the cluster.
+    /// Path of the object's key, such as `Groups\ID`; empty for the cluster.
     pub path: String,
-    /// After the change, or the last one that it had.
+    /// Name after the change, or the last name of a deleted object.
     pub name: String,
-    /// Name of the group of a resource, where that is known; else empty.
+    /// For a resource, the name of its group if known; otherwise empty.
     pub group: String,
     pub fate: Fate,
     pub values: Vec<ChangedValue>,
@@ -50,17 +50,17 @@ pub enum Fate {
 pub struct ChangedValue {
     pub scope: PropertyScope,
     pub name: String,
-    /// `None`: there was none, which for a property is its default.
+    /// `None` if the value was not set, in which case a property has its default.
     pub before: Option<Value>,
     pub after: Option<Value>,
 }
 
-/// Values of objects that say what was last asked to run, and where: requests and failovers change them.
+/// Values that record what should run and where. Requests and failovers change them, so they are not configuration.
 pub const OPERATIONAL_VALUES: &[&str] =
     &["PersistentState", "DefaultOwner", keys::DELETING, keys::MAINTENANCE_MODE, keys::PAUSED];
 
 impl Change {
-    /// About how many bytes it takes.
+    /// Returns the approximate size in bytes.
     pub fn size(&self) -> usize {
         const OBJECT_OVERHEAD: usize = 128;
         const VALUE_OVERHEAD: usize = 64;
@@ -76,7 +76,7 @@ impl Change {
     }
 }
 
-/// In what the configuration of two versions of the database differs. Nothing is known of groups.
+/// Returns the configuration differences between two versions of the database. Leaves the `group` fields empty.
 pub fn changed_objects(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
     let mut changed: Vec<ChangedObject> =
         changed_object("", Some(before.root()), Some(after.root())).into_iter().collect();
@@ -87,7 +87,7 @@ pub fn changed_objects(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
     changed
 }
 
-/// `class` is empty for the root.
+/// Compares two versions of one object. `class` is empty for the root.
 fn changed_object(class: &str, old: Option<&Key>, new: Option<&Key>) -> Option<ChangedObject> {
     let key = new.or(old)?;
     let fate = match (old, new) {
@@ -118,7 +118,7 @@ fn changed_values(scope: PropertyScope, old: Option<&Key>, new: Option<&Key>) ->
     changes.collect()
 }
 
-/// The name of an object, whose key is in this class; the root is the cluster.
+/// Returns the name of the object that has this key in `class`. The root key is the cluster.
 pub fn name_of(class: &str, key: &Key) -> String {
     let value = match class {
         "" => keys::CLUSTER_NAME,

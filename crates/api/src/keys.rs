@@ -17,24 +17,24 @@ pub const NETWORKS: &str = "Networks";
 pub const NETWORK_INTERFACES: &str = "NetworkInterfaces";
 pub const PARAMETERS: &str = "Parameters";
 
-/// The cluster's keys in their wrapped form; changed by services alone.
+/// Key with the cluster's encryption keys in wrapped form. Only services may change it.
 pub const VAULT: &str = "Cryptography";
 pub const VAULT_NODES: &str = "Cryptography\\Nodes";
-/// The keys of the nodes' certificates.
+/// Public keys of the nodes' certificates.
 pub const VAULT_SIGNING: &str = "Cryptography\\Signing";
-/// What only members know of each node.
+/// Each node's pass: a secret that only members of the cluster know.
 pub const VAULT_PASSES: &str = "Cryptography\\Passes";
 pub const VAULT_KEYS: &str = "Cryptography\\Keys";
 pub const VAULT_GENERATION: &str = "Generation";
-/// What deleted Network Names have in the DNS still: lists by the ids of the resources.
+/// DNS records that deleted Network Name resources have left behind, as one list per resource id.
 pub const DELETED_NAMES: &str = "DeletedNames";
-/// What evictions took from owner lists, by the names of the nodes.
+/// Owner list entries that evictions removed, by node name.
 pub const EVICTED_NODES: &str = "EvictedNodes";
 
-/// Classes that this version does not have yet; their keys are kept free for them.
+/// Object classes that this version does not implement yet. Their keys are reserved.
 pub const RESERVED_CLASSES: &[&str] = &["Quorum", "Checkpoints", "Dependencies"];
 
-// The root.
+// Values of the root key.
 pub const CLUSTER_NAME: &str = "ClusterName";
 pub const CLUSTER_INSTANCE_ID: &str = "ClusterInstanceID";
 pub const CLUSTER_NAME_RESOURCE: &str = "ClusterNameResource";
@@ -44,17 +44,18 @@ pub const FUNCTIONAL_LEVEL: &str = "ClusterFunctionalLevel";
 pub const UPGRADE_VERSION: &str = "ClusterUpgradeVersion";
 /// The level was raised, and the upgrade is not yet marked as complete (policies 18.12).
 pub const UPGRADE_IN_PROGRESS: &str = "UpgradeInProgress";
-/// The cluster was destroyed, and its nodes forget it (policies 19.14).
+/// Set when the cluster was destroyed; its nodes then discard their membership (policies 19.14).
 pub const DESTROYED: &str = "Destroyed";
 pub const FIX_QUORUM: &str = "FixQuorum";
-/// The identities that the cluster had before quorum was forced. A node that still has one of them has to be added again.
+/// Identities that the cluster had before quorum was forced. A node that still has one of them must be added again.
 pub const LEFT_BEHIND: &str = "LeftBehind";
-/// The resource that is the witness, and how many places the cluster has had for one.
+/// The witness resource. `WitnessPlaces` counts the witness locations that the cluster has had.
 pub const QUORUM_RESOURCE: &str = "QuorumResource";
 pub const WITNESS_PLACES: &str = "WitnessPlaces";
-/// How long a request to the witness takes, in milliseconds, if leases have to allow for it (policies 15.2).
+/// Latency of a request to the witness in milliseconds, set if leases must allow for it (policies 15.2).
 pub const WITNESS_LATENCY: &str = "WitnessLatency";
-/// The directory of each place, by its number: a vote may be taken there although another one is chosen.
+/// Key with the directory of each witness location, by number. A vote may still be cast at one location after another
+/// has been chosen.
 pub const WITNESSES: &str = "Quorum";
 
 // Nodes.
@@ -70,7 +71,7 @@ pub const NAME: &str = "Name";
 pub const CONTAINS: &str = "Contains";
 pub const PREFERRED_OWNERS: &str = "PreferredOwners";
 pub const GROUP_TYPE: &str = "GroupType";
-/// A group that is deleted as soon as its resources have stopped (policies 19, force).
+/// Marks a group that is deleted as soon as its resources have stopped (policies 19, force).
 pub const DELETING: &str = "Deleting";
 pub const TYPE: &str = "Type";
 pub const POSSIBLE_OWNERS: &str = "PossibleOwners";
@@ -85,21 +86,21 @@ pub const CHARACTERISTICS: &str = "Characteristics";
 /// CLUS_FLAGS; bit 0 = core.
 pub const FLAGS: &str = "Flags";
 pub const FLAG_CORE: u32 = 1;
-/// Of a resource: its health does not count (policies 4.12).
+/// Marks a resource in maintenance mode, whose health is ignored (policies 4.12).
 pub const MAINTENANCE_MODE: &str = "MaintenanceMode";
 
 // Checkpoints, below the key of a resource.
-/// The names of its values are keys of the database.
+/// Subkey for registry checkpoints. Each value name is the path of a key in the database.
 pub const REGISTRY_CHECKPOINTS: &str = "RegSync";
-/// Holds a key for each file, by its path.
+/// Subkey for file checkpoints, with one key per file path.
 pub const FILE_CHECKPOINTS: &str = "FileSync";
 pub const FILE_CONTENT: &str = "Content";
 pub const FILE_MODE: &str = "Mode";
 pub const FILE_OWNER: &str = "Owner";
 pub const FILE_GROUP: &str = "Group";
-/// The node that has saved it last.
+/// The node that last saved the file.
 pub const FILE_NODE: &str = "Node";
-/// Why what is there now is not kept.
+/// Reason why the current version of the file could not be saved.
 pub const FILE_PROBLEM: &str = "Problem";
 
 // Affinity rules, fault domains.
@@ -116,37 +117,37 @@ pub const PARENT_ID: &str = "ParentId";
 pub const FAULT_DOMAIN_ID: &str = "FaultDomainId";
 
 // Networks and network interfaces.
-/// The subnet by which a network is known, `10.0.0.0/24`.
+/// The subnet that identifies a network, such as `10.0.0.0/24`.
 pub const SUBNET: &str = "Subnet";
-/// All subnets of the adapter of an interface.
+/// All subnets of an interface's adapter.
 pub const SUBNETS: &str = "Subnets";
 pub const ROLE: &str = "Role";
 pub const METRIC: &str = "Metric";
 pub const AUTO_METRIC: &str = "AutoMetric";
-/// Of an interface: the number of its node, and the GUID of its network.
+/// Node id of an interface. `Network` is the GUID of its network.
 pub const NODE: &str = "Node";
 pub const NETWORK: &str = "Network";
 pub const ADAPTER: &str = "Adapter";
 
-/// An object with a key of its own. The order is that of derivation: a resource takes its poll intervals from its type
-/// and its group from the group's list.
+/// An object with a key of its own. Variants are in the order in which objects are derived: a resource takes its poll
+/// intervals from its type, and its group from the group's list.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Object {
     Cluster,
     Node(NodeId),
-    /// By the name as created.
+    /// Identified by its name, in the case in which it was created.
     ResourceType(String),
     Group(GroupId),
     Resource(ResourceId),
     GroupSet(GroupSetId),
-    /// By the name as created.
+    /// Identified by its name, in the case in which it was created.
     AffinityRule(String),
     FaultDomain(FaultDomainId),
     Network(NetworkId),
     NetInterface(NetInterfaceId),
 }
 
-/// Its id: the name of its own key.
+/// Writes the object's id, which is the name of its key.
 impl fmt::Display for Object {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -171,7 +172,7 @@ impl Object {
         }
     }
 
-    /// The key that holds all objects of its kind.
+    /// Returns the key that contains all objects of this kind.
     fn class(&self) -> &'static str {
         match self {
             Object::Cluster => "",
@@ -187,7 +188,7 @@ impl Object {
         }
     }
 
-    /// The table of the object's common properties.
+    /// Returns the kind of object, which selects its table of common properties.
     pub fn kind(&self) -> ObjectKind {
         match self {
             Object::Cluster => ObjectKind::Cluster,
@@ -203,7 +204,7 @@ impl Object {
         }
     }
 
-    /// The key of the properties.
+    /// Returns the path of the key that stores the properties of this scope.
     pub fn properties_path(&self, scope: PropertyScope) -> String {
         match scope {
             PropertyScope::Common => self.path(),
@@ -211,7 +212,7 @@ impl Object {
         }
     }
 
-    /// The key of the private properties.
+    /// Returns the path of the key that stores the private properties.
     pub fn parameters_path(&self) -> String {
         match self {
             Object::Cluster => PARAMETERS.into(),
@@ -220,13 +221,13 @@ impl Object {
     }
 }
 
-/// What a path of the hive means to the typed objects.
+/// Classification of a hive path with respect to the cluster's objects.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum PathKind<'a> {
-    /// Data of applications: no object reads it.
+    /// Application data, which no object reads.
     Free,
     Root,
-    /// The key that holds all objects of a class, by the class's name.
+    /// The key that contains all objects of the named class.
     Class(&'static str),
     /// A key directly under a class: the key of an object, if there is one of that name.
     Object {
@@ -237,18 +238,18 @@ pub enum PathKind<'a> {
         class: &'static str,
         key: &'a str,
     },
-    /// Deeper below the key of an object: free data that goes with the object.
+    /// A key further below an object's key: application data that belongs to the object.
     Below {
         class: &'static str,
         key: &'a str,
     },
     /// The private properties of the cluster itself.
     RootParameters,
-    /// The cluster's keys.
+    /// The cluster's encryption keys.
     Vault,
 }
 
-/// Finds out what a path means. Empty parts are skipped, as a careful reader of paths would do it.
+/// Classifies a path. Empty components are ignored.
 pub fn classify_path(path: &str) -> PathKind<'_> {
     let mut parts = path.split('\\').filter(|part| !part.is_empty());
     let Some(first) = parts.next() else {
@@ -269,7 +270,7 @@ pub fn classify_path(path: &str) -> PathKind<'_> {
     }
 }
 
-/// The classes that hold objects.
+/// Top-level keys that contain objects.
 pub const CLASSES: &[&str] = &[
     NODES,
     GROUPS,

@@ -1,6 +1,6 @@
-//! What a client and a cluster speak about: what can be asked for, what is answered, and where objects are in the cluster database.
+//! Types shared by clients and the cluster: commands, replies, and the layout of objects in the cluster database.
 //!
-//! Never here: how it travels (`proto`), and what a cluster does about it (`cluster-state`).
+//! Out of scope: the wire format (`proto`) and the execution of commands (`cluster-state`).
 
 pub mod alert;
 pub mod answer;

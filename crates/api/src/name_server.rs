@@ -1,22 +1,22 @@
-//! Where the names of Network Names are registered: private properties of the cluster.
+//! DNS settings for registering Network Name resources, stored as private properties of the cluster.
 
 use model::{Value, fold};
 
-/// `HOST` or `HOST:PORT` of the server that takes updates.
+/// `HOST` or `HOST:PORT` of the server that accepts dynamic updates.
 pub const ADDRESS: &str = "DnsServer";
 pub const ZONE: &str = "DnsZone";
-/// Not set: updates are not signed.
+/// Name of the signing key. If it is not set, updates are unsigned.
 pub const KEY_NAME: &str = "DnsKeyName";
 pub const KEY_ALGORITHM: &str = "DnsKeyAlgorithm";
-/// In hexadecimal digits, encrypted for the resource `Cluster Name` ([`crate::sealed`]).
+/// Secret of the signing key in hexadecimal, encrypted for the resource `Cluster Name` ([`crate::sealed`]).
 pub const KEY_SECRET: &str = "DnsKeySecret";
-/// 1: every node has the names in its /etc/hosts, and no server is asked.
+/// If 1, every node writes the names to its /etc/hosts, and no DNS server is used.
 pub const HOSTS_FILE: &str = "NamesInHostsFile";
 
-/// All of them.
+/// All DNS properties.
 pub const PROPERTIES: [&str; 6] = [ADDRESS, ZONE, KEY_NAME, KEY_ALGORITHM, KEY_SECRET, HOSTS_FILE];
 
-/// As it is stored; empty texts for what is not set.
+/// The DNS settings as stored. Unset properties are empty strings.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct NameServer {
     pub address: String,
@@ -28,7 +28,7 @@ pub struct NameServer {
 }
 
 impl NameServer {
-    /// Of the private properties of the cluster, in whatever order.
+    /// Reads the settings from the cluster's private properties, which may be in any order.
     pub fn read<'a>(properties: impl Iterator<Item = (&'a str, &'a Value)>) -> NameServer {
         let mut read = NameServer::default();
         for (name, value) in properties {
@@ -51,7 +51,7 @@ impl NameServer {
         read
     }
 
-    /// The domain that names have which are told without one.
+    /// Returns the domain for unqualified names; empty if no DNS server is used.
     pub fn domain(&self) -> &str {
         if self.hosts_file || self.address.is_empty() { "" } else { &self.zone }
     }

@@ -1,7 +1,7 @@
-//! New ids for objects that are made again.
+//! Assigns new ids to objects that are recreated.
 //!
-//! An id stands for one life of an object: what a host reports late of the old one must not be taken for the new one. So what is
-//! made again has a new id, and everything that named the old one names the new one.
+//! An id identifies one lifetime of an object: a late report about the old object must not be applied to the new one.
+//! So a recreated object gets a new id, and every reference to it is rewritten.
 
 use crate::keys::CLASSES;
 use model::fold::{Folded, fold};
@@ -9,12 +9,12 @@ use model::hive::{Hive, HiveBuilder};
 use model::{Guid, Value};
 use std::collections::BTreeMap;
 
-/// Characters of a GUID in text.
+/// Length of a GUID in text form.
 const GUID_LENGTH: usize = 36;
-/// Where its first hyphen stands.
+/// Position of the first hyphen in a GUID.
 const FIRST_HYPHEN: usize = 8;
 
-/// The hive with new ids in place of these, wherever objects name them.
+/// Returns a copy of the hive in which each id in `old` is replaced by a new one, wherever an object refers to it.
 pub fn renumbered(hive: &Hive, old: &[String], mut new_id: impl FnMut() -> Guid) -> Hive {
     if old.is_empty() {
         return hive.clone();

@@ -1,8 +1,9 @@
-//! Texts of the cluster database that only the cluster reads: what its vault has encrypted, in hexadecimal digits.
+//! Text form of the secrets in the cluster database: encrypted by the cluster's vault, then hex-encoded with a prefix.
+//! Only the cluster can decrypt them.
 
 use model::{from_hex, to_hex};
 
-/// The key container of a resource in which its private texts are encrypted.
+/// Name of the key container with which a resource's secret properties are encrypted.
 pub const CONTAINER: &str = "Properties";
 const PREFIX: &str = "sealed:";
 
@@ -10,7 +11,7 @@ pub fn to_text(sealed: &[u8]) -> String {
     format!("{PREFIX}{}", to_hex(sealed))
 }
 
-/// `None` for a text that was not encrypted.
+/// Returns the ciphertext, or `None` if the text is not a sealed value.
 pub fn from_text(text: &str) -> Option<Vec<u8>> {
     from_hex(text.strip_prefix(PREFIX)?)
 }

@@ -1,11 +1,11 @@
-//! Reading objects as the cluster database has them.
+//! Accessors for objects as they are stored in the cluster database.
 
 use crate::keys;
 use model::hive::Key;
 use model::{Hive, Value};
 use std::collections::BTreeMap;
 
-/// A text among the values of a key; empty where there is none.
+/// Returns a string value of a key, or an empty string if there is none.
 pub fn text<'a>(key: &'a Key, name: &str) -> &'a str {
     match key.value(name) {
         Some(Value::Sz(text)) => text,
@@ -13,7 +13,7 @@ pub fn text<'a>(key: &'a Key, name: &str) -> &'a str {
     }
 }
 
-/// A list of texts among the values of a key.
+/// Returns a MULTI_SZ value of a key.
 pub fn list<'a>(key: &'a Key, name: &str) -> Option<&'a [String]> {
     match key.value(name) {
         Some(Value::MultiSz(list)) => Some(list),
@@ -28,14 +28,14 @@ pub fn number(key: &Key, name: &str) -> Option<u32> {
     }
 }
 
-/// The objects of a class in the hive that is to be reached, with what the present one has of them.
+/// Returns each object of a class in `target`, paired with its key in `present` if it exists there.
 pub fn pairs<'a>(present: &'a Hive, target: &'a Hive, class: &str) -> Vec<(Option<&'a Key>, &'a Key)> {
     let (now, then) = (present.key(class), target.key(class));
     let target_keys = then.into_iter().flat_map(Key::subkeys);
     target_keys.map(|then| (now.and_then(|now| now.subkey(then.name())), then)).collect()
 }
 
-/// The group that lists each resource, by ids.
+/// Maps the id of each resource to the id of the group that contains it.
 pub fn group_of_resources(hive: &Hive) -> BTreeMap<&str, &str> {
     let mut group_of = BTreeMap::new();
     for group in hive.key(keys::GROUPS).into_iter().flat_map(Key::subkeys) {

@@ -1,7 +1,8 @@
-//! What a program does with a cluster through the safe Rust client: makes a group with two resources, brings it online, moves it while it
-//! listens to what happens, and cleans up.
+//! A tour of the Rust client: creates a group with two resources, brings it online, moves it while watching
+//! notifications, and cleans up.
 //!
-//! Run it beside `quorate dev`: `cargo run -p quorate-client --example tour`. A test of the project runs it against three services.
+//! Start `quorate dev`, then run `cargo run -p quorate-client --example tour`. The test suite also runs this example
+//! against three services.
 
 use quorate_client::{Cluster, GroupState, Refusal, ResourceState, properties};
 use std::time::Duration;
@@ -20,7 +21,7 @@ async fn main() {
     }
 }
 
-/// Leaves the cluster as it was.
+/// Runs the tour and deletes everything that it created.
 pub async fn tour(cluster: &Cluster) -> Result<(), Refusal> {
     println!("{} has these nodes:", cluster.name().await?);
     for node in cluster.nodes().await? {
@@ -33,7 +34,7 @@ pub async fn tour(cluster: &Cluster) -> Result<(), Refusal> {
     for resource in [&store, &server] {
         resource.set_private("CommandLine", Some("sleep 1000".into())).await?;
     }
-    // The server starts when its store is there, and ends before it.
+    // The server starts after its store and stops before it.
     server.depend_on(&store).await?;
     group.set(properties::group::FAILOVER_THRESHOLD, 3_u32).await?;
     assert_eq!(group.get(properties::group::FAILOVER_THRESHOLD).await?, 3);
@@ -43,7 +44,7 @@ pub async fn tour(cluster: &Cluster) -> Result<(), Refusal> {
     group.wait_for(GroupState::Online, ONLINE_TIMEOUT).await?;
     println!("Tour is online on {}", group.owner().await?.name().await?);
 
-    // To another node, whichever the cluster chooses.
+    // Let the cluster choose the target node.
     group.move_to(None).await?;
     loop {
         let notification = notifications.next().await?;

@@ -1,15 +1,14 @@
-//! The Rust client: safe and async. The command line, the C library and the web page have no other door to a cluster.
+//! The safe, async Rust client for Quorate. The command line, the C library and the web page all reach a cluster
+//! through it.
 //!
-//! Every answer is either what was asked for or a [`model::Refusal`]: the code of WSFC, one sentence, and the
-//! command to try next. A command carries a request id, so the client may ask again after a lost connection without
-//! anything being done twice. A refusal means that nothing was done, but for one: ERROR_TIMEOUT of a change says that it is not known.
+//! Start with [`Cluster`], which leads to its [`Group`]s, [`Resource`]s and [`Node`]s. The lower-level [`Client`] has
+//! the complete API and addresses objects by name or id. An [`Endpoint`] selects the cluster to connect to.
 //!
-//! Never here: decisions, configuration of the service, text for a terminal.
+//! Errors are [`model::Refusal`]s: a WSFC error code, a one-sentence message, and the command to try next. Each command
+//! carries a request id, so the client can retry after a lost connection without executing it twice. A refusal means
+//! that nothing was changed, with one exception: ERROR_TIMEOUT from a change means that the outcome is unknown.
 //!
-//! Programs start at [`Cluster`], and go on to its [`Group`]s, [`Resource`]s and [`Node`]s. [`Client`], below it, has everything the cluster can be
-//! asked, by the names of objects.
-//!
-//! Start reading at [`Endpoint`] (which cluster), then [`Client`].
+//! Out of scope: cluster policy, configuration of the service, terminal output.
 
 mod cluster;
 mod connection;
@@ -24,7 +23,7 @@ mod request;
 mod security;
 mod storage;
 
-/// Alerts: which events are reported, and how.
+/// Alert definitions: which events are reported, and through which channel.
 pub use api::alert::{About, Alert, Choice, Delivery, Topic, Way};
 pub use cluster::Object;
 pub use cluster::name_server::{DnsKey, DnsServer};
@@ -47,19 +46,19 @@ pub use security::token::{AccessToken, AccountNames};
 pub use storage::disk::{DiskPurpose, NewDisk, find_disk};
 pub use storage::drbd::CurrentCopy;
 
-/// Where names are registered, as it is stored.
+/// The stored settings for registering network names.
 pub use api::name_server::NameServer;
-/// What refuses, and what states and values are.
+/// Controls whether drained groups fail back when a node is resumed.
 pub use model::flags::ResumeFailback;
-/// Who may do what.
+/// Access control types.
 pub use model::security::access::{
     AccessList, Change as AccessChange, Entry as AccessEntry, Kind as AccessKind, Rights,
 };
 pub use model::security::sid::{Account, Sid};
 pub use model::{GroupState, NodeState, Refusal, ResourceState, Value, Win32Code};
-/// What commands are made of.
+/// Command replies, object kinds and records of registry batches.
 pub use proto::answer::{BatchRecord, ObjectKind, Reply};
-/// What queries answer.
+/// Types for queries and their results.
 pub use proto::client::{
     AffinityRuleView, Candidate, ClusterView, Consistency, ControlResourceReply, ControlResourceRequest, EventView,
     FaultDomainView, Finding, GroupSetView, GroupView, ItemView, LocalStatus, Membership, NetworkInterfaceView,
@@ -67,17 +66,17 @@ pub use proto::client::{
     RotatedKey, Severity, StateView, WitnessView,
 };
 pub use proto::client::{Disk, DiskPath, DisksReply, FileSystem, MissingNode, Volume, VolumeOnNode, VolumesReply};
-/// What explanations and plans say.
+/// Results of explanations and plans (dry runs).
 pub use proto::client::{ExplanationView, LossView, PlanView, PlannedGroupView, PlannedResourceView, StatementView};
 pub use proto::command::Command;
 pub use proto::command::types::{BatchStep, GroupDependency, PropertyChange, PropertyScope};
-/// What is kept of a change of the configuration.
+/// Records of configuration changes.
 pub use proto::history::{Change, ChangedObject, ChangedValue, Fate};
-/// What a machine is told that becomes a node.
+/// Messages exchanged when a machine becomes a node.
 pub use proto::join::{CreatedCluster, JoinCode as ShownJoinCode, NodeAddress, NodeConfiguration};
 pub use proto::joining::JoinCode;
 
-/// CLUSTER_OBJECT_TYPE: what a notification is about.
+/// Values of CLUSTER_OBJECT_TYPE: the type of object that a notification refers to.
 pub mod object_type {
     pub const CLUSTER: u32 = 1;
     pub const GROUP: u32 = 2;

@@ -1,7 +1,7 @@
-//! The boundary between C and Rust: how a function is defined, what it returns when it fails, and the last error.
+//! The boundary between C and Rust: the `exported!` macro, the return conventions and the thread's last error.
 //!
-//! The last error is set by every failure, also of functions that return the code, because programs ask for it after those too. A
-//! success leaves it alone.
+//! Every failure sets the last error, even in functions that return the code, because programs call GetLastError after
+//! those too. Success leaves it unchanged.
 
 use client::Reply;
 use model::{Refusal, Refused, Win32Code};
@@ -20,7 +20,7 @@ pub fn set_last_error(code: u32) {
     LAST_ERROR.set(code);
 }
 
-/// Why a function failed: a Win32 code. The words of a refusal go to the trace, not to C.
+/// Error from a function of the C interface. Only the Win32 code reaches C; the message of a refusal is dropped.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Fail(pub Win32Code);
 
@@ -44,7 +44,7 @@ impl From<Refusal> for Fail {
 
 pub type Win32Result<T> = Result<T, Fail>;
 
-/// A success that has a code.
+/// A successful result that maps to a Win32 code.
 pub trait SuccessCode {
     fn code(self) -> u32;
 }
@@ -65,7 +65,7 @@ impl SuccessCode for Reply {
     }
 }
 
-/// Runs a function's body. A panic is ERROR_INTERNAL_ERROR, and goes no further.
+/// Runs a function body and sets the last error on failure. A panic is caught and becomes ERROR_INTERNAL_ERROR.
 fn run<T>(body: impl FnOnce() -> Win32Result<T>) -> Result<T, u32> {
     let result = catch_unwind(AssertUnwindSafe(body)).unwrap_or(Err(Fail(Win32Code::ERROR_INTERNAL_ERROR)));
     result.map_err(|Fail(code)| {
@@ -76,63 +76,64 @@ fn run<T>(body: impl FnOnce() -> Win32Result<T>) -> Result<T, u32> {
     })
 }
 
-/// "u32 Win32 code"
+/// Return convention: a Win32 code as a `u32`.
 pub fn code<T: SuccessCode>(body: impl FnOnce() -> Win32Result<T>) -> u32 {
     run(body).map_or_else(|code| code, SuccessCode::code)
 }
 
-/// "none (void)": a failure is in the last error alone.
+/// Return convention: void. Failure shows only in the last error.
 pub fn void(body: impl FnOnce() -> Win32Result<()>) {
     code(body);
 }
 
-/// "i32 (LONG) Win32 code"
+/// Return convention: a Win32 code as a LONG.
 pub fn long<T: SuccessCode>(body: impl FnOnce() -> Win32Result<T>) -> i32 {
     code(body).cast_signed()
 }
 
-/// "BOOL + last error", "BOOL answer"
+/// Return convention: a BOOL, FALSE on failure.
 pub fn boolean(body: impl FnOnce() -> Win32Result<bool>) -> i32 {
     run(body).map_or(0, i32::from)
 }
 
-/// "handle, null + last error"
+/// Return convention: a handle, null on failure.
 pub fn handle(body: impl FnOnce() -> Win32Result<isize>) -> isize {
     run(body).unwrap_or(0)
 }
 
-/// As [`handle`], for the kind that is a pointer to C.
+/// Like [`handle`], for handle types that are pointers in C (HKEY, HANDLE).
 pub fn key(body: impl FnOnce() -> Win32Result<isize>) -> *mut core::ffi::c_void {
     std::ptr::without_provenance_mut(handle(body).cast_unsigned())
 }
 
-/// "handle of a file, all ones + last error"
+/// Return convention: a file handle, INVALID_HANDLE_VALUE on failure.
 pub fn file(body: impl FnOnce() -> Win32Result<isize>) -> *mut core::ffi::c_void {
     std::ptr::without_provenance_mut(run(body).unwrap_or(-1).cast_unsigned())
 }
 
-/// "state enum, -1 + last error"
+/// Return convention: a state enum, -1 on failure.
 pub fn state(body: impl FnOnce() -> Win32Result<i32>) -> i32 {
     run(body).unwrap_or(-1)
 }
 
-/// "u32 count"
+/// Return convention: a count, 0 on failure.
 pub fn count(body: impl FnOnce() -> Win32Result<u32>) -> u32 {
     run(body).unwrap_or(0)
 }
 
-/// "DWORD, all ones + last error"
+/// Return convention: a DWORD, all ones on failure.
 pub fn number(body: impl FnOnce() -> Win32Result<u32>) -> u32 {
     run(body).unwrap_or(u32::MAX)
 }
 
-/// "pointer (previous handler or null)"
+/// Return convention: a pointer, null on failure.
 pub fn pointer<T>(body: impl FnOnce() -> Win32Result<*mut T>) -> *mut T {
     run(body).unwrap_or(std::ptr::null_mut())
 }
 
-/// Defines functions. After the arrow stands the convention, a function of this module, and then the type. A second name, after a
-/// bar, is that of the same function with a reason as its last argument, which reaches the record of events.
+/// Defines exported functions. The arrow is followed by the return convention (a function of this module) and the
+/// return type. A second name after `|` defines a variant that takes a reason as its last argument; the reason is
+/// recorded in the event log.
 macro_rules! exported {
     ($(
         $(#[$doc:meta])*
@@ -141,7 +142,7 @@ macro_rules! exported {
         $(#[$doc])*
         #[unsafe(no_mangle)]
         pub unsafe extern "system" fn $name($($argument: $type),*) -> $result {
-            // SAFETY: the caller keeps the promise that stands at the top of this crate.
+            // SAFETY: the caller upholds the safety contract in the crate documentation.
             #[allow(unused_unsafe, reason = "not every function has a pointer")]
             let function = move || $crate::boundary::$kind(move || unsafe { $body });
             #[cfg(feature = "call-coverage")]

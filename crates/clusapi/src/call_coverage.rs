@@ -1,4 +1,5 @@
-//! Which functions were called, and how each call ended: for the tests that ask whether every function was.
+//! Records which exported functions were called and with what results, so that tests can check that every function is
+//! covered. Also provides generated calls with minimal arguments.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,12 +11,12 @@ thread_local! {
 
 static CALLS: Mutex<BTreeMap<&str, BTreeSet<u32>>> = Mutex::new(BTreeMap::new());
 
-/// The codes that the calls of each function ended with; 0 is a success.
+/// Returns the result codes seen for each function; 0 is success.
 pub fn calls() -> BTreeMap<&'static str, BTreeSet<u32>> {
     CALLS.lock().unwrap_or_else(PoisonError::into_inner).clone()
 }
 
-/// Runs a function of the interface, and keeps how it ended. What it calls of the program may call functions in its turn.
+/// Runs an exported function and records its result. Calls may nest through the program's callbacks.
 pub(crate) fn record_call<T>(name: &'static str, function: impl FnOnce() -> T) -> T {
     let outer = FAILURE.replace(0);
     let result = function();
@@ -24,36 +25,36 @@ pub(crate) fn record_call<T>(name: &'static str, function: impl FnOnce() -> T) -
     result
 }
 
-/// The function that this thread is in has failed.
+/// Records the failure of the function that this thread is running.
 pub(crate) fn record_failure(code: u32) {
     FAILURE.set(code);
 }
 
-/// A function, and how it is called with next to nothing.
+/// A function and a call to it with minimal arguments.
 pub struct BareCall {
     pub name: &'static str,
-    /// The kinds of the handles that it takes, in their order.
+    /// The types of its handle parameters, in order.
     pub kinds: &'static [&'static str],
-    /// Calls it with null, zero and nothing in the other arguments.
+    /// Calls the function with null or zero for all other arguments.
     pub call: fn(&BareArgs<'_>),
 }
 
-/// A function, and how it is asked for one of the texts that it writes.
+/// A function and a call that requests one of its output strings.
 pub struct WritingCall {
     pub name: &'static str,
-    /// Of the text.
+    /// Name of the string's parameter.
     pub argument: &'static str,
-    /// With the buffer and its length; of other texts and data, only the length is asked for.
+    /// Calls the function with this buffer and length. For other strings and data, only the length is queried.
     pub call: fn(&BareArgs<'_>, *mut u16, *mut u32),
 }
 
-/// What a bare call is made with.
+/// The arguments for a bare call.
 pub struct BareArgs<'a> {
-    /// By kind.
+    /// Returns the handle for a handle type.
     pub handles: &'a dyn Fn(&str) -> isize,
-    /// By the argument's name: the texts that a function takes; may be null.
+    /// Returns the input string for a parameter name; may be null.
     pub texts: &'a dyn Fn(&str) -> *const u16,
-    /// The value of every number.
+    /// The value of every numeric argument.
     pub number: u32,
 }
 
@@ -67,7 +68,7 @@ impl BareArgs<'_> {
     }
 }
 
-/// Calls that WSFC would not always survive.
+/// Generated calls, some of which would crash WSFC.
 #[allow(non_snake_case, clippy::all, reason = "generated")]
 mod bare_calls {
     use super::{BareCall, WritingCall};

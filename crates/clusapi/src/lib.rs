@@ -1,23 +1,25 @@
-//! The C interface of failover clustering: every function of clusapi, resutils and ntlanman, by the names, signatures and
-//! conventions of WSFC, over the Rust client.
+//! The C interface of failover clustering: every function of clusapi, resutils and ntlanman, with the names, signatures
+//! and conventions of WSFC, implemented on the Rust client.
 //!
-//! A function here reads its arguments, has one or two calls of [`client`] made, and writes what it learned where the caller wants it.
-//! [`table`] lists all of them.
+//! A typical function reads its arguments, makes one or two calls to [`client`] and writes the results to the caller's
+//! buffers. [`table`] lists all functions.
 //!
-//! Never here: decisions, and any other door to the cluster than the client. No panic leaves a function ([`boundary`]); a handle that is
-//! null, of another kind, closed or made up is ERROR_INVALID_HANDLE ([`handle`]). The thread that calls waits ([`runtime`]); no
-//! callback is made while a lock is held.
+//! No panic escapes a function ([`boundary`]). A handle that is null, of the wrong kind, closed or forged yields
+//! ERROR_INVALID_HANDLE ([`ffi::handle`]). Calls block the calling thread ([`ffi::runtime`]), and no callback runs
+//! while a lock is held.
 //!
-//! Start reading at [`boundary`], then [`connection`].
+//! Out of scope: cluster decisions, and any access to the cluster that bypasses the client.
+//!
+//! Start reading at [`boundary`], then [`cluster::connection`].
 //!
 //! # Safety
 //!
-//! All of these functions are `unsafe` for the same reason: what a pointer points at has to be what WSFC asks for, and live as
-//! long as the call. A null pointer is always safe.
+//! All exported functions are `unsafe` for the same reason: each pointer must point to what WSFC documents for it and
+//! stay valid during the call. A null pointer is always safe.
 
 #![cfg(not(windows))]
 #![allow(clippy::missing_safety_doc, reason = "it is the same for all, and stands above")]
-// Their names are WSFC's.
+// The functions keep their WSFC names.
 #![allow(non_snake_case)]
 
 #[macro_use]

@@ -1,4 +1,4 @@
-//! Why a change is made: given by the caller, or asked of the process's handler.
+//! The reason recorded with a change: passed by the caller, or obtained from the process's reason handler.
 
 use crate::ffi::marshal;
 use crate::session::{Cluster, ScopedHandle};
@@ -8,57 +8,58 @@ use model::request::REASON_CHARS_MAX;
 use std::cell::RefCell;
 use std::sync::{Mutex, PoisonError};
 
-/// Room for what a handler writes, with the terminator.
+/// Size of the handler's buffer, including the NUL.
 const CAPACITY: u32 = REASON_CHARS_MAX as u32 + 1;
 
 thread_local! {
-    /// Of the call that this thread is making.
+    /// The reason for the current call on this thread.
     static CURRENT: RefCell<CallReason> = const { RefCell::new(CallReason::Unset) };
 }
 
-/// What is known of the reason.
+/// The reason for a call, as far as it is known.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum CallReason {
     Unset,
     Reason(Reason),
-    /// The handler is being asked: what it changes itself has no reason, or it would be asked again without end.
+    /// The handler is running. Its own changes get no reason, or it would be called recursively without end.
     InHandler,
 }
 
-/// The structure belongs to the caller, who keeps it until another one, or null, replaces it.
+/// The installed handler. The caller owns the struct and keeps it alive until it is replaced or removed.
 struct Installed(*mut CLUSAPI_REASON_HANDLER);
 
-// SAFETY: a caller that installs a handler promises that any thread may call it.
+// SAFETY: a caller that installs a handler guarantees that any thread may call it.
 unsafe impl Send for Installed {}
 
 static HANDLER: Mutex<Installed> = Mutex::new(Installed(std::ptr::null_mut()));
 
 exported! {
-    /// Installs the handler that is asked for the reason of a change when who makes it gives none. The answer is the one before it; null
-    /// takes it away. `lpSize` of the handler is in characters: on its call the room with the terminator, afterwards what it wrote without.
+    /// Installs the handler that supplies a reason for changes made without one, and returns the previous handler. Null
+    /// removes it. The handler's `lpSize` is in characters: the capacity including the NUL on entry, the length
+    /// excluding it on return.
     fn ClusapiSetReasonHandler(lphandler: *const CLUSAPI_REASON_HANDLER) -> pointer *mut CLUSAPI_REASON_HANDLER {
         let mut installed = HANDLER.lock().unwrap_or_else(PoisonError::into_inner);
         Ok(std::mem::replace(&mut installed.0, lphandler.cast_mut()))
     }
 }
 
-/// The text that a caller gives; null, blank and what is no text are no reason, which fails no call.
+/// Reads the caller's reason. Null, blank or invalid text means no reason and never fails the call.
 ///
 /// # Safety
-/// Null, or a text that ends in a NUL.
+/// `text` is null or NUL-terminated.
 pub unsafe fn read(text: PCWSTR) -> Option<Reason> {
     // SAFETY: as above.
     let text = unsafe { marshal::read_opt_str(text) }.ok().flatten()?;
     Reason::new(&text)
 }
 
-/// Makes a call whose changes have this reason.
+/// Runs `call` with this reason attached to its changes.
 pub fn with_reason<T>(reason: Option<Reason>, call: impl FnOnce() -> T) -> T {
     let _restore = set_scoped(reason.map_or(CallReason::Unset, CallReason::Reason));
     call()
 }
 
-/// The reason for a change that is about to be made; empty for none.
+/// Returns the reason for the change about to be made; empty if there is none.
 pub fn for_change(cluster: &Cluster) -> String {
     match CURRENT.with_borrow(CallReason::clone) {
         CallReason::Reason(reason) => reason.to_string(),
@@ -67,22 +68,22 @@ pub fn for_change(cluster: &Cluster) -> String {
     }
 }
 
-/// Calls the handler, if there is one, with a handle of the cluster that is closed afterwards.
+/// Calls the handler, if any, with a temporary cluster handle.
 fn call_handler(cluster: &Cluster) -> Option<String> {
     let installed = HANDLER.lock().unwrap_or_else(PoisonError::into_inner).0;
-    // SAFETY: the structure lives as long as it is installed.
+    // SAFETY: the struct lives as long as it is installed.
     let handler = unsafe { installed.as_ref() }?;
     let (parameter, function) = (handler.lpParameter, handler.pfnHandler?);
     let _restore = set_scoped(CallReason::InHandler);
     let opened = ScopedHandle::new(cluster.clone());
     let (mut buffer, mut size) = ([0_u16; CAPACITY as usize], CAPACITY);
-    // SAFETY: the buffer has as much room as is said, and the handler is of the type that was promised.
+    // SAFETY: the buffer has the given size, and the caller guarantees the handler's signature.
     let supplied = unsafe { function(parameter, opened.handle, buffer.as_mut_ptr(), &raw mut size) };
     let written = buffer.split(|unit| *unit == 0).next().unwrap_or_default();
     (supplied != 0).then(|| String::from_utf16_lossy(written))
 }
 
-/// Puts back what was said before.
+/// Restores the previous reason when dropped.
 struct RestoreGuard(CallReason);
 
 impl Drop for RestoreGuard {
@@ -112,7 +113,7 @@ mod tests {
 
     #[test]
     fn invalid_text_is_no_reason() {
-        // SAFETY: null, or ended by NUL.
+        // SAFETY: each pointer is null or a NUL-terminated string.
         unsafe {
             assert_eq!(read(std::ptr::null()), None);
             assert_eq!(read([0xD800_u16, 0].as_ptr()), None);

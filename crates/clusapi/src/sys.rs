@@ -1,4 +1,5 @@
-//! The interface as C sees it, generated from the metadata: types, constants, and for each function the type of a pointer to it.
+//! The C-side declarations, generated from the Windows metadata: types, constants, and a function pointer type for each
+//! function.
 
 #![allow(
     non_camel_case_types,
@@ -8,7 +9,7 @@
     reason = "generated, with the names of WSFC"
 )]
 
-/// A text of ASCII as a constant of WSFC: UTF-16 with a terminator.
+/// Converts an ASCII literal to a NUL-terminated UTF-16 constant.
 macro_rules! w {
     ($text:literal) => {{
         const TEXT: &[u16; $text.len() + 1] = &wide($text);
@@ -32,7 +33,7 @@ const fn wide<const N: usize>(text: &str) -> [u16; N] {
     units
 }
 
-/// A text of bytes that ends in a NUL.
+/// A NUL-terminated byte string.
 pub type PCSTR = *const u8;
 
 impl Default for GUID {

@@ -1,7 +1,7 @@
-//! Every function of WSFC, by area, and the module that has it.
+//! Lists every WSFC function by area, with the module that defines it.
 //!
-//! The line of a function here is its definition's check: the signature is compared with that of WSFC when this is compiled.
-//! `docs/functions.md` is made of this table.
+//! Each entry checks at compile time that the definition has WSFC's signature. `docs/functions.md` is generated from
+//! this table.
 
 include!(concat!(env!("OUT_DIR"), "/functions.rs"));
 
@@ -19,7 +19,7 @@ macro_rules! functions {
             $(const _: crate::sys::$function = module::$function;)*
         };)*)*
 
-        /// All areas, in the order of the page.
+        /// All areas, in the order of `docs/functions.md`.
         pub const AREAS: &[Area] = &[$(Area { name: $area, functions: &[$($(stringify!($function),)*)*] }),*];
     };
 }

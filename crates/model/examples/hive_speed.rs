@@ -1,8 +1,7 @@
-//! How fast the hive is: `cargo run --release -p model --example hive_speed`.
+//! Benchmark of the hive: `cargo run --release -p model --example hive_speed`.
 //!
-//! Prints writes per second on a tree of 100,000 keys, with and without a snapshot being taken now and then, and the
-//! time to build a hive of 64 MB of 64-byte values. Time is that of the processor, so that other programs on the machine
-//! disturb less.
+//! Prints the writes per second on a tree of 100,000 keys, with and without periodic snapshots, and the time to build a
+//! hive with 64 MB of 64-byte values. It measures CPU time, which is less sensitive to other load on the machine.
 
 use model::hive::HiveBuilder;
 use model::{Hive, Value, WallTime};
@@ -14,7 +13,7 @@ const WRITES: u32 = 2_000_000;
 
 fn main() {
     let mut hive = Hive::new(WallTime(0));
-    // In an order that has nothing to do with the tree's; 7919 is a prime, so every key is written.
+    // Use an order unrelated to that of the tree. 7919 is prime, so every key is visited.
     let keys = GROUPS * KEYS_PER_GROUP;
     let paths: Vec<String> = (0..keys).map(|n| path(n * 7919 % keys)).collect();
     for path in &paths {
@@ -28,7 +27,7 @@ fn main() {
 }
 
 fn path(n: u32) -> String {
-    // GUID-like names, as those of groups and resources.
+    // Use GUID-like names, as groups and resources have.
     let name = |n: u32| {
         let mixed = (u64::from(n) + 1).wrapping_mul(0x9E37_79B9_7F4A_7C15);
         format!("{:08x}-{:04x}-4000-8000-{mixed:012.12x}", mixed as u32, mixed >> 48)
@@ -74,7 +73,7 @@ fn build() {
     println!("{:>12} ms to walk them ({bytes} bytes)", (cpu_time() - start).as_millis());
 }
 
-/// What this thread has used so far.
+/// Returns the CPU time that this thread has used so far.
 fn cpu_time() -> Duration {
     let statistics = std::fs::read_to_string("/proc/thread-self/schedstat").expect("this is Linux");
     let nanoseconds = statistics.split(' ').next().and_then(|first| first.parse().ok());

@@ -39,7 +39,7 @@ impl fmt::Display for AffinityType {
     }
 }
 
-/// CLUSTER_FAULT_DOMAIN: the kinds that exist here, the outermost first. Enclosures belong to storage.
+/// CLUSTER_FAULT_DOMAIN: the supported types, outermost first. Enclosures are omitted because they apply to storage.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum FaultDomainType {
     Site = 1000,

@@ -1,16 +1,17 @@
-//! How a shared volume is made to stand still for a backup.
+//! Backup mode, which freezes writes to a shared volume during a backup.
 
 /// CLUSCTL_RESOURCE_SET_SHARED_VOLUME_BACKUP_MODE, with a [`BackupMode`].
 pub const SET_BACKUP_MODE: u32 = 0x0140_029A;
 
-/// Bytes of a name in the structures of WSFC: 260 characters.
+/// Size of a name field in WSFC structures: 260 UTF-16 characters.
 const NAME_BYTES: usize = 520;
 
-/// CLUS_SHARED_VOLUME_BACKUP_MODE: whether nothing is to be written to a shared volume, so that a snapshot of its disk is whole.
+/// CLUS_SHARED_VOLUME_BACKUP_MODE: suspends or resumes writes to a shared volume, so that a snapshot of its disk is
+/// consistent.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct BackupMode {
     pub on: bool,
-    /// After which it ends by itself; 0 leaves it to the volume.
+    /// Time after which backup mode ends automatically; 0 for the volume's default.
     pub seconds: u32,
     /// The name of the volume.
     pub volume: String,

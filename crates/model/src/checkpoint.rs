@@ -1,25 +1,25 @@
-//! Files that move with a resource: the node that runs it saves them into the cluster database when they change, and the next one writes them before
-//! the resource starts.
+//! File checkpoints: files that move with a resource. The owner saves them to the cluster database when they change,
+//! and the next owner restores them before the resource starts.
 
 use bytes::Bytes;
 
-/// Bytes of one file: each change of it goes through the log of every node.
+/// Maximum size of one file. Every change to it goes through the log of every node.
 pub const FILE_BYTES_MAX: usize = 512 * 1024;
-/// Bytes of all files of a resource: a resource host gets them with the order to start it.
+/// Maximum total size of a resource's files. They are all sent to the resource host with the start command.
 pub const FILES_BYTES_MAX: usize = 2 * 1024 * 1024;
 
-/// Why a file is not kept that would fit alone.
+/// Returns the error text for a file that is within its own limit but exceeds the total.
 pub fn total_size_error() -> String {
     format!("all files of a resource together have at most {FILES_BYTES_MAX} bytes")
 }
 
-/// A file as it is kept.
+/// Saved content and metadata of a file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FileImage {
     pub content: Bytes,
     /// The permission bits.
     pub mode: u32,
-    /// By name, because numbers differ between machines; by number where the system knows no name.
+    /// User name, because ids differ between machines; the numeric id if the system has no name for it.
     pub owner: String,
     pub group: String,
 }
@@ -27,18 +27,18 @@ pub struct FileImage {
 /// A file that a resource needs wherever it runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Checkpoint {
-    /// Absolute.
+    /// Absolute path.
     pub path: String,
-    /// `None`: it was never saved.
+    /// `None` if the file was never saved.
     pub image: Option<FileImage>,
-    /// The node that is to start the resource has saved it last, so what it has now is newer.
+    /// Set if the node that starts the resource also saved the file last, so its local copy is the newer one.
     pub is_own: bool,
 }
 
-/// What a node says of a file that has changed.
+/// A node's report that a file has changed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SavedFile {
     pub path: String,
-    /// Or why it cannot be kept.
+    /// The new content, or the reason why it cannot be saved.
     pub image: Result<FileImage, String>,
 }

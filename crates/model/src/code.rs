@@ -1,4 +1,4 @@
-//! Win32 codes: the numbers and names that users of WSFC look up.
+//! Win32 error codes, with the numbers and names that WSFC uses.
 
 use std::fmt;
 
@@ -11,12 +11,12 @@ macro_rules! codes {
         impl Win32Code {
             $(pub const $name: Win32Code = Win32Code($number);)+
 
-            /// The name in the headers, or `ERROR_UNKNOWN` for a code outside the table.
+            /// Returns the name from the Windows headers, or `ERROR_UNKNOWN` for a code that is not in the table.
             pub fn name(self) -> &'static str {
                 match self.0 { $($number => stringify!($name),)+ _ => "ERROR_UNKNOWN" }
             }
 
-            /// The code that a name in the headers has; `None` outside the table.
+            /// Looks up a code by its name in the Windows headers.
             pub fn named(name: &str) -> Option<Win32Code> {
                 match name { $(stringify!($name) => Some(Win32Code($number)),)+ _ => None }
             }

@@ -1,8 +1,8 @@
-//! Dependency expressions: which providers a resource needs (policies 1); those of groups and group sets are simpler
-//! ([`parse_all`]).
+//! Parser for dependency expressions, which list the providers that a resource needs (policies 1). Groups and group
+//! sets use a simpler form ([`parse_all`]).
 //!
-//! The written form is an AND of OR sets: `[a] and ([b] or [c])`. A name stands in brackets, so it may contain anything
-//! but `]`. Deeper nesting does not exist, and reading never recurses.
+//! An expression is an AND of OR sets: `[a] and ([b] or [c])`. Names are in brackets and may contain anything except
+//! `]`. There is no deeper nesting, and the parser never recurses.
 
 mod conjunction;
 
@@ -14,7 +14,8 @@ use crate::message::{Message, Refused};
 use crate::name::shorten;
 use std::fmt;
 
-/// An AND of OR sets: each set needs one of its members. No set is empty; no sets means no dependency.
+/// An AND of OR sets: each set needs one of its members. No set is empty, and an expression without sets has no
+/// dependency.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Expression<T> {
     sets: Vec<Vec<T>>,
@@ -27,7 +28,7 @@ impl<T> Default for Expression<T> {
 }
 
 impl<T> Expression<T> {
-    /// Empty sets are left out.
+    /// Builds an expression from OR sets, dropping empty ones.
     pub fn from_sets(sets: impl IntoIterator<Item = Vec<T>>) -> Expression<T> {
         Expression { sets: sets.into_iter().filter(|set| !set.is_empty()).collect() }
     }
@@ -40,29 +41,30 @@ impl<T> Expression<T> {
         self.sets.is_empty()
     }
 
-    /// Every provider, in the order of the text.
+    /// Returns every provider, in the order of the text.
     pub fn providers(&self) -> impl Iterator<Item = &T> {
         self.sets.iter().flatten()
     }
 
-    /// Whether every set has a member for which the question is answered yes.
+    /// Returns whether every set has a member that satisfies the predicate.
     pub fn satisfied(&self, mut predicate: impl FnMut(&T) -> bool) -> bool {
         self.sets.iter().all(|set| set.iter().any(&mut predicate))
     }
 
-    /// The same expression over other names.
+    /// Maps each provider, keeping the structure.
     pub fn map<U>(self, mut change: impl FnMut(T) -> U) -> Expression<U> {
         Expression { sets: self.sets.into_iter().map(|set| set.into_iter().map(&mut change).collect()).collect() }
     }
 
-    /// The same expression over other names, or the first error met.
+    /// Maps each provider, and stops at the first error.
     pub fn try_map<U, E>(self, mut change: impl FnMut(T) -> Result<U, E>) -> Result<Expression<U>, E> {
         let sets = self.sets.into_iter().map(|set| set.into_iter().map(&mut change).collect());
         Ok(Expression { sets: sets.collect::<Result<_, E>>()? })
     }
 }
 
-/// The canonical form: names in brackets, a set of several in parentheses; empty for no dependency.
+/// Writes the canonical form: names in brackets, and sets of several names in parentheses. Empty if there is no
+/// dependency.
 impl<T: fmt::Display> fmt::Display for Expression<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (n, set) in self.sets.iter().enumerate() {
@@ -81,11 +83,11 @@ impl<T: fmt::Display> fmt::Display for Expression<T> {
     }
 }
 
-/// Reads an expression over names or ids; the empty text has no dependency.
+/// Parses an expression over names or ids. Empty text means no dependency.
 ///
-/// Besides the documented grammar it takes `[a] and [b]` without parentheses, the form that administrators write.
-/// `[a] or [b] and [c]` is refused, because the grammar does not say which binds closer. Refuses
-/// ERROR_INVALID_PARAMETER with the position, in characters from 1.
+/// In addition to the documented grammar it accepts `[a] and [b]` without parentheses, as administrators write it. `[a]
+/// or [b] and [c]` is refused, because the grammar defines no precedence. Fails with ERROR_INVALID_PARAMETER and the
+/// position, counted in characters from 1.
 pub fn parse(text: &str) -> Result<Expression<String>, Refused> {
     let mut parser = Parser { text, offset: 0, braces: false };
     let mut sets: Vec<Vec<String>> = Vec::new();
@@ -93,7 +95,7 @@ pub fn parse(text: &str) -> Result<Expression<String>, Refused> {
     if parser.offset == text.len() {
         return Ok(Expression { sets });
     }
-    // What joins the terms outside parentheses: nothing yet, `and` or `or`.
+    // The operator between the top-level terms: none yet, `and` or `or`.
     let mut joined_by = None;
     let mut last_was_group = false;
     loop {
@@ -120,12 +122,12 @@ pub fn parse(text: &str) -> Result<Expression<String>, Refused> {
     }
 }
 
-/// The same text without parentheses around the whole of it, where that makes it one that [`parse`] reads.
+/// Strips enclosing parentheses if that makes the text acceptable to [`parse`]. Otherwise returns the text unchanged.
 pub fn without_outer_parentheses(text: &str) -> &str {
     let mut inner = text;
     while parse(inner).is_err() {
         let rest = inner.trim().strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
-        // Nothing in parentheses is a mistake, and not "no dependency".
+        // Empty parentheses are an error, not "no dependency".
         let Some(rest) = rest.filter(|rest| !rest.trim().is_empty()) else { return text };
         inner = rest;
     }
@@ -152,9 +154,9 @@ enum Token {
 
 struct Parser<'a> {
     text: &'a str,
-    /// In bytes, always at the start of a character.
+    /// Byte offset, always on a character boundary.
     offset: usize,
-    /// Braces are known.
+    /// Whether braces are accepted as tokens.
     braces: bool,
 }
 
@@ -167,7 +169,7 @@ impl Parser<'_> {
         }
     }
 
-    /// The OR set after an opening parenthesis.
+    /// Parses the OR set after an opening parenthesis.
     fn group(&mut self) -> Result<Term, Refused> {
         let mut names = Vec::new();
         loop {
@@ -190,7 +192,7 @@ impl Parser<'_> {
         self.offset += rest.len() - rest.trim_start().len();
     }
 
-    /// The next token and where it starts.
+    /// Returns the next token and its offset.
     fn token(&mut self) -> Result<(usize, Token), Refused> {
         self.skip_whitespace();
         let start = self.offset;

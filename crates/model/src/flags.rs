@@ -1,6 +1,6 @@
-//! Flags of requests, with the bits of the API of WSFC (policies 10, 12).
+//! Request flags, with the bit values of the WSFC API (policies 10, 12).
 //!
-//! A command carries plain bits, so that those which this version does not know are refused in words instead of being lost.
+//! Commands carry raw bits, so that flags unknown to this version are refused with a message instead of being dropped.
 
 use crate::{Refused, Win32Code, message};
 use std::ops::BitOr;
@@ -15,7 +15,7 @@ macro_rules! flags {
             pub const NONE: $name = $name(0);
             $($(#[$fdoc])* pub const $flag: $name = $name($bits);)+
 
-            /// Refuses ERROR_INVALID_PARAMETER when there are bits that the request does not know.
+            /// Validates raw bits. Fails with ERROR_INVALID_PARAMETER if any is unknown for this request.
             pub fn from_bits(bits: u32) -> Result<$name, Refused> {
                 let unknown = bits & !(0 $(| $bits)+);
                 if unknown == 0 {
@@ -25,7 +25,7 @@ macro_rules! flags {
                 Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message))
             }
 
-            /// Those bits that are known.
+            /// Keeps the known bits and drops the rest.
             pub fn from_known_bits(bits: u32) -> $name {
                 $name(bits & (0 $(| $bits)+))
             }
@@ -34,7 +34,7 @@ macro_rules! flags {
                 self.0
             }
 
-            /// Whether every one of these flags is set.
+            /// Returns whether all of `flags` are set.
             pub fn has(self, flags: $name) -> bool {
                 self.0 & flags.0 == flags.0
             }
@@ -53,11 +53,11 @@ macro_rules! flags {
 flags!(
     /// CLUSAPI_GROUP_ONLINE_*.
     OnlineGroupFlags of "Online of a group" {
-        /// In spite of locked mode.
+        /// Ignore locked mode.
         IGNORE_RESOURCE_STATUS = 1,
-        /// The caller waits until the group has come to its end.
+        /// The caller waits until the operation has finished.
         SYNCHRONOUS = 2,
-        /// Where the cluster thinks best.
+        /// Let the cluster choose the best node.
         BEST_POSSIBLE_NODE = 4,
         IGNORE_AFFINITY_RULE = 8,
     }
@@ -66,7 +66,7 @@ flags!(
 flags!(
     /// CLUSAPI_GROUP_OFFLINE_*.
     OfflineGroupFlags of "Offline of a group" {
-        /// In spite of locked mode.
+        /// Ignore locked mode.
         IGNORE_RESOURCE_STATUS = 1,
     }
 );
@@ -74,15 +74,15 @@ flags!(
 flags!(
     /// CLUSAPI_GROUP_MOVE_*.
     MoveFlags of "A move" {
-        /// In spite of locked mode.
+        /// Ignore locked mode.
         IGNORE_RESOURCE_STATUS = 1,
-        /// When the group does not come to its state at the target, back to the source.
+        /// Return to the source node if the group does not reach its persistent state on the target.
         RETURN_TO_SOURCE_NODE_ON_ERROR = 2,
-        /// When a policy blocks the move, it waits and is tried again.
+        /// If a policy blocks the move, queue and retry it.
         QUEUE_ENABLED = 4,
-        /// Starts first at the target.
+        /// Start the group first on the target.
         HIGH_PRIORITY_START = 8,
-        /// When the group does not come to its state at the target, to the most preferred node.
+        /// Move to the most preferred node if the group does not reach its persistent state on the target.
         FAILBACK = 0x10,
         IGNORE_AFFINITY_RULE = 0x20,
     }
@@ -91,12 +91,12 @@ flags!(
 flags!(
     /// CLUSAPI_RESOURCE_ONLINE_*.
     OnlineResourceFlags of "Online of a resource" {
-        /// In spite of locked mode.
+        /// Ignore locked mode.
         IGNORE_RESOURCE_STATUS = 1,
-        /// What is wanted in the database stays as it is.
+        /// Leave the persistent state unchanged.
         DO_NOT_UPDATE_PERSISTENT_STATE = 2,
         NECESSARY_FOR_QUORUM = 4,
-        /// Where the cluster thinks best.
+        /// Let the cluster choose the best node.
         BEST_POSSIBLE_NODE = 8,
         IGNORE_AFFINITY_RULE = 0x20,
     }
@@ -105,11 +105,11 @@ flags!(
 flags!(
     /// CLUSAPI_RESOURCE_OFFLINE_*.
     OfflineResourceFlags of "Offline of a resource" {
-        /// In spite of locked mode, also that of dependents.
+        /// Ignore locked mode, including that of dependents.
         IGNORE_RESOURCE_STATUS = 1,
-        /// Ended at once instead of stopped in order.
+        /// Terminate the resource at once instead of stopping it cleanly.
         FORCE_WITH_TERMINATION = 2,
-        /// What is wanted in the database stays as it is.
+        /// Leave the persistent state unchanged.
         DO_NOT_UPDATE_PERSISTENT_STATE = 4,
     }
 );
@@ -117,11 +117,11 @@ flags!(
 flags!(
     /// CLUSAPI_NODE_PAUSE_*.
     DrainFlags of "A drain" {
-        /// A group that cannot run elsewhere goes on where it is.
+        /// A group that cannot run elsewhere keeps running on the drained node.
         REMAIN_ON_PAUSED_NODE_ON_MOVE_ERROR = 1,
-        /// Groups are placed on the node only when there is no other.
+        /// Place groups on the node only if there is no other.
         AVOID_PLACEMENT = 2,
-        /// A group that could not be moved is tried again.
+        /// Retry groups that could not be moved.
         RETRY_DRAIN_ON_FAILURE = 4,
     }
 );
@@ -129,17 +129,17 @@ flags!(
 /// CLUSTER_NODE_RESUME_FAILBACK_TYPE.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
 pub enum ResumeFailback {
-    /// Nothing comes back.
+    /// No group returns.
     #[default]
     None = 0,
-    /// What was drained comes back at once.
+    /// Drained groups return at once.
     Immediate = 1,
-    /// What was drained and has its failback enabled comes back.
+    /// Drained groups return if they have failback enabled.
     Policy = 2,
 }
 
 impl ResumeFailback {
-    /// Refuses ERROR_INVALID_PARAMETER.
+    /// Converts the API's number. Fails with ERROR_INVALID_PARAMETER if it is unknown.
     pub fn from_number(number: u32) -> Result<ResumeFailback, Refused> {
         match number {
             0 => Ok(ResumeFailback::None),
@@ -156,9 +156,9 @@ impl ResumeFailback {
 /// The inputs of CLUSCTL_CLUSTER_UPGRADE_CLUSTER_VERSION.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum UpgradeAction {
-    /// Asks whether the cluster can go a functional level up.
+    /// Checks whether the functional level can be raised by one.
     Check = 1,
-    /// Does it.
+    /// Raises the functional level by one.
     Perform = 2,
 }
 

@@ -1,9 +1,9 @@
-//! Case folding as names are compared by WSFC: character by character, by simple upper case.
+//! Case-insensitive comparison of names as in WSFC: character by character, using the simple uppercase mapping.
 //!
-//! A character whose upper case is several characters (`ß`) stands for itself, so folding never changes the number of
-//! characters. The order of folded names is the order of their code points; it is the order of every listing, and must
-//! be the same on every node. The upper case comes from the Unicode tables of the Rust release; a later release only
-//! adds characters that were not assigned before, never changes one.
+//! A character whose uppercase form has several characters (`ß`) is left unchanged, so folding never changes the number
+//! of characters. Folded names are ordered by code point. Every listing uses this order, and it must be the same on
+//! every node. The mapping comes from Rust's Unicode tables, where later releases only add characters that were
+//! unassigned before.
 
 use equivalent::{Comparable, Equivalent};
 use std::borrow::{Borrow, Cow};
@@ -13,16 +13,16 @@ use std::hash::{Hash, Hasher};
 use std::ops::Deref;
 use std::sync::Arc;
 
-/// A name in the form in which names are compared and ordered: as its text is.
+/// A case-folded name, used as a map key. Compares and orders like its text.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Folded {
-    /// Settles most comparisons without following the pointer.
+    /// Decides most comparisons without following the pointer.
     prefix: Prefix,
     text: Arc<str>,
 }
 
-/// The first bytes of a text as numbers that order as they do; zeros stand behind a shorter text. Two words: names that people
-/// give begin alike ("Web 1", "Web 2"), and a comparison that has to follow the pointer waits for the memory.
+/// The first 16 bytes of a name, zero-padded, as integers that order like the bytes. It has two words because names
+/// often start alike ("Web 1", "Web 2"), and following the pointer costs a cache miss.
 type Prefix = [u64; 2];
 
 impl Folded {
@@ -31,13 +31,13 @@ impl Folded {
     }
 }
 
-/// Folds a name into a key of its own.
+/// Folds a name into an owned key.
 pub fn fold(name: &str) -> Folded {
     let text = fold_text(name);
     Folded { prefix: prefix(text.as_bytes()), text: Arc::from(text) }
 }
 
-/// A folded name to look a key up with; takes no memory for names of ordinary length.
+/// A folded name for map lookups. Does not allocate for ASCII names of ordinary length.
 pub struct Probe<'a> {
     prefix: Prefix,
     text: ProbeText<'a>,
@@ -48,7 +48,7 @@ enum ProbeText<'a> {
     Long(Cow<'a, str>),
 }
 
-/// Enough for a GUID and for the name of every property.
+/// Size of the inline buffer: enough for a GUID and for every property name.
 const SHORT_BYTES: usize = 56;
 
 impl Probe<'_> {
@@ -101,7 +101,7 @@ impl Hash for Folded {
     }
 }
 
-/// So that a map of folded names can be asked with [`fold_text`].
+/// Lets a map of folded names be queried with the result of [`fold_text`].
 impl Borrow<str> for Folded {
     fn borrow(&self) -> &str {
         &self.text
@@ -115,8 +115,8 @@ fn prefix(text: &[u8]) -> Prefix {
     first.map(u64::from_be_bytes)
 }
 
-/// Compares texts of one prefix. Where the prefix holds both whole, nothing has to be read: zeros that are theirs make the
-/// longer one.
+/// Compares two names with equal prefixes. If both fit in the prefix, they can differ only in trailing NULs, so the
+/// lengths decide without reading the text.
 fn compare_rest(a: &[u8], b: &[u8]) -> Ordering {
     match a.len().max(b.len()) <= size_of::<Prefix>() {
         true => a.len().cmp(&b.len()),
@@ -124,7 +124,7 @@ fn compare_rest(a: &[u8], b: &[u8]) -> Ordering {
     }
 }
 
-/// Folds without making a key; borrows when the name is its own folded form.
+/// Folds a name without building a key. Borrows ASCII names that are already folded.
 pub fn fold_text(name: &str) -> Cow<'_, str> {
     if name.is_ascii() {
         return match name.bytes().any(|byte| byte.is_ascii_lowercase()) {
@@ -135,7 +135,7 @@ pub fn fold_text(name: &str) -> Cow<'_, str> {
     Cow::Owned(name.chars().map(fold_char).collect())
 }
 
-/// Whether two names are one name.
+/// Returns whether two names are equal, ignoring case.
 pub fn equals(a: &str, b: &str) -> bool {
     if a.is_ascii() && b.is_ascii() {
         return a.eq_ignore_ascii_case(b);

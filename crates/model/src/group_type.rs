@@ -1,15 +1,16 @@
-//! CLUSGROUP_TYPE: what a group is for. The cluster stores the number; only the first four mean something to it.
+//! CLUSGROUP_TYPE: the purpose of a group. The cluster stores any number, but only the four constants below have a
+//! meaning for it.
 
 /// Type of the group that holds the core resources.
 pub const CORE_CLUSTER: u32 = 1;
 /// Type of the group of disks that no role uses yet.
 pub const AVAILABLE_STORAGE: u32 = 2;
-/// Type of the group of a disk that every node has.
+/// Type of the group of a shared volume.
 pub const SHARED_VOLUME: u32 = 4;
-/// A group for which nothing else was said.
+/// Type of a group for which none was specified.
 pub const UNKNOWN: u32 = 9_999;
 
-/// Number and name, in order.
+/// All types with their names, sorted by number.
 pub const TYPES: &[(u32, &str)] = &[
     (1, "CoreCluster"),
     (2, "AvailableStorage"),
@@ -43,7 +44,7 @@ pub const TYPES: &[(u32, &str)] = &[
     (9_999, "Unknown"),
 ];
 
-/// The name of a type, `Unknown` for a number that the table does not have.
+/// Returns the name of a type, or `Unknown` if the number is not in the table.
 pub fn name(number: u32) -> &'static str {
     TYPES.iter().find(|(known, _)| *known == number).map_or("Unknown", |(_, name)| name)
 }

@@ -1,22 +1,22 @@
-//! Health faults of the cluster: what monitors found, kept as the property `ClusterHealth`.
+//! Health faults: problems that monitors have reported, stored in the cluster's property `ClusterHealth`.
 
 use crate::Value;
 use crate::property_list::{ListedProperty, PropertyValue, decode_property_list, encode_property_list};
 use bytes::Bytes;
 
-/// The private property of the cluster that holds all of them: a property list with the labels below, once for each fault.
+/// Private cluster property that stores all faults, as a property list that repeats the labels below for each fault.
 pub const PROPERTY: &str = "ClusterHealth";
 
-/// Characters of an id and of a provider's name in UTF-16.
+/// Maximum length of an id or a provider name, in UTF-16 units.
 pub const NAME_UNITS_MAX: usize = 255;
-/// Characters of a description in UTF-16.
+/// Maximum length of a description, in UTF-16 units.
 pub const DESCRIPTION_UNITS_MAX: usize = 4_096;
-/// Faults that are kept at once.
+/// Maximum number of stored faults.
 pub const FAULTS_MAX: usize = 100;
 
 const LABELS: [&str; 7] = ["Id", "ErrorType", "ErrorCode", "Description", "Provider", "Flags", "Reserved"];
 
-/// CLUSTER_HEALTH_FAULT. Only the id has a meaning to the cluster.
+/// CLUSTER_HEALTH_FAULT. The cluster interprets only the id.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct HealthFault {
     pub id: String,
@@ -44,12 +44,13 @@ impl HealthFault {
     }
 }
 
-/// As the property holds them.
+/// Encodes faults as the value of the property.
 pub fn encode(faults: &[HealthFault]) -> Bytes {
     encode_property_list(&faults.iter().flat_map(HealthFault::to_properties).collect::<Vec<_>>())
 }
 
-/// What the property holds. It may hold anything that a user has written: what is no such list has no faults in it.
+/// Decodes the value of the property. Users can write anything to it, so invalid content yields no faults instead of an
+/// error.
 pub fn decode(value: Option<&Value>) -> Vec<HealthFault> {
     let Some(Value::Binary(bytes)) = value else { return Vec::new() };
     let list = decode_property_list(bytes).unwrap_or_default();

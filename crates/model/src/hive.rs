@@ -1,8 +1,8 @@
-//! The hive: the cluster database, one tree of keys with typed values.
+//! The hive: the cluster database as one tree of keys with typed values.
 //!
-//! Names of keys and values compare without regard to case and keep the case in which they were made. A path is the
-//! names from the root down, separated by `\`; the root's path is empty. A clone costs nothing: both sides share every
-//! key that neither changes, so that a snapshot, a hypothetical `apply` and an undone batch are all a `clone`.
+//! Names of keys and values are case-insensitive and case-preserving. A path is the names from the root down, separated
+//! by `\`; the root's path is empty. Clones are cheap and share every key that neither side changes, so a snapshot, a
+//! dry run of `apply` and the rollback of a batch are each just a `clone`.
 
 mod builder;
 mod diff;
@@ -24,16 +24,17 @@ use bytes::Bytes;
 use imbl::OrdMap;
 use std::sync::Arc;
 
-/// Characters of a key's name, counted as WSFC counts them, in UTF-16.
+/// Maximum length of a key name, in UTF-16 units as in WSFC.
 pub const KEY_NAME_UNITS: usize = 255;
 
-/// Characters of a value's name in UTF-16.
+/// Maximum length of a value name, in UTF-16 units.
 pub const VALUE_NAME_UNITS_MAX: usize = 16_383;
 
-/// Keys below the root on one path: the registry's limit. It also bounds the recursion that drops a tree.
+/// Maximum depth of a key below the root, as in the Windows registry. It also bounds the recursion when a tree is
+/// dropped.
 pub const DEPTH_MAX: usize = 512;
 
-/// Bytes of a value's data. WSFC names no limit.
+/// Maximum size of a value's data in bytes. WSFC documents no limit.
 pub const VALUE_BYTES: usize = 1 << 20;
 
 /// One version of the whole tree.
@@ -52,7 +53,8 @@ pub struct Key {
     security: Option<Bytes>,
 }
 
-/// A value with its name as it was written. Shared, because changing one entry of a shared map copies its neighbours.
+/// A value with its name in the original case. Shared, because changing one entry of a shared map copies its
+/// neighbours.
 #[derive(PartialEq, Eq, Debug)]
 struct NamedValue {
     name: Arc<str>,
@@ -60,7 +62,7 @@ struct NamedValue {
 }
 
 impl Hive {
-    /// A hive of one key, the root.
+    /// Creates a hive that has only the root key.
     pub fn new(now: WallTime) -> Hive {
         Hive { root: Arc::new(Key::new("", now, None)) }
     }
@@ -77,7 +79,8 @@ impl Hive {
         Some(key)
     }
 
-    /// A key below the root, to be kept: as long as nothing in it changes, every later version has the very same one.
+    /// Returns a shared pointer to a top-level key. Later versions of the hive return the same pointer until something
+    /// in the key changes.
     pub fn shared_key(&self, name: &str) -> Option<Arc<Key>> {
         self.root.subkeys.get(&Probe::new(name)).cloned()
     }
@@ -86,9 +89,9 @@ impl Hive {
         self.key(path)?.value(name)
     }
 
-    /// Creates every missing key of the path. Answers whether the last one was missing.
+    /// Creates every missing key of the path. Returns whether the last one was missing.
     ///
-    /// Refuses ERROR_INVALID_PARAMETER for an empty or overlong name and for too deep a path.
+    /// Fails with ERROR_INVALID_PARAMETER if a name is empty or too long, or the path is too deep.
     pub fn create_key(&mut self, path: &str, now: WallTime) -> Result<bool, Refused> {
         check_path(path)?;
         if self.key(path).is_some() {
@@ -101,10 +104,10 @@ impl Hive {
         Ok(true)
     }
 
-    /// Removes a key, with `tree` also everything below it.
+    /// Removes a key and, if `tree` is set, everything below it.
     ///
-    /// Refuses ERROR_FILE_NOT_FOUND for a missing key, ERROR_ACCESS_DENIED for the root and for a key with subkeys
-    /// unless `tree`.
+    /// Fails with ERROR_FILE_NOT_FOUND for a missing key, and with ERROR_ACCESS_DENIED for the root or for a key with
+    /// subkeys unless `tree` is set.
     pub fn delete_key(&mut self, path: &str, tree: bool, now: WallTime) -> Result<(), Refused> {
         let key = self.key(path).ok_or_else(|| missing_key(path))?;
         if path.is_empty() {
@@ -125,8 +128,8 @@ impl Hive {
         Ok(())
     }
 
-    /// What setting a value, or with `None` removing it, would replace; refuses as [`Hive::set_value`] and
-    /// [`Hive::delete_value`] would.
+    /// Dry run of [`Hive::set_value`] or, with `None`, of [`Hive::delete_value`]. Returns the value that would be
+    /// replaced, or the same error.
     pub fn check_change_value(&self, path: &str, name: &str, value: Option<&Value>) -> Result<Option<&Value>, Refused> {
         if let Some(value) = value {
             check_value(name, value)?;
@@ -135,10 +138,10 @@ impl Hive {
         Ok(key.value(name))
     }
 
-    /// Sets a value and returns the one it replaces. An existing value keeps the case of its name.
+    /// Sets a value and returns the previous one. An existing value keeps the case of its name.
     ///
-    /// Refuses ERROR_FILE_NOT_FOUND for a missing key, ERROR_INVALID_PARAMETER for data of more than 1 MiB and for an
-    /// overlong name.
+    /// Fails with ERROR_FILE_NOT_FOUND for a missing key, and with ERROR_INVALID_PARAMETER for more than 1 MiB of data
+    /// or a name that is too long.
     pub fn set_value(&mut self, path: &str, name: &str, value: Value, now: WallTime) -> Result<Option<Value>, Refused> {
         check_value(name, &value)?;
         let key = self.key_mut(path).ok_or_else(|| missing_key(path))?;
@@ -146,9 +149,9 @@ impl Hive {
         Ok(key.set_value(name, value))
     }
 
-    /// Removes a value and returns it; a missing value is no error and changes nothing.
+    /// Removes a value and returns it. A missing value is not an error and changes nothing.
     ///
-    /// Refuses ERROR_FILE_NOT_FOUND for a missing key.
+    /// Fails with ERROR_FILE_NOT_FOUND for a missing key.
     pub fn delete_value(&mut self, path: &str, name: &str, now: WallTime) -> Result<Option<Value>, Refused> {
         let key = self.key(path).ok_or_else(|| missing_key(path))?;
         if key.value(name).is_none() {
@@ -159,9 +162,9 @@ impl Hive {
         Ok(key.values.remove(&Probe::new(name)).map(NamedValue::into_value))
     }
 
-    /// Gives a key a security descriptor of its own, or with `None` its parent's.
+    /// Sets the key's own security descriptor. With `None` the key inherits its parent's.
     ///
-    /// Refuses ERROR_FILE_NOT_FOUND for a missing key.
+    /// Fails with ERROR_FILE_NOT_FOUND for a missing key.
     pub fn set_security(&mut self, path: &str, security: Option<Bytes>, now: WallTime) -> Result<(), Refused> {
         let key = self.key_mut(path).ok_or_else(|| missing_key(path))?;
         key.security = security;
@@ -169,7 +172,7 @@ impl Hive {
         Ok(())
     }
 
-    /// The descriptor that holds for a key: its own, else that of the nearest key above that has one.
+    /// Returns the descriptor that applies to a key: its own, or that of the nearest ancestor that has one.
     pub fn effective_security(&self, path: &str) -> Option<&Bytes> {
         let mut key = &*self.root;
         let mut security = key.security();
@@ -180,7 +183,8 @@ impl Hive {
         security
     }
 
-    /// Every key with its path, parents before their subkeys, siblings in folded order; the root first, with path "".
+    /// Iterates over every key with its path, parents before their subkeys and siblings in folded order. The root comes
+    /// first, with the path "".
     pub fn walk(&self) -> Walk<'_> {
         Walk { next: Some((String::new(), &self.root)), stack: Vec::new() }
     }
@@ -203,12 +207,12 @@ impl Key {
         Key { name: Arc::from(name), subkeys: OrdMap::new(), values: OrdMap::new(), last_write, security }
     }
 
-    /// The name in the case in which the key was made; empty for the root.
+    /// Returns the name in its original case; empty for the root.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// In folded order.
+    /// Iterates over the subkeys in folded order.
     pub fn subkeys(&self) -> impl Iterator<Item = &Key> {
         self.subkeys.values().map(|key| &**key)
     }
@@ -221,7 +225,7 @@ impl Key {
         self.subkeys.len()
     }
 
-    /// In folded order of the names.
+    /// Iterates over the values in the folded order of their names.
     pub fn values(&self) -> impl Iterator<Item = (&str, &Value)> {
         self.values.values().map(|entry| (&*entry.name, &entry.value))
     }
@@ -234,12 +238,12 @@ impl Key {
         self.values.len()
     }
 
-    /// When a value, a subkey or the descriptor of this key was last added, changed or removed.
+    /// Returns the time at which a value, a subkey or the descriptor of this key was last added, changed or removed.
     pub fn last_write(&self) -> WallTime {
         self.last_write
     }
 
-    /// The key's own descriptor; `None` when it has its parent's.
+    /// Returns the key's own descriptor, or `None` if it inherits one.
     pub fn security(&self) -> Option<&Bytes> {
         self.security.as_ref()
     }
@@ -280,7 +284,7 @@ impl NamedValue {
 /// See [`Hive::walk`].
 pub struct Walk<'a> {
     next: Option<(String, &'a Key)>,
-    /// For each key on the way down: its path and the subkeys that are still to come.
+    /// For each ancestor: its path, and the subkeys that are still to be visited.
     stack: Vec<(String, Box<dyn Iterator<Item = &'a Key> + 'a>)>,
 }
 
@@ -303,7 +307,7 @@ impl<'a> Iterator for Walk<'a> {
     }
 }
 
-/// The path of a subkey.
+/// Returns the path of a subkey.
 pub fn join(parent: &str, name: &str) -> String {
     match parent.is_empty() {
         true => name.to_owned(),
@@ -311,7 +315,7 @@ pub fn join(parent: &str, name: &str) -> String {
     }
 }
 
-/// What is left of a path below another: empty for the key itself, nothing for what is elsewhere.
+/// Returns `path` relative to `root`: empty for `root` itself, and `None` if it is not below `root`.
 pub fn below<'a>(path: &'a str, root: &str) -> Option<&'a str> {
     let (start, rest) = path.split_at_checked(root.len())?;
     let same = fold(start) == fold(root);
@@ -323,7 +327,7 @@ pub fn below<'a>(path: &'a str, root: &str) -> Option<&'a str> {
 }
 
 fn names(path: &str) -> impl Iterator<Item = &str> {
-    // The root's empty path has no names; `split` would give one.
+    // The root's empty path has no names, but `split` yields one.
     let mut names = path.split('\\');
     if path.is_empty() {
         names.next();
@@ -354,7 +358,7 @@ fn check_key_name(path: &str, name: &str) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Whether any key can hold it; refuses ERROR_INVALID_PARAMETER.
+/// Validates the name and size of a value. Fails with ERROR_INVALID_PARAMETER.
 pub fn check_value(name: &str, value: &Value) -> Result<(), Refused> {
     if is_longer(name, VALUE_NAME_UNITS_MAX) {
         return Err(invalid(message!(ValueNameIsTooLong { limit: VALUE_NAME_UNITS_MAX, name: shorten(name) })));

@@ -1,4 +1,4 @@
-//! A type per id, so that a node can never be passed where a group is meant.
+//! Identifiers. Each has its own type, so that a node id can never be passed where a group id is expected.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -11,7 +11,7 @@ use uuid::fmt::{Braced, Hyphenated};
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Default)]
 pub struct Guid(pub [u8; 16]);
 
-/// The order of the bytes, compared as one number: maps by GUID are what `apply` spends its time in.
+/// Byte order, compared as one integer for speed: `apply` spends most of its time in maps keyed by GUID.
 impl Ord for Guid {
     fn cmp(&self, other: &Guid) -> Ordering {
         u128::from_be_bytes(self.0).cmp(&u128::from_be_bytes(other.0))
@@ -36,7 +36,7 @@ impl fmt::Debug for Guid {
     }
 }
 
-/// The text was not a GUID.
+/// Error from parsing text that is not a GUID.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NotAGuid;
 
@@ -48,7 +48,7 @@ impl FromStr for Guid {
             Hyphenated::LENGTH | Braced::LENGTH => {
                 Uuid::try_parse(text).map(|uuid| Guid(uuid.into_bytes())).map_err(|_| NotAGuid)
             }
-            // Other forms that the library reads.
+            // Reject the other formats that the `uuid` crate accepts.
             _ => Err(NotAGuid),
         }
     }
@@ -109,7 +109,7 @@ guid_id!(
 );
 
 guid_id!(
-    /// A cluster network: what one subnet of the nodes is to the cluster.
+    /// A cluster network: one subnet of the nodes.
     NetworkId
 );
 guid_id!(
@@ -117,8 +117,8 @@ guid_id!(
     NetInterfaceId
 );
 
-/// One life of a node's service, drawn at random at its start. A lease, a report and a removal each name the life they
-/// are about, so that nothing said of an earlier life is taken for a later one.
+/// Identifies one run of a node's service, chosen at random when it starts. Every lease, report and removal names its
+/// incarnation, so that a message about an earlier run is never applied to a later one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Incarnation(pub u64);
 
@@ -128,7 +128,7 @@ impl fmt::Display for Incarnation {
     }
 }
 
-/// Counts the owners of a group: each change of owner raises it. Applications get it as their fencing token.
+/// Counter of a group that increases with each change of owner. Applications get it as their fencing token.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Epoch(pub u64);
 
@@ -147,17 +147,17 @@ impl Attempt {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct RequestId(pub u128);
 
-/// A voter of the replicated log: the node *and* its storage generation, because a node that lost its disk must not vote
-/// away what it once acknowledged.
+/// A voter of the replicated log: the node *and* its storage generation, because a node that lost its disk must not
+/// vote away what it once acknowledged.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct VoterId {
     pub node: NodeId,
-    /// Counts the disks this node has had, from 1.
+    /// Storage generation: the number of disks that this node has had, from 1.
     pub storage: u32,
 }
 
 impl VoterId {
-    /// The number the replicated log knows this voter by; never 0.
+    /// Returns the id of this voter in Raft; never 0.
     pub fn as_u64(self) -> u64 {
         (u64::from(self.node.0) << 32) | u64::from(self.storage)
     }
@@ -166,23 +166,23 @@ impl VoterId {
         VoterId { node: NodeId((raw >> 32) as u32), storage: raw as u32 }
     }
 
-    /// The witness at the cluster's `place`th place for one, from 1, as the leader of this term has found it. Another leader, which may see
-    /// another directory under the same path, has another witness there.
+    /// Returns the voter id of the witness at location number `place` (from 1), as seen by the leader of `term`. Each
+    /// leader has its own id for the witness, because it may see a different directory under the same path.
     pub fn witness(place: u16, term: u64) -> VoterId {
         VoterId { node: NodeId(0), storage: u32::from(place) << 16 | u32::from(term as u16) }
     }
 
-    /// A second vote of this voter, for a majority where the nodes are even.
+    /// Returns the id of this voter's second vote, which breaks ties between an even number of nodes.
     pub fn second(voter: VoterId) -> VoterId {
         VoterId { node: NodeId(0), storage: SECOND_VOTE_BIT | voter.node.0 << 16 | u32::from(voter.storage as u16) }
     }
 
-    /// Not a node, whose ids begin with 1: a witness, or the second vote of a node.
+    /// Returns whether this is a witness or a second vote rather than a node. Node ids start at 1.
     pub fn is_extra(self) -> bool {
         self.node == NodeId(0)
     }
 
-    /// Whose second vote it is.
+    /// For a second vote, returns the voter that it belongs to.
     pub fn second_of(self) -> Option<VoterId> {
         let is_second = self.is_extra() && self.storage & SECOND_VOTE_BIT != 0;
         is_second.then_some(VoterId {
@@ -191,13 +191,13 @@ impl VoterId {
         })
     }
 
-    /// Of a witness.
+    /// For a witness, returns its location number.
     pub fn witness_place(self) -> Option<u16> {
         (self.is_extra() && self.storage & SECOND_VOTE_BIT == 0).then_some((self.storage >> 16) as u16)
     }
 }
 
-/// Marks second votes. Places and nodes are fewer.
+/// Bit that marks a second vote. Location numbers and node ids are too small to reach it.
 const SECOND_VOTE_BIT: u32 = 1 << 31;
 
 #[cfg(test)]

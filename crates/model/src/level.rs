@@ -1,16 +1,18 @@
-//! Functional levels: by which version of the rules a cluster runs (policies 18).
+//! Functional levels: the version of the rules by which a cluster runs (policies 18).
 //!
-//! The levels are our own, counted from 1. A level is raised when `cluster_state` decides something that an older program
-//! would decide otherwise, or when an entry of the log takes a form that an older program cannot read; all nodes run one
-//! level, so that they take the same decisions. A revision counts additions that change no decision.
+//! Levels are specific to Quorate and start at 1. A new level is needed when `cluster_state` decides differently from
+//! an older release, or when a log entry takes a form that an older release cannot read. All nodes run at the same
+//! level, so that they make the same decisions. A revision counts additions that change no decision.
 //!
-//! A new level needs three things: [`SUPPORTED_VERSIONS`] goes up, what is new asks `Config::version` first, and a policy case
-//! shows it with a node that cannot run it. WSFC counts products (6 for 2008 R2 to 12 for 2025); where a program
-//! written for it has to be told a major, it is told 12, because each of our levels has what that one has.
+//! To add a level: raise [`SUPPORTED_VERSIONS`], make the new behaviour check `Config::version`, and add a policy case
+//! with a node that cannot run it.
+//!
+//! WSFC numbers its levels by product (6 for 2008 R2 to 12 for 2025). Programs that ask for that major version get 12,
+//! because each of our levels has the features of that one.
 
 use std::fmt;
 
-/// A level with its revision. Written as WSFC writes a version: `major << 16 | minor`.
+/// A level with its revision. Encoded as in WSFC: `major << 16 | minor`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Version {
     pub level: u16,
@@ -24,13 +26,13 @@ pub struct VersionRange {
     pub highest: Version,
 }
 
-/// What this program can run.
+/// The versions that this program can run.
 pub const SUPPORTED_VERSIONS: VersionRange = VersionRange { lowest: Version::FIRST, highest: Version::THIRD };
 
 impl Version {
-    /// That of clusters and nodes that say none.
+    /// The version of clusters and nodes that do not state one.
     pub const FIRST: Version = Version { level: 1, revision: 0 };
-    /// What it decides otherwise than the first: decision 0008, "What each level brought".
+    /// See decision 0008, "What each level brought", for the differences from level 1.
     pub const SECOND: Version = Version { level: 2, revision: 0 };
     pub const THIRD: Version = Version { level: 3, revision: 0 };
 
@@ -64,7 +66,7 @@ impl fmt::Display for Version {
     }
 }
 
-/// `level 1`, `levels 1 to 2.1`.
+/// Writes `level 1` or `levels 1 to 2.1`.
 impl fmt::Display for VersionRange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.lowest == self.highest {

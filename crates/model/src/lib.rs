@@ -1,11 +1,11 @@
-//! The vocabulary of the cluster: ids, states, Win32 codes, property tables, the hive, the property-list codec and
-//! dependency expressions.
+//! Core types of the cluster: ids, states, Win32 codes, property tables, the hive, the property list codec, dependency
+//! expressions and messages.
 //!
-//! Never here: I/O, clocks, randomness, policy. Everything is plain data and pure functions, and iteration is in key
-//! order, so that every node that holds the same facts sees them the same way.
+//! Everything is plain data and pure functions, and iteration is in key order, so that nodes with the same state
+//! compute the same results. Out of scope: I/O, clocks, randomness, policy.
 //!
-//! Start reading at [`id`] and [`state`] (the words), then [`hive`] (where configuration lives) and [`property`] (the
-//! one table per object kind from which validation, listing, help and documentation come).
+//! Start reading at [`id`] and [`state`], then [`hive`] (where the configuration is stored) and [`property`] (one table
+//! per kind of object, which drives validation, listing, help and documentation).
 
 pub mod affinity;
 mod backup_mode;

@@ -1,11 +1,11 @@
-//! Numbers of the API of WSFC in which 0xFFFFFFFF is no number: forever, all, never, or what else has no limit.
+//! Conversions for WSFC API numbers in which 0xFFFFFFFF means "no limit": forever, all or never.
 
 use std::time::Duration;
 
-/// The number that stands for none.
+/// The value that means "no limit".
 pub const NONE: u32 = 0xFFFF_FFFF;
 
-/// The number, or `None` where it has none.
+/// Returns the limit, or `None` for [`NONE`].
 pub fn from_number(number: u32) -> Option<u32> {
     (number != NONE).then_some(number)
 }
@@ -14,7 +14,7 @@ pub fn to_number(limit: Option<u32>) -> u32 {
     limit.unwrap_or(NONE)
 }
 
-/// A length of time as such a number; a longer one than there are numbers is the longest.
+/// Converts a duration to milliseconds, saturating at the largest value that is not [`NONE`].
 pub fn milliseconds(time: Duration) -> u32 {
     u32::try_from(time.as_millis()).unwrap_or(NONE).min(NONE - 1)
 }

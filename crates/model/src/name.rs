@@ -1,4 +1,4 @@
-//! Which names an object may have (policies 24.3). Uniqueness is checked where the objects are.
+//! Validation of object names (policies 24.3). Uniqueness is checked in `cluster-state`.
 
 use crate::code::Win32Code;
 use crate::message;
@@ -7,41 +7,41 @@ use crate::message::{Message, Refused};
 /// A DNS label has at most 63 characters (MAX_CLUSTERNAME_LENGTH).
 const LABEL_CHARS_MAX: usize = 63;
 
-/// Bytes of a resource type's name in UTF-16.
+/// Maximum size of a resource type's name, in bytes of UTF-16.
 const RESOURCE_TYPE_BYTES_MAX: usize = 514;
 
-/// A DNS label. Refuses ERROR_INVALID_NAME, and RPC_S_STRING_TOO_LONG beyond 63 characters.
+/// Checks that the name is a DNS label. Fails with ERROR_INVALID_NAME, or RPC_S_STRING_TOO_LONG beyond 63 characters.
 pub fn check_cluster_name(name: &str) -> Result<(), Refused> {
     check_label("cluster", name)
 }
 
-/// A DNS label. Refuses ERROR_INVALID_NAME, and RPC_S_STRING_TOO_LONG beyond 63 characters.
+/// Checks that the name is a DNS label. Fails with ERROR_INVALID_NAME, or RPC_S_STRING_TOO_LONG beyond 63 characters.
 pub fn check_node_name(name: &str) -> Result<(), Refused> {
     check_label("node", name)
 }
 
-/// Any Unicode with at least one character that is not blank. Refuses ERROR_INVALID_NAME.
+/// Accepts any Unicode text without NUL that has a non-blank character. Fails with ERROR_INVALID_NAME.
 pub fn check_group_name(name: &str) -> Result<(), Refused> {
     check_not_blank("group", name, BLANK)
 }
 
-/// The rule of groups. Refuses ERROR_INVALID_NAME.
+/// Applies the rule for group names. Fails with ERROR_INVALID_NAME.
 pub fn check_resource_name(name: &str) -> Result<(), Refused> {
     check_not_blank("resource", name, BLANK)
 }
 
-/// The rule of groups. Refuses ERROR_INVALID_NAME.
+/// Applies the rule for group names. Fails with ERROR_INVALID_NAME.
 pub fn check_group_set_name(name: &str) -> Result<(), Refused> {
     check_not_blank("group set", name, BLANK)
 }
 
-/// At least one character that is neither space nor NUL. Refuses ERROR_INVALID_NAME.
+/// Accepts any text without NUL that has a character other than a space. Fails with ERROR_INVALID_NAME.
 pub fn check_network_name(name: &str) -> Result<(), Refused> {
     check_not_blank("network", name, &[' ', '\0'])
 }
 
-/// The rule of groups, no backslash at the start (the name is a key's name), and at most 514 bytes of UTF-16.
-/// Refuses ERROR_INVALID_NAME and RPC_S_STRING_TOO_LONG.
+/// Applies the rule for group names, forbids a leading backslash because the name is also a key name, and allows at
+/// most 514 bytes of UTF-16. Fails with ERROR_INVALID_NAME or RPC_S_STRING_TOO_LONG.
 pub fn check_resource_type_name(name: &str) -> Result<(), Refused> {
     check_not_blank("resource type", name, BLANK)?;
     if name.starts_with('\\') {
@@ -55,7 +55,8 @@ pub fn check_resource_type_name(name: &str) -> Result<(), Refused> {
     Ok(())
 }
 
-/// A name that is, or may be, the name of a key: the rule of groups, and no backslash. Refuses ERROR_INVALID_NAME.
+/// Checks a name that may be used as a key name: the rule for group names, and no backslash. Fails with
+/// ERROR_INVALID_NAME.
 pub fn check_key_name(kind: &str, name: &str) -> Result<(), Refused> {
     check_not_blank(kind, name, BLANK)?;
     match name.contains('\\') {
@@ -64,7 +65,7 @@ pub fn check_key_name(kind: &str, name: &str) -> Result<(), Refused> {
     }
 }
 
-/// The characters that do not make a name by themselves.
+/// A name must not consist only of these characters.
 const BLANK: &[char] = &[' ', '\t', '\r', '\n', '\0'];
 
 fn check_not_blank(kind: &str, name: &str, blank: &[char]) -> Result<(), Refused> {
@@ -101,12 +102,13 @@ fn invalid(kind: &str, name: &str, why: Message) -> Refused {
     Refused::new(Win32Code::ERROR_INVALID_NAME, message)
 }
 
-/// A name as a sentence quotes it: cut when it is long, and without control characters, which would break the line.
+/// Prepares a name for quoting in a message: truncates it to 80 characters, and escapes control characters, which would
+/// break the line.
 pub fn shorten(name: &str) -> String {
     truncate(name, 80)
 }
 
-/// The text as part of one line, cut after so many characters.
+/// Truncates text to this many characters with an ellipsis, and escapes control characters.
 pub fn truncate(text: &str, max_chars: usize) -> String {
     if text.len() <= max_chars && text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
         return text.to_owned();

@@ -1,32 +1,33 @@
-//! The public halves of a node's keys (docs/decisions/0014-links.md).
+//! Public keys of a node (docs/decisions/0014-links.md).
 
 use crate::hex::{from_hex, to_hex};
 use std::fmt;
 use std::str::FromStr;
 
-/// X25519 or Ed25519.
+/// An X25519 or Ed25519 public key.
 pub type PublicKey = [u8; 32];
 
-/// What only a node itself can make, and only members of its cluster know: it proves a member to that node, however old the node's log is.
+/// A secret that only the node itself can generate and only members of its cluster know. A member presents it to that
+/// node as proof of membership, which works however old the node's log is.
 pub type Pass = [u8; 32];
 
-/// What the other nodes know a node by.
+/// The public keys that identify a node to the others.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct NodeKeys {
-    /// X25519: what is encrypted for the node alone, and what proves its heartbeats.
+    /// X25519 key, used to encrypt data for this node and to authenticate its heartbeats.
     pub sealing: PublicKey,
-    /// Ed25519: that of its certificate.
+    /// Ed25519 key of the node's certificate.
     pub signing: PublicKey,
 }
 
-/// The text was not 128 hexadecimal digits.
+/// Error from parsing text that is not 128 hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NotNodeKeys;
 
 impl NodeKeys {
     pub const BYTES: usize = 64;
 
-    /// `None` for anything but [`NodeKeys::BYTES`].
+    /// Decodes the keys. Returns `None` unless there are exactly [`NodeKeys::BYTES`] bytes.
     pub fn from_bytes(bytes: &[u8]) -> Option<NodeKeys> {
         let bytes: &[u8; NodeKeys::BYTES] = bytes.try_into().ok()?;
         let (sealing, signing) = bytes.split_first_chunk::<32>()?;

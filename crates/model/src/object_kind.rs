@@ -1,6 +1,6 @@
 //! The kinds of object.
 
-/// With the numbers of control codes, which snapshots and the programming interface have too.
+/// The kind of a cluster object. The numbers are those in control codes, and are also used in snapshots and the API.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ObjectKind {
     Resource = 1,
@@ -12,12 +12,12 @@ pub enum ObjectKind {
     Cluster = 7,
     GroupSet = 8,
     AffinityRule = 9,
-    /// No control codes are sent to it: the number is that of its notifications.
+    /// Fault domains have no control codes, so this is the number that their notifications use.
     FaultDomain = 17,
 }
 
 impl ObjectKind {
-    /// As the manual lists them.
+    /// All kinds, in the order of the manual.
     pub const ALL: [ObjectKind; 10] = [
         ObjectKind::Cluster,
         ObjectKind::Node,
@@ -35,7 +35,7 @@ impl ObjectKind {
         ObjectKind::ALL.into_iter().find(|kind| *kind as u32 == number)
     }
 
-    /// The kind's name as a sentence has it.
+    /// Returns the lower-case name for use in messages.
     pub fn name(self) -> &'static str {
         match self {
             ObjectKind::Cluster => "cluster",

@@ -1,8 +1,9 @@
-//! The properties of every kind of object: one declarative table per kind, from which validation, listing, help and
-//! documentation all come.
+//! Properties of every kind of object: one declarative table per kind, which drives validation, listing, help and
+//! documentation.
 //!
-//! To add a property, add a row to a file of `property/tables/`. What a property does is never here, and neither are
-//! rules that join several properties or ask the state (a node id that must exist): those are checked where the property is used.
+//! To add a property, add a row to a file in `property/tables/`. Out of scope: the effect of a property, and rules that
+//! involve several properties or the state (such as a node id that must exist). Those are checked where the property is
+//! used.
 
 mod markdown;
 mod number;
@@ -24,7 +25,7 @@ use crate::value::Value;
 use bytes::Bytes;
 use std::fmt;
 
-/// One row of a table.
+/// Definition of one property.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Property {
     pub name: &'static str,
@@ -32,16 +33,16 @@ pub struct Property {
     pub default: DefaultValue,
     pub range: Range,
     pub access: Access,
-    /// The cluster functional level since which the property exists.
+    /// The functional level that introduced the property.
     pub level: u32,
     pub meaning: &'static str,
-    /// `ms`, `s`, `min`, `h`, `MB`, `% of a CPU`; empty when the value is no quantity.
+    /// Unit of the value (`ms`, `s`, `min`, `h`, `MB`, `% of a CPU`), or empty.
     pub unit: &'static str,
     /// Must be set before the resource can come online.
     pub required: bool,
 }
 
-/// The type of a property's value. Each has one type of the hive and one format of the property list.
+/// Type of a property's value. Each maps to one hive type and one property list format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Syntax {
     Dword,
@@ -58,23 +59,23 @@ pub enum Syntax {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DefaultValue {
-    /// Of a DWORD, QWORD or FILETIME.
+    /// Default of a DWORD, QWORD or FILETIME.
     Number(u64),
-    /// Of an SZ or EXPAND_SZ.
+    /// Default of an SZ or EXPAND_SZ.
     Text(&'static str),
     /// The empty string, list or byte sequence; 0 for a number.
     Empty,
 }
 
-/// The values a number may have. Texts, lists and bytes have no range.
+/// Valid values of a numeric property. Strings, lists and binary data have no range.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Range {
     Any,
-    /// Both ends belong to it.
+    /// An inclusive range.
     Within(u64, u64),
-    /// A range and single values beside it, with what they mean.
+    /// An inclusive range, plus special values with their labels.
     WithinOr(u64, u64, &'static [(u64, &'static str)]),
-    /// Only these values, with what they mean.
+    /// Only these values, with their labels.
     Listed(&'static [(u64, &'static str)]),
 }
 
@@ -85,7 +86,7 @@ pub enum Access {
 }
 
 impl Syntax {
-    /// The name of the property list's format.
+    /// Returns the name of the property list format.
     pub fn name(self) -> &'static str {
         match self {
             Syntax::Dword => "DWORD",
@@ -99,7 +100,7 @@ impl Syntax {
         }
     }
 
-    /// The number of the property list's format (CLUSPROP_FORMAT).
+    /// Returns the number of the property list format (CLUSPROP_FORMAT).
     pub fn format_number(self) -> u16 {
         match self {
             Syntax::Binary => 1,
@@ -113,7 +114,7 @@ impl Syntax {
         }
     }
 
-    /// The hive's type for it, by its REG_* name.
+    /// Returns the REG_* name of the hive type that stores this syntax.
     pub fn value_type_name(self) -> &'static str {
         match self {
             Syntax::Dword => "DWORD",
@@ -126,7 +127,7 @@ impl Syntax {
     }
 }
 
-/// The common properties of a kind of object, in the order of their names.
+/// Returns the common properties of a kind of object, sorted by name.
 pub fn table(kind: ObjectKind) -> &'static [Property] {
     match kind {
         ObjectKind::Cluster => tables::cluster::CLUSTER,
@@ -142,18 +143,18 @@ pub fn table(kind: ObjectKind) -> &'static [Property] {
     }
 }
 
-/// A property by its name, in any case.
+/// Looks up a property by name, ignoring case.
 pub fn find(table: &'static [Property], name: &str) -> Option<&'static Property> {
-    // Most who ask have the name from the table itself.
+    // Fast path: most callers pass the name exactly as the table has it.
     let exact = table.iter().find(|property| property.name == name);
     exact.or_else(|| table.iter().find(|property| fold::equals(property.name, name)))
 }
 
-/// Whether a client may set the property to the value.
+/// Checks whether a client may set the property to the value.
 ///
-/// Refuses ERROR_RESOURCE_PROPERTY_UNCHANGEABLE, ERROR_CLUSTER_PROPERTY_DATA_TYPE_MISMATCH,
-/// ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS, and ERROR_CLUSTER_INVALID_STRING_FORMAT for texts that WSFC's
-/// encoding has no place for.
+/// Fails with ERROR_RESOURCE_PROPERTY_UNCHANGEABLE, ERROR_CLUSTER_PROPERTY_DATA_TYPE_MISMATCH or
+/// ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS, or with ERROR_CLUSTER_INVALID_STRING_FORMAT for strings that WSFC's encoding
+/// cannot represent.
 pub fn check(property: &Property, value: &Value) -> Result<(), Refused> {
     let name = property.name;
     if property.access == Access::ReadOnly {
@@ -181,7 +182,7 @@ pub fn check(property: &Property, value: &Value) -> Result<(), Refused> {
     }
 }
 
-/// The value of the property when it is not set.
+/// Returns the value that the property has when it is not set.
 pub fn default_value(property: &Property) -> Value {
     let (number, text) = match property.default {
         DefaultValue::Number(number) => (number, ""),
@@ -215,7 +216,7 @@ fn invalid_string(message: Message) -> Refused {
     Refused::new(Win32Code::ERROR_CLUSTER_INVALID_STRING_FORMAT, message)
 }
 
-/// A value in a sentence, with its type.
+/// Describes a value and its type for an error message.
 fn describe_value(value: &Value) -> Message {
     let of_type = value.type_name();
     match value {
@@ -239,7 +240,7 @@ impl Range {
     }
 }
 
-/// As a sentence has it: `250 to 2000`, `0 (prevent) or 1 (allow)`.
+/// Writes the range for a message: `250 to 2000`, `0 (prevent) or 1 (allow)`.
 impl fmt::Display for Range {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (span, values): (_, &[_]) = match *self {

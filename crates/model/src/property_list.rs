@@ -1,8 +1,8 @@
-//! The binary property list of the API of WSFC: a count, then each property's name, values and end
-//! mark. Little-endian, texts in UTF-16, every element at a multiple of four bytes.
+//! Codec for the binary property lists of the WSFC API: a count, then each property's name, values and end mark.
+//! Little-endian, with UTF-16 strings, and every element aligned to four bytes.
 //!
-//! The decoder reads bytes from anywhere: it never panics, never recurses, and its work and memory are bounded by the
-//! length of its input.
+//! The decoder accepts untrusted input: it never panics or recurses, and its time and memory are bounded by the length
+//! of the input.
 
 #[cfg(test)]
 mod tests;
@@ -29,7 +29,7 @@ pub struct ListedProperty {
 }
 
 impl ListedProperty {
-    /// A property with the value that the hive holds for it.
+    /// Creates a property from a hive value.
     pub fn new(name: impl Into<String>, value: &Value, syntax: Syntax) -> ListedProperty {
         ListedProperty { name: name.into(), values: vec![PropertyValue::from_value(value, syntax)] }
     }
@@ -51,14 +51,14 @@ pub enum PropertyValue {
     Large(i64),
     Word(u16),
     FileTime(u64),
-    /// No data, under the format of this number: a request to return to the default. BINARY and SECURITY_DESCRIPTOR
-    /// have empty values of their own and are not written so.
+    /// A value of this format without data, which requests a reset to the default. Not used for BINARY and
+    /// SECURITY_DESCRIPTOR, where empty data is a valid value.
     Empty(u16),
 }
 
 impl PropertyValue {
-    /// The value in the format of a syntax. A value of another type keeps the format of its own type, so that a list
-    /// shows what is stored.
+    /// Converts a hive value to the format of `syntax`. A value of another type keeps the format of its own type, so
+    /// that the list shows what is stored.
     pub fn from_value(value: &Value, syntax: Syntax) -> PropertyValue {
         match (value, syntax) {
             (Value::Qword(number), Syntax::FileTime) => PropertyValue::FileTime(*number),
@@ -72,8 +72,8 @@ impl PropertyValue {
         }
     }
 
-    /// The value as the hive holds it (property-list, "Format to registry type"); `None` for a request to return to the
-    /// default. A negative LONG or LARGE_INTEGER keeps its bits; a WORD becomes a DWORD.
+    /// Converts to a hive value (property-list, "Format to registry type"). Returns `None` for a request to reset to
+    /// the default. A negative LONG or LARGE_INTEGER keeps its bits, and a WORD becomes a DWORD.
     pub fn to_value(&self) -> Option<Value> {
         Some(match self {
             PropertyValue::Binary(data) | PropertyValue::SecurityDescriptor(data) => Value::Binary(data.clone()),
@@ -89,19 +89,19 @@ impl PropertyValue {
         })
     }
 
-    /// The value that these bytes are in the format of this number (CLUSPROP_FORMAT).
+    /// Decodes a value from its data and its format number (CLUSPROP_FORMAT).
     pub fn from_data(format: u16, data: &[u8]) -> Result<PropertyValue, ListError> {
         Reader { data, at: 0 }.value(format, data)
     }
 
-    /// The bytes of the value, as a list has them.
+    /// Returns the data of the value as it is encoded in a list.
     pub fn data(&self) -> Bytes {
         let mut data = BytesMut::new();
         put_data(&mut data, self);
         data.freeze()
     }
 
-    /// The number of the value's format (CLUSPROP_FORMAT).
+    /// Returns the format number (CLUSPROP_FORMAT).
     pub fn format_number(&self) -> u16 {
         match self {
             PropertyValue::Binary(_) => 1,
@@ -121,12 +121,12 @@ impl PropertyValue {
     }
 }
 
-/// Writes a property list.
+/// Encodes a property list.
 ///
-/// The format ends a text at its first NUL and a list of texts at its first empty one: what stands behind is not
-/// written. [`crate::property::check`] refuses such values before they are stored.
+/// In this format a string ends at its first NUL and a string list at its first empty string, so anything after those
+/// is dropped. [`crate::property::check`] refuses such values before they are stored.
 pub fn encode_property_list(properties: &[ListedProperty]) -> Bytes {
-    // Enough for numbers.
+    // Enough capacity if all values are numbers.
     let capacity: usize = properties.iter().map(|property| 32 + 2 * property.name.len()).sum();
     let mut out = BytesMut::with_capacity(4 + capacity);
     out.put_u32_le(u32::try_from(properties.len()).expect("a list has fewer than 2^32 properties"));
@@ -165,7 +165,7 @@ fn put_data(out: &mut BytesMut, value: &PropertyValue) {
             let texts = list.iter().take_while(|text| !text.is_empty() && !text.starts_with('\0'));
             let start = out.len();
             texts.for_each(|text| put_text(out, text));
-            // Both final NULs are there even in an empty list.
+            // An empty list also ends with two NULs.
             out.put_bytes(0, if out.len() == start { 4 } else { 2 });
         }
         PropertyValue::Ularge(number) | PropertyValue::FileTime(number) => out.put_u64_le(*number),
@@ -181,12 +181,12 @@ fn put_text(out: &mut BytesMut, text: &str) {
     out.put_u16_le(0);
 }
 
-/// Reads a property list; bytes behind its end are ignored, because callers hand over whole buffers.
+/// Decodes a property list. Trailing bytes are ignored, because callers pass whole buffers.
 ///
-/// Refuses ERROR_INVALID_DATA for anything else that is not a list: wrong syntaxes, lengths beyond the end, texts without
-/// their NUL or that are not UTF-16.
+/// Fails with ERROR_INVALID_DATA for an unknown syntax, a length beyond the end, or a string that is unterminated or
+/// not UTF-16.
 pub fn decode_property_list(data: &[u8]) -> Result<Vec<ListedProperty>, Refusal> {
-    // The count is not trusted with memory: each property found takes at least twelve bytes of the input.
+    // Do not preallocate from the untrusted count. Each decoded property consumes at least twelve bytes of input.
     let mut properties = Vec::new();
     for property in RawProperties::new(data)? {
         let RawProperty { name, values } = property?;
@@ -196,12 +196,12 @@ pub fn decode_property_list(data: &[u8]) -> Result<Vec<ListedProperty>, Refusal>
     Ok(properties)
 }
 
-/// Why bytes are no property list.
+/// Reason why a property list could not be decoded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ListErrorKind {
-    /// It goes on behind the last byte.
+    /// The list extends beyond the end of the input.
     Truncated,
-    /// A property begins with something else than its name.
+    /// A property does not start with its name.
     MissingName,
     Other,
 }
@@ -220,7 +220,7 @@ impl From<ListError> for Refusal {
     }
 }
 
-/// A property as it stands in a list.
+/// A property whose values are not decoded yet.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RawProperty<'a> {
     pub name: String,
@@ -228,7 +228,7 @@ pub struct RawProperty<'a> {
     pub values: Vec<RawValue<'a>>,
 }
 
-/// A value of any syntax, also of those that only its user knows.
+/// An undecoded value of any syntax, including user-defined ones.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RawValue<'a> {
     pub syntax: u32,
@@ -237,7 +237,7 @@ pub struct RawValue<'a> {
 }
 
 impl RawValue<'_> {
-    /// The number of its format (CLUSPROP_FORMAT); none when it is of a type that properties do not have.
+    /// Returns the format number (CLUSPROP_FORMAT), or `None` if the element is not a list value.
     pub fn format(&self) -> Option<u16> {
         (self.syntax >> 16 == u32::from(LIST_VALUE)).then_some(self.syntax as u16)
     }
@@ -249,7 +249,7 @@ impl RawValue<'_> {
     }
 }
 
-/// The properties of a list, one after the other. Ends at the first that cannot be read.
+/// Iterator over the properties of a list. Stops after the first error.
 pub struct RawProperties<'a> {
     reader: Reader<'a>,
     remaining: u32,
@@ -262,7 +262,7 @@ impl<'a> RawProperties<'a> {
         Ok(RawProperties { reader, remaining })
     }
 
-    /// How many bytes have been read.
+    /// Returns the number of bytes read so far.
     pub fn position(&self) -> usize {
         self.reader.at
     }
@@ -281,7 +281,8 @@ impl<'a> Iterator for RawProperties<'a> {
     }
 }
 
-/// The values at the start of these bytes, up to an end mark, and how many bytes they take with it.
+/// Reads the values at the start of `data` up to an end mark. Returns them with the number of bytes consumed, including
+/// the end mark.
 pub fn raw_values(data: &[u8]) -> Result<(Vec<RawValue<'_>>, usize), ListError> {
     let mut reader = Reader { data, at: 0 };
     let values = reader.values()?;
@@ -301,7 +302,7 @@ impl<'a> Reader<'a> {
         Ok(u32::from_le_bytes(bytes.try_into().expect("four bytes were taken")))
     }
 
-    /// Length, data and padding, after the syntax.
+    /// Reads the length, data and padding that follow a syntax.
     fn element(&mut self) -> Result<&'a [u8], ListError> {
         let length = self.dword()? as usize;
         let data = self.take(length)?;
@@ -369,7 +370,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// A text with one NUL, at its end.
+    /// Decodes a string whose only NUL is its terminator.
     fn text(&self, data: &[u8]) -> Result<String, ListError> {
         let text = self.utf16(data)?;
         match text.find('\0') {
@@ -378,7 +379,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Texts that are not empty, each with its NUL, then one NUL; an empty list may have one NUL or two.
+    /// Decodes a MULTI_SZ: non-empty NUL-terminated strings, then one more NUL. An empty list may have one NUL or two.
     fn texts(&self, data: &[u8]) -> Result<Vec<String>, ListError> {
         let text = self.utf16(data)?;
         if text == "\0" || text == "\0\0" {

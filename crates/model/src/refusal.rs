@@ -1,14 +1,14 @@
-//! A refused request: an answer, not a failure of the program.
+//! Refusals: the normal reply to a request that cannot be carried out, as opposed to a failure of the program.
 
 use crate::code::Win32Code;
 use std::fmt;
 
-/// Why a request was refused, in the form that reaches the user: the code of WSFC, one sentence, and the
-/// command to try next. A refusal changes nothing.
+/// The reason why a request was refused, as the user sees it: a WSFC error code, one sentence, and the command to try
+/// next. A refused request changes nothing.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Refusal {
     pub code: Win32Code,
-    /// One sentence without a full stop at the end of it being required; names the object concerned.
+    /// One sentence that names the object concerned. The final full stop is optional.
     pub message: String,
     /// The next command to try, or empty.
     pub next: String,
@@ -25,14 +25,14 @@ impl Refusal {
         self
     }
 
-    /// A refusal of one step of several, counted from 0, that were to be done together.
+    /// Marks this as the refusal of one step, counted from 0, of a batch or transaction.
     #[must_use]
     pub fn of_step(mut self, step: usize) -> Refusal {
         self.message = format!("{STEP_PREFIX}{}{STEP_SUFFIX}{}", step + 1, self.message);
         self
     }
 
-    /// What a refused step would have been refused with alone.
+    /// Removes the step prefix that [`Refusal::of_step`] adds.
     #[must_use]
     pub fn without_step(mut self) -> Refusal {
         if self.step().is_some()
@@ -43,18 +43,18 @@ impl Refusal {
         self
     }
 
-    /// The step that was refused, counted from 0; `None` when it was not one step.
+    /// Returns the refused step, counted from 0, or `None` if the refusal is not about a step.
     pub fn step(&self) -> Option<usize> {
         let (number, _) = self.message.strip_prefix(STEP_PREFIX)?.split_once(STEP_SUFFIX)?;
         number.parse::<usize>().ok()?.checked_sub(1)
     }
 }
 
-/// What the message of a refused step begins with; people count from 1.
+/// Prefix of the message of a refused step, which is followed by the step's number counted from 1.
 const STEP_PREFIX: &str = "Command ";
 const STEP_SUFFIX: &str = " of the batch: ";
 
-/// A text as one word of a command that is shown to be typed into a shell.
+/// Quotes text as one shell word, for commands that are shown to the user.
 pub fn shell_word(text: &str) -> String {
     let is_safe = |c: char| c.is_alphanumeric() || "-_./:@%+,=".contains(c);
     if !text.is_empty() && text.chars().all(is_safe) {

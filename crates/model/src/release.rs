@@ -1,51 +1,52 @@
-//! A resource host's last word: "everything I ran is gone, and I start nothing again" (leases 8, 9).
+//! The release message, with which a resource host declares that everything it ran has stopped and that it will start
+//! nothing again (leases 8, 9), and the timeouts of a release.
 
 use crate::id::{Epoch, GroupId, Incarnation, NodeId};
 use crate::value::Value;
 
-/// A group of which something may be left is listed at this epoch, which no group ever has: it is not released.
+/// Epoch that marks a group as not released, because part of it may still be running. No group ever reaches this epoch.
 pub const NOT_RELEASED: Epoch = Epoch(u64::MAX);
 
-/// What is said. It proves something only with the signature of its incarnation.
+/// Content of a release message. It counts only with a valid signature of its incarnation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Released {
     pub node: NodeId,
     pub incarnation: Incarnation,
     pub cause: ReleaseCause,
-    /// Every group of which the host was told to start something, with the latest epoch.
+    /// Every group in which the host was told to start a resource, with the latest epoch.
     pub groups: Vec<(GroupId, Epoch)>,
 }
 
-/// After the end of the lease: the host gets so long before the guard kills what it runs.
+/// Time after lease expiry at which the guard kills the host's processes, if the host has not stopped them.
 pub const HOST_GRACE_MS: u64 = 10;
-/// After the end of the lease: the host gets so long to have let go before it is killed itself.
+/// Time after lease expiry at which the host itself is killed, if it has not finished the release.
 pub const HOST_KILL_DELAY_MS: u64 = 35;
-/// How often the last word is said, and for how long at most.
+/// Interval at which the release message is resent. Resending stops after [`RELEASE_RESEND_TIMEOUT_MS`].
 pub const RELEASE_RESEND_INTERVAL_MS: u64 = 50;
 pub const RELEASE_RESEND_TIMEOUT_MS: u64 = 10_000;
 
-/// Why a resource host let everything go and ended its incarnation (leases 8).
+/// Reason why a resource host released everything and ended its incarnation (leases 8).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReleaseCause {
     /// The service died: the host saw its pipe close.
     ServiceDied,
-    /// The lease ended without renewal.
+    /// The lease expired without renewal.
     LeaseEnded,
     /// The service was asked to stop.
     Stopped,
 }
 
-/// The private property that says how long `terminate` may take when a node lets go, in milliseconds. 0: the resource starts nothing that
-/// outlives its own processes, so nothing has to be terminated.
+/// Private property with the timeout of `terminate` during a release, in milliseconds. 0 means that the resource starts
+/// nothing that outlives its own processes, so nothing needs to be terminated.
 pub const TERMINATE_TIMEOUT: &str = "TerminateTimeout";
-/// Where that is not set.
+/// Default for [`TERMINATE_TIMEOUT`].
 pub const TERMINATE_TIMEOUT_MS: u32 = 10_000;
 
-/// How long `terminate` may take when a node lets go of a resource that started something elsewhere.
+/// Returns the timeout of `terminate` when a node releases a resource that started something outside its own processes.
 pub fn terminate_limit_ms(terminate_timeout: Option<&Value>, deadlock_timeout_ms: u32) -> u32 {
     let configured = match terminate_timeout {
         Some(Value::Dword(ms)) => Some(*ms),
-        // The property is in no table, so it is stored as it was typed.
+        // The property is not in any table, so it is stored as the user typed it.
         Some(Value::Sz(ms)) => ms.trim().parse().ok(),
         _ => None,
     };

@@ -1,19 +1,19 @@
-//! What comes with a client's command: the id under which it is done once, who gave it, and the reason in words.
+//! Metadata of a client's command: the request id that deduplicates retries, the requester, and the reason.
 
 use crate::id::RequestId;
 use std::fmt;
 
-/// Characters of a reason that are kept; WSFC publishes no length.
+/// Maximum length of a reason in characters. WSFC documents no limit.
 pub const REASON_CHARS_MAX: usize = 512;
 
-/// The reason for a change, in the requester's own words, for the record of events. Never empty, on one line, and at most
-/// [`REASON_CHARS_MAX`] long.
+/// The reason that the requester gave for a change, recorded in events. Always one non-empty line of at most
+/// [`REASON_CHARS_MAX`] characters.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Reason(String);
 
 impl Reason {
-    /// Empty or blank is no reason. What is longer is cut, and what is no text on a line becomes a space: a reason never makes a
-    /// request fail.
+    /// Sanitizes the text, and returns `None` if it is blank. Long text is truncated and control characters become
+    /// spaces, so a reason never makes a request fail.
     pub fn new(text: &str) -> Option<Reason> {
         let sanitize = |c: char| if c.is_control() { ' ' } else { c };
         let text: String = text.trim().chars().map(sanitize).take(REASON_CHARS_MAX).collect();
@@ -32,39 +32,39 @@ impl fmt::Display for Reason {
     }
 }
 
-/// Who asked for a change, for the record of events. Said by the service that was asked, never by the client.
+/// The originator of a change, recorded in events. Set by the service that received the request, never by the client.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Requester {
-    /// SID of the user; empty when it is not known.
+    /// SID of the user; empty if unknown.
     pub account: String,
     /// The node on which the request was made, or the address that it came from.
     pub machine: String,
 }
 
 impl Requester {
-    /// As it is kept: a text each, empty when not known.
+    /// Builds a requester from its stored form, in which unknown parts are empty. Returns `None` if both are.
     pub fn from_parts(account: String, machine: String) -> Option<Requester> {
         (!account.is_empty() || !machine.is_empty()).then_some(Requester { account, machine })
     }
 
-    /// For where it is kept.
+    /// Returns the stored form: the account and the machine.
     pub fn parts(requester: Option<&Requester>) -> (String, String) {
         requester.map(|requester| (requester.account.clone(), requester.machine.clone())).unwrap_or_default()
     }
 }
 
-/// A client's request, apart from its command.
+/// Everything in a client's request except the command.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Request {
     pub id: RequestId,
-    /// How long ago it was first asked for; 0 for the first time.
+    /// Milliseconds since the request was first sent; 0 for the first try.
     pub age_ms: u64,
     pub reason: Option<Reason>,
     pub requester: Option<Requester>,
 }
 
 impl From<RequestId> for Request {
-    /// Without a reason and a requester.
+    /// Creates a request without a reason or a requester.
     fn from(id: RequestId) -> Request {
         Request { id, age_ms: 0, reason: None, requester: None }
     }

@@ -1,7 +1,7 @@
-//! Security descriptors in their self-relative form: checked, selected from and merged.
+//! Security descriptors in self-relative form: parsing, selecting parts and merging.
 //!
-//! The descriptor of a key is data that is kept for those who understand it. That of the cluster says who may read and who may change it:
-//! [`access`].
+//! The descriptor of a key is only stored for the programs that use it. That of the cluster controls who may read and
+//! change the cluster: see [`access`].
 
 pub mod access;
 pub mod sid;
@@ -10,7 +10,7 @@ use crate::code::Win32Code;
 use crate::refusal::Refusal;
 use bytes::Bytes;
 
-/// Which parts of a descriptor a call is about (SECURITY_INFORMATION).
+/// SECURITY_INFORMATION: the parts of a descriptor that a call applies to.
 pub mod part {
     pub const OWNER: u32 = 1;
     pub const GROUP: u32 = 2;
@@ -19,30 +19,30 @@ pub mod part {
     pub const ALL: u32 = OWNER | GROUP | DACL | SACL;
 }
 
-/// Revision, control and the four offsets.
+/// Size of the header: revision, control word and four offsets.
 const HEADER: usize = 20;
 const REVISION: u8 = 1;
-/// A SID has at most so many sub-authorities.
+/// Maximum number of sub-authorities in a SID.
 const SUB_AUTHORITIES_MAX: usize = sid::SUB_AUTHORITIES_MAX;
 const SID_HEADER: usize = 8;
 const ACL_HEADER: usize = 8;
 const ACE_HEADER: usize = 4;
-/// Longest descriptor: two SIDs and two lists, whose length is a number of 16 bits.
+/// Maximum size of a descriptor: two SIDs and two ACLs, whose lengths are 16-bit numbers.
 pub const DESCRIPTOR_BYTES_MAX: usize = HEADER + 2 * (SID_HEADER + 4 * SUB_AUTHORITIES_MAX) + 2 * 0x1_0000;
 
-/// Bits of the control word that tell how the parts are to be understood.
+/// Bits of the control word.
 mod control {
     pub const DACL_PRESENT: u16 = 0x4;
     pub const SACL_PRESENT: u16 = 0x10;
     pub const SELF_RELATIVE: u16 = 0x8000;
-    /// Those that belong to one part: defaulted, present, inherited, protected.
+    /// Each mask has the bits that belong to one part: defaulted, present, inherited, protected.
     pub const OWNER_BITS: u16 = 0x1;
     pub const GROUP_BITS: u16 = 0x2;
     pub const DACL_BITS: u16 = 0x4 | 0x8 | 0x100 | 0x400 | 0x1000;
     pub const SACL_BITS: u16 = 0x10 | 0x20 | 0x200 | 0x800 | 0x2000;
 }
 
-/// A descriptor that was found to be sound.
+/// A validated security descriptor.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Descriptor {
     control: u16,
@@ -53,9 +53,9 @@ pub struct Descriptor {
 }
 
 impl Descriptor {
-    /// Reads the self-relative form.
+    /// Parses the self-relative form.
     ///
-    /// Refuses ERROR_INVALID_PARAMETER for what is none.
+    /// Fails with ERROR_INVALID_PARAMETER if it is malformed.
     pub fn parse(bytes: &[u8]) -> Result<Descriptor, Refusal> {
         if bytes.len() > DESCRIPTOR_BYTES_MAX {
             return Err(invalid(format!("it has more than {DESCRIPTOR_BYTES_MAX} bytes")));
@@ -83,16 +83,16 @@ impl Descriptor {
         Ok(Descriptor { control, owner, group, sacl, dacl })
     }
 
-    /// The self-relative form of these parts alone.
+    /// Returns a descriptor with only the given parts.
     pub fn select(&self, parts: u32) -> Descriptor {
         let mut selected = Descriptor { control: control::SELF_RELATIVE, ..Descriptor::default() };
         selected.copy_parts(self, parts);
         selected
     }
 
-    /// This one with these parts of another.
+    /// Returns this descriptor with the given parts replaced by those of `other`.
     ///
-    /// Refuses ERROR_INVALID_PARAMETER for a part that is not one, and an owner or a group that the other does not have.
+    /// Fails with ERROR_INVALID_PARAMETER if `parts` is invalid, or selects an owner or group that `other` lacks.
     pub fn merge(&self, other: &Descriptor, parts: u32) -> Result<Descriptor, Refusal> {
         if parts == 0 || parts & !part::ALL != 0 {
             return Err(invalid(format!("{parts:#x} does not name its parts")));
@@ -122,7 +122,7 @@ impl Descriptor {
         self.control = self.control & !mask | from.control & mask;
     }
 
-    /// The self-relative form, its parts in the order owner, group, SACL, DACL.
+    /// Encodes the self-relative form, with the parts in the order owner, group, SACL, DACL.
     pub fn encode(&self) -> Bytes {
         let mut bytes = vec![0; HEADER];
         bytes[0] = REVISION;
@@ -138,8 +138,8 @@ impl Descriptor {
     }
 }
 
-/// What a key has whose parents have none: administrators own it, and they and the system may do everything. An administrator
-/// is root on a node.
+/// Returns the descriptor of a key that neither has nor inherits one. Administrators (root on a node) own the key, and
+/// they and the system have full access.
 pub fn default_descriptor() -> Descriptor {
     const ADMINISTRATORS: &[u8] = &[1, 2, 0, 0, 0, 0, 0, 5, 32, 0, 0, 0, 0x20, 2, 0, 0];
     const SYSTEM: &[u8] = &[1, 1, 0, 0, 0, 0, 0, 5, 18, 0, 0, 0];
@@ -163,8 +163,8 @@ pub fn default_descriptor() -> Descriptor {
     }
 }
 
-/// Those of the parts that a descriptor of the self-relative form has, with the offset of each; nothing for what is too short
-/// or of another form. For who has to find out how long one in memory is.
+/// Returns the offset of each part from a descriptor's header, 0 for an absent part. Returns `None` for another
+/// revision or if it is not self-relative. Lets callers find the length of a descriptor in memory.
 pub fn offsets(header: &[u8; HEADER]) -> Option<[(u32, usize); 4]> {
     let control = u16::from_le_bytes([header[2], header[3]]);
     if header[0] != REVISION || control & control::SELF_RELATIVE == 0 {
@@ -183,14 +183,14 @@ fn offset(header: &[u8], at: usize) -> usize {
     header[at..at + 4].iter().rev().fold(0, |number, byte| number << 8 | usize::from(*byte))
 }
 
-/// Of the SID at the beginning.
+/// Returns the length of the SID at the start of `bytes`, if it is valid.
 fn sid_length(bytes: &[u8]) -> Option<usize> {
     let (revision, count) = (*bytes.first()?, usize::from(*bytes.get(1)?));
     let length = SID_HEADER + 4 * count;
     (revision == 1 && count <= SUB_AUTHORITIES_MAX && bytes.len() >= length).then_some(length)
 }
 
-/// Of the list at the beginning, all of whose entries are sound.
+/// Returns the length of the ACL at the start of `bytes`, if it and all its entries are valid.
 fn acl_length(bytes: &[u8]) -> Option<usize> {
     let header = bytes.get(..ACL_HEADER)?;
     let word = |at: usize| usize::from(u16::from_le_bytes([header[at], header[at + 1]]));
@@ -203,7 +203,7 @@ fn acl_length(bytes: &[u8]) -> Option<usize> {
         let ace = rest.get(..ACE_HEADER)?;
         let size = usize::from(u16::from_le_bytes([ace[2], ace[3]]));
         let body = rest.get(ACE_HEADER..size).filter(|_| size.is_multiple_of(4))?;
-        // Allowed, denied, audit, alarm: a mask and a SID. The others are not looked into.
+        // Allow, deny, audit and alarm entries have a mask and a SID. Other types are not inspected.
         if ace[0] <= 3 {
             sid_length(body.get(4..)?)?;
         }

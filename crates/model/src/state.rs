@@ -1,4 +1,4 @@
-//! States with the names and numbers of the API of WSFC.
+//! Object states, with the names and numbers of the WSFC API.
 
 use std::fmt;
 
@@ -9,7 +9,7 @@ macro_rules! states {
         pub enum $name { $($(#[$vdoc])* $variant),+ }
 
         impl $name {
-            /// The number of the API of WSFC.
+            /// Returns the number in the WSFC API.
             pub fn number(self) -> i32 {
                 match self { $($name::$variant => $number),+ }
             }
@@ -18,7 +18,7 @@ macro_rules! states {
                 match number { $($number => Some($name::$variant),)+ _ => None }
             }
 
-            /// The name as the reference spells it, without its type's prefix.
+            /// Returns the name in the WSFC API, without the prefix of its type.
             pub fn name(self) -> &'static str {
                 match self { $($name::$variant => stringify!($variant)),+ }
             }
@@ -82,10 +82,10 @@ states!(
 );
 
 states!(
-    /// CLUSTER_NETINTERFACE_STATE, with the numbers of the header: those of the protocol's documents differ.
+    /// CLUSTER_NETINTERFACE_STATE, with the numbers from the C header. The protocol documents use different ones.
     NetInterfaceState {
         Unknown = -1,
-        /// Its node is not active, or has not said anything of it yet.
+        /// Its node is not active, or has not reported on the interface yet.
         Unavailable = 0,
         Failed = 1,
         Unreachable = 2,
@@ -94,7 +94,7 @@ states!(
 );
 
 states!(
-    /// CLUSTER_SHARED_VOLUME_STATE: how a node has a shared volume.
+    /// CLUSTER_SHARED_VOLUME_STATE: how a node accesses a shared volume.
     VolumeState {
         Unavailable = 0,
         /// No node serves it at the moment.
@@ -111,7 +111,7 @@ impl ResourceState {
         matches!(self, ResourceState::OnlinePending | ResourceState::OfflinePending)
     }
 
-    /// It has failed, or is to run and does not.
+    /// Returns whether the resource is unhealthy: it has failed, or it should be online and is not.
     pub fn is_unwell(self, is_desired: bool) -> bool {
         match self {
             ResourceState::Online => false,

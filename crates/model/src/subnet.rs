@@ -1,19 +1,19 @@
-//! Blocks of addresses, as `10.0.0.0/24`.
+//! IP subnets in CIDR notation.
 
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::fmt;
 
-/// A block of addresses: `10.0.0.0/24`.
+/// An IPv4 or IPv6 subnet, such as `10.0.0.0/24`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Subnet {
-    /// Any address in it.
+    /// Any address in the subnet.
     pub address: IpAddr,
-    /// Bits: 0 to 32, or to 128.
+    /// Prefix length: 0 to 32 for IPv4, 0 to 128 for IPv6.
     pub prefix: u8,
 }
 
 impl Subnet {
-    /// The same block, by its first address.
+    /// Returns the same subnet with the host bits of its address cleared.
     pub fn network(&self) -> Subnet {
         let address = match self.address {
             IpAddr::V4(own) => IpAddr::V4(Ipv4Addr::from_bits(own.to_bits() & v4_mask(self.prefix))),
@@ -22,7 +22,7 @@ impl Subnet {
         Subnet { address, prefix: self.prefix }
     }
 
-    /// The mask as it is written before an address: `255.255.255.0`.
+    /// Returns the netmask, such as `255.255.255.0`.
     pub fn mask(&self) -> IpAddr {
         match self.address {
             IpAddr::V4(_) => IpAddr::V4(Ipv4Addr::from_bits(v4_mask(self.prefix))),

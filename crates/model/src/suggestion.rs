@@ -1,13 +1,13 @@
-//! The name that was probably meant by a wrong one.
+//! "Did you mean" suggestions for misspelled names.
 
 use crate::fold::fold_text;
 
-/// Longer names are not compared: the distance takes the product of the lengths.
+/// Longer names are not compared, because the cost of the edit distance is the product of the lengths.
 const NAME_CHARS_MAX: usize = 64;
-/// More names are not compared: an error must stay cheap in a cluster of thousands of groups.
+/// Maximum number of candidates, so that an error stays cheap in a cluster with thousands of groups.
 const CANDIDATES_MAX: usize = 10_000;
 
-/// The known name that was probably meant: the nearest one within two mistakes, and fewer for short names.
+/// Returns the known name that was probably meant: the closest one within two edits, or fewer for short names.
 pub fn near_name<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let input: Vec<char> = fold_text(name).chars().take(NAME_CHARS_MAX + 1).collect();
     let max_distance = match input.len() {

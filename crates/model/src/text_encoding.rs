@@ -1,6 +1,7 @@
-//! Text files as people save them: with a byte-order mark, in UTF-16, with the line ends of any system.
+//! Decodes text files as editors save them: UTF-8 or UTF-16, with or without a byte-order mark.
 
-/// The text of a file. One in another encoding is refused by its line: the answer goes on behind the file's name.
+/// Decodes the content of a text file. Other encodings fail with an error that names the line, worded to follow the
+/// name of the file.
 pub fn saved_text(bytes: &[u8]) -> Result<String, String> {
     let utf_16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
         let (units, rest) = bytes.as_chunks::<2>();
@@ -11,7 +12,8 @@ pub fn saved_text(bytes: &[u8]) -> Result<String, String> {
         [0xEF, 0xBB, 0xBF, rest @ ..] => decode_utf_8(rest),
         [0xFF, 0xFE, rest @ ..] => utf_16(rest, u16::from_le_bytes),
         [0xFE, 0xFF, rest @ ..] => utf_16(rest, u16::from_be_bytes),
-        // Without a mark: no text has a zero byte, but every letter of this one.
+        // Without a byte-order mark, a zero byte indicates UTF-16: every ASCII character has one there, and UTF-8 text
+        // has none.
         [first, 0, ..] if *first != 0 => utf_16(bytes, u16::from_le_bytes),
         [0, second, ..] if *second != 0 => utf_16(bytes, u16::from_be_bytes),
         _ => decode_utf_8(bytes),

@@ -2,8 +2,8 @@
 
 use std::ops::{Add, Sub};
 
-/// Cluster time in milliseconds: the last applied time plus the leader's monotonic time since. Never goes back, has no
-/// relation to the time of day, and stands still while the cluster has no quorum.
+/// Cluster time in milliseconds: the last applied time plus the leader's monotonic time since then. It never decreases,
+/// is unrelated to the time of day, and pauses while the cluster has no quorum.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct ClusterTime(pub u64);
 
@@ -18,32 +18,31 @@ impl ClusterTime {
     }
 }
 
-/// Time of day in milliseconds since 1970 UTC, as the leader saw it when it proposed. Used for what people read and for
-/// failback windows, never for safety.
+/// Wall-clock time in milliseconds since 1970 UTC, as the leader saw it when it proposed the entry. Used for display
+/// and for failback windows, never for safety.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct WallTime(pub u64);
 
-/// What the clock on the wall beside a machine shows: its time of day, and what its zone is ahead of UTC. For the hours of
-/// failback windows only.
+/// Local time of a machine: the wall-clock time and the offset of its time zone. Used only for failback windows.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct LocalTime {
     pub wall: WallTime,
-    /// Local time less UTC, in seconds.
+    /// Local time minus UTC, in seconds.
     pub zone_offset_s: i32,
 }
 
 impl LocalTime {
-    /// Full hours since 1970 by this clock: grows by one at each full hour that it shows.
+    /// Returns the number of full hours since 1970 in local time.
     pub fn hours(self) -> u64 {
         self.ms() / MS_PER_HOUR
     }
 
-    /// Hour of the day, 0 to 23.
+    /// Returns the hour of the day, 0 to 23.
     pub fn hour(self) -> u32 {
         (self.hours() % 24) as u32
     }
 
-    /// Milliseconds until it shows the next full hour: from 1 to those of an hour.
+    /// Returns the milliseconds until the next full hour, from 1 to 3,600,000.
     pub fn ms_to_next_hour(self) -> u64 {
         MS_PER_HOUR - self.ms() % MS_PER_HOUR
     }
@@ -55,7 +54,8 @@ impl LocalTime {
 
 const MS_PER_HOUR: u64 = 3_600_000;
 
-/// One node's boot clock in nanoseconds (`CLOCK_BOOTTIME`: goes on through suspend). Comparable on one machine only.
+/// One node's boot clock in nanoseconds (`CLOCK_BOOTTIME`, which keeps running during suspend). Comparable on one
+/// machine only.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct BootTime(pub u64);
 

@@ -1,4 +1,4 @@
-//! Typed values: what a registry value holds and what a property holds.
+//! Typed values of registry keys and properties.
 
 use bytes::Bytes;
 
@@ -50,7 +50,7 @@ impl Value {
         }
     }
 
-    /// Bytes the data takes in WSFC's encoding (UTF-16 with NULs): the size that the 1 MiB limit is about.
+    /// Returns the size of the data in WSFC's encoding (UTF-16 with NULs), to which the 1 MiB limit applies.
     pub fn size(&self) -> usize {
         let utf16 = |s: &str| (s.encode_utf16().count() + 1) * 2;
         match self {

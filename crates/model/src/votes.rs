@@ -1,4 +1,5 @@
-//! How many nodes vote.
+//! Limit on the number of voting nodes.
 
-/// More votes make nothing safer, and every write and every lease slower. The others follow, and one of them takes a lost vote.
+/// Maximum number of voting nodes. More would add no safety, and would slow down every write and every lease. The other
+/// nodes follow the log without voting, and one of them replaces a lost voter.
 pub const VOTERS_MAX: usize = 7;

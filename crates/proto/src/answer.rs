@@ -1,4 +1,5 @@
-//! Answers: refusals, replies, object kinds and notifications.
+//! Wire conversions of replies, refusals, object kinds and notifications, and the mapping between refusals and gRPC
+//! errors.
 
 use crate::client;
 use crate::client::batch_record::Record as WireRecord;
@@ -27,13 +28,14 @@ impl From<client::Refusal> for Refusal {
 }
 
 impl client::ControlResourceReply {
-    /// No library answers: the cluster does what it does for every resource and type.
+    /// Returns the reply for a control code that no resource library handles, so that the cluster's default handling
+    /// applies.
     pub fn by_default() -> client::ControlResourceReply {
         client::ControlResourceReply { code: Win32Code::ERROR_INVALID_FUNCTION.number(), ..Default::default() }
     }
 }
 
-/// Where a gRPC error carries the refusal that it stands for, encoded: for calls whose answers have no place for one.
+/// Metadata key under which a gRPC error carries an encoded refusal. Used by calls whose reply has no field for one.
 const REFUSAL_METADATA: &str = "quorate-refusal-bin";
 
 pub fn refusal_to_status(refusal: &Refusal) -> Status {
@@ -43,7 +45,7 @@ pub fn refusal_to_status(refusal: &Refusal) -> Status {
     status
 }
 
-/// `None` for an error of the connection.
+/// Extracts the refusal from a gRPC error. Returns `None` for a connection error.
 pub fn refusal_from_status(status: &Status) -> Option<Refusal> {
     let encoded = status.metadata().get_bin(REFUSAL_METADATA)?.to_bytes().ok()?;
     client::Refusal::decode(encoded).ok().map(Refusal::from)
@@ -83,17 +85,17 @@ pub fn accepted_from_wire(accepted: i32) -> Result<Reply, DecodeError> {
     }
 }
 
-/// The schema has the same numbers, which a test compares.
+/// Converts by number. A test checks that the schema uses the same numbers.
 pub fn object_kind_to_wire(kind: ObjectKind) -> client::ObjectKind {
     client::ObjectKind::try_from(kind as i32).unwrap_or_default()
 }
 
-/// `kind` is the raw number of the field.
+/// Decodes an object kind from the raw field value.
 pub fn object_kind_from_wire(kind: i32) -> Result<ObjectKind, DecodeError> {
     u32::try_from(kind).ok().and_then(ObjectKind::from_number).ok_or(DecodeError::Missing("object_kind"))
 }
 
-/// `index` is that of the log entry that caused it.
+/// Encodes a notification. `index` is the log entry that caused it.
 pub fn notification_to_wire(notification: &Notification, index: u64) -> client::Notification {
     client::Notification {
         object_type: notification.object_type,
@@ -107,7 +109,7 @@ pub fn notification_to_wire(notification: &Notification, index: u64) -> client::
     }
 }
 
-/// A batch as it is told about the key that is watched; nothing when it has nothing to say about it.
+/// Encodes a batch notification for a watched key. Returns `None` if there are no records.
 pub fn batch_to_wire(records: &[BatchRecord], index: u64) -> Option<client::BatchNotification> {
     let records: Vec<_> =
         records.iter().map(|record| client::BatchRecord { record: Some(record_to_wire(record)) }).collect();

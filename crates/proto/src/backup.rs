@@ -1,4 +1,4 @@
-//! A backup of the cluster database, as a file: a head (mark, version, length), the content, and the SHA-256 of both.
+//! File format of a cluster database backup: a header (magic, version, length), the content, and the SHA-256 of both.
 
 use crate::command::{value_from_wire, value_to_wire};
 use crate::error::{DecodeError, decode_guid, encode_guid, required};
@@ -10,7 +10,7 @@ use ring::digest::{SHA256, digest};
 
 const MAGIC: &[u8; 8] = b"QRBACKUP";
 const VERSION: u32 = 1;
-/// Mark, version and length.
+/// Size of the header: magic, version and length.
 const HEADER_BYTES: usize = 8 + 4 + 8;
 const CHECKSUM_BYTES: usize = 32;
 
@@ -18,9 +18,9 @@ const CHECKSUM_BYTES: usize = 32;
 #[derive(Clone, PartialEq, Debug)]
 pub struct Backup {
     pub cluster_name: String,
-    /// Of the cluster: a backup of another one is never restored.
+    /// Instance id of the cluster. A backup of another cluster is never restored.
     pub instance: Guid,
-    /// The index of the log.
+    /// Log index at which the backup was taken.
     pub index: u64,
     pub taken: WallTime,
     pub hive: Hive,
@@ -41,7 +41,7 @@ pub fn encode_backup(backup: &Backup) -> Vec<u8> {
     sealed(&content.encode_to_vec())
 }
 
-/// Content with its head and checksum.
+/// Wraps encoded content in the header and checksum.
 pub fn sealed(content: &[u8]) -> Vec<u8> {
     let mut file = Vec::with_capacity(HEADER_BYTES + content.len() + CHECKSUM_BYTES);
     file.extend_from_slice(MAGIC);
@@ -57,7 +57,7 @@ fn named(name: &str, value: &model::Value) -> wire::NamedValue {
     wire::NamedValue { name: name.into(), value: Some(value_to_wire(value)) }
 }
 
-/// Refuses what is no backup, of another version, cut off or changed.
+/// Decodes a backup file. Fails if it is not a backup, has another version, or is truncated or corrupt.
 pub fn decode_backup(file: &[u8]) -> Result<Backup, DecodeError> {
     let header = file
         .get(..HEADER_BYTES)

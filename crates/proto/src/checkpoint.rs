@@ -1,4 +1,4 @@
-//! Files that move with a resource, as reports and resource hosts have them.
+//! Wire conversions of file checkpoints, used in resource reports and by resource hosts.
 
 use crate::error::{DecodeError, required};
 use crate::log as wire;

@@ -1,19 +1,19 @@
-//! What can be wrong with bytes from outside, and the small readers that find it: for every crate that reads such bytes.
+//! The error for invalid input and small decoding functions, shared by every crate that decodes protobuf from outside.
 
 use bytes::Bytes;
 use model::Guid;
 use std::fmt;
 
-/// Bytes that are not what they should be. Holds no part of them, so that it may be logged.
+/// Error from decoding untrusted bytes. It contains none of the input, so it is safe to log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum DecodeError {
-    /// Not protobuf of the expected message.
+    /// The bytes are not a valid encoding of the expected message.
     Malformed(String),
-    /// A field that must be there is not, or a choice is one that this program does not know.
+    /// A required field is missing, or has a variant that this program does not know.
     Missing(&'static str),
-    /// A field is there, but its value cannot be.
+    /// A field has an invalid value.
     Invalid(&'static str),
-    /// A command that only services give.
+    /// A client sent a command that only services may issue.
     NotOfClients,
 }
 
@@ -36,7 +36,7 @@ impl From<prost::DecodeError> for DecodeError {
     }
 }
 
-/// The value of a field that must be there.
+/// Unwraps a required field.
 pub fn required<T>(field: Option<T>, name: &'static str) -> Result<T, DecodeError> {
     field.ok_or(DecodeError::Missing(name))
 }
@@ -49,7 +49,7 @@ pub fn encode_guid(guid: Guid) -> Bytes {
     Bytes::copy_from_slice(&guid.0)
 }
 
-/// Converts each element; the first one that fails decides.
+/// Decodes each element, and stops at the first error.
 pub fn decode_all<W, T>(list: Vec<W>, decode: impl FnMut(W) -> Result<T, DecodeError>) -> Result<Vec<T>, DecodeError> {
     list.into_iter().map(decode).collect()
 }

@@ -1,4 +1,4 @@
-//! Changes of the configuration, as clients are told of them and as snapshots keep them.
+//! Wire conversions of the configuration history, used for clients and in snapshots.
 
 use crate::command::{
     reason_to_wire, request_id_from_wire, request_id_to_wire, scope_from_wire, scope_to_wire, value_from_wire,

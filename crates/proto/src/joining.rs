@@ -1,65 +1,68 @@
-//! The join code, and what is proved with it: a machine lets itself be configured only by who knows its code, and who
-//! configures it learns that the machine knows it too (docs/decisions/0006-joining.md). The code itself is never sent.
+//! Join codes and the HMAC proofs based on them (docs/decisions/0006-joining.md).
+//!
+//! Authentication is mutual: a machine accepts a configuration only from a client that knows its code, and proves that
+//! it knows the code too. The code itself is never sent.
 
 use ring::hmac;
 use std::fmt;
 
-/// 5 bits each (RFC 4648 6): 80 bits, too many to try them all against a proof.
+/// Length of a code. At 5 bits per character (RFC 4648, section 6) that is 80 bits, too many to brute-force from a
+/// proof.
 const CHARACTERS: usize = 16;
 const GROUP: usize = 4;
 const ALPHABET: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
-/// Bytes of a nonce, of either side.
+/// Length of either side's nonce.
 pub const NONCE_BYTES: usize = 16;
 
-/// Neither side's words can be said back to it.
+/// Separate signature contexts, so that a proof cannot be reflected to its sender.
 const CONFIGURE: &[u8] = b"quorate joining 1: configure";
 const CONFIGURED: &[u8] = b"quorate joining 1: configured";
 const KEYS: &[u8] = b"quorate joining 1: keys";
 
-/// Largest message of this protocol, in bytes: its sender has not proved anything yet.
+/// Maximum size of a message of this protocol in bytes. It is small because the sender is not authenticated yet.
 pub const JOINING_BYTES_MAX: usize = 64 * 1024;
 
-/// `K7QF-2MPA-XWZ3-LD5T`
+/// A join code, such as `K7QF-2MPA-XWZ3-LD5T`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct JoinCode([u8; CHARACTERS]);
 
-/// Not 16 letters and digits of the alphabet of RFC 4648 6.
+/// Error from parsing text that is not 16 base32 characters (RFC 4648, section 6).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NotAJoinCode;
 
 impl JoinCode {
-    /// Of random bytes; each gives one character.
+    /// Builds a code from random bytes, one per character.
     pub fn from_random(bytes: [u8; CHARACTERS]) -> JoinCode {
         JoinCode(bytes.map(|byte| ALPHABET[usize::from(byte & 31)]))
     }
 
-    /// What makes a proof of the code for these nonces and this configuration.
+    /// Returns the client's proof that it knows the code, bound to these nonces and this configuration.
     pub fn prove(&self, transcript: &Said<'_>) -> Vec<u8> {
         self.sign(CONFIGURE, transcript)
     }
 
-    /// Whether [`JoinCode::prove`] made `proof`; takes as long for a nearly right one as for any other.
+    /// Verifies a proof from [`JoinCode::prove`] in constant time.
     pub fn check(&self, transcript: &Said<'_>, proof: &[u8]) -> bool {
         self.verify(CONFIGURE, transcript, proof)
     }
 
-    /// What the machine answers when it has done so.
+    /// Returns the proof with which the machine confirms the client's request.
     pub fn prove_answer(&self, transcript: &Said<'_>) -> Vec<u8> {
         self.sign(CONFIGURED, transcript)
     }
 
-    /// Whether [`JoinCode::prove_answer`] made `proof`.
+    /// Verifies a proof from [`JoinCode::prove_answer`].
     pub fn check_answer(&self, transcript: &Said<'_>, proof: &[u8]) -> bool {
         self.verify(CONFIGURED, transcript, proof)
     }
 
-    /// What the machine says of its keys: `said` has them in place of the configuration.
+    /// Returns the machine's proof for its public keys. The keys take the place of the configuration in the transcript.
     pub fn prove_keys(&self, transcript: &Said<'_>) -> Vec<u8> {
         self.sign(KEYS, transcript)
     }
 
-    /// Whether [`JoinCode::prove_keys`] made `proof`.
+    /// Verifies a proof from [`JoinCode::prove_keys`].
     pub fn check_keys(&self, transcript: &Said<'_>, proof: &[u8]) -> bool {
         self.verify(KEYS, transcript, proof)
     }
@@ -77,18 +80,18 @@ impl JoinCode {
     }
 }
 
-/// What a proof is about.
+/// The transcript that a proof covers.
 #[derive(Clone, Copy, Debug)]
 pub struct Said<'a> {
-    /// The machine's.
+    /// The machine's nonce.
     pub nonce: &'a [u8],
     pub client_nonce: &'a [u8],
-    /// Empty when only the code is tried.
+    /// Empty if the client only checks the code.
     pub configuration: &'a [u8],
 }
 
 impl Said<'_> {
-    /// Lengths stand before the parts, so that no two lists of parts read the same.
+    /// Serializes the transcript. Each part is prefixed with its length, so that the encoding is unambiguous.
     fn to_bytes(self, context: &[u8]) -> Vec<u8> {
         let mut bytes = Vec::new();
         for part in [context, self.nonce, self.client_nonce, self.configuration] {
@@ -102,7 +105,7 @@ impl Said<'_> {
 impl std::str::FromStr for JoinCode {
     type Err = NotAJoinCode;
 
-    /// As it was shown, in either case, with or without hyphens and spaces.
+    /// Parses a code in either case, with or without hyphens and spaces.
     fn from_str(text: &str) -> Result<JoinCode, NotAJoinCode> {
         let characters = text.bytes().filter(|byte| !matches!(byte, b'-' | b' ')).map(|byte| byte.to_ascii_uppercase());
         let characters: Vec<u8> = characters.take(CHARACTERS + 1).collect();
@@ -121,7 +124,7 @@ impl fmt::Display for JoinCode {
     }
 }
 
-/// A code is a secret: it does not get into a log by way of a structure that has one.
+/// Hides the code, so that logging a structure that contains one does not leak the secret.
 impl fmt::Debug for JoinCode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("JoinCode(..)")

@@ -1,8 +1,9 @@
-//! The client API as it travels: protobuf messages, and their conversions from and to the types of `api`.
+//! Wire format of the client API: protobuf messages, and their conversions from and to the types of `api`.
 //!
-//! Every conversion from the wire is total: what does not fit is a [`DecodeError`], never a panic.
+//! Decoding never panics: invalid input is a [`DecodeError`].
 //!
-//! Never here: sockets, policy, defaults that the sender did not send; what only nodes say to each other, or keep.
+//! Out of scope: sockets, policy, defaults for fields that the sender omitted, messages between nodes, and data on
+//! disk.
 //!
 //! Start reading at `proto/client.proto`, then `proto/log.proto` and [`command`].
 
@@ -17,7 +18,7 @@ pub use generated::quorate::client::v1 as client;
 pub use generated::quorate::hive::v1 as hive;
 /// `proto/joining.proto`: how a machine becomes a node.
 pub use generated::quorate::joining::v1 as join;
-/// `proto/log.proto`: commands. The replicated log has them in the same form.
+/// `proto/log.proto`: commands. The replicated log stores them in the same form.
 pub use generated::quorate::log::v1 as log;
 
 pub mod answer;
@@ -33,10 +34,10 @@ mod views;
 pub use command::{command_from_wire, command_to_wire};
 pub use error::DecodeError;
 
-/// Largest gRPC message that a receiver of ours takes, in bytes.
+/// Maximum size of a gRPC message that clients and services accept, in bytes.
 pub const MESSAGE_BYTES_MAX: usize = 16 * 1024 * 1024;
 
-/// Whether a receiver of ours takes a message of this size.
+/// Returns whether the encoded message is within [`MESSAGE_BYTES_MAX`].
 pub fn fits(message: &impl prost::Message) -> bool {
     message.encoded_len() <= MESSAGE_BYTES_MAX
 }

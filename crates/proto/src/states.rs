@@ -1,38 +1,41 @@
-//! Questions for states without gRPC, on the socket where gRPC is spoken too: for programs that ask tens of thousands of times a second.
+//! Lightweight protocol for state queries, for programs that send tens of thousands per second. It shares the socket
+//! with gRPC.
 //!
-//! A client begins with [`PREFACE`], which no connection of HTTP/2 begins with, and then asks one question after the other. A question is a
-//! frame with a [`client::StateQuery`], its answer a frame with a [`client::QueryReply`]. A frame is a length of four bytes, the lowest
-//! first, and as many bytes of protobuf.
+//! A client sends [`PREFACE`], which no HTTP/2 connection starts with, and then one query at a time. A query is a frame
+//! with a [`client::StateQuery`], and its reply is a frame with a [`client::QueryReply`]. A frame is a 4-byte
+//! little-endian length followed by that many bytes of protobuf.
 
 use crate::client;
 use crate::error::DecodeError;
 use prost::Message;
 
-/// What a connection begins with; HTTP/2 begins with `PRI`.
+/// First bytes of a connection. HTTP/2 starts with `PRI` instead.
 pub const PREFACE: &[u8; 16] = b"quorate states 1";
 
 const LENGTH_BYTES: usize = 4;
-/// A name is much shorter.
+/// Maximum size of a query, far above the length of any name.
 const QUERY_BYTES_MAX: usize = 4 * 1024;
-/// A refusal of an unknown name proposes others.
+/// Maximum size of a reply. The refusal of an unknown name includes suggestions.
 const REPLY_BYTES_MAX: usize = 64 * 1024;
 
-/// Puts a question behind what is there.
+/// Appends a query frame to `bytes`.
 pub fn put_question(query: &client::StateQuery, bytes: &mut Vec<u8>) {
     encode_frame(query, bytes);
 }
 
-/// Puts an answer behind what is there.
+/// Appends a reply frame to `bytes`.
 pub fn put_answer(reply: &client::QueryReply, bytes: &mut Vec<u8>) {
     encode_frame(reply, bytes);
 }
 
-/// The question at the beginning, and how many bytes it takes; nothing when it is not complete.
+/// Decodes the first query in `bytes`, and returns it with the size of its frame. Returns `None` if the frame is
+/// incomplete.
 pub fn first_question(bytes: &[u8]) -> Result<Option<(client::StateQuery, usize)>, DecodeError> {
     decode_frame(bytes, QUERY_BYTES_MAX)
 }
 
-/// The answer at the beginning, and how many bytes it takes; nothing when it is not complete.
+/// Decodes the first reply in `bytes`, and returns it with the size of its frame. Returns `None` if the frame is
+/// incomplete.
 pub fn first_answer(bytes: &[u8]) -> Result<Option<(client::QueryReply, usize)>, DecodeError> {
     decode_frame(bytes, REPLY_BYTES_MAX)
 }

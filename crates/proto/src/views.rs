@@ -1,4 +1,4 @@
-//! The states in the views as what they are; the texts stay, because programs read them.
+//! Typed accessors for the states in views. The fields remain strings, because programs read them.
 
 use crate::client;
 use model::{GroupState, NetInterfaceState, NetworkState, NodeState, ResourceState};
@@ -6,7 +6,7 @@ use model::{GroupState, NetInterfaceState, NetworkState, NodeState, ResourceStat
 macro_rules! states {
     ($($view:ident: $state:ident;)*) => {$(
         impl client::$view {
-            /// Unknown for one that this version does not know.
+            /// Returns the state, or `Unknown` if this version does not know it.
             pub fn state(&self) -> $state {
                 $state::from_name(&self.state).unwrap_or($state::Unknown)
             }

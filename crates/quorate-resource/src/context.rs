@@ -1,4 +1,4 @@
-//! What a resource is told of itself, and how it speaks to the cluster.
+//! A resource's name and properties, and its ways to report to the cluster: log, lock, failure and progress.
 
 use resource_abi::callbacks::{Callbacks, ResourceStatusEx};
 use resource_abi::{Handle, exit, level};
@@ -7,10 +7,10 @@ use std::ptr::{null_mut, without_provenance_mut};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
-/// Given when the library starts.
+/// The host's callbacks, set at library startup.
 pub(crate) static CALLBACKS: OnceLock<Callbacks> = OnceLock::new();
 
-/// Why something failed, in words that the administrator reads in the resource's log, and a Win32 code.
+/// An error with a Win32 code and a message, which the administrator sees in the resource's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Error {
     pub code: u32,
@@ -18,7 +18,7 @@ pub struct Error {
 }
 
 impl Error {
-    /// ERROR_RESOURCE_FAILED.
+    /// The default code, ERROR_RESOURCE_FAILED.
     const FAILED: u32 = 5038;
 
     pub fn new(code: u32, message: impl Into<String>) -> Error {
@@ -59,7 +59,7 @@ pub enum Level {
     Error,
 }
 
-/// Which resource it is.
+/// Identifies a resource and gives access to its properties and its log.
 #[derive(Clone, Debug)]
 pub struct Context {
     handle: usize,
@@ -72,24 +72,25 @@ impl Context {
         Context { handle: handle.addr(), name, variables }
     }
 
-    /// Of the resource.
+    /// Returns the resource's name.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// A private property, as text, as it was when the resource was opened. The items of a list stand on lines of their own, and bytes are
-    /// hexadecimal. `None` when it is not set.
+    /// Returns a private property as text, with the value it had when the resource was opened, or `None` if it is not
+    /// set. List items are on separate lines, and binary values are in hexadecimal.
     pub fn property(&self, name: &str) -> Option<&str> {
         let normalize = |c: char| if c.is_ascii_alphanumeric() { c.to_ascii_uppercase() } else { '_' };
         self.variable(&format!("QUORATE_PROPERTY_{}", name.chars().map(normalize).collect::<String>()))
     }
 
-    /// What every process of a resource finds in its environment: `QUORATE_NODE`, `QUORATE_GROUP`, `QUORATE_GROUP_EPOCH`.
+    /// Returns one of the environment variables that every process of a resource gets, such as `QUORATE_NODE`,
+    /// `QUORATE_GROUP` or `QUORATE_GROUP_EPOCH`.
     pub fn variable(&self, name: &str) -> Option<&str> {
         self.variables.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
     }
 
-    /// A line for the log of the resource (`quorate resource log`).
+    /// Writes a line to the resource's log (`quorate resource log`).
     pub fn log(&self, level: Level, text: &str) {
         let level = match level {
             Level::Information => level::INFORMATION,
@@ -99,23 +100,24 @@ impl Context {
         let to_wide = |text: &str| text.encode_utf16().filter(|unit| *unit != 0).chain([0]).collect::<Vec<u16>>();
         let (format, text) = (to_wide("%1"), to_wide(text));
         if let Some(callbacks) = CALLBACKS.get() {
-            // SAFETY: the format asks for one text, and both live as long as the call.
+            // SAFETY: the format takes one string, and both outlive the call.
             unsafe { (callbacks.log_event)(self.handle(), level, format.as_ptr(), text.as_ptr()) };
         }
     }
 
-    /// While it is locked the cluster refuses to move the resource or to take it offline (ERROR_RESOURCE_LOCKED_STATUS, 5960).
+    /// Locks or unlocks the resource. The cluster refuses to move a locked resource or take it offline
+    /// (ERROR_RESOURCE_LOCKED_STATUS, 5960).
     pub fn lock(&self, locked: bool) {
         if let Some(callbacks) = CALLBACKS.get() {
-            // SAFETY: it takes numbers.
+            // SAFETY: all arguments are plain numbers.
             unsafe { (callbacks.set_locked_mode)(self.handle(), i32::from(locked), 0) };
         }
     }
 
-    /// The resource has failed; told without a question.
+    /// Reports that the resource has failed, without waiting for a health check.
     pub fn fail(&self, code: u32) {
         if let Some(callbacks) = CALLBACKS.get() {
-            // SAFETY: it takes numbers.
+            // SAFETY: all arguments are plain numbers.
             unsafe { (callbacks.signal_failure)(self.handle(), 0, code) };
         }
     }
@@ -124,34 +126,34 @@ impl Context {
         without_provenance_mut(self.handle)
     }
 
-    /// Whether everything has to end.
+    /// Reports a state to the host. Returns `true` if the resource must terminate.
     pub(crate) fn report(&self, state: i32, check_point: u32, code: u32) -> bool {
         let status =
             ResourceStatusEx { state, check_point, event: null_mut(), application_code: code, flags: 0, wait_hint: 0 };
-        // SAFETY: the report lives as long as the call.
+        // SAFETY: `status` outlives the call.
         CALLBACKS.get().is_none_or(|callbacks| unsafe {
             (callbacks.set_resource_status)(self.handle(), &raw const status) == exit::TERMINATE
         })
     }
 }
 
-/// A call that may take its time.
+/// An `online` or `offline` call in progress. Use it to report progress and to check for cancellation.
 pub struct Pending<'a> {
     pub(crate) context: &'a Context,
-    /// What is reported meanwhile.
+    /// The state to report while the call is running.
     pub(crate) state: i32,
     pub(crate) check_point: AtomicU32,
     pub(crate) cancelled: &'a AtomicBool,
 }
 
 impl Pending<'_> {
-    /// Tells the cluster that the call goes on, which it has to hear before PendingTimeout is over. Whether it should: `false` asks it to end.
+    /// Reports progress, which must happen at least once per PendingTimeout. Returns `false` if the call should stop.
     pub fn progress(&self) -> bool {
         let check_point = self.check_point.fetch_add(1, Ordering::SeqCst) + 1;
         !self.context.report(self.state, check_point, 0) && !self.is_cancelled()
     }
 
-    /// `terminate` was called.
+    /// Returns whether `terminate` has been called.
     pub fn is_cancelled(&self) -> bool {
         self.cancelled.load(Ordering::SeqCst)
     }

@@ -1,4 +1,4 @@
-//! The functions that the host calls, for any [`Resource`].
+//! The C entry points that the host calls, generic over [`Resource`].
 
 use crate::context::CALLBACKS;
 use crate::instance::{Instance, Transition};
@@ -22,10 +22,10 @@ const ERROR_MORE_DATA: u32 = 234;
 const ERROR_IO_PENDING: u32 = 997;
 const ERROR_REVISION_MISMATCH: u32 = 1306;
 
-/// The variables of resources that are about to be opened, by their handles.
+/// Environment variables of resources that are about to be opened, by handle.
 static ENVIRONMENTS: Mutex<BTreeMap<usize, Vec<(String, String)>>> = Mutex::new(BTreeMap::new());
 
-/// The table of functions for a type.
+/// Builds the function table for a resource type.
 pub const fn table<T: Resource>() -> Table {
     let functions = FunctionsV2 {
         open: Some(open::<T>),
@@ -44,10 +44,11 @@ pub const fn table<T: Resource>() -> Table {
     Table::new(VERSION_2, functions)
 }
 
-/// What [`export!`](crate::export) answers the host.
+/// Implements `StartupEx` for [`export!`](crate::export).
 ///
 /// # Safety
-/// The callbacks and the place for the table are the host's.
+///
+/// `callbacks` and `table` must be the valid pointers that the host passed.
 pub unsafe fn start_up(
     own: &'static Table,
     versions: RangeInclusive<u32>,
@@ -57,21 +58,22 @@ pub unsafe fn start_up(
     if !versions.contains(&VERSION_2) {
         return ERROR_REVISION_MISMATCH;
     }
-    // SAFETY: the caller's promise.
+    // SAFETY: guaranteed by the caller.
     unsafe {
-        // The host starts a library once in a process.
+        // The host starts a library only once per process.
         let _ = CALLBACKS.set(*callbacks);
         table.write((&raw const *own).cast());
     }
     ERROR_SUCCESS
 }
 
-/// Keeps the variables until the resource is opened.
+/// Stores a resource's environment variables until it is opened.
 ///
 /// # Safety
-/// A list of texts that ends in null.
+///
+/// `variables` must be a null-terminated array of C strings.
 pub unsafe fn set_environment(resource: Handle, variables: *const *const c_char) {
-    // SAFETY: the caller's promise.
+    // SAFETY: guaranteed by the caller.
     let texts = (0..).map(|index| unsafe { *variables.add(index) }).take_while(|text| !text.is_null());
     // SAFETY: as above.
     let texts = texts.map(|text| unsafe { CStr::from_ptr(text) }.to_string_lossy().into_owned());
@@ -80,14 +82,14 @@ pub unsafe fn set_environment(resource: Handle, variables: *const *const c_char)
     ENVIRONMENTS.lock().unwrap_or_else(PoisonError::into_inner).insert(resource.addr(), variables);
 }
 
-/// What the host knows a resource by is an [`Arc`] that is kept from `open` to `close`.
+/// Converts a resource id back to its instance. The id points to a boxed [`Arc`] that lives from `open` to `close`.
 unsafe fn instance_of<'a, T: Resource>(resource: Handle) -> &'a Arc<Instance<T>> {
-    // SAFETY: it is what `open` gave, and was not closed.
+    // SAFETY: `resource` was returned by `open` and has not been closed.
     unsafe { &*resource.cast::<Arc<Instance<T>>>() }
 }
 
 unsafe extern "C" fn open<T: Resource>(name: Text, _key: Handle, handle: Handle, _flags: u32) -> Handle {
-    // SAFETY: a text that ends in a zero.
+    // SAFETY: `name` is NUL-terminated.
     let name = unsafe {
         let length = (0..).take_while(|index| *name.add(*index) != 0).count();
         String::from_utf16_lossy(slice::from_raw_parts(name, length))
@@ -98,7 +100,7 @@ unsafe extern "C" fn open<T: Resource>(name: Text, _key: Handle, handle: Handle,
 }
 
 unsafe extern "C" fn close<T: Resource>(resource: Handle) {
-    // SAFETY: it comes from `open`, and nobody has it any more.
+    // SAFETY: `resource` was returned by `open`, and this is its last use.
     let instance = unsafe { Box::from_raw(resource.cast::<Arc<Instance<T>>>()) };
     instance.wait();
 }
@@ -115,7 +117,7 @@ unsafe extern "C" fn online<T: Resource>(
     _bytes: u32,
     _reserved: u32,
 ) -> u32 {
-    // SAFETY: it is open.
+    // SAFETY: the resource is open.
     start_transition(unsafe { instance_of::<T>(resource) }, Transition::Online)
 }
 
@@ -127,22 +129,22 @@ unsafe extern "C" fn offline<T: Resource>(
     _bytes: u32,
     _reserved: u32,
 ) -> u32 {
-    // SAFETY: it is open.
+    // SAFETY: the resource is open.
     start_transition(unsafe { instance_of::<T>(resource) }, Transition::Offline)
 }
 
 unsafe extern "C" fn terminate<T: Resource>(resource: Handle) {
-    // SAFETY: it is open.
+    // SAFETY: the resource is open.
     unsafe { instance_of::<T>(resource) }.terminate();
 }
 
 unsafe extern "C" fn looks_alive<T: Resource>(resource: Handle) -> Truth {
-    // SAFETY: it is open.
+    // SAFETY: the resource is open.
     unsafe { instance_of::<T>(resource) }.check(T::looks_alive).into()
 }
 
 unsafe extern "C" fn is_alive<T: Resource>(resource: Handle) -> Truth {
-    // SAFETY: it is open.
+    // SAFETY: the resource is open.
     unsafe { instance_of::<T>(resource) }.check(T::is_alive).into()
 }
 
@@ -155,16 +157,16 @@ unsafe extern "C" fn resource_control<T: Resource>(
     room: u32,
     size: *mut u32,
 ) -> u32 {
-    // SAFETY: null, or so many bytes.
+    // SAFETY: a non-null `input` points to `input_bytes` bytes.
     let input =
         if input.is_null() { &[] } else { unsafe { slice::from_raw_parts(input.cast(), input_bytes as usize) } };
-    // SAFETY: it is open.
+    // SAFETY: the resource is open.
     let response = match unsafe { instance_of::<T>(resource) }.control(code, input) {
         None => return ERROR_INVALID_FUNCTION,
         Some(Err(error)) => return error.code,
         Some(Ok(response)) => response,
     };
-    // SAFETY: the host wants the size, and has as much room as it says.
+    // SAFETY: the host passes a valid `size` pointer and an output buffer of the stated capacity.
     unsafe {
         size.write(u32::try_from(response.len()).unwrap_or(u32::MAX));
         if response.len() > room as usize {

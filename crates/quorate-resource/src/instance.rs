@@ -1,4 +1,4 @@
-//! One resource and the thread that brings it online or offline.
+//! An open resource and the worker thread that brings it online or offline.
 
 use crate::{Context, Error, Level, Pending, Resource};
 use resource_abi::state;
@@ -14,7 +14,7 @@ pub(crate) struct Instance<T> {
     worker: Mutex<Option<JoinHandle<()>>>,
 }
 
-/// What a worker does.
+/// The state transition that a worker performs.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Transition {
     Online,
@@ -22,14 +22,14 @@ pub(crate) enum Transition {
 }
 
 impl<T: Resource> Instance<T> {
-    /// `None`: it cannot be opened, and the log says why.
+    /// Opens the resource. On failure, logs the error and returns `None`.
     pub(crate) fn open(context: Context) -> Option<Instance<T>> {
         let opened = catch_panic(|| T::open(&context));
         let resource = opened.inspect_err(|error| context.log(Level::Error, &error.message)).ok()?;
         Some(Instance { resource, context, cancelled: AtomicBool::new(false), worker: Mutex::new(None) })
     }
 
-    /// Begins on a thread of its own, which reports how it ends.
+    /// Starts a worker thread, which reports the outcome to the host. Returns `false` if the thread cannot be created.
     pub(crate) fn start_worker(self: &Arc<Self>, transition: Transition) -> bool {
         self.wait();
         self.cancelled.store(false, Ordering::SeqCst);
@@ -70,14 +70,14 @@ impl<T: Resource> Instance<T> {
         self.wait();
     }
 
-    /// Until no worker runs.
+    /// Waits for the worker thread, if there is one.
     pub(crate) fn wait(&self) {
         let worker = self.worker.lock().unwrap_or_else(PoisonError::into_inner).take();
-        // A worker catches its panics itself.
+        // The worker catches its own panics.
         let _ = worker.map(JoinHandle::join);
     }
 
-    /// A check that panics says no.
+    /// Runs a health check. A panic counts as a failed check.
     pub(crate) fn check(&self, check: impl FnOnce(&T) -> bool) -> bool {
         self.ok_or_log(catch_panic(|| Ok(check(&self.resource)))).unwrap_or(false)
     }
@@ -91,7 +91,7 @@ impl<T: Resource> Instance<T> {
     }
 }
 
-/// A panic must not cross into C.
+/// Converts a panic into an error, because it must not unwind into C.
 fn catch_panic<Done>(call: impl FnOnce() -> Result<Done, Error>) -> Result<Done, Error> {
     catch_unwind(AssertUnwindSafe(call)).unwrap_or_else(|panic| {
         let text = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());

@@ -1,11 +1,11 @@
-//! Write a resource type for Quorate as a library: implement [`Resource`], and name the implementation in [`export!`].
+//! Write a Quorate resource type as a library: implement [`Resource`] and pass the implementation to [`export!`].
 //!
 //! ```
 //! use quorate_resource::{Context, Error, Pending, Resource};
 //! use std::net::TcpListener;
 //! use std::sync::Mutex;
 //!
-//! /// Keeps a port taken.
+//! /// Keeps a TCP port bound.
 //! struct Port {
 //!     number: u16,
 //!     listener: Mutex<Option<TcpListener>>,
@@ -36,11 +36,11 @@
 //! # fn main() {}
 //! ```
 //!
-//! In `Cargo.toml` the library has `crate-type = ["cdylib"]`. Register what `cargo build --release` makes, at the same path on every node:
-//! `quorate resource-type create Port --dll-name /usr/lib/quorate/libport.so`.
+//! Set `crate-type = ["cdylib"]` in `Cargo.toml`. Install the output of `cargo build --release` at the same path on
+//! every node, and register it: `quorate resource-type create Port --dll-name /usr/lib/quorate/libport.so`.
 //!
-//! The library is one for WSFC in all but the system that it runs on: the contract is that of "resource DLLs", and libraries in C and C++ come by
-//! the same way.
+//! The library implements the same ABI as a WSFC resource DLL, built for Linux. Libraries written in C or C++ are
+//! loaded the same way.
 
 mod context;
 mod exported;
@@ -48,44 +48,47 @@ mod instance;
 
 pub use context::{Context, Error, Level, Pending};
 pub use exported::{Table, set_environment, start_up, table};
-/// For [`export!`].
+/// Used by [`export!`].
 #[doc(hidden)]
 pub use resource_abi as contract;
 
-/// One resource of the type. Each call comes on a thread of its own choosing; none overlaps another, but `terminate` and the callbacks of other
-/// threads of yours.
+/// One resource of your type. Methods may be called on any thread. Calls do not overlap, except that `terminate` may
+/// come at any time and `control` may come during `online` or `offline`. Your own threads may use the [`Context`] at
+/// any time.
 pub trait Resource: Sized + Send + Sync + 'static {
-    /// Reads the properties and checks them. Changes nothing that others can see.
+    /// Reads and validates the properties. Must have no externally visible effect.
     fn open(context: &Context) -> Result<Self, Error>;
 
-    /// Makes the resource usable. May take its time, as long as it calls [`Pending::progress`] now and then; has to end soon when that, or
-    /// [`Pending::is_cancelled`], says so.
+    /// Brings the resource online. It may take a long time if it calls [`Pending::progress`] regularly. It must return
+    /// soon after `progress` returns `false` or [`Pending::is_cancelled`] returns `true`.
     fn online(&self, pending: &Pending) -> Result<(), Error>;
 
-    /// Stops it in order, as [`Resource::online`] starts it.
+    /// Stops the resource gracefully, under the same rules as [`Resource::online`]. The default calls `terminate`.
     fn offline(&self, _pending: &Pending) -> Result<(), Error> {
         self.terminate();
         Ok(())
     }
 
-    /// Stops it at once. May come while `online` or `offline` run, and when there is nothing to stop.
+    /// Stops the resource immediately. May be called while `online` or `offline` is running, and when there is nothing
+    /// to stop.
     fn terminate(&self);
 
-    /// The cheap check, which answers within milliseconds.
+    /// The cheap health check. Should return within milliseconds.
     fn looks_alive(&self) -> bool {
         true
     }
 
-    /// The thorough check. The resource has failed when it says no.
+    /// The thorough health check. Returning `false` marks the resource as failed.
     fn is_alive(&self) -> bool;
 
-    /// Answers a control code (`ClusterResourceControl`) with bytes. `None`: the cluster does what it does by default.
+    /// Handles a control code (`ClusterResourceControl`) and returns its output. Return `None` for the cluster's
+    /// default handling.
     fn control(&self, _code: u32, _input: &[u8]) -> Option<Result<Vec<u8>, Error>> {
         None
     }
 }
 
-/// Exports a [`Resource`] as the library's type. Once in a library.
+/// Exports a [`Resource`] as the library's resource type. Use it once per library.
 #[macro_export]
 macro_rules! export {
     ($resource:ty) => {
@@ -94,7 +97,7 @@ macro_rules! export {
 
             static TABLE: $crate::Table = $crate::table::<$resource>();
 
-            // SAFETY: no other function of a library has this name: it would be a resource library twice.
+            // SAFETY: the symbol is unique, because a library exports only one resource type.
             #[unsafe(no_mangle)]
             unsafe extern "C" fn StartupEx(
                 _type_name: Text,
@@ -103,7 +106,7 @@ macro_rules! export {
                 callbacks: *const Callbacks,
                 table: *mut *const Head,
             ) -> u32 {
-                // SAFETY: the host keeps the contract.
+                // SAFETY: the host follows the ABI.
                 unsafe { $crate::start_up(&TABLE, lowest..=highest, callbacks, table) }
             }
 

@@ -1,4 +1,5 @@
-//! Completion of the words that only the cluster knows: names of objects. The shell asks this program for each word.
+//! Dynamic shell completion of names that only the cluster knows. The shell runs this program for each word that it
+//! completes.
 
 use crate::args::Cli;
 use crate::args::property_help;
@@ -12,10 +13,10 @@ use std::ffi::OsStr;
 use std::io::Write;
 use std::time::Duration;
 
-/// The shell's script sets it to its own name.
+/// Environment variable that the completion script sets to the name of its shell.
 const SHELL_VARIABLE: &str = "QUORATE_COMPLETE";
 
-/// A user does not wait longer for a completion.
+/// Timeout for fetching names. Users do not wait longer for a completion.
 const COMPLETION_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -30,11 +31,11 @@ enum NameKind {
     Networks,
     Interfaces,
     Alerts,
-    /// What can be explained.
+    /// Objects that `explain` accepts.
     Objects,
 }
 
-/// What the arguments stand for, by what the help calls them: the name in angle brackets.
+/// Maps an argument's value name in the help (the name in angle brackets) to the kind of name it takes.
 const NAME_KINDS: &[(&str, NameKind)] = &[
     ("NODE", NameKind::Nodes),
     ("NODES", NameKind::Nodes),
@@ -51,12 +52,12 @@ const NAME_KINDS: &[(&str, NameKind)] = &[
     ("OBJECT", NameKind::Objects),
 ];
 
-/// Answers a shell that asks for the next word; returns when none does.
+/// Serves a completion request from a shell and exits. Returns if there is no such request.
 pub(crate) fn complete_if_requested() {
     CompleteEnv::with_factory(command).var(SHELL_VARIABLE).complete();
 }
 
-/// The script that has a shell ask.
+/// Writes the script that registers the completion with a shell.
 pub(crate) fn write_script(shell: Shell, into: &mut dyn Write) -> std::io::Result<()> {
     let shells = Shells::builtins();
     let known = shells.completer(&shell.to_string()).ok_or(std::io::ErrorKind::Unsupported)?;
@@ -71,7 +72,8 @@ fn command() -> Command {
     Cli::command().mut_subcommands(noun)
 }
 
-/// `properties`: of the kind of object that the command is about.
+/// Adds completers to all arguments. `properties` are the property names of the kind of object that the command acts
+/// on.
 fn with_completers(command: Command, properties: &'static [&'static str]) -> Command {
     let complete = move |arg: Arg| {
         let labels = arg.get_value_names().and_then(|names| names.first()).map(ToString::to_string);
@@ -96,7 +98,7 @@ fn candidates(prefix: &OsStr, names: Vec<String>) -> Vec<CompletionCandidate> {
     matching.map(CompletionCandidate::new).collect()
 }
 
-/// Nothing when the cluster does not answer: a word that is typed is no place for an error.
+/// Returns no names if the cluster does not respond, since an error would disrupt the user's typing.
 fn fetch_names(names: NameKind) -> Vec<String> {
     let Ok(runtime) = tokio::runtime::Builder::new_current_thread().enable_all().build() else { return Vec::new() };
     let request = async {

@@ -1,4 +1,4 @@
-//! Which cluster a command is about.
+//! Chooses the cluster that a command applies to, and connects to it.
 
 use crate::args::Global;
 use crate::dev::directory::{self, DevCluster};
@@ -12,18 +12,18 @@ use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::time::Duration;
 
-/// The service of this machine.
+/// Socket of this machine's service.
 pub(crate) const LOCAL_SOCKET: &str = "/run/quorate/quorate.sock";
 
 const START_COMMAND: &str = "systemctl start quorate";
-/// Of the node that this machine is.
+/// Settings file, which exists if this machine is a node.
 const SETTINGS_FILE: &str = "/etc/quorate/node.toml";
 const UNIT_FILES: [&str; 2] = ["/usr/lib/systemd/system/quorate.service", "/lib/systemd/system/quorate.service"];
 
-/// The longest that one request is tried.
+/// Maximum time for one request, including retries.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Connects to the cluster that the command line or the environment names, or else to the one that is meant.
+/// Connects to the cluster named on the command line or in the environment, or else to the default one.
 pub(crate) async fn open(global: &Global, output: &Output) -> Result<Client, Failure> {
     let Target { endpoint, next } = match (&global.endpoint, &global.cluster) {
         (Some(endpoint), _) => Target { endpoint: endpoint.clone(), next: String::new() },
@@ -42,7 +42,7 @@ pub(crate) async fn open(global: &Global, output: &Output) -> Result<Client, Fai
     Ok(client.with_consistency(consistency).with_request_timeout(global.timeout.min(REQUEST_TIMEOUT)))
 }
 
-/// The cluster that is meant, for a shell that completes a word: without a sound.
+/// Connects silently, for shell completion.
 pub(crate) async fn for_completion() -> Option<Client> {
     let endpoint = match std::env::var("QUORATE_CLUSTER") {
         Ok(text) => parse_target(&text).ok()?.endpoint,
@@ -54,7 +54,7 @@ pub(crate) async fn for_completion() -> Option<Client> {
 
 struct Target {
     endpoint: Endpoint,
-    /// What to try when it cannot be reached.
+    /// Command to suggest if the endpoint is unreachable.
     next: String,
 }
 
@@ -65,13 +65,13 @@ fn parse_target(text: &str) -> Result<Target, Failure> {
     {
         return Ok(Target { endpoint: dev_endpoint(&cluster), next: shell::quorate(&["dev", "--dir", text]) });
     }
-    // A socket in the current folder has no slash in its name.
+    // A socket in the working directory has no slash in its name.
     let is_socket = path.metadata().is_ok_and(|found| found.file_type().is_socket());
     let endpoint = if is_socket { Endpoint::unix(path) } else { Endpoint::parse(text)? };
     Ok(Target { endpoint, next: START_COMMAND.to_owned() })
 }
 
-/// On a node its own cluster needs no file with its name.
+/// Returns the default cluster if it has this name. On a node, its own cluster needs no token file.
 async fn own_cluster(name: &str) -> Option<Target> {
     let own = default_target(None);
     let client = Client::connect(&own.endpoint).await.ok()?.with_consistency(Consistency::Local);
@@ -79,9 +79,9 @@ async fn own_cluster(name: &str) -> Option<Target> {
     model::fold::equals(&cluster.name, name).then_some(own)
 }
 
-/// The service of this machine; without one, the `quorate dev` cluster of this user.
+/// Returns this machine's service or, if there is none, this user's `quorate dev` cluster.
 fn default_target(output: Option<&Output>) -> Target {
-    // Where the package is installed a service is meant, also while it is stopped.
+    // If the package is installed, the user means its service, even while it is stopped.
     let installed = [LOCAL_SOCKET, SETTINGS_FILE].into_iter().chain(UNIT_FILES).any(|path| Path::new(path).exists());
     let next = if installed { START_COMMAND } else { "quorate dev" };
     let local = Target { endpoint: Endpoint::unix(LOCAL_SOCKET), next: next.to_owned() };
@@ -100,7 +100,7 @@ fn default_target(output: Option<&Output>) -> Target {
     }
 }
 
-/// All its nodes, those that listen first.
+/// Returns an endpoint with all nodes of a `quorate dev` cluster, the listening ones first.
 pub(crate) fn dev_endpoint(cluster: &DevCluster) -> Endpoint {
     let sockets = cluster.nodes.iter().map(|node| &node.socket);
     let (listening, not_listening): (Vec<_>, Vec<_>) = sockets.partition(|socket| is_listening(socket));

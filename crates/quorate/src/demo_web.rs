@@ -1,6 +1,6 @@
-//! The demo role of `quorate dev`: a page that names the node it is served from.
+//! The demo web server of `quorate dev`: serves a page that names the node it runs on.
 //!
-//! A program like any other that a Generic Application runs: all it knows of the cluster is its environment.
+//! It is an ordinary Generic Application and knows the cluster only through its environment.
 
 use crate::args::dev::DemoWeb;
 use crate::exit_status::Failure;
@@ -11,11 +11,11 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, sleep, timeout};
 
-/// The owner before us may still be on its way out.
+/// How long to retry binding. The previous owner may still be shutting down.
 const BIND_TIMEOUT: Duration = Duration::from_secs(5);
 const BIND_INTERVAL: Duration = Duration::from_millis(10);
 
-/// A client that says nothing is not waited for.
+/// Timeout for reading a request, so that an idle client is dropped.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 const REQUEST_BYTES_MAX: usize = 16 * 1024;
 
@@ -33,7 +33,7 @@ async fn serve(address: SocketAddr) -> Result<(), Failure> {
     loop {
         match listener.accept().await {
             Ok((stream, _)) => drop(tokio::spawn(respond(stream, page.text()))),
-            // Out of files: those that are open are closed soon.
+            // Out of file descriptors; the open ones will be closed soon.
             Err(_) => sleep(BIND_INTERVAL).await,
         }
     }
@@ -53,7 +53,7 @@ async fn bind(address: SocketAddr) -> Result<TcpListener, Failure> {
     }
 }
 
-/// Every request gets the page.
+/// Responds to any request with the page.
 async fn respond(mut stream: TcpStream, page: String) {
     if timeout(REQUEST_TIMEOUT, read_request(&mut stream)).await.is_err() {
         return;
@@ -62,12 +62,12 @@ async fn respond(mut stream: TcpStream, page: String) {
         "HTTP/1.1 200 OK\r\nContent-Type: text/html; charset=utf-8\r\nContent-Length: {}\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n",
         page.len()
     );
-    // A reader that went away needs no answer.
+    // Ignore a client that has disconnected.
     let _ = stream.write_all((head + &page).as_bytes()).await;
     let _ = stream.shutdown().await;
 }
 
-/// Up to the empty line that ends the head.
+/// Reads up to the empty line that ends the request headers.
 async fn read_request(stream: &mut TcpStream) {
     let mut request = Vec::new();
     while request.len() < REQUEST_BYTES_MAX && !request.windows(4).any(|end| end == b"\r\n\r\n") {

@@ -1,4 +1,4 @@
-//! A command that was not done: what the user reads, and the exit status.
+//! Exit statuses of the CLI, and [`Failure`], the error that pairs one with a message for the user.
 
 use client::Client;
 use model::{Refusal, Win32Code};
@@ -10,17 +10,17 @@ use std::process::ExitCode;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Exit {
     Success,
-    /// The cluster, or this program for it, refused.
+    /// The cluster refused the request, or this program did on its behalf.
     Refused,
-    /// Wrong usage of the command line.
+    /// Invalid command-line usage.
     Usage,
-    /// No service answered.
+    /// No service responded.
     Unreachable,
-    /// `status --check` found something, and has said it.
+    /// A check such as `status --check` or `diff` found something, which has already been printed.
     CheckFailed,
-    /// It was begun or may have been, and what became of it is not known.
+    /// The operation was or may have been started, and its outcome is unknown.
     Unknown,
-    /// What `check` and `drbd` have found, and said.
+    /// A command-specific status of `check` or `drbd`, whose result has already been printed.
     Custom(u8),
 }
 
@@ -37,36 +37,36 @@ impl Exit {
     }
 }
 
-/// Why a command was not done, with its exit status.
+/// Error of a command, with its exit status.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Failure {
     pub(crate) exit: Exit,
     pub(crate) refusal: Refusal,
 }
 
-/// An error as `-o json` writes it on stderr.
+/// An error as `-o json` writes it to stderr.
 #[derive(Serialize, Debug)]
 pub(crate) struct FailureView<'a> {
     pub(crate) code: u32,
     pub(crate) name: &'a str,
     pub(crate) message: &'a str,
     pub(crate) next: &'a str,
-    /// `refused`: it was certainly not done. `unknown`: it may have been, or may still be.
+    /// `refused`: the operation was certainly not executed. `unknown`: it may have been, or may still be.
     pub(crate) outcome: &'static str,
 }
 
 impl Failure {
-    /// The request cannot be done.
+    /// Creates an error for a request that cannot be executed.
     pub(crate) fn refused(code: Win32Code, message: impl Into<String>) -> Failure {
         Failure { exit: Exit::Refused, refusal: Refusal::new(code, message) }
     }
 
-    /// The command line says something that cannot be meant.
+    /// Creates an error for an invalid command line.
     pub(crate) fn usage(message: impl Into<String>) -> Failure {
         Failure { exit: Exit::Usage, refusal: Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message) }
     }
 
-    /// A file or folder of this machine could not be used.
+    /// Creates an error from a local I/O error, such as an unreadable file.
     pub(crate) fn io(context: impl fmt::Display, error: &std::io::Error) -> Failure {
         let code = match error.kind() {
             std::io::ErrorKind::NotFound => Win32Code::ERROR_FILE_NOT_FOUND,
@@ -83,7 +83,7 @@ impl Failure {
         self
     }
 
-    /// What it means after all that was asked for through this client.
+    /// Adjusts the error for the requests already sent through `client`: after a change, the outcome may be unknown.
     #[must_use]
     pub(crate) fn in_view_of_changes(self, client: &Client) -> Failure {
         if self.exit == Exit::Usage {

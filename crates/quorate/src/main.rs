@@ -1,11 +1,11 @@
-//! `quorate`: the one binary. Administration of a cluster from the command line, the service itself (`serve`), a whole
-//! cluster on this machine (`dev`), and the internal processes that a service starts.
+//! The `quorate` binary: the administration CLI, the cluster service (`serve`), a local development cluster (`dev`),
+//! and the internal processes that a service spawns.
 //!
-//! Here are only arguments and output. Never here: a decision about the cluster, or a second way to reach it: every
-//! command goes through the `client` crate.
+//! This crate only parses arguments and formats output. Out of scope: decisions about the cluster, and any way to reach
+//! it other than the `client` crate.
 //!
-//! Start reading at [`args`] (what can be typed), then [`commands`] (what each word does), [`view`] (the JSON), [`render`]
-//! (the tables), [`web`] (the page) and [`dev`].
+//! Start reading at [`args`] (syntax and help), then [`commands`] (implementations), [`view`] (JSON output), [`render`]
+//! (tables), [`web`] (the web page) and [`dev`].
 
 mod args;
 mod commands;
@@ -34,12 +34,13 @@ use crate::output::Output;
 use clap::Parser;
 use std::process::ExitCode;
 
-/// A service under load spends a sixth of its time in the system's allocator, and a third of that in this one.
+/// Under load, a service spends a sixth of its time in the system allocator. mimalloc needs a third of that.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    // The processes below a service must come before anything that a command needs: threads, signals, open files.
+    // Dispatch the service's internal processes first, before a command creates threads, handles signals or opens
+    // files.
     if let Some(status) = resource_host::dispatch() {
         return status;
     }
@@ -51,7 +52,7 @@ fn main() -> ExitCode {
     cli.global.typed = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
     let output = Output::from_environment(cli.global.format());
     let result = match cli.command {
-        // The service's answer is its log and its exit status.
+        // The service reports through its log and exit status only.
         Command::Serve(serve) => return serve::run(&serve),
         Command::DemoWeb(demo) => demo_web::run(&demo),
         Command::Dev(dev) => dev::run(&dev, &output),

@@ -1,4 +1,4 @@
-//! The script for completions, and man pages.
+//! Generates the man pages and the shell completion script, for `quorate man` and `quorate completions`.
 
 use crate::args::Cli;
 use crate::completion;
@@ -14,7 +14,7 @@ pub(crate) fn print_completions(shell: Shell) -> Result<(), Failure> {
         .map_err(|error| Failure::io("The completions cannot be written", &error))
 }
 
-/// One page for the program and one for each command that is not internal.
+/// Writes one page for the program and one for each command that is not hidden.
 pub(crate) fn write_man_pages(dir: &Path) -> Result<(), Failure> {
     std::fs::create_dir_all(dir)
         .and_then(|()| clap_mangen::generate_to(Cli::command(), dir))

@@ -1,4 +1,4 @@
-//! Where words go: answers to stdout, notes and errors to stderr, in the form that was asked for.
+//! Writes results to stdout and notes and errors to stderr, in the requested format.
 
 use crate::args::Format;
 use crate::exit_status::Failure;
@@ -8,25 +8,25 @@ use std::cell::RefCell;
 use std::io::{IsTerminal, Write};
 use std::rc::Rc;
 
-/// A terminal that says it is narrower is not believed.
+/// Minimum page width, used even if the terminal reports less.
 const COLUMNS_MIN: usize = 40;
 
-/// How this run of the program writes.
+/// Output settings for one run of the program.
 #[derive(Clone, Debug)]
 pub(crate) struct Output {
     format: Format,
     page: Page,
-    /// Colour on stderr.
+    /// True if stderr is coloured.
     error_colour: bool,
-    /// Notes and spinners are only for a terminal.
+    /// True if stderr is a terminal. Hints and spinners are shown only there.
     pub(crate) error_terminal: bool,
     sink: Sink,
 }
 
-/// Where answers go. There are notes only beside those on stdout.
+/// Destination of results. Notes are printed only if results go to stdout.
 #[derive(Clone, Debug)]
 enum Sink {
-    /// `exit_on_close`: the program ends when nobody reads them any more.
+    /// With `exit_on_close`, the program exits when the reader closes stdout.
     Stdout {
         exit_on_close: bool,
     },
@@ -49,7 +49,7 @@ impl Output {
         }
     }
 
-    /// For a program that asks as `quorate -o json` is asked: answers go to where it finds them.
+    /// Returns an output that captures JSON results in the returned buffer, for callers within this process.
     pub(crate) fn captured() -> (Output, Rc<RefCell<String>>) {
         let buffer = Rc::<RefCell<String>>::default();
         let output = Output {
@@ -62,12 +62,13 @@ impl Output {
         (output, buffer)
     }
 
-    /// For a command that only plans: what it would say is not true yet, and it asks no questions.
+    /// Returns an output that prints nothing and never prompts. Used with `--plan`, where a command's messages would
+    /// not be true yet.
     pub(crate) fn muted(&self) -> Output {
         Output { sink: Sink::Discard, error_terminal: false, ..self.clone() }
     }
 
-    /// For a command that must not end halfway, even if nobody reads what it says.
+    /// Returns an output for a command that must run to completion even if stdout is closed.
     pub(crate) fn ignoring_closed_stdout(&self) -> Output {
         let mut output = self.clone();
         if let Sink::Stdout { exit_on_close } = &mut output.sink {
@@ -80,7 +81,7 @@ impl Output {
         self.format == Format::Json
     }
 
-    /// Writes an answer: the view as JSON, or what `render` makes of the page.
+    /// Prints a result: `view` as JSON, or the text that `render` produces.
     pub(crate) fn print_result<T: Serialize + ?Sized>(&self, view: &T, render: impl FnOnce(&Page) -> String) {
         if self.is_json() {
             self.print_json(view);
@@ -89,7 +90,7 @@ impl Output {
         }
     }
 
-    /// One line of JSON of a stream, or one line of text.
+    /// Prints one item of a stream, as a line of JSON or as text.
     pub(crate) fn stream_item<T: Serialize + ?Sized>(&self, view: &T, render: impl FnOnce(&Page) -> String) {
         if self.is_json() {
             self.print_line(&serde_json::to_string(view).expect("views are plain objects"));
@@ -102,7 +103,7 @@ impl Output {
         self.print_line(&serde_json::to_string_pretty(view).expect("views are plain objects"));
     }
 
-    /// A reader that has gone away (`quorate events | head`) is no failure: there is no reader left.
+    /// Prints a line to stdout. A closed pipe (`quorate events | head`) is not an error.
     pub(crate) fn print_line(&self, text: &str) {
         match &self.sink {
             Sink::Stdout { exit_on_close } => {
@@ -116,19 +117,19 @@ impl Output {
         }
     }
 
-    /// A line on stderr for people.
+    /// Prints a human-readable line to stderr.
     pub(crate) fn note(&self, text: &str) {
         if let Sink::Stdout { .. } = self.sink {
             let _ = writeln!(std::io::stderr().lock(), "{text}");
         }
     }
 
-    /// A user can read and answer.
+    /// Returns true if a user can see and answer a prompt.
     pub(crate) fn is_interactive(&self) -> bool {
         self.error_terminal && std::io::stdin().is_terminal() && !self.is_json()
     }
 
-    /// Whether the user goes on all the same.
+    /// Prints `warning` and asks the user whether to continue.
     pub(crate) fn confirm(&self, warning: &str) -> bool {
         let mut stderr = std::io::stderr().lock();
         let _ = write!(stderr, "{warning}.\nGo on? [y/N] ").and_then(|()| stderr.flush());
@@ -137,7 +138,7 @@ impl Output {
         read.is_ok() && matches!(answer.trim().to_lowercase().as_str(), "y" | "yes")
     }
 
-    /// What a user should know who goes on all the same.
+    /// Prints a warning to stderr.
     pub(crate) fn warn(&self, text: &str) {
         if self.is_json() {
             self.note(&serde_json::json!({ "warning": text }).to_string());
@@ -147,7 +148,7 @@ impl Output {
         }
     }
 
-    /// One sentence, code and name, the next command.
+    /// Prints an error: one sentence, its code and name, and the suggested next command.
     pub(crate) fn print_failure(&self, failure: &Failure) {
         let text = if self.is_json() {
             serde_json::to_string(&failure.view()).expect("views are plain objects")
@@ -158,7 +159,7 @@ impl Output {
     }
 }
 
-/// What COLUMNS says, or else the terminal. A pipe has room for whole lines.
+/// Returns the page width from COLUMNS, or else from the terminal. A pipe has no width limit.
 fn columns(terminal: bool) -> Option<usize> {
     let requested = std::env::var("COLUMNS").ok().and_then(|columns| columns.trim().parse::<usize>().ok());
     let requested = requested.filter(|columns| *columns > 0);

@@ -1,4 +1,4 @@
-//! `quorate serve`: hands over to the service.
+//! `quorate serve`: runs the cluster service.
 
 use crate::args::dev::{LogFormat, Serve};
 use rustix::process::{Signal, getpid, kill_process};
@@ -6,7 +6,7 @@ use std::io::Read;
 use std::process::ExitCode;
 
 pub(crate) fn run(serve: &Serve) -> ExitCode {
-    // Before anything reads the standard input.
+    // This must happen before anything else reads standard input.
     let inherited = match serve.successor.then(service::Inherited::take).transpose() {
         Ok(inherited) => inherited,
         Err(error) => {
@@ -32,14 +32,14 @@ pub(crate) fn run(serve: &Serve) -> ExitCode {
     service::run(&start, log_format, inherited)
 }
 
-/// Standard input is a pipe that `quorate dev` holds open for as long as it lives: its end is a request to stop, whatever
-/// has happened to `dev`.
+/// Stops the service when standard input is closed. It is a pipe that `quorate dev` holds open while it runs, so this
+/// works however `dev` exits.
 fn stop_when_input_ends() {
     std::thread::spawn(|| {
         let mut ignored = [0; 64];
         let mut input = std::io::stdin().lock();
         while !matches!(input.read(&mut ignored), Ok(0) | Err(_)) {}
-        // The service takes this as it takes it from the service manager.
+        // The service handles this like a stop signal from the service manager.
         let _ = kill_process(getpid(), Signal::INT);
     });
 }

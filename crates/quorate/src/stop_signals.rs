@@ -1,4 +1,4 @@
-//! Ctrl-C, and what a service manager or a closed terminal sends: for commands that have something to end before they do.
+//! Receives SIGINT, SIGTERM and SIGHUP, for commands that must clean up before they exit.
 
 use crate::exit_status::Failure;
 use std::task::Poll;
@@ -9,7 +9,8 @@ pub(crate) struct StopSignals {
 }
 
 impl StopSignals {
-    /// From now on they do not end this process. Must be called within a runtime.
+    /// Installs the handlers, after which these signals no longer terminate the process. Must be called within a Tokio
+    /// runtime.
     pub(crate) fn new() -> Result<StopSignals, Failure> {
         let kinds = [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()];
         let signals: std::io::Result<Vec<_>> = kinds.into_iter().map(signal).collect();

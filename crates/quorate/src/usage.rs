@@ -1,4 +1,5 @@
-//! Wrong usage of the command line, in the form of every other error; and the texts that were asked for.
+//! Reports usage errors in the same format as all other errors, suggests equivalents for the commands of other cluster
+//! tools, and prints help and version.
 
 use crate::args::{Cli, Format};
 use crate::commands;
@@ -9,11 +10,11 @@ use clap::error::ErrorKind;
 use clap::{CommandFactory, Parser};
 use std::process::ExitCode;
 
-/// Prints what the parser has to say, and gives the exit status: 0 for help and version, 2 for an error.
+/// Prints clap's output and returns the exit status: 0 for help and version, 2 for an error.
 pub(crate) fn report(error: &clap::Error) -> ExitCode {
     let was_requested = matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion);
     if was_requested || error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand {
-        // Help without a reader any more (`| head`) is no failure.
+        // A closed pipe (`| head`) is not an error.
         let _ = error.print();
         return if was_requested { Exit::Success.code() } else { Exit::Usage.code() };
     }
@@ -27,19 +28,20 @@ pub(crate) fn report(error: &clap::Error) -> ExitCode {
     failure.exit.code()
 }
 
-/// What is wrong with the words behind `quorate`.
+/// Converts a parse error to a [`Failure`]. `args` are the arguments after `quorate`.
 pub(crate) fn to_failure(error: &clap::Error, args: &[String]) -> Failure {
     suggest_equivalent(args).unwrap_or_else(|| from_clap_report(&error.render().to_string(), args))
 }
 
-/// A monitoring system that runs `check` reads its line and its exit status, also when something behind it is mistyped.
+/// Returns true for `quorate check`. A monitoring system needs its line and exit status even if an argument is
+/// mistyped.
 fn is_check(arguments: impl Iterator<Item = String>) -> bool {
     let lenient = Cli::command().ignore_errors(true).try_get_matches_from(arguments);
     lenient.is_ok_and(|matches| matches.subcommand_name() == Some("check"))
 }
 
-/// What users of pcs, crmsh, PowerShell, Nomad or systemctl try first, and the command that does it. Words that are left over are put
-/// behind it.
+/// Commands that users of pcs, crmsh, PowerShell, Nomad or systemctl try first, and their equivalents. Remaining
+/// arguments are appended to the suggestion.
 const FOREIGN_COMMANDS: &[(&str, &str)] = &[
     ("drain", "node drain"),
     ("node standby", "node drain"),
@@ -136,7 +138,7 @@ const FOREIGN_COMMANDS: &[(&str, &str)] = &[
     ("alert remove", "alert delete"),
 ];
 
-/// The command that is probably meant by one of another program.
+/// Suggests the equivalent of another tool's command.
 fn suggest_equivalent(args: &[String]) -> Option<Failure> {
     let words: Vec<&str> = args.iter().map(String::as_str).take_while(|word| !word.starts_with('-')).collect();
     let guess = |length: usize| {
@@ -146,7 +148,7 @@ fn suggest_equivalent(args: &[String]) -> Option<Failure> {
     let (tried, equivalent, length) = guess(2).or_else(|| guess(1))?;
     let rest: Vec<&str> = equivalent.split(' ').chain(args[length..].iter().map(String::as_str)).collect();
     let next = shell::quorate(&rest);
-    // What is missing or wrong behind it is explained by its help.
+    // If the remaining arguments are incomplete or invalid, suggest the help instead.
     let next = if Cli::try_parse_from(std::iter::once("quorate").chain(rest)).is_ok() {
         next
     } else {
@@ -155,7 +157,7 @@ fn suggest_equivalent(args: &[String]) -> Option<Failure> {
     Some(Failure::usage(format!("There is no command {tried:?}; quorate {equivalent} does that")).next(next))
 }
 
-/// The parser's report as one sentence and the command whose help explains it.
+/// Reduces clap's report to one sentence, and suggests the help of the command.
 fn from_clap_report(clap_report: &str, args: &[String]) -> Failure {
     let (complaint, rest) = clap_report.split_once("\n\nUsage:").unwrap_or((clap_report, ""));
     let complaint = complaint.strip_prefix("error: ").unwrap_or(complaint);
@@ -164,12 +166,12 @@ fn from_clap_report(clap_report: &str, args: &[String]) -> Failure {
     let usage = rest.lines().next().unwrap_or_default();
     let command: Vec<&str> =
         usage.split_whitespace().take_while(|word| !word.starts_with(['<', '[', '-', '.'])).collect();
-    // A wrong value comes without the usage.
+    // The report for an invalid value has no usage line.
     let command = if command.is_empty() { command_of(args) } else { command.join(" ") };
     Failure::usage(sentence).next(format!("{command} --help"))
 }
 
-/// The command that was typed, without its options and values.
+/// Returns the subcommand path of the arguments, without options and values.
 fn command_of(args: &[String]) -> String {
     let (mut command, mut words) = (Cli::command(), vec!["quorate"]);
     for word in args {
@@ -181,7 +183,7 @@ fn command_of(args: &[String]) -> String {
     words.join(" ")
 }
 
-/// `-o json` on a command line that could not be parsed.
+/// Detects `-o json` on a command line that could not be parsed.
 fn requested_format(arguments: impl Iterator<Item = String>) -> Format {
     let arguments: Vec<String> = arguments.collect();
     let together = ["-ojson", "-o=json", "--output=json", "--json"];

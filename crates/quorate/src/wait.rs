@@ -1,4 +1,4 @@
-//! Following a long operation to its end.
+//! Waits for long operations to finish, and shows their progress.
 
 use crate::commands::Session;
 use crate::exit_status::Failure;
@@ -8,21 +8,21 @@ use indicatif::{ProgressBar, ProgressStyle};
 use model::{GroupState, NodeState, ResourceState, Win32Code};
 use std::time::{Duration, Instant};
 
-/// An object that stands still for so long in a state that is not the goal has come to its end there. Longer than the
-/// usual pause before a restart (RestartDelay).
+/// An object that stays this long in a stable state other than the goal is considered stuck there. This is longer than
+/// the default RestartDelay.
 const STALL_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Ticks of the spinner.
+/// Tick interval of the spinner.
 const TICK: Duration = Duration::from_millis(100);
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum GroupGoal {
-    /// On the node that was named.
+    /// Online, on the given node if there is one.
     Online(Option<String>),
     Offline,
-    /// Owned by another node, the one that was named, and there as it was before.
+    /// Owned by another node (the given one, if any), and in the same state as before.
     Moved(Option<String>),
-    /// Nothing is under way any more.
+    /// No operation is pending.
     Settled,
 }
 
@@ -34,7 +34,7 @@ pub(crate) enum ResourceGoal {
 }
 
 impl GroupGoal {
-    /// `Moving Web to n2`.
+    /// Returns the progress message, such as `Moving Web to n2`.
     pub(crate) fn progress_message(&self, group: &str) -> String {
         match self {
             GroupGoal::Online(None) => format!("Starting {group}"),
@@ -60,7 +60,7 @@ impl GroupGoal {
             GroupGoal::Online(_) => now.state() == GroupState::Online,
             GroupGoal::Offline => now.state() == GroupState::Offline,
             GroupGoal::Settled => now.state() != GroupState::Pending,
-            // What was not running before does not run afterwards.
+            // A group that was not running before the move is not expected to run after it.
             GroupGoal::Moved(_) => {
                 let runs_as_before = before.state() == GroupState::Offline
                     || now.state() == GroupState::Online
@@ -75,7 +75,7 @@ impl GroupGoal {
 }
 
 impl ResourceGoal {
-    /// `Restarting app`.
+    /// Returns the progress message, such as `Restarting app`.
     pub(crate) fn progress_message(self, resource: &str) -> String {
         let action = match self {
             ResourceGoal::Online => "Starting",
@@ -102,7 +102,7 @@ impl ResourceGoal {
     }
 }
 
-/// Waits until the group has reached its goal. Refused with the state it has come to instead.
+/// Waits until the group reaches its goal. Otherwise fails with the state that it ended up in.
 pub(crate) async fn group(
     session: &Session<'_>,
     before: client::GroupView,
@@ -128,7 +128,7 @@ pub(crate) async fn group(
     Err(unexpected_state(&view.state, message).next(shell::quorate(&["group", "show", &view.name])))
 }
 
-/// Waits until the resource has reached its goal. Refused with the state it has come to instead.
+/// Waits until the resource reaches its goal. Otherwise fails with the state that it ended up in.
 pub(crate) async fn resource(
     session: &Session<'_>,
     before: client::ResourceView,
@@ -158,7 +158,8 @@ pub(crate) async fn resource(
     Err(unexpected_state(&view.state, message).next(shell::quorate(&["resource", "show", &view.name])))
 }
 
-/// Waits until the asked service is a member in its present life: until then the cluster may not even have been formed.
+/// Waits until the current incarnation of the connected service is a member. Until then, the cluster may not even have
+/// formed.
 pub(crate) async fn member(session: &Session<'_>, node: &str) -> Result<(), Failure> {
     let progress = Progress::start(session, "Forming the cluster");
     let joined = async {
@@ -178,7 +179,7 @@ pub(crate) async fn member(session: &Session<'_>, node: &str) -> Result<(), Fail
         .map_err(|refusal| timed_out(refusal, "Node", node, "form the cluster"))
 }
 
-/// Waits until the service of the node has joined.
+/// Waits until the node's service has joined.
 pub(crate) async fn node_up(session: &Session<'_>, node: &str) -> Result<client::NodeView, Failure> {
     let progress = Progress::start(session, &format!("Waiting for {node} to join"));
     let until = |now: &client::NodeView| {
@@ -190,7 +191,7 @@ pub(crate) async fn node_up(session: &Session<'_>, node: &str) -> Result<client:
     waited.map_err(|refusal| timed_out(refusal, "Node", node, "come Up"))
 }
 
-/// Waits until the node's drain is over. Refused with the code of its failure.
+/// Waits until the node's drain has finished. Fails with the drain's error code.
 pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client::NodeView, Failure> {
     const IN_PROGRESS: u32 = 1;
     const FAILED: u32 = 3;
@@ -213,7 +214,7 @@ pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client:
     ])))
 }
 
-/// Waits until there is no such group any more.
+/// Waits until the group has been deleted.
 pub(crate) async fn group_deleted(session: &Session<'_>, name: &str, id: &str) -> Result<(), Failure> {
     let progress = Progress::start(session, &format!("Deleting {name}"));
     let until = |now: &client::GroupView| {
@@ -229,7 +230,7 @@ pub(crate) async fn group_deleted(session: &Session<'_>, name: &str, id: &str) -
     }
 }
 
-/// `Web is online on n2`.
+/// Describes a group's state, such as `Web is online on n2`.
 pub(crate) fn group_sentence(view: &GroupView) -> String {
     let url = view.url.as_deref().map_or(String::new(), |url| format!(": {url}"));
     let url = if view.state == GroupState::Online.name() { url } else { String::new() };
@@ -269,14 +270,15 @@ fn timed_out(refusal: model::Refusal, kind: &str, name: &str, verb: &str) -> Fai
     Failure::refused(Win32Code::ERROR_TIMEOUT, message).next(shell::quorate(&[&kind.to_lowercase(), "show", name]))
 }
 
-/// For how long nothing has changed.
+/// Detects that an object has stopped changing.
 #[derive(Default)]
 struct StallDetector {
     status: Option<(String, Instant)>,
 }
 
 impl StallDetector {
-    /// `standing` describes the object while nothing is under way.
+    /// Returns true once `status` has been the same for [`STALL_TIMEOUT`]. `status` is `None` while an operation is
+    /// pending.
     fn is_stalled(&mut self, status: Option<String>) -> bool {
         match (status, &self.status) {
             (Some(now), Some((before, since))) if now == *before => since.elapsed() >= STALL_TIMEOUT,
@@ -292,7 +294,7 @@ impl StallDetector {
     }
 }
 
-/// A spinner on a terminal, one line elsewhere, nothing beside JSON.
+/// Progress indicator: a spinner on a terminal, a single line otherwise, and nothing with JSON output.
 struct Progress {
     bar: Option<ProgressBar>,
 }

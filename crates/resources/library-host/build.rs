@@ -1,4 +1,4 @@
-//! One function is in C: Rust has no way to define functions with `...`.
+//! Compiles `log_event.c`. That callback is in C because stable Rust cannot define variadic functions.
 
 fn main() {
     println!("cargo:rerun-if-changed=src/log_event.c");

@@ -1,6 +1,8 @@
+//! The Win32 [`BOOL`] type.
+
 use crate::{Error, Result};
 
-/// A truth of the C interface: 0 is false, and everything else is true.
+/// A Win32 boolean: 0 is false, and any other value is true.
 #[repr(transparent)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[must_use]
@@ -11,20 +13,24 @@ impl BOOL {
         self.0 != 0
     }
 
-    /// False is the thread's last error.
+    /// Converts to a [`Result`]. False becomes the calling thread's last error.
     pub fn ok(self) -> Result<()> {
         if self.as_bool() { Ok(()) } else { Err(Error::from_thread()) }
     }
 
+    /// Asserts that the value is true.
+    ///
     /// # Panics
-    /// With the thread's last error, when it is false.
+    /// Panics with the thread's last error if the value is false.
     #[track_caller]
     pub fn unwrap(self) {
         self.ok().unwrap();
     }
 
+    /// Asserts that the value is true.
+    ///
     /// # Panics
-    /// With `message` and the thread's last error, when it is false.
+    /// Panics with `message` and the thread's last error if the value is false.
     #[track_caller]
     pub fn expect(self, message: &str) {
         self.ok().expect(message);

@@ -1,9 +1,11 @@
+//! The [`Error`] type, and access to the calling thread's last error.
+
 use crate::HRESULT;
 use core::fmt;
 
 crate::link!("kernel32.dll" "system" fn GetLastError() -> u32);
 
-/// A code, and the words for it.
+/// An error code with an optional message.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Error {
     code: HRESULT,
@@ -23,12 +25,12 @@ impl Error {
         Error { code, message: String::new() }
     }
 
-    /// The calling thread's last error (as 0.62 calls it).
+    /// Returns the calling thread's last error. This is the name in windows-rs 0.62.
     pub fn from_thread() -> Error {
         Error::from_hresult(HRESULT::from_thread())
     }
 
-    /// The calling thread's last error (as 0.59 calls it).
+    /// Returns the calling thread's last error. This is the name in windows-rs 0.59.
     pub fn from_win32() -> Error {
         Error::from_thread()
     }
@@ -37,14 +39,14 @@ impl Error {
         self.code
     }
 
-    /// The text given with it, or that of its code.
+    /// Returns the message that the error was created with, or else the message of its code.
     pub fn message(&self) -> String {
         if self.message.is_empty() { self.code.message() } else { self.message.clone() }
     }
 }
 
 pub(crate) fn last_error() -> u32 {
-    // SAFETY: it takes nothing, and reads a cell of this thread.
+    // SAFETY: the function takes no arguments and only reads a thread-local value.
     unsafe { GetLastError() }
 }
 

@@ -1,3 +1,5 @@
+//! The Win32 [`GUID`] type.
+
 use core::fmt;
 
 /// A globally unique identifier, in the layout of the C interface.

@@ -1,3 +1,5 @@
+//! The [`HRESULT`] type and its conversion from Win32 error codes.
+
 use crate::error::last_error;
 use crate::{Error, Result};
 use core::ffi::{CStr, c_char};
@@ -5,7 +7,7 @@ use core::fmt;
 
 crate::link!("kernel32.dll" "system" fn ErrorName(code: u32) -> *const c_char);
 
-/// A result code of 32 bits: the sign says that it is an error. The Win32 codes are 0x80070000 to 0x8007FFFF.
+/// A 32-bit result code. Negative values are errors, and Win32 codes map to 0x80070000 through 0x8007FFFF.
 #[repr(transparent)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[must_use]
@@ -26,15 +28,19 @@ impl HRESULT {
         if self.is_ok() { Ok(()) } else { Err(Error::from_hresult(self)) }
     }
 
+    /// Asserts that the code is a success.
+    ///
     /// # Panics
-    /// When it is an error.
+    /// Panics if the code is an error.
     #[track_caller]
     pub fn unwrap(self) {
         self.ok().unwrap();
     }
 
+    /// Asserts that the code is a success.
+    ///
     /// # Panics
-    /// With `message`, when it is an error.
+    /// Panics with `message` if the code is an error.
     #[track_caller]
     pub fn expect(self, message: &str) {
         self.ok().expect(message);
@@ -45,18 +51,18 @@ impl HRESULT {
         HRESULT(result.cast_signed())
     }
 
-    /// That of the calling thread's last error.
+    /// Returns the calling thread's last error as an `HRESULT`.
     pub fn from_thread() -> HRESULT {
         HRESULT::from_win32(last_error())
     }
 
-    /// The name of the Win32 code in the headers; empty for codes without one.
+    /// Returns the symbolic name of the Win32 code, as in the C headers, or an empty string if it has none.
     pub fn message(self) -> String {
         let code = self.0.cast_unsigned();
         if code & 0xFFFF_0000 != FACILITY_WIN32 {
             return String::new();
         }
-        // SAFETY: the answer is null or a text that lives as long as the program.
+        // SAFETY: `ErrorName` returns null or a static C string.
         unsafe {
             let name = ErrorName(code & 0xFFFF);
             if name.is_null() { String::new() } else { CStr::from_ptr(name).to_string_lossy().into_owned() }

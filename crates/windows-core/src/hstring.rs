@@ -1,9 +1,11 @@
+//! The owned UTF-16 string type [`HSTRING`].
+
 use crate::PCWSTR;
 use core::fmt;
 use core::ops::Deref;
 use std::borrow::Cow;
 
-/// A text of UTF-16 that owns its memory and always ends in a NUL.
+/// An owned UTF-16 string that is always NUL-terminated.
 #[derive(Clone)]
 pub struct HSTRING(Cow<'static, [u16]>);
 
@@ -12,7 +14,7 @@ impl HSTRING {
         HSTRING(Cow::Borrowed(&[0]))
     }
 
-    /// `text` ends in a NUL. For the macro `h!`.
+    /// Wraps a static string, which must be NUL-terminated. Used by the `h!` macro.
     #[doc(hidden)]
     pub const fn from_terminated(text: &'static [u16]) -> HSTRING {
         assert!(!text.is_empty() && text[text.len() - 1] == 0);

@@ -1,15 +1,16 @@
-//! What `windows-core` is to `windows`, on systems that are not Windows: strings of UTF-16, errors, results, parameters.
+//! A replacement for `windows-core` on systems other than Windows: UTF-16 strings, errors, results and parameter
+//! conversions.
 //!
-//! The generated bindings name it `windows_core`, and so do programs, as `windows::core`. The real crate compiles here too, but
-//! asks the C library how long a string of four-byte characters is, and has no last error; so this one takes its place, with the
-//! names and signatures of versions 0.59 to 0.62 as far as programs for failover clustering use them.
+//! The generated bindings refer to it as `windows_core`, and programs as `windows::core`. The real crate compiles here
+//! too, but it measures wide strings with libc, which assumes four-byte characters, and it has no last error. This
+//! crate has the names and signatures of versions 0.59 to 0.62, as far as failover clustering programs use them.
 //!
-//! Never here: behaviour. The last error is the C library's (`clusapi`), which has to be in the link.
+//! Out of scope: behaviour. The last error comes from the C library (`clusapi`), which must be linked.
 //!
 //! Start reading at [`PCWSTR`] and [`Error`].
 
 #![cfg(not(windows))]
-// The names are those of windows-rs.
+// The names follow windows-rs.
 #![allow(clippy::upper_case_acronyms)]
 
 mod boolean;
@@ -34,7 +35,7 @@ pub use strings::{PCSTR, PCWSTR, PSTR, PWSTR};
 /// The result of functions that fail with an [`Error`].
 pub type Result<T> = core::result::Result<T, Error>;
 
-/// For the macros of this crate.
+/// Implementation details of this crate's macros.
 #[doc(hidden)]
 pub mod imp {
     pub use crate::strings::{ascii_z, utf16_length, utf16_z};

@@ -1,7 +1,9 @@
-/// Declares a function of another library inside of the function that calls it.
+//! The `link!` macro, with which the generated bindings declare their C functions.
+
+/// Declares an external function, usually inside the wrapper that calls it.
 ///
-/// The functions of the cluster libraries have their own names. What programs use of the system's libraries stands in the same
-/// library here, under names with a prefix, so that they collide with nothing.
+/// Functions of the cluster libraries link under their own names. Functions of the Windows system libraries come from
+/// the same library here, and have the prefix `quorate_` to avoid symbol collisions.
 #[macro_export]
 macro_rules! link {
     ("kernel32.dll" $($rest:tt)*) => { $crate::link_prefixed! { $($rest)* } };

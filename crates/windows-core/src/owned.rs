@@ -1,20 +1,26 @@
+//! Values that are freed on drop.
+
 use core::ops::{Deref, DerefMut};
 
-/// What can be given back.
+/// A value, such as a handle, that must be freed explicitly.
 pub trait Free {
+    /// Frees the value.
+    ///
     /// # Safety
-    /// It is valid, and is not used afterwards.
+    /// The value must be valid, and must not be used afterwards.
     unsafe fn free(&mut self);
 }
 
-/// Gives back what it holds when it is dropped.
+/// Owns a value and frees it on drop.
 #[repr(transparent)]
 #[derive(Debug, PartialEq, Eq, Default)]
 pub struct Owned<T: Free>(T);
 
 impl<T: Free> Owned<T> {
+    /// Takes ownership of `value`.
+    ///
     /// # Safety
-    /// It is not freed elsewhere.
+    /// Nothing else may free the value.
     pub unsafe fn new(value: T) -> Owned<T> {
         Owned(value)
     }
@@ -22,7 +28,7 @@ impl<T: Free> Owned<T> {
 
 impl<T: Free> Drop for Owned<T> {
     fn drop(&mut self) {
-        // SAFETY: as was promised to `new`.
+        // SAFETY: the caller of `new` guaranteed that nothing else frees the value.
         unsafe { self.0.free() };
     }
 }

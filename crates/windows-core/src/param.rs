@@ -1,9 +1,13 @@
+//! Conversions of string arguments to the pointer types that the C functions take.
+
 use crate::{HSTRING, PCSTR, PCWSTR, PSTR, PWSTR};
 
-/// What can be given where a `T` is wanted, such as a `&HSTRING` for a [`PCWSTR`].
+/// A type that can be passed where a `T` is expected, such as `&HSTRING` for [`PCWSTR`].
 pub trait Param<T> {
+    /// Converts the argument.
+    ///
     /// # Safety
-    /// The value lives as long as the call in which it is used.
+    /// The value must outlive the call that uses the result.
     unsafe fn param(self) -> ParamValue<T>;
 }
 

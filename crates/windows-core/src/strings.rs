@@ -1,3 +1,5 @@
+//! Raw pointers to NUL-terminated strings, and the literal macros `w!`, `s!` and `h!`.
+
 use crate::HSTRING;
 use std::string::{FromUtf8Error, FromUtf16Error};
 
@@ -25,13 +27,13 @@ macro_rules! pointers {
                 self.0.is_null()
             }
 
-            /// Its length without the terminator.
+            /// Returns the length without the terminator.
             ///
             /// # Safety
-            /// It points at a text that ends in a NUL.
+            /// The pointer must refer to a NUL-terminated string.
             unsafe fn length(&self) -> usize {
                 let mut length = 0;
-                // SAFETY: every place before the NUL, and that of the NUL, are in the text.
+                // SAFETY: every index up to and including that of the NUL is inside the string.
                 while unsafe { *self.0.add(length) } != 0 {
                     length += 1;
                 }
@@ -39,7 +41,7 @@ macro_rules! pointers {
             }
 
             /// # Safety
-            /// It points at a text that ends in a NUL and lives as long as what is returned.
+            /// The pointer must refer to a NUL-terminated string that outlives the returned slice.
             unsafe fn units(&self) -> &[$unit] {
                 // SAFETY: as above.
                 unsafe { core::slice::from_raw_parts(self.0, self.length()) }
@@ -55,30 +57,30 @@ macro_rules! pointers {
 }
 
 pointers! {
-    /// A pointer to a text of UTF-16 that ends in a NUL, and is not changed.
+    /// A pointer to a constant, NUL-terminated UTF-16 string.
     PCWSTR(*const u16) of u16, core::ptr::null();
-    /// A pointer to a text of UTF-16 that ends in a NUL.
+    /// A pointer to a mutable, NUL-terminated UTF-16 string.
     PWSTR(*mut u16) of u16, core::ptr::null_mut();
-    /// A pointer to a text of bytes that ends in a NUL, and is not changed.
+    /// A pointer to a constant, NUL-terminated byte string.
     PCSTR(*const u8) of u8, core::ptr::null();
-    /// A pointer to a text of bytes that ends in a NUL.
+    /// A pointer to a mutable, NUL-terminated byte string.
     PSTR(*mut u8) of u8, core::ptr::null_mut();
 }
 
 macro_rules! wide {
     ($($name:ident)*) => {$(
         impl $name {
-            /// Without the terminator.
+            /// Returns the UTF-16 code units without the terminator.
             ///
             /// # Safety
-            /// It points at a text that ends in a NUL and lives as long as what is returned.
+            /// The pointer must refer to a NUL-terminated string that outlives the returned slice.
             pub unsafe fn as_wide(&self) -> &[u16] {
                 // SAFETY: as above.
                 unsafe { self.units() }
             }
 
             /// # Safety
-            /// It points at a text that ends in a NUL.
+            /// The pointer must refer to a NUL-terminated string.
             #[allow(clippy::inherent_to_string, clippy::wrong_self_convention, reason = "as windows-rs has it")]
             pub unsafe fn to_string(&self) -> Result<String, FromUtf16Error> {
                 // SAFETY: as above.
@@ -86,21 +88,21 @@ macro_rules! wide {
             }
 
             /// # Safety
-            /// It points at a text that ends in a NUL.
+            /// The pointer must refer to a NUL-terminated string.
             pub unsafe fn to_hstring(&self) -> HSTRING {
                 // SAFETY: as above.
                 HSTRING::from_wide(unsafe { self.units() })
             }
 
             /// # Safety
-            /// It points at a text that ends in a NUL.
+            /// The pointer must refer to a NUL-terminated string.
             pub unsafe fn is_empty(&self) -> bool {
                 // SAFETY: as above.
                 unsafe { self.length() == 0 }
             }
 
             /// # Safety
-            /// It points at a text that ends in a NUL, until what is returned has been written.
+            /// The pointer must refer to a NUL-terminated string until the returned value has been formatted.
             pub unsafe fn display(&self) -> impl core::fmt::Display {
                 // SAFETY: as above.
                 String::from_utf16_lossy(unsafe { self.units() })
@@ -114,17 +116,17 @@ wide!(PCWSTR PWSTR);
 macro_rules! narrow {
     ($($name:ident)*) => {$(
         impl $name {
-            /// Without the terminator.
+            /// Returns the bytes without the terminator.
             ///
             /// # Safety
-            /// It points at a text that ends in a NUL and lives as long as what is returned.
+            /// The pointer must refer to a NUL-terminated string that outlives the returned slice.
             pub unsafe fn as_bytes(&self) -> &[u8] {
                 // SAFETY: as above.
                 unsafe { self.units() }
             }
 
             /// # Safety
-            /// It points at a text that ends in a NUL.
+            /// The pointer must refer to a NUL-terminated string.
             #[allow(clippy::inherent_to_string, clippy::wrong_self_convention, reason = "as windows-rs has it")]
             pub unsafe fn to_string(&self) -> Result<String, FromUtf8Error> {
                 // SAFETY: as above.
@@ -136,7 +138,7 @@ macro_rules! narrow {
 
 narrow!(PCSTR PSTR);
 
-/// A literal as a [`PCWSTR`].
+/// Converts a string literal to a [`PCWSTR`].
 #[macro_export]
 macro_rules! w {
     ($text:literal) => {{
@@ -145,7 +147,7 @@ macro_rules! w {
     }};
 }
 
-/// A literal as a [`PCSTR`].
+/// Converts a string literal to a [`PCSTR`].
 #[macro_export]
 macro_rules! s {
     ($text:literal) => {{
@@ -154,7 +156,7 @@ macro_rules! s {
     }};
 }
 
-/// A literal as a `&'static` [`HSTRING`].
+/// Converts a string literal to a `&'static` [`HSTRING`].
 #[macro_export]
 macro_rules! h {
     ($text:literal) => {{
@@ -164,7 +166,7 @@ macro_rules! h {
     }};
 }
 
-/// One character of a text of UTF-8, and how many bytes it has.
+/// Decodes the UTF-8 character at `at`. Returns its code point and its length in bytes.
 const fn decode(text: &[u8], at: usize) -> (u32, usize) {
     let lead = text[at];
     let (mut character, length) = match lead {
@@ -181,7 +183,7 @@ const fn decode(text: &[u8], at: usize) -> (u32, usize) {
     (character, length)
 }
 
-/// Units of UTF-16, without a terminator.
+/// Returns the length of `text` in UTF-16 code units, without a terminator.
 pub const fn utf16_length(text: &str) -> usize {
     let (text, mut at, mut units) = (text.as_bytes(), 0, 0);
     while at < text.len() {
@@ -192,7 +194,7 @@ pub const fn utf16_length(text: &str) -> usize {
     units
 }
 
-/// In UTF-16, with a terminator; `N` is the length with it.
+/// Encodes `text` as NUL-terminated UTF-16. `N` is the length including the terminator.
 pub const fn utf16_z<const N: usize>(text: &str) -> [u16; N] {
     let (text, mut at, mut unit, mut units) = (text.as_bytes(), 0, 0, [0; N]);
     while at < text.len() {
@@ -211,7 +213,7 @@ pub const fn utf16_z<const N: usize>(text: &str) -> [u16; N] {
     units
 }
 
-/// With a terminator; `N` is the length with it.
+/// Copies `text` into a NUL-terminated array. `N` is the length including the terminator.
 pub const fn ascii_z<const N: usize>(text: &str) -> [u8; N] {
     let (text, mut at, mut bytes) = (text.as_bytes(), 0, [0; N]);
     while at < text.len() {

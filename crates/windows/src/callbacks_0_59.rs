@@ -1,5 +1,6 @@
-//! The functions whose callback is an `Option` more in windows-rs 0.59: `Some(Some(callback))`. With the feature `callbacks_0_59` they take the
-//! place of those with the same name; they are always compiled, so that no other build finds them broken.
+//! Wrappers for the functions whose callback has an extra `Option` in windows-rs 0.59: `Some(Some(callback))`. With the
+//! feature `callbacks_0_59` they replace the functions of the same name. They are always compiled, so that every build
+//! checks them.
 
 #![allow(non_snake_case, reason = "as windows-rs has it")]
 #![allow(clippy::missing_safety_doc, reason = "as the functions that they call")]
@@ -18,7 +19,7 @@ pub unsafe fn AddClusterNode<Name: Param<PCWSTR>>(
     callback: Option<PCLUSTER_SETUP_PROGRESS_CALLBACK>,
     argument: Option<*const c_void>,
 ) -> HNODE {
-    // SAFETY: as the caller has it; so in all of them.
+    // SAFETY: here and below, the caller upholds the contract of the wrapped function.
     unsafe { since_0_60::AddClusterNode(cluster, node, callback.flatten(), argument) }
 }
 

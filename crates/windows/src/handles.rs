@@ -1,4 +1,5 @@
-//! Handles can say whether they are one, and go from thread to thread. (windows-rs has this only on some.)
+//! Implements `is_invalid` for all cluster handles, and `Send` for the handles that wrap a pointer. windows-rs has
+//! these for only some handle types.
 
 use crate::Win32::Foundation::HANDLE;
 use crate::Win32::Networking::Clustering::*;
@@ -8,7 +9,7 @@ use crate::Win32::System::Services::SC_HANDLE;
 macro_rules! impl_is_invalid {
     ($($name:ident)*) => {$(
         impl $name {
-            /// Neither null nor all ones.
+            /// Returns true if the handle is null or -1.
             pub fn is_invalid(&self) -> bool {
                 matches!(self.0, 0 | -1)
             }
@@ -24,7 +25,7 @@ impl_is_invalid! {
 
 macro_rules! impl_send {
     ($($name:ty)*) => {$(
-        // SAFETY: it is a number that leads to an object through a table, whatever thread asks.
+        // SAFETY: a handle is only a key into the handle table, which any thread may use.
         unsafe impl Send for $name {}
     )*};
 }

@@ -1,17 +1,18 @@
-//! The `windows` crate's `Win32::Networking::Clustering`, so that a program written for windows-rs compiles on Linux unchanged and
-//! manages a Quorate cluster.
+//! The `Win32::Networking::Clustering` API of the `windows` crate. A program written for windows-rs compiles unchanged
+//! on Linux and manages a Quorate cluster.
 //!
-//! A program names it in place of windows-rs, once for both systems; on Windows it is windows-rs itself:
+//! Depend on this crate instead of windows-rs. One line serves both systems, because on Windows this crate re-exports
+//! windows-rs:
 //!
 //! ```toml
 //! [dependencies]
 //! windows = { package = "quorate-windows", version = "0.1", features = ["Win32_Networking_Clustering"] }
 //! ```
 //!
-//! Types, constants and signatures are generated from the same metadata as windows-rs's (`build.rs`), and serve source written
-//! for 0.59 to 0.62. Callbacks of setup have another type in 0.59: the feature `callbacks_0_59` gives that. What is added is written by
-//! hand: `is_invalid` on every handle ([`handles`](self)), and what windows-rs writes by hand too. Behaviour is the C library's:
-//! `clusapi`.
+//! Types, constants and signatures are generated from the same metadata as those of windows-rs (`build.rs`), and accept
+//! source written for 0.59 to 0.62. Setup callbacks have a different type in 0.59; the feature `callbacks_0_59` selects
+//! it. The rest is not generated: `is_invalid` on every handle ([`handles`](self)), and the extensions that windows-rs
+//! does not generate either. All behaviour is in the C library, `clusapi`.
 //!
 //! Start reading at [`Win32::Networking::Clustering`].
 
@@ -44,7 +45,7 @@ mod bindings {
 #[cfg(not(windows))]
 pub use windows_core as core;
 
-/// The functions are in the link for the C interface alone: no Rust name leads to them.
+/// Forces `clusapi` into the link: the bindings use only its C symbols, never a Rust path.
 #[cfg(all(not(windows), feature = "static"))]
 extern crate clusapi as _;
 
@@ -59,14 +60,14 @@ pub mod Win32 {
 
     pub mod Foundation {
         pub use crate::bindings::Windows::Win32::Foundation::*;
-        /// Where 0.59 has it.
+        /// Re-exported at its path in windows-rs 0.59.
         pub use windows_core::BOOL;
     }
 
     pub mod Networking {
         pub mod Clustering {
             pub use crate::bindings::Windows::Win32::Networking::Clustering::*;
-            /// A name of its own goes before one of `*`.
+            /// These explicit imports shadow the glob import above.
             #[cfg(feature = "callbacks_0_59")]
             pub use crate::callbacks_0_59::{
                 AddClusterNode, AddClusterNodeEx, AddClusterStorageNode, ClusterUpgradeFunctionalLevel, CreateCluster,

@@ -1,10 +1,10 @@
-//! `CLUSTERVERSIONINFO.CSDVersion`, as examples for windows-rs spell a field whose name is `szCSDVersion`.
+//! Provides `CLUSTERVERSIONINFO.CSDVersion`, the name that examples for windows-rs use for the field `szCSDVersion`.
 
 use crate::Win32::Networking::Clustering::CLUSTERVERSIONINFO;
 use core::fmt;
 use core::ops::Deref;
 
-/// A fixed array of UTF-16 that ends at its first NUL, as text.
+/// A fixed-size UTF-16 array that displays as the string before its first NUL.
 #[repr(transparent)]
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct FixedText<const N: usize>([u16; N]);
@@ -22,7 +22,7 @@ impl<const N: usize> fmt::Debug for FixedText<N> {
     }
 }
 
-/// A [`CLUSTERVERSIONINFO`] under other names.
+/// A view of [`CLUSTERVERSIONINFO`] with the alternative field names.
 #[repr(C)]
 #[allow(non_snake_case, reason = "as windows-rs has it")]
 pub struct VersionText {
@@ -44,7 +44,7 @@ impl Deref for CLUSTERVERSIONINFO {
     type Target = VersionText;
 
     fn deref(&self) -> &VersionText {
-        // SAFETY: every field of the view lies where the field of the same type lies in windows-rs (asserted above).
+        // SAFETY: each field of the view has the layout and offset of its counterpart in windows-rs (asserted above).
         unsafe { &*core::ptr::from_ref(self).cast() }
     }
 }

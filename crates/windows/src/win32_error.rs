@@ -1,4 +1,4 @@
-//! What windows-rs writes by hand for its codes.
+//! Methods and conversions of `WIN32_ERROR`, which windows-rs does not generate from metadata either.
 
 use crate::Win32::Foundation::WIN32_ERROR;
 use windows_core::{Error, HRESULT, Result};
@@ -20,7 +20,7 @@ impl WIN32_ERROR {
         if self.is_ok() { Ok(()) } else { Err(self.into()) }
     }
 
-    /// The code of an error that was one; `None` when it was another.
+    /// Extracts the Win32 code from `error`. Returns `None` if its HRESULT does not wrap one.
     pub fn from_error(error: &Error) -> Option<WIN32_ERROR> {
         let code = error.code().0.cast_unsigned();
         (code == 0 || code >> 16 == 0x8007).then_some(WIN32_ERROR(code & 0xFFFF))

@@ -1,4 +1,5 @@
-//! A resource type as a library: it greets clients that connect to its port, and says on which node it runs.
+//! An example resource library. It greets each client that connects to its port with the name of the node that it runs
+//! on.
 //!
 //! ```sh
 //! cargo build --release                       # target/release/libgreeter.so, to be copied to the same path on every node
@@ -16,13 +17,13 @@ use std::thread::{JoinHandle, sleep, spawn};
 use std::time::Duration;
 
 const IO_TIMEOUT: Duration = Duration::from_secs(2);
-/// Between two tries to get the port.
+/// Delay between attempts to bind the port.
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
 struct Greeter {
     address: SocketAddr,
     greeting: String,
-    /// The thread that answers, and what tells it to end.
+    /// The server thread and its stop flag.
     server: Mutex<Option<(JoinHandle<()>, Arc<AtomicBool>)>>,
 }
 
@@ -39,7 +40,7 @@ impl Resource for Greeter {
         })
     }
 
-    /// Waits while another program has the port.
+    /// Starts the server, retrying while the port is in use.
     fn online(&self, pending: &Pending) -> Result<(), Error> {
         let listener = loop {
             match TcpListener::bind(self.address) {
@@ -55,7 +56,7 @@ impl Resource for Greeter {
                 if should_stop.load(Ordering::SeqCst) {
                     return;
                 }
-                // A client that has gone already misses the greeting.
+                // Ignore errors: the client may have disconnected already.
                 let _ = client.and_then(|mut client| client.write_all(greeting.as_bytes()));
             }
         });
@@ -67,7 +68,7 @@ impl Resource for Greeter {
     fn terminate(&self) {
         let Some((server, stop)) = self.server.lock().unwrap().take() else { return };
         stop.store(true, Ordering::SeqCst);
-        // It looks when a client connects.
+        // The server checks the flag only after an accept, so connect to wake it.
         drop(TcpStream::connect_timeout(&self.address, IO_TIMEOUT));
         let _ = server.join();
     }

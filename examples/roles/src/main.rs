@@ -1,6 +1,6 @@
-//! Lists the groups of a cluster with their states and owners; `roles NAME` brings one online first.
+//! Lists the groups of a cluster with their states and owners. `roles NAME` first brings that group online.
 //!
-//! Nothing in here knows on which system it runs.
+//! The same source compiles on Windows and Linux.
 
 #![allow(non_upper_case_globals)]
 
@@ -10,7 +10,7 @@ use windows::core::{Error, HSTRING, PCWSTR, PWSTR, Result};
 
 fn main() -> Result<()> {
     unsafe {
-        // The local cluster.
+        // A null name opens the local cluster.
         let cluster = OpenCluster(PCWSTR::null());
         if cluster == HCLUSTER::default() {
             return Err(Error::from_thread());

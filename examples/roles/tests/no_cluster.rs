@@ -1,4 +1,4 @@
-//! The programs of this package where there is no cluster. `crates/windows/tests` runs `tour` against real ones.
+//! Tests the example programs without a cluster. `crates/windows/tests` runs `tour` against real clusters.
 
 use std::process::Command;
 

@@ -1,21 +1,21 @@
-//! Words by which events are chosen.
+//! Event filters of alerts, and the keywords that users type for them.
 
 use std::fmt;
 use std::str::FromStr;
 
-/// Events that an alert is about.
+/// Filter that selects the events of an alert.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Choice {
     All,
-    /// And errors.
+    /// Warnings and errors.
     Warnings,
     Errors,
     Topic(Topic),
-    /// Those with the sentence of this number.
+    /// Events with this message number.
     Sentence(u32),
 }
 
-/// Events that belong together.
+/// A category of related events.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Topic {
     Failover,
@@ -34,7 +34,7 @@ const LEVELS: [(Choice, &str, &str); 3] = [
 ];
 
 impl Topic {
-    /// With its word, and what that means.
+    /// Every topic with its keyword and description.
     pub const ALL: [(Topic, &str, &str); 7] = [
         (Topic::Failover, "failover", "a group gets another node after a failure"),
         (Topic::NodeDown, "node-down", "a node is lost, or is quarantined; not when its service is stopped in order"),
@@ -47,7 +47,7 @@ impl Topic {
 }
 
 impl Choice {
-    /// Every word, with what it means.
+    /// Returns every keyword with its description.
     pub fn words() -> impl Iterator<Item = (&'static str, &'static str)> {
         let levels = LEVELS.iter().map(|(_, word, description)| (*word, *description));
         levels.chain(Topic::ALL.iter().map(|(_, word, description)| (*word, *description)))
@@ -77,7 +77,7 @@ impl FromStr for Choice {
         if let Ok(number) = word.trim_start_matches('#').parse() {
             return Ok(Choice::Sentence(number));
         }
-        // `failovers` and `nodedown` are no other words.
+        // Also accept plurals and missing hyphens, such as `failovers` and `nodedown`.
         let normalize = |word: &str| word.replace(['-', ' '], "");
         let is_match = |known: &str| normalize(known) == normalize(word.strip_suffix('s').unwrap_or(&word));
         let level = LEVELS.iter().find(|(_, known, _)| is_match(known));

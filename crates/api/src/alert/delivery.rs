@@ -1,4 +1,4 @@
-//! What became of an alert, as a line of its log.
+//! Result of one delivery, stored as a line in the alert's log.
 
 use model::WallTime;
 
@@ -8,14 +8,14 @@ pub struct Delivery {
     /// Sequence number of the event; 0 for a test.
     pub event: u64,
     pub tries: u32,
-    /// Events before it that were not told one by one.
+    /// Number of earlier events that were skipped instead of being delivered individually.
     pub left_out: u64,
-    /// Why the delivery failed; empty when it did not.
+    /// Reason why the delivery failed; empty on success.
     pub failure: String,
     pub text: String,
 }
 
-/// Between the parts of a line; no text has it.
+/// Field separator. Control characters in the text fields are replaced, so they never contain it.
 const SEPARATOR: char = '\t';
 
 impl Delivery {
@@ -25,7 +25,7 @@ impl Delivery {
         [&numbers[..], &[sanitize(&self.failure), sanitize(&self.text)]].concat().join(&SEPARATOR.to_string())
     }
 
-    /// `None` for what is no such line.
+    /// Parses a log line. Returns `None` if it is malformed.
     pub fn from_line(line: &str) -> Option<Delivery> {
         let mut parts = line.splitn(6, SEPARATOR);
         let mut number = || parts.next()?.parse::<u64>().ok();

@@ -1,4 +1,4 @@
-//! The cluster itself, and properties of every kind of object.
+//! Cluster-wide operations (rename, upgrade, shutdown), and setting properties on any kind of object.
 
 pub(crate) mod name_server;
 pub(crate) mod web_page;
@@ -14,7 +14,7 @@ use proto::command::types::{
     PropertyChange, PropertyScope, ResourceCommand, ResourceTypeCommand,
 };
 
-/// An object that has properties, by its name or id.
+/// Reference to an object that has properties, by name or id.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Object<'a> {
     Cluster,
@@ -46,7 +46,7 @@ impl<'a> Object<'a> {
         }
     }
 
-    /// Empty for the cluster.
+    /// Returns the object's name or id; empty for the cluster.
     pub fn name(self) -> &'a str {
         match self {
             Object::Cluster => "",
@@ -68,14 +68,15 @@ impl Client {
         self.execute_done(Command::Cluster(ClusterCommand::Rename { name: name.into() })).await
     }
 
-    /// Whether the functional level can be raised: refused with ERROR_CLUSTER_UPGRADE_INCOMPATIBLE_VERSIONS when only some
-    /// nodes can run a higher one. [`ClusterView`](crate::ClusterView) says which it would be.
+    /// Checks whether the functional level can be raised. Fails with ERROR_CLUSTER_UPGRADE_INCOMPATIBLE_VERSIONS if
+    /// only some nodes support a higher level. [`ClusterView`](crate::ClusterView) shows the level that an upgrade
+    /// would reach.
     pub async fn check_upgrade(&self) -> Result<(), Refusal> {
         self.execute_done(Command::Cluster(ClusterCommand::Upgrade { action: UpgradeAction::Check as u32 })).await
     }
 
-    /// Raises the functional level by one, when every node can run it. The upgrade counts as being in progress until
-    /// [`Client::clear_upgrade`].
+    /// Raises the functional level by one, if every node supports it. The upgrade is reported as in progress until
+    /// [`Client::clear_upgrade`] is called.
     pub async fn perform_upgrade(&self) -> Result<(), Refusal> {
         self.execute_done(Command::Cluster(ClusterCommand::Upgrade { action: UpgradeAction::Perform as u32 })).await
     }
@@ -84,17 +85,19 @@ impl Client {
         self.execute_done(Command::Cluster(ClusterCommand::ClearUpgrade)).await
     }
 
-    /// Every active node takes offline what it runs, and its service stops; when this returns, that has been decided, and goes on.
+    /// Shuts down the cluster: every active node takes its groups offline and stops its service. Returns once the
+    /// shutdown is committed, without waiting for it to finish.
     pub async fn shut_down_cluster(&self) -> Result<(), Refusal> {
         self.execute_done(Command::Cluster(ClusterCommand::Shutdown)).await
     }
 
-    /// Refused with ERROR_ALREADY_EXISTS for a name that another network has.
+    /// Renames a network. Fails with ERROR_ALREADY_EXISTS if another network has the name.
     pub async fn rename_network(&self, network: &str, name: &str) -> Result<(), Refusal> {
         self.execute_done(Command::Network(NetworkCommand::Rename { network: network.into(), name: name.into() })).await
     }
 
-    /// All changes or none. [`Reply::Stored`] says that they take effect when the resource is next brought online.
+    /// Sets several properties atomically. [`Reply::Stored`] means that they take effect the next time the resource is
+    /// brought online.
     pub async fn set_properties(
         &self,
         object: Object<'_>,
@@ -104,7 +107,7 @@ impl Client {
         self.execute(&set_properties(object, scope, changes)).await
     }
 
-    /// What setting these properties would be answered now; nothing changes.
+    /// Returns what [`Client::set_properties`] would return now, without changing anything.
     pub async fn check_properties(
         &self,
         object: Object<'_>,
@@ -114,7 +117,7 @@ impl Client {
         self.check(&set_properties(object, scope, changes)).await
     }
 
-    /// One property; `None` returns it to its default.
+    /// Sets one property. `None` resets it to its default.
     pub async fn set_property(
         &self,
         object: Object<'_>,

@@ -1,4 +1,4 @@
-//! Where the cluster has the names of its Network Names registered.
+//! Configures where the cluster registers its Network Names: in the DNS, in /etc/hosts, or nowhere.
 
 use crate::{Client, Object, PropertyChange, PropertyScope};
 use api::name_server::{self, NameServer};
@@ -7,21 +7,21 @@ use model::{Refusal, Value, Version, Win32Code, to_hex};
 use proto::client::TryNameServerRequest;
 use proto::command::value_from_wire;
 
-/// A server of the DNS that takes updates (RFC 2136), and the zone in which the names are to be.
+/// A DNS server that accepts dynamic updates (RFC 2136), and the zone to register names in.
 #[derive(Clone, PartialEq, Eq)]
 pub struct DnsServer {
     /// `HOST` or `HOST:DEFAULT_NODE_PORT`.
     pub address: String,
     pub zone: String,
-    /// `None`: updates are not signed.
+    /// Key for signing updates. With `None`, updates are unsigned.
     pub key: Option<DnsKey>,
 }
 
-/// What the server and the cluster share (TSIG).
+/// A TSIG key shared by the DNS server and the cluster.
 #[derive(Clone, PartialEq, Eq)]
 pub struct DnsKey {
     pub name: String,
-    /// `hmac-sha256` ...
+    /// Name of the algorithm, such as `hmac-sha256`.
     pub algorithm: String,
     pub secret: Vec<u8>,
 }
@@ -45,7 +45,7 @@ impl DnsServer {
 }
 
 impl Client {
-    /// What is set, with the secret of the key as the cluster has encrypted it.
+    /// Returns the name server settings. The key's secret is returned in encrypted form.
     pub async fn name_server(&self) -> Result<NameServer, Refusal> {
         let listed = self.properties(Object::Cluster, PropertyScope::Private).await?;
         let values = listed.into_iter().filter_map(|view| Some((view.name, value_from_wire(view.value?).ok()?)));
@@ -53,7 +53,8 @@ impl Client {
         Ok(NameServer::read(values.iter().map(|(name, value)| (name.as_str(), value))))
     }
 
-    /// Has the service that is asked make a name at the server that is set, and remove it again. Only over the socket of a service, or in TLS.
+    /// Has the connected service register a test name at the configured server and remove it again. Requires a
+    /// connection over the service's socket or TLS.
     pub async fn test_name_server(&self) -> Result<(), Refusal> {
         self.try_name_server(TryNameServerRequest::default()).await
     }
@@ -66,8 +67,11 @@ impl Client {
         self.call(call).await?.refusal.map_or(Ok(()), |refusal| Err(refusal.into()))
     }
 
-    /// Names are registered there from now on, and removed with their resources. What an earlier server has stays there. `with_test`: refused unless
-    /// [`Client::test_name_server`] would succeed. Refused with ERROR_CLUSTER_UPGRADE_INCOMPLETE before functional level 2.
+    /// Sets the DNS server at which names are registered from now on; they are removed together with their resources.
+    /// Records on a previous server are left in place.
+    ///
+    /// With `with_test`, fails unless [`Client::test_name_server`] would succeed. Fails with
+    /// ERROR_CLUSTER_UPGRADE_INCOMPLETE below functional level 2.
     pub async fn set_name_server(&self, server: &DnsServer, with_test: bool) -> Result<(), Refusal> {
         self.check_level_for_names().await?;
         self.try_name_server(server.request(with_test)).await?;
@@ -86,18 +90,18 @@ impl Client {
         self.set_name_server_properties(set.into_iter().map(|(name, text)| (name, Value::Sz(text))).collect()).await
     }
 
-    /// No server is asked: every node has the names in its /etc/hosts.
+    /// Makes every node list the names in its /etc/hosts instead of using a DNS server.
     pub async fn keep_names_in_hosts_files(&self) -> Result<(), Refusal> {
         self.check_level_for_names().await?;
         self.set_name_server_properties(vec![(name_server::HOSTS_FILE, Value::Dword(1))]).await
     }
 
-    /// Names are registered nowhere from now on. What the name server has stays there.
+    /// Stops registering names. Existing records on the name server are left in place.
     pub async fn clear_name_server(&self) -> Result<(), Refusal> {
         self.set_name_server_properties(Vec::new()).await
     }
 
-    /// All others go.
+    /// Sets these name server properties and clears all others.
     async fn set_name_server_properties(&self, set: Vec<(&str, Value)>) -> Result<(), Refusal> {
         let value = |name: &str| set.iter().find(|(known, _)| *known == name).map(|(_, value)| value.clone());
         let changes = name_server::PROPERTIES.map(|name| PropertyChange { name: name.into(), value: value(name) });

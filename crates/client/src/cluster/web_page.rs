@@ -1,12 +1,12 @@
-//! The web page of a node.
+//! Login links for a node's web page.
 
 use crate::Client;
 use model::Refusal;
 use proto::client::OpenPageRequest;
 
 impl Client {
-    /// The URL at which one browser, on the machine of the service that is connected, sees the cluster as this client does. It works once, within
-    /// ten minutes.
+    /// Returns a login URL for a browser on the connected service's machine, with the same rights as this client. The
+    /// URL is valid for one use within ten minutes.
     pub async fn open_page(&self) -> Result<String, Refusal> {
         let reply = self.call(|mut rpc| async move { rpc.open_page(OpenPageRequest {}).await }).await?;
         match reply.refusal {

@@ -1,4 +1,4 @@
-//! The cluster's witness.
+//! Quorum configuration: sets, replaces and removes the cluster's disk, file share or cloud witness.
 
 use crate::groups::core_resource::CoreResourceSpec;
 use crate::storage::disk::{DISK, DiskPurpose};
@@ -13,23 +13,24 @@ use tokio::time::{Instant, sleep};
 
 const FILE_SHARE: &str = "File Share Witness";
 const CLOUD: &str = "Cloud Witness";
-/// How often the votes are looked at while they change.
+/// Interval between checks while the votes are changing.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// A bucket or container that every node reaches: private properties of a Cloud Witness.
+/// Location of a cloud witness: a bucket or container that every node can reach. The fields become private properties
+/// of the Cloud Witness resource.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct CloudPlace {
     /// `S3`, or empty for Azure Blob Storage.
     pub provider: String,
-    /// The storage account, or the id of an access key.
+    /// The storage account, or the access key id.
     pub account: String,
     pub name: String,
-    /// Empty: that of the provider.
+    /// Endpoint of the storage service; empty for the provider's default.
     pub endpoint: String,
     pub region: String,
 }
 
-/// What opens it.
+/// Credential for a cloud witness.
 #[derive(Clone, PartialEq, Eq)]
 pub enum CloudSecret {
     Key(String),
@@ -38,7 +39,7 @@ pub enum CloudSecret {
 }
 
 impl CloudSecret {
-    /// The property that holds it, and its text there.
+    /// Returns the name and value of the private property that stores the secret.
     fn into_property(self) -> (&'static str, String) {
         match self {
             CloudSecret::Key(key) => ("PrimaryKey", key),
@@ -48,12 +49,13 @@ impl CloudSecret {
 }
 
 impl Client {
-    /// The resource, by name or id, is the witness from now on. Refused with ERROR_NOT_QUORUM_CAPABLE when it cannot be one.
+    /// Makes a resource, given by name or id, the witness. Fails with ERROR_NOT_QUORUM_CAPABLE if it cannot be one.
     pub async fn set_witness(&self, resource: &str) -> Result<(), Refusal> {
         self.execute_done(Command::Cluster(ClusterCommand::SetWitness { resource: resource.into() })).await
     }
 
-    /// Only the nodes vote from now on; the resource of the witness is deleted, and a disk goes back to Available Storage.
+    /// Removes the witness, so that only nodes vote. A disk returns to Available Storage; any other witness resource is
+    /// deleted.
     pub async fn remove_witness(&self, timeout: Duration) -> Result<(), Refusal> {
         let Some(old) = self.cluster().await?.witness else { return Ok(()) };
         self.set_witness("").await?;
@@ -71,8 +73,8 @@ impl Client {
         self.change_while_offline(&disk, vec![move_to_group(&disk, storage)]).await
     }
 
-    /// Takes a disk for the witness that is online in Available Storage, and empty. It goes to the cluster's own group. The witness before is replaced
-    /// as by [`Client::remove_witness`].
+    /// Makes a disk the witness and moves it to the core cluster group. The disk must be empty and online in Available
+    /// Storage. The previous witness is removed as by [`Client::remove_witness`].
     pub async fn set_disk_witness(&self, disk: &str, timeout: Duration) -> Result<(), Refusal> {
         let disk = self.resource(disk).await?;
         let old = self.cluster().await?.witness;
@@ -80,14 +82,14 @@ impl Client {
             return self.wait_for_votes(timeout).await;
         }
         let group = self.group(&disk.group_id).await?;
-        // It stays there when a program has chosen another witness.
+        // A former witness disk stays in the core group if a program selected another witness directly.
         if disk.type_name == DISK && group.group_type == group_type::CORE_CLUSTER {
             self.set_witness(&disk.id).await?;
         } else {
             check_available(&disk, &group, "the witness")?;
             self.check_disk_of(&disk, DiskPurpose::Witness).await?;
             if let Err(refusal) = self.activate_disk_witness(&disk).await {
-                // As it was. If it does not come online there any more, the disk says so itself.
+                // Move the disk back. If it does not come online there, its own status shows that.
                 drop(self.change_while_offline(&disk, vec![move_to_group(&disk, group.id)]).await);
                 return Err(refusal);
             }
@@ -110,7 +112,8 @@ impl Client {
         self.set_witness(&disk.id).await
     }
 
-    /// What the nodes say of it before anything is changed. The disk itself is asked when it comes online.
+    /// Checks what the nodes report about a disk before anything is changed. The disk itself is checked when it comes
+    /// online.
     pub(crate) async fn check_can_be_witness(&self, name: &str, disk: &Disk, seen: &DisksReply) -> Result<(), Refusal> {
         let nodes = self.nodes().await?;
         let sees = |node: &str| disk.paths.iter().any(|path| path.node == node);
@@ -133,11 +136,11 @@ impl Client {
         }
     }
 
-    /// Makes a resource for a directory that every node reaches by this path, and takes it for the witness. Waits until the votes are as they
-    /// are to be; the resource of the witness before is deleted.
+    /// Creates a File Share Witness for a directory that every node reaches at this path, and makes it the witness.
+    /// Waits until the votes have been adjusted, then removes the previous witness.
     pub async fn set_file_share_witness(&self, directory: &str, timeout: Duration) -> Result<(), Refusal> {
         let cluster = self.cluster().await?;
-        // A witness whose record is lost has no vote, and gets a new record here.
+        // If the witness has lost its record, it has no vote, and setting it again creates a new record.
         if cluster.witness.is_some_and(|old| old.place == directory && (old.votes || cluster.voters % 2 == 1)) {
             return Ok(());
         }
@@ -145,7 +148,8 @@ impl Client {
         self.replace_witness(FILE_SHARE, directory, properties, None, timeout).await
     }
 
-    /// The same for a bucket. The secret is encrypted by the cluster before it is stored, and so only over the socket of a service.
+    /// Like [`Client::set_file_share_witness`], for a cloud bucket. The cluster encrypts the secret before storing it,
+    /// which requires a connection over the service's socket or with a token.
     pub async fn set_cloud_witness(
         &self,
         place: &CloudPlace,
@@ -184,7 +188,7 @@ impl Client {
             self.remove_core_resource(&id, timeout).await;
             return Err(refusal);
         }
-        // The old witness votes until the new one does, and needs its resource for that.
+        // The old witness votes until the new one does, so it still needs its resource.
         self.wait_for_votes(timeout).await?;
         match old {
             Some(old) => self.retire_witness(old, timeout).await,
@@ -192,7 +196,7 @@ impl Client {
         }
     }
 
-    /// Until the witness votes, where the votes of the nodes are even.
+    /// Waits until the witness has a vote if the number of node votes is even, and none otherwise.
     async fn wait_for_votes(&self, timeout: Duration) -> Result<(), Refusal> {
         let deadline = Instant::now() + timeout;
         loop {

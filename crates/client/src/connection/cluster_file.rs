@@ -1,9 +1,9 @@
-//! The file of a cluster: where its services are, and, on another machine, the token that lets its user in.
+//! Reads and writes cluster files, which list the services of a cluster and, for remote access, the user's token.
 //!
-//! A line each; `#` begins a comment:
-//! - `HOST:DEFAULT_NODE_PORT`, or the path of a socket: a service that is spoken to in the clear;
-//! - `HOST:PORT KEY`: a node, and the key by which it is known;
-//! - `token TOKEN`: what proves to the nodes who calls; or `token FILE`, where the key of a certificate is.
+//! The format has one entry per line, and `#` starts a comment:
+//! - `HOST:DEFAULT_NODE_PORT`, or the path of a socket: a service that is reached without encryption;
+//! - `HOST:PORT KEY`: a node and the public key that identifies it;
+//! - `token TOKEN`: the secret that authenticates the caller; or `token FILE`, naming the private key of a certificate.
 
 use crate::connection::endpoint::{Target, parse_address};
 use model::{PublicKey, Refusal, Win32Code, from_hex, shell_word, to_hex};
@@ -11,11 +11,11 @@ use std::fmt;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-/// One file for each cluster that has a name on this machine.
+/// System-wide directory of cluster files, one per named cluster.
 const SYSTEM_CLUSTERS_DIR: &str = "/etc/quorate/clusters";
 const TOKEN: &str = "token";
 
-/// Gives access to the cluster: an Ed25519 key, of which the cluster knows the public half.
+/// Secret that grants access to the cluster: an Ed25519 private key whose public key the cluster stores.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Token(pub(crate) [u8; 32]);
 
@@ -25,7 +25,7 @@ impl fmt::Debug for Token {
     }
 }
 
-/// A node as another machine reaches it.
+/// Address and credentials for connecting to a node over TLS.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct RemoteNode {
     /// `host:port`
@@ -34,20 +34,21 @@ pub(crate) struct RemoteNode {
     pub(crate) token: Token,
 }
 
-/// Where files of named clusters are, the user's own first.
+/// Returns the directories that hold cluster files, the user's own first.
 pub(crate) fn cluster_dirs() -> Vec<PathBuf> {
     let user_dir = user_config_dir().map(|dir| dir.join("clusters"));
     user_dir.into_iter().chain([PathBuf::from(SYSTEM_CLUSTERS_DIR)]).collect()
 }
 
-/// What this user has set for Quorate.
+/// Returns the user's configuration directory for Quorate.
 pub(crate) fn user_config_dir() -> Option<PathBuf> {
     let absolute = |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
     let config = absolute("XDG_CONFIG_HOME").or_else(|| absolute("HOME").map(|home| home.join(".config")))?;
     Some(config.join("quorate"))
 }
 
-/// The services that the file names. Refused with ERROR_ACCESS_DENIED when other users may read a token in it.
+/// Reads the services listed in a cluster file. Fails with ERROR_ACCESS_DENIED if the file has a token and is
+/// accessible to other users.
 pub(crate) fn read(file: &Path) -> Result<Vec<Target>, Refusal> {
     let refuse = |code, why: String| Refusal::new(code, format!("{}: {why}", file.display()));
     let unreadable = |error: std::io::Error| refuse(Win32Code::ERROR_FILE_NOT_FOUND, error.to_string());
@@ -64,7 +65,7 @@ pub(crate) fn read(file: &Path) -> Result<Vec<Target>, Refusal> {
     Ok(targets)
 }
 
-/// The services, and whether there is a token. Files are looked for in `folder`.
+/// Returns the listed services, and whether the text has a token. Key files are resolved relative to `dir`.
 fn parse(text: &str, dir: &Path) -> Result<(Vec<Target>, bool), String> {
     let lines = (1..).zip(text.lines().map(|line| line.split('#').next().unwrap_or_default().trim()));
     let lines: Vec<(usize, &str)> = lines.filter(|(_, line)| !line.is_empty()).collect();
@@ -104,7 +105,8 @@ fn key(text: &str) -> Option<[u8; 32]> {
     from_hex(text.trim())?.try_into().ok()
 }
 
-/// The text of a file. `heading` says whose it is. Without a token it is for a user with a certificate.
+/// Renders a cluster file, with `heading` as its first comment. Without a token, the file is a template for a user who
+/// has a certificate.
 pub(crate) fn write(heading: &str, token: Option<Token>, nodes: &[(String, PublicKey)]) -> String {
     let nodes: String = nodes.iter().map(|(address, key)| format!("{address} {}\n", to_hex(key))).collect();
     let token = match token {

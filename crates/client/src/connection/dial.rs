@@ -1,4 +1,4 @@
-//! Opening the connection to one service.
+//! Opens a gRPC channel to one service over a Unix socket, TCP or TLS.
 
 use crate::Endpoint;
 use crate::connection::cluster_file::RemoteNode;
@@ -20,15 +20,15 @@ use tokio::time::timeout;
 use tonic::transport::{Channel, Endpoint as Http, Uri};
 use tower::{ServiceExt, service_fn};
 
-/// How long a machine may take to accept a connection, or to say something on it: so many steps of this length.
+/// Timeout for connecting and for the first response, as a number of steps of `TIMEOUT_STEP`.
 const TIMEOUT_STEPS: u32 = 20;
 const TIMEOUT_STEP: Duration = Duration::from_millis(100);
 const KEEPALIVE: Duration = Duration::from_secs(5);
 const WINDOW_BYTES: u32 = 8 * 1024 * 1024;
 
-/// Why there is no connection to a service.
+/// Error from connecting to a service.
 pub(crate) struct DialError {
-    /// The service is there, and its socket is not for this user.
+    /// The service exists, but this user may not open its socket.
     pub(crate) denied: bool,
     pub(crate) reason: String,
 }
@@ -67,11 +67,11 @@ pub(crate) async fn dial(target: &Target) -> Result<Channel, DialError> {
                     Ok::<_, AnyError>(TokioIo::new(with_connect_timeout(stream).await??))
                 }
             });
-            // The connector encrypts.
+            // The scheme is http because the connector provides TLS.
             http(format!("http://{address}"))?.connect_with_connector(connector).await
         }
         Target::Unix(path) => {
-            // The name stands in the calls only; the connection is the socket's, which is there at once or not at all.
+            // The host name appears only in requests. Connecting to a Unix socket succeeds or fails immediately.
             let path = path.clone();
             let connector = service_fn(move |_| {
                 let path = path.clone();
@@ -112,7 +112,8 @@ fn http(uri: String) -> Result<Http, DialError> {
         .initial_connection_window_size(WINDOW_BYTES))
 }
 
-/// Waits in steps, so that a time in which this process itself stood still counts as one step, and not as silence of the other side.
+/// Applies the connect timeout in steps. If this process stalls, the stall counts as one step instead of being blamed
+/// on the peer.
 pub(crate) async fn with_connect_timeout<T>(connecting: impl Future<Output = T>) -> Result<T, Error> {
     let mut connecting = pin!(connecting);
     for _ in 0..TIMEOUT_STEPS {
@@ -128,7 +129,7 @@ pub(crate) fn unavailable(endpoint: &Endpoint, reason: &str) -> Refusal {
     Refusal::new(Win32Code::RPC_S_SERVER_UNAVAILABLE, message).next("systemctl status quorate")
 }
 
-/// The innermost reason, which is what the user can do something about.
+/// Extracts the root cause, which is the part that the user can act on.
 fn root_cause(error: &(dyn std::error::Error + 'static)) -> DialError {
     let mut innermost = error;
     while let Some(source) = innermost.source() {

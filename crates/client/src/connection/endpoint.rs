@@ -1,4 +1,4 @@
-//! Which cluster to talk to, and where its services listen.
+//! Selects a cluster and resolves it to the addresses of its services.
 
 use crate::connection::cluster_file::{self, RemoteNode};
 use model::{Refusal, Win32Code};
@@ -7,14 +7,15 @@ use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// The local service.
+/// Socket of the local service.
 const LOCAL_SOCKET: &str = "/run/quorate/quorate.sock";
-/// Names the cluster for programs that do not.
+/// Environment variable that selects the default cluster.
 const CLUSTER_VARIABLE: &str = "QUORATE_CLUSTER";
-/// What a cluster runs is told its name in that variable, and in this one where the service of its node listens.
+/// Environment variable with the socket of the node's service. Programs that a cluster runs get this, and the cluster's
+/// name in `CLUSTER_VARIABLE`.
 const SOCKET_VARIABLE: &str = "QUORATE_SOCKET";
 
-/// Where a cluster can be reached: one or more services, tried in turn.
+/// The addresses of a cluster: one or more services, tried in turn.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Endpoint {
     targets: Vec<Target>,
@@ -29,7 +30,7 @@ pub(crate) enum Target {
     InProcess(InProcessConnector),
 }
 
-/// Makes connections to a service of this process.
+/// Opens connections to a service that runs in this process.
 #[derive(Clone)]
 pub(crate) struct InProcessConnector(Arc<dyn Fn() -> std::io::Result<UnixStream> + Send + Sync>);
 
@@ -54,7 +55,7 @@ impl fmt::Debug for InProcessConnector {
 }
 
 impl Target {
-    /// The name or the address of the machine.
+    /// Returns the host name or IP address of a network target.
     fn host(&self) -> Option<&str> {
         let (Target::Tcp(address) | Target::Remote(RemoteNode { address, .. })) = self else { return None };
         address.rsplit_once(':').map(|(host, _)| host.trim_matches(['[', ']']))
@@ -62,7 +63,7 @@ impl Target {
 }
 
 impl Default for Endpoint {
-    /// The local service's socket.
+    /// Returns the endpoint of the local service's socket.
     fn default() -> Endpoint {
         Endpoint::unix(LOCAL_SOCKET)
     }
@@ -73,18 +74,19 @@ impl Endpoint {
         Endpoint { targets: vec![Target::Unix(path.into())] }
     }
 
-    /// `address` is `host:port`.
+    /// Returns an endpoint for unencrypted TCP. `address` is `host:port`.
     pub fn tcp(address: impl Into<String>) -> Endpoint {
         Endpoint { targets: vec![Target::Tcp(address.into())] }
     }
 
-    /// A service of this very process; `open` makes a connection to it.
+    /// Returns an endpoint for a service in this process. `open` is called for each new connection.
     pub fn within(open: impl Fn() -> std::io::Result<UnixStream> + Send + Sync + 'static) -> Endpoint {
         Endpoint { targets: vec![Target::InProcess(InProcessConnector(Arc::new(open)))] }
     }
 
-    /// What a user writes: the path of a socket or of a cluster's file (it has a `/`), `host:port`, the folder of a `quorate dev`, or the name
-    /// of a file in `~/.config/quorate/clusters` or `/etc/quorate/clusters`.
+    /// Parses an endpoint given by a user: the path of a socket or cluster file (anything with a `/`), `host:port`, the
+    /// directory of a `quorate dev` cluster, or the name of a file in `~/.config/quorate/clusters` or
+    /// `/etc/quorate/clusters`.
     pub fn parse(text: &str) -> Result<Endpoint, Refusal> {
         match dev_cluster(Path::new(text)) {
             Some(endpoint) => Ok(endpoint),
@@ -92,8 +94,8 @@ impl Endpoint {
         }
     }
 
-    /// The default cluster: the one in `QUORATE_CLUSTER`, or else the local service, or else, when that has no
-    /// socket, the `quorate dev` cluster of this user.
+    /// Returns the default cluster: the one named by `QUORATE_CLUSTER`, else the local service if its socket exists,
+    /// else this user's `quorate dev` cluster.
     pub fn meant() -> Result<Endpoint, Refusal> {
         if let Some(name) = std::env::var(CLUSTER_VARIABLE).ok().filter(|name| !name.is_empty()) {
             return Endpoint::parse(&name);
@@ -104,8 +106,8 @@ impl Endpoint {
         Ok(default_dev_dir().and_then(|dir| dev_cluster(&dir)).unwrap_or_default())
     }
 
-    /// The clusters that have a file on this machine, under this name or with such a host. A file that has the name and cannot be read is refused;
-    /// others are passed over.
+    /// Returns the clusters whose file on this machine has a matching name, followed by those that list a matching
+    /// host. An unreadable file is an error if its name matches, and is skipped otherwise.
     pub fn written_down(
         is_name: impl Fn(&str) -> bool,
         is_host: impl Fn(&str) -> bool,
@@ -145,7 +147,7 @@ impl Endpoint {
         }
     }
 
-    /// This one's services, and then the other's.
+    /// Appends the services of `other` as fallbacks.
     #[must_use]
     pub fn or(mut self, other: Endpoint) -> Endpoint {
         self.targets.extend(other.targets);
@@ -177,21 +179,21 @@ impl fmt::Display for Target {
     }
 }
 
-/// Where `quorate dev` keeps its cluster unless told otherwise.
+/// Returns the default directory of a `quorate dev` cluster.
 fn default_dev_dir() -> Option<PathBuf> {
     let absolute = |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
     let state = absolute("XDG_STATE_HOME").or_else(|| absolute("HOME").map(|home| home.join(".local/state")))?;
     Some(state.join("quorate/dev"))
 }
 
-/// All services of a `quorate dev`, those that listen first; `None` when the folder has none.
+/// Returns the services of the `quorate dev` cluster in `dir`, listening ones first, or `None` if there are none.
 fn dev_cluster(dir: &Path) -> Option<Endpoint> {
     let sockets = (1..).map(|node| dir.join(format!("node{node}/quorate.sock"))).take_while(|socket| socket.exists());
     let (listening, stopped): (Vec<_>, Vec<_>) = sockets.partition(|socket| UnixStream::connect(socket).is_ok());
     listening.into_iter().chain(stopped).map(Endpoint::unix).reduce(Endpoint::or)
 }
 
-/// `None` for what can only be a name.
+/// Parses a socket path or `host:port`. Returns `None` for anything else, such as a cluster name.
 pub(crate) fn parse_address(text: &str) -> Option<Target> {
     if text.contains('/') {
         return Some(Target::Unix(PathBuf::from(text)));
@@ -201,7 +203,7 @@ pub(crate) fn parse_address(text: &str) -> Option<Target> {
     valid.then(|| Target::Tcp(text.to_owned()))
 }
 
-/// The cluster that runs this program, if that is its name.
+/// Returns the cluster that runs this program, if it has this name.
 fn own_cluster(name: &str) -> Option<Endpoint> {
     let is_own = std::env::var(CLUSTER_VARIABLE).is_ok_and(|own| own == name);
     std::env::var_os(SOCKET_VARIABLE).filter(|socket| is_own && !socket.is_empty()).map(Endpoint::unix)

@@ -1,4 +1,5 @@
-//! A connection that is made again when it is lost, to the next service if there are several.
+//! [`Client`] and its connection: reconnecting, failing over to the next service of the endpoint, retrying calls, and
+//! mapping gRPC errors to refusals.
 
 pub(crate) mod cluster_file;
 pub(crate) mod dial;
@@ -22,23 +23,23 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 
-/// How long one request may take, with all its retries, unless told otherwise.
+/// Default timeout for one request, including all retries.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
-/// A service that was there and is gone may be starting again: how long it is looked for.
+/// Time to keep reconnecting after a connection is lost, since the service may be restarting.
 const RECONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 const BACKOFF_MIN: Duration = Duration::from_millis(10);
 const BACKOFF_MAX: Duration = Duration::from_millis(250);
 
 pub(crate) type Rpc = ClusterClient<Channel>;
 
-/// A client of one cluster. Clones share the connection and cost nothing.
+/// A client of one cluster. Clones are cheap and share the connection.
 #[derive(Clone)]
 pub struct Client {
     connection: Arc<Connection>,
     request_timeout: Duration,
     pub(crate) consistency: Consistency,
     pub(crate) reason: Option<Reason>,
-    /// Something that this client or a clone of it asked for was done, or may have been.
+    /// Set once a change requested through this client or a clone was executed, or may have been.
     pub(crate) changed: Arc<AtomicBool>,
     pub(crate) planning: Planning,
 }
@@ -46,7 +47,7 @@ pub struct Client {
 struct Connection {
     endpoint: Endpoint,
     current: Mutex<ChannelState>,
-    /// The highest index of the log up to which an answer was true, or a notification.
+    /// Highest log index seen in any response or notification.
     seen_index: AtomicU64,
     state_pool: StatePool,
 }
@@ -54,7 +55,7 @@ struct Connection {
 #[derive(Default)]
 struct ChannelState {
     channel: Option<Channel>,
-    /// Counts the connections, so that one loss is noticed once.
+    /// Incremented on every connect and disconnect, so that a lost connection is handled only once.
     generation: u64,
     /// Index of the target in use, or to be tried next.
     target: usize,
@@ -67,8 +68,8 @@ impl std::fmt::Debug for Client {
 }
 
 impl Client {
-    /// Connects to the first service that answers; refused with RPC_S_SERVER_UNAVAILABLE when none does, and with ERROR_ACCESS_DENIED when
-    /// this user may not.
+    /// Connects to the first service of `endpoint` that responds. Fails with RPC_S_SERVER_UNAVAILABLE if none does, and
+    /// with ERROR_ACCESS_DENIED if this user may not connect.
     pub async fn connect(endpoint: &Endpoint) -> Result<Client, Refusal> {
         let connection = Connection {
             endpoint: endpoint.clone(),
@@ -87,29 +88,30 @@ impl Client {
         })
     }
 
-    /// How long one request may take, with all its retries; 30 s when not set.
+    /// Sets the timeout for one request, including all retries. The default is 30 s.
     #[must_use]
     pub fn with_request_timeout(mut self, timeout: Duration) -> Client {
         self.request_timeout = timeout;
         self
     }
 
-    /// Which state queries see: the newest (the default), or what the service asked has applied, which works without quorum.
+    /// Sets the consistency of queries: linearizable (the default), or the state that the connected service has
+    /// applied, which also works without quorum.
     #[must_use]
     pub fn with_consistency(mut self, consistency: Consistency) -> Client {
         self.consistency = consistency;
         self
     }
 
-    /// Why changes are asked for, for the record of events: of all that this client asks for from now on. Blank is no reason; at most
-    /// [`REASON_CHARS_MAX`](model::request::REASON_CHARACTERS) are kept.
+    /// Sets the reason that is recorded in events for all subsequent changes made through this client. A blank string
+    /// means no reason; at most [`REASON_CHARS_MAX`](model::request::REASON_CHARACTERS) characters are stored.
     #[must_use]
     pub fn with_reason(mut self, reason: &str) -> Client {
         self.reason = Reason::new(reason);
         self
     }
 
-    /// The highest index of the log that anything this client was told is true up to.
+    /// Returns the highest log index that this client has seen in a response or notification.
     pub(crate) fn seen_index(&self) -> u64 {
         self.connection.seen_index.load(Ordering::SeqCst)
     }
@@ -118,13 +120,13 @@ impl Client {
         self.connection.seen_index.fetch_max(index, Ordering::SeqCst);
     }
 
-    /// To the service that is connected, where states can be asked for without gRPC.
+    /// Returns the pool of connections for querying states from the connected service without gRPC.
     pub(crate) fn state_pool(&self) -> &StatePool {
         &self.connection.state_pool
     }
 
-    /// Makes a call until it is answered. `call` may be made several times, so it must be harmless to repeat, and change nothing: what
-    /// does is [`Client::change`].
+    /// Retries `call` until it gets a response. The call must be idempotent and read-only; use [`Client::change`] for
+    /// changes.
     pub(crate) async fn call<T, F>(&self, call: impl Fn(Rpc) -> F) -> Result<T, Refusal>
     where
         F: Future<Output = Result<Response<T>, Status>>,
@@ -132,7 +134,7 @@ impl Client {
         self.call_on_channel(|channel| call(rpc(channel))).await
     }
 
-    /// As [`Client::call`], for another service at the same place.
+    /// Like [`Client::call`], for another gRPC service on the same channel.
     pub(crate) async fn call_on_channel<T, F>(&self, call: impl Fn(Channel) -> F) -> Result<T, Refusal>
     where
         F: Future<Output = Result<Response<T>, Status>>,
@@ -140,8 +142,8 @@ impl Client {
         self.call_with_retries(CallKind::Query, call, |_, _| false).await.map_err(|error| error.cause)
     }
 
-    /// Makes a call until there is an answer that does not leave it open what became of it: `leaves_open` is told whether a service may
-    /// have taken an earlier one.
+    /// Retries `call` until it gets a conclusive response. `is_inconclusive` receives each response, and whether a
+    /// service may have received an earlier attempt.
     pub(crate) async fn call_with_retries<T, F>(
         &self,
         kind: CallKind,
@@ -179,7 +181,7 @@ impl Client {
                 }
                 Ok(Err(cause)) => {
                     let since = *lost_at.get_or_insert_with(Instant::now);
-                    // The service that comes back knows what became of a change.
+                    // Keep trying if a change may have been delivered: the service knows its outcome once it is back.
                     let must_wait = kind == CallKind::Change && maybe_delivered;
                     if !must_wait && since.elapsed() > RECONNECT_TIMEOUT || Instant::now() + backoff >= deadline {
                         return Err(CallError { maybe_delivered, cause });
@@ -191,7 +193,7 @@ impl Client {
         }
     }
 
-    /// Makes a call that must not be made twice. An error of the connection leaves open whether it was done.
+    /// Makes a call that must not be retried. After a connection error, its outcome is unknown.
     pub(crate) async fn call_once<T, F>(&self, call: impl FnOnce(Channel) -> F) -> Result<T, Status>
     where
         F: Future<Output = Result<Response<T>, Status>>,
@@ -221,7 +223,7 @@ impl Client {
         Refusal::new(Win32Code::ERROR_TIMEOUT, message).next("quorate node list --local")
     }
 
-    /// What an error of the connection means to the user.
+    /// Maps a gRPC error to a refusal.
     pub(crate) fn refusal(&self, status: &Status) -> Refusal {
         if let Some(refusal) = proto::answer::refusal_from_status(status) {
             return refusal;
@@ -238,7 +240,8 @@ impl Client {
 }
 
 impl Connection {
-    /// The open channel, or a new one to the first target that answers, beginning with the one used last.
+    /// Returns the open channel and its generation, or connects to the first target that responds, starting at the
+    /// current one.
     async fn channel(&self) -> Result<(Channel, u64), Refusal> {
         let mut current = self.current.lock().await;
         if let Some(channel) = &current.channel {
@@ -250,7 +253,7 @@ impl Connection {
         for step in 0..targets.len() {
             let index = (current.target + step) % targets.len();
             match dial(&targets[index]).await {
-                // Its kernel accepts connections also while the service is frozen.
+                // The kernel accepts connections even while the service is frozen.
                 Ok(channel) if has_others && !is_responsive(channel.clone()).await => {
                     if !failure.denied {
                         failure = DialError::from("no answer");
@@ -270,7 +273,7 @@ impl Connection {
         Err(failure.refusal(&self.endpoint))
     }
 
-    /// The connection of that generation is of no use; the next target is tried first.
+    /// Discards the connection of this generation. The next attempt starts with the next target.
     async fn disconnect(&self, generation: u64) {
         let mut current = self.current.lock().await;
         if current.generation == generation && current.channel.take().is_some() {
@@ -281,16 +284,16 @@ impl Connection {
     }
 }
 
-/// What a call is for.
+/// Whether a call reads or changes the cluster.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum CallKind {
     Query,
     Change,
 }
 
-/// There was no answer in time, or none that says what became of the request.
+/// Error from a call that got no conclusive response in time.
 pub(crate) struct CallError {
-    /// A service may have taken it.
+    /// Whether a service may have received the request.
     pub(crate) maybe_delivered: bool,
     pub(crate) cause: Refusal,
 }
@@ -299,12 +302,12 @@ pub(crate) fn rpc(channel: Channel) -> Rpc {
     Rpc::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX).max_encoding_message_size(MESSAGE_BYTES_MAX)
 }
 
-/// Whether there is a service that says anything.
+/// Returns whether the service responds to a status request.
 async fn is_responsive(channel: Channel) -> bool {
     with_connect_timeout(rpc(channel).status(StatusRequest {})).await.is_ok()
 }
 
-/// Whether the call failed because there was no connection on which to make it.
+/// Returns whether the call failed while connecting, so that the request was never sent.
 fn was_never_sent(status: &Status) -> bool {
     let mut source = std::error::Error::source(status);
     while let Some(error) = source {
@@ -316,7 +319,8 @@ fn was_never_sent(status: &Status) -> bool {
     false
 }
 
-/// Whether asking again, perhaps elsewhere, may help: the connection broke, or the service is stopping or has no answer yet.
+/// Returns whether a retry, possibly on another service, may succeed: the connection broke, or the service is stopping
+/// or not ready yet.
 fn is_retryable(status: &Status) -> bool {
     matches!(status.code(), Code::Unavailable | Code::Unknown | Code::Cancelled | Code::Aborted | Code::Internal)
 }

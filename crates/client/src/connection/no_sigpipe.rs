@@ -1,5 +1,6 @@
-//! Connections that raise no signal: a write to a service that is gone gives an error, and not SIGPIPE too, which ends a program in C that
-//! has not heard of it. The standard library and tokio leave that to the program, because a program in Rust ignores the signal from its start.
+//! Socket writes that never raise SIGPIPE. A write to a dead service must only return an error, because the signal
+//! would kill a C program that uses this library. The standard library and tokio do not suppress it on every write,
+//! since Rust programs ignore SIGPIPE from startup.
 
 use rustix::net::{SendAncillaryBuffer, SendFlags, send, sendmsg};
 use std::io::{Error, ErrorKind, IoSlice, Result as IoResult};
@@ -9,10 +10,10 @@ use std::task::{Context, Poll, ready};
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf};
 use tokio::net::{TcpStream, UnixStream};
 
-/// Linux takes no more in one call (IOV_MAX).
+/// Maximum number of slices in one system call on Linux (IOV_MAX).
 const SLICES_MAX: usize = 1_024;
 
-/// Sends all of it from a thread that may be blocked.
+/// Sends all of `bytes` on a blocking socket.
 pub(crate) fn send_all(socket: impl AsFd, mut bytes: &[u8]) -> IoResult<()> {
     while !bytes.is_empty() {
         match send(&socket, bytes, SendFlags::NOSIGNAL) {
@@ -25,10 +26,10 @@ pub(crate) fn send_all(socket: impl AsFd, mut bytes: &[u8]) -> IoResult<()> {
     Ok(())
 }
 
-/// What tokio's two kinds of streams have in common without a trait.
+/// The methods that tokio's TCP and Unix streams share without a common trait.
 pub(crate) trait Stream: AsyncRead + AsyncWrite + AsFd + Unpin {
     fn writable(&self, context: &mut Context<'_>) -> Poll<IoResult<()>>;
-    /// Forgets that it can be written to, when `write` would have to wait.
+    /// Calls `write`, and clears the socket's write readiness if it would block.
     fn try_write(&self, write: impl FnMut() -> IoResult<usize>) -> IoResult<usize>;
 }
 
@@ -48,7 +49,7 @@ macro_rules! streams {
 
 streams! { TcpStream UnixStream }
 
-/// A stream whose writes raise no signal.
+/// A stream whose writes never raise SIGPIPE.
 pub(crate) struct NoSigpipe<S>(pub(crate) S);
 
 impl<S: Stream> NoSigpipe<S> {
@@ -110,7 +111,7 @@ mod tests {
 
     const BYTES: usize = 4_000_000;
 
-    /// More than a socket holds, in one slice and in many, so that it has to wait.
+    /// Writes more than the socket buffer holds, both as one slice and vectored, and asserts that everything arrives.
     async fn assert_writes_arrive(stream: impl Stream, peer: impl Read + Send + 'static) {
         let reader = std::thread::spawn(move || {
             let mut peer = peer;

@@ -1,4 +1,4 @@
-//! The configuration as a whole: read at one moment, changed in one step, and how it came to be.
+//! The configuration as a whole: consistent snapshots, transactions and the change history.
 
 use crate::Client;
 use crate::query::unexpected;
@@ -16,22 +16,23 @@ use proto::history::{Change, change_from_wire};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// Levels of keys below the root that objects have: class, object, private properties.
+/// Depth of object keys below the root: class, object, private properties.
 const DEPTH: u32 = 3;
-/// Where there was no leader.
+/// Delay before retrying while there is no leader.
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
-/// What became of changes that were done together.
+/// Result of a transaction, returned by [`Client::execute_together`].
 #[derive(Clone, PartialEq, Debug)]
 pub struct DoneTogether {
     pub reply: Reply,
-    /// As it is kept. `None` when nothing differs from before, and when the cluster could not be asked afterwards.
+    /// The change as recorded in the history. `None` if nothing changed, or if the cluster could not be queried
+    /// afterwards.
     pub change: Option<Change>,
 }
 
 impl Client {
-    /// The objects of the cluster as its database has them, all of one moment, without times and security descriptors. What applications keep
-    /// there is not among it.
+    /// Returns a consistent snapshot of the cluster's objects as the database stores them, without timestamps, security
+    /// descriptors or application data.
     pub async fn configuration(&self) -> Result<Hive, Refusal> {
         let only = keys::CLASSES.iter().chain([&keys::PARAMETERS]).map(ToString::to_string).collect();
         let keys = self.query_key_tree(KeyTreeQuery { path: String::new(), depth: DEPTH, only }).await?;
@@ -47,8 +48,8 @@ impl Client {
         Ok(hive.finish())
     }
 
-    /// Changes of the configuration with a number above `after`, oldest first: the newest so many, 0 for all that are kept. None were recorded at
-    /// functional level 1.
+    /// Returns the newest `limit` configuration changes with a number above `after`, oldest first. A `limit` of 0
+    /// returns all that are retained. Changes are not recorded at functional level 1.
     pub async fn changes(&self, after: u64, limit: u32) -> Result<Vec<Change>, Refusal> {
         let mut changes = Vec::new();
         for chunk in self.query_in_pieces(Query::Changes(ChangesQuery { after, limit })).await? {
@@ -60,15 +61,18 @@ impl Client {
         Ok(changes)
     }
 
-    /// Does all of this, as one change, or nothing. `seen`: the number of the latest change that was known when it was decided; when there is a
-    /// later one it is refused with ERROR_REVISION_MISMATCH. Else as a step refuses, which [`Refusal::push_step`] numbers.
+    /// Executes `steps` as one atomic transaction.
+    ///
+    /// `seen` is the number of the latest change that the caller knew when it built the steps; if there is a later one,
+    /// the call fails with ERROR_REVISION_MISMATCH. If a step is refused, [`Refusal::push_step`] gives its number.
     pub async fn execute_together(&self, steps: Vec<Command>, seen: Option<u64>) -> Result<DoneTogether, Refusal> {
         let request = new_request_id();
         let reply = self.execute_as(request, &Command::Transaction(Transaction { steps, seen })).await?;
         Ok(DoneTogether { reply, change: self.change_of(request, seen.unwrap_or_default()).await })
     }
 
-    /// What a request has changed. After a large change the nodes may be busy with it, and without a leader for a moment.
+    /// Looks up the change that a request made. Retries without quorum, because a large change can keep the nodes busy
+    /// enough to lose the leader briefly.
     async fn change_of(&self, request: RequestId, after: u64) -> Option<Change> {
         let deadline = Instant::now() + self.request_timeout();
         loop {

@@ -1,4 +1,4 @@
-//! The cluster database: keys and typed values.
+//! Reads and writes the keys and typed values of the cluster database (the cluster registry).
 
 use crate::Client;
 use crate::request::decode_failed;
@@ -12,19 +12,19 @@ use proto::command::{Command, value_from_wire};
 
 use crate::query::{ReadResult, unexpected};
 
-/// A key and what is directly in it.
+/// A database key with its values and the names of its subkeys.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Key {
     pub path: String,
-    /// Names of the subkeys, in order.
+    /// Names of the subkeys, sorted.
     pub keys: Vec<String>,
-    /// By name, in order.
+    /// The values, sorted by name.
     pub values: Vec<(String, Value)>,
-    /// RFC 3339, UTC.
+    /// Time of the last write, in RFC 3339 format (UTC).
     pub last_write: String,
-    /// `None`: it has its parent's.
+    /// The key's own security descriptor. `None` if it inherits its parent's.
     pub security: Option<Bytes>,
-    /// The one that holds for it.
+    /// The security descriptor in effect, whether the key's own or inherited.
     pub effective_security: Bytes,
 }
 
@@ -36,8 +36,8 @@ impl Client {
         }
     }
 
-    /// The key and all below it, so many levels deep, of one moment: each before those below it, which are in order. Without security
-    /// descriptors.
+    /// Returns a consistent snapshot of a key and its subkeys, `depth` levels deep. Each key precedes its subkeys,
+    /// which are sorted. Security descriptors are omitted.
     pub async fn key_tree(&self, path: &str, depth: u32) -> Result<Vec<Key>, Refusal> {
         self.query_key_tree(KeyTreeQuery { path: path.into(), depth, only: Vec::new() }).await
     }
@@ -57,7 +57,7 @@ impl Client {
         Ok(keys)
     }
 
-    /// Refused with ERROR_FILE_NOT_FOUND when there is no such value.
+    /// Returns a value. Fails with ERROR_FILE_NOT_FOUND if it does not exist.
     pub async fn value(&self, path: &str, name: &str) -> Result<Value, Refusal> {
         match self.query(Query::Value(ValueQuery { path: path.into(), name: name.into() })).await? {
             Wire::Value(view) => read_value(view).map(|(_, value)| value),
@@ -65,7 +65,7 @@ impl Client {
         }
     }
 
-    /// Several values of one state: (path below `root`, name) each.
+    /// Reads several values from the same state. Each step is a path below `root` and a value name.
     pub async fn read_batch(&self, root: &str, steps: &[(String, String)]) -> Result<Vec<ReadResult>, Refusal> {
         let steps = steps.iter().map(|(path, name)| ReadStep { path: path.clone(), name: name.clone() }).collect();
         match self.query(Query::ReadBatch(ReadBatchQuery { root: root.into(), steps })).await? {
@@ -74,12 +74,12 @@ impl Client {
         }
     }
 
-    /// Creates the key and every missing one above it.
+    /// Creates a key and any missing ancestors.
     pub async fn create_key(&self, path: &str) -> Result<(), Refusal> {
         self.registry(RegistryCommand::CreateKey { path: path.into() }).await
     }
 
-    /// Without `tree`, a key that has subkeys is refused with ERROR_ACCESS_DENIED.
+    /// Deletes a key. Fails with ERROR_ACCESS_DENIED if it has subkeys and `tree` is false.
     pub async fn delete_key(&self, path: &str, tree: bool) -> Result<(), Refusal> {
         self.registry(RegistryCommand::DeleteKey { path: path.into(), tree }).await
     }
@@ -92,18 +92,18 @@ impl Client {
         self.registry(RegistryCommand::DeleteValue { path: path.into(), name: name.into(), must_exist: false }).await
     }
 
-    /// Refused with ERROR_FILE_NOT_FOUND when there is no such value.
+    /// Deletes a value. Fails with ERROR_FILE_NOT_FOUND if it does not exist.
     pub async fn delete_existing_value(&self, path: &str, name: &str) -> Result<(), Refusal> {
         self.registry(RegistryCommand::DeleteValue { path: path.into(), name: name.into(), must_exist: true }).await
     }
 
-    /// Replaces these parts ([`model::security::part`]) of the descriptor that holds for the key. `None` returns the key to its
-    /// parent's.
+    /// Replaces the given parts ([`model::security::part`]) of the key's effective security descriptor. `None` makes
+    /// the key inherit its parent's again.
     pub async fn set_key_security(&self, path: &str, descriptor: Option<Bytes>, parts: u32) -> Result<(), Refusal> {
         self.registry(RegistryCommand::SetSecurity { path: path.into(), descriptor, parts }).await
     }
 
-    /// All steps or none.
+    /// Executes `steps` atomically, with paths relative to `root`.
     pub async fn batch(&self, root: &str, steps: Vec<BatchStep>) -> Result<(), Refusal> {
         self.registry(RegistryCommand::Batch { root: root.into(), steps }).await
     }

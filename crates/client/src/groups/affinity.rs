@@ -1,4 +1,4 @@
-//! Affinity rules: which groups run together and which apart.
+//! Affinity rules, which keep groups together or apart.
 
 use crate::Client;
 use crate::request::new_guid;
@@ -7,7 +7,8 @@ use proto::command::Command;
 use proto::command::types::AffinityCommand;
 
 impl Client {
-    /// All or nothing. Refused with ERROR_CLUSTER_AFFINITY_CONFLICT when an enabled rule would contradict others.
+    /// Atomically creates an affinity rule with its groups. Fails with ERROR_CLUSTER_AFFINITY_CONFLICT if the rule is
+    /// enabled and would conflict with others.
     pub async fn create_affinity_rule(
         &self,
         name: &str,
@@ -19,7 +20,7 @@ impl Client {
         self.affinity(AffinityCommand::Create { name, id, rule_type, groups: groups.to_vec(), enabled }).await
     }
 
-    /// Its groups stay as they are.
+    /// Deletes an affinity rule. Its groups are not affected.
     pub async fn delete_affinity_rule(&self, rule: &str) -> Result<(), Refusal> {
         self.affinity(AffinityCommand::Delete { rule: rule.into() }).await
     }

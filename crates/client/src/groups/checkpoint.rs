@@ -1,4 +1,5 @@
-//! What a resource needs wherever it runs: files, which its nodes hand on to each other, and keys of the database, which every node has.
+//! Checkpoints: files and database keys that a resource needs on whichever node it runs. Files follow the resource from
+//! node to node; keys are on every node anyway.
 
 use crate::Client;
 use crate::database::registry::Key;
@@ -8,18 +9,18 @@ use api::keys::{
 use model::hive::{KEY_NAME_UNITS, join};
 use model::{Refusal, Value, Version, Win32Code, fold, shell_word};
 
-/// One file or key.
+/// A file or database key that is checkpointed for a resource.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Checkpoint {
-    /// Of a file it begins with a slash.
+    /// Path of the file or key. A file's path starts with a slash.
     pub path: String,
-    /// `None` of a key, and of a file that was never saved.
+    /// The last saved version. `None` for a key, and for a file that was never saved.
     pub saved: Option<SavedFile>,
-    /// Why what is there now is not saved; empty otherwise.
+    /// Reason why the current contents could not be saved, or empty.
     pub problem: String,
 }
 
-/// A file as it was saved last.
+/// Metadata of the last saved version of a file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SavedFile {
     pub bytes: u64,
@@ -27,7 +28,7 @@ pub struct SavedFile {
     pub mode: u32,
     pub owner: String,
     pub group: String,
-    /// RFC 3339, UTC.
+    /// Time of the last save, in RFC 3339 format (UTC).
     pub at: String,
 }
 
@@ -36,27 +37,30 @@ impl Checkpoint {
         is_file(&self.path)
     }
 
-    /// Paths are names in the cluster database, which differ by more than the case of letters.
+    /// Compares paths case-insensitively, because they are stored as names in the cluster database.
     fn has_path(&self, path: &str) -> bool {
         fold::equals(&self.path, path)
     }
 }
 
 impl Client {
-    /// Files first, each kind in the order of paths.
+    /// Returns a resource's checkpoints: files first, then keys, each sorted by path.
     pub async fn checkpoints(&self, resource: &str) -> Result<Vec<Checkpoint>, Refusal> {
         let key = self.resource_key(resource).await?;
         let files = self.key_tree_if_any(&join(&key, FILE_CHECKPOINTS)).await?;
         let keys = self.key_tree_if_any(&join(&key, REGISTRY_CHECKPOINTS)).await?;
-        // The first is the list itself.
+        // The first key of the tree is the parent of the files.
         let files = files.iter().skip(1).map(file_checkpoint);
         let keys = keys.iter().take(1).flat_map(|list| &list.values);
         let keys = keys.map(|(path, _)| Checkpoint { path: path.clone(), saved: None, problem: String::new() });
         Ok(files.chain(keys).collect())
     }
 
-    /// A path that begins with a slash is a file, which is saved while the resource is online; any other is a key. All are added or none: refused
-    /// with ERROR_ALREADY_EXISTS when the resource has one, and with ERROR_FILE_NOT_FOUND when there is no such key.
+    /// Adds checkpoints to a resource. A path that starts with a slash is a file, which is saved while the resource is
+    /// online; any other path is a database key.
+    ///
+    /// All paths are validated before any is added. Fails with ERROR_ALREADY_EXISTS if a path is already a checkpoint
+    /// of the resource, and with ERROR_FILE_NOT_FOUND if a key does not exist.
     pub async fn add_checkpoints(&self, resource: &str, paths: &[String]) -> Result<(), Refusal> {
         let existing = self.checkpoints(resource).await?;
         let refused = |code, message| Refusal::new(code, message).next(list_command(resource));
@@ -93,7 +97,9 @@ impl Client {
         Ok(())
     }
 
-    /// The files and keys themselves stay where they are. All are removed or none: refused with ERROR_FILE_NOT_FOUND when one is no checkpoint of
+    /// Removes checkpoints from a resource, without deleting the files and keys themselves.
+    ///
+    /// All paths are validated before any is removed. Fails with ERROR_FILE_NOT_FOUND if a path is not a checkpoint of
     /// the resource.
     pub async fn remove_checkpoints(&self, resource: &str, paths: &[String]) -> Result<(), Refusal> {
         let existing = self.checkpoints(resource).await?;
@@ -137,7 +143,7 @@ fn list_command(resource: &str) -> String {
     format!("quorate resource checkpoint {} --list", shell_word(resource))
 }
 
-/// The path of a file is the name of a key.
+/// Returns the reason why `path` is invalid, if it is. A file's path must be usable as the name of a key.
 fn path_error(path: &str) -> Option<String> {
     let is_plain = |part: &str| !matches!(part, "" | "." | "..");
     match path {

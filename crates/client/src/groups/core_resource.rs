@@ -1,4 +1,5 @@
-//! Resources that stand for something that the services do themselves: witnesses and power agents. Each is made as a whole, or not at all.
+//! Creates and removes the resources in the core cluster group that represent functions of the services themselves:
+//! witnesses and power agents. A resource whose setup fails is removed again.
 
 use crate::{Client, Object, PropertyChange, PropertyScope};
 use api::sealed;
@@ -8,17 +9,17 @@ use std::time::Duration;
 
 pub(crate) struct CoreResourceSpec {
     pub(crate) type_name: &'static str,
-    /// Of the resource; it gets a number where there is one already.
+    /// Name of the resource. A number is appended if it is taken.
     pub(crate) name: String,
-    /// Private ones; an empty text is the default.
+    /// Private properties. An empty string selects the default.
     pub(crate) properties: Vec<(&'static str, String)>,
-    /// Private ones that the cluster encrypts before they are stored.
+    /// Private properties that are encrypted before they are stored.
     pub(crate) secrets: Vec<(&'static str, String)>,
 }
 
 impl Client {
-    /// Makes the resource in the cluster's own group, and brings it online. Answers its id. Refused with ERROR_RESOURCE_FAILED for what it does
-    /// not take.
+    /// Creates the resource in the core cluster group, brings it online, and returns its id. Fails with
+    /// ERROR_RESOURCE_FAILED if it does not come online with these properties.
     pub(crate) async fn create_core_resource(
         &self,
         spec: CoreResourceSpec,
@@ -67,7 +68,7 @@ impl Client {
         }
     }
 
-    /// What is left of it does no harm.
+    /// Takes the resource offline and deletes it. Errors are ignored, because a leftover resource is harmless.
     pub(crate) async fn remove_core_resource(&self, resource: &str, timeout: Duration) {
         drop(self.offline_resource_with(resource, OfflineResourceFlags::default()).await);
         let is_settled = |state: ResourceState| matches!(state, ResourceState::Offline | ResourceState::Failed);

@@ -1,4 +1,4 @@
-//! Groups.
+//! Group commands: create, delete, bring online, take offline and move.
 
 use crate::Client;
 use crate::request::new_guid;
@@ -9,20 +9,20 @@ use proto::command::Command;
 use proto::command::types::GroupCommand;
 
 impl Client {
-    /// Creates an empty group, owned by the node whose service was asked. `group_type` as in the API of WSFC; 9999 is
-    /// that of a group with no special purpose.
+    /// Creates an empty group, owned by the node of the connected service. `group_type` is a WSFC group type; 9999
+    /// denotes a group with no special purpose.
     pub async fn create_group(&self, name: &str, group_type: u32) -> Result<GroupId, Refusal> {
         self.create_group_on(name, group_type, NodeId(self.status().await?.node_id)).await
     }
 
-    /// As [`Client::create_group`], owned by `owner`.
+    /// Like [`Client::create_group`], with `owner` as the initial owner.
     pub async fn create_group_on(&self, name: &str, group_type: u32, owner: NodeId) -> Result<GroupId, Refusal> {
         let id = GroupId(new_guid());
         self.execute_group(GroupCommand::Create { id, name: name.into(), group_type, owner }).await?;
         Ok(id)
     }
 
-    /// `force` takes its resources offline and deletes them too.
+    /// Deletes a group. With `force`, its resources are taken offline and deleted too.
     pub async fn delete_group(&self, group: &str, force: bool) -> Result<Reply, Refusal> {
         self.execute_group(GroupCommand::Delete { group: group.into(), force }).await
     }
@@ -31,19 +31,20 @@ impl Client {
         self.execute_group(GroupCommand::Rename { group: group.into(), name: name.into() }).await.map(|_| ())
     }
 
-    /// `nodes` in order of preference.
+    /// Replaces a group's preferred owners. `nodes` is in order of preference.
     pub async fn set_preferred_owners(&self, group: &str, nodes: &[String]) -> Result<(), Refusal> {
         self.execute_group(GroupCommand::SetPreferredOwners { group: group.into(), nodes: nodes.to_vec() })
             .await
             .map(|_| ())
     }
 
-    /// On `node`, or where it is.
+    /// Brings a group online on `node`, or on its current owner if `node` is `None`.
     pub async fn online_group(&self, group: &str, node: Option<&str>) -> Result<Reply, Refusal> {
         self.online_group_with(group, node, OnlineGroupFlags::NONE).await
     }
 
-    /// As [`Client::online_group`]. Nothing waits, whatever the flags say: [`Client::wait_for_group`] does.
+    /// Like [`Client::online_group`], with flags. Never waits, regardless of the flags; use [`Client::wait_for_group`]
+    /// for that.
     pub async fn online_group_with(
         &self,
         group: &str,
@@ -62,12 +63,13 @@ impl Client {
         self.execute_group(GroupCommand::Offline { group: group.into(), flags: flags.bits() }).await
     }
 
-    /// To `node`, or to the one that the cluster chooses.
+    /// Moves a group to `node`, or to a node that the cluster chooses.
     pub async fn move_group(&self, group: &str, node: Option<&str>) -> Result<Reply, Refusal> {
         self.move_group_with(group, node, MoveFlags::NONE, Vec::new()).await
     }
 
-    /// As [`Client::move_group`]. `parameters`: a value for the resources of a type, by the type's name.
+    /// Like [`Client::move_group`], with flags. `parameters` maps the name of a resource type to a value for the
+    /// resources of that type.
     pub async fn move_group_with(
         &self,
         group: &str,
@@ -79,7 +81,7 @@ impl Client {
         self.execute_group(GroupCommand::Move { group, node, flags, parameters }).await
     }
 
-    /// Ends a move that is under way or queued: the group stays, or goes back, where it was.
+    /// Cancels a running or queued move. The group stays on, or returns to, its original node.
     pub async fn cancel_group_operation(&self, group: &str) -> Result<Reply, Refusal> {
         self.execute_group(GroupCommand::Cancel { group: group.into(), flags: 0 }).await
     }

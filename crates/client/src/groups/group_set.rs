@@ -1,4 +1,4 @@
-//! Group sets, and what groups start after.
+//! Group sets, and the dependencies that determine the start order of groups.
 
 use crate::Client;
 use crate::request::new_guid;
@@ -6,7 +6,8 @@ use model::{GroupSetId, Refusal};
 use proto::command::Command;
 use proto::command::types::{GroupCommand, GroupDependency, GroupSetCommand};
 
-/// How many fault and update domains an availability set has, or in which ones a group is, counted from 0.
+/// Fault and update domains: either how many an availability set has, or the zero-based indexes of those that a group
+/// is in.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Domains {
     pub fault: u32,
@@ -21,7 +22,8 @@ impl Client {
         Ok(id)
     }
 
-    /// Creates an empty group set whose groups are given fault and update domains; at least one of each.
+    /// Creates an empty availability set: a group set whose groups are assigned fault and update domains. It needs at
+    /// least one of each.
     pub async fn create_availability_set(
         &self,
         name: &str,
@@ -40,7 +42,7 @@ impl Client {
         Ok(id)
     }
 
-    /// Its groups stay. Refused with ERROR_DIR_NOT_EMPTY while something depends on it.
+    /// Deletes a group set, but not its groups. Fails with ERROR_DIR_NOT_EMPTY while anything depends on the set.
     pub async fn delete_group_set(&self, set: &str) -> Result<(), Refusal> {
         self.execute_group_set(GroupSetCommand::Delete { set: set.into() }).await
     }
@@ -49,12 +51,13 @@ impl Client {
         self.execute_group_set(GroupSetCommand::Rename { set: set.into(), name: name.into() }).await
     }
 
-    /// A group is in one set at most.
+    /// Adds a group to a set. A group can be in at most one set.
     pub async fn add_to_group_set(&self, set: &str, group: &str) -> Result<(), Refusal> {
         self.execute_group_set(GroupSetCommand::AddGroup { set: set.into(), group: group.into() }).await
     }
 
-    /// Into domains of an availability set, counted from 0. Refused with ERROR_NOT_SUPPORTED for another set.
+    /// Adds a group to the given zero-based domains of an availability set. Fails with ERROR_NOT_SUPPORTED for any
+    /// other set.
     pub async fn add_to_group_set_in(&self, set: &str, group: &str, domains: Domains) -> Result<(), Refusal> {
         let Domains { fault: fault_domain, update: update_domain } = domains;
         let (set, group) = (set.into(), group.into());
@@ -65,7 +68,7 @@ impl Client {
         self.execute_group_set(GroupSetCommand::RemoveGroup { set: set.into(), group: group.into() }).await
     }
 
-    /// The groups of `set` start after those of `provider`.
+    /// Makes the groups of `set` start after those of `provider`.
     pub async fn add_group_set_dependency(&self, set: &str, provider: &str) -> Result<(), Refusal> {
         let (set, provider) = (set.into(), provider.into());
         self.execute_group_set(GroupSetCommand::AddDependency { set, provider }).await
@@ -76,7 +79,8 @@ impl Client {
         self.execute_group_set(GroupSetCommand::RemoveDependency { set, provider }).await
     }
 
-    /// On a set of another cluster, both by name. It is kept and shown; the order of starts does not follow it.
+    /// Adds a dependency on a set in another cluster, both given by name. The dependency is stored and displayed, but
+    /// does not affect the start order.
     pub async fn add_remote_dependency(&self, set: &str, cluster: &str, provider: &str) -> Result<(), Refusal> {
         let (set, cluster, provider) = (set.into(), cluster.into(), provider.into());
         self.execute_group_set(GroupSetCommand::AddRemoteDependency { set, cluster, provider }).await
@@ -87,13 +91,13 @@ impl Client {
         self.execute_group_set(GroupSetCommand::RemoveRemoteDependency { set, cluster, provider }).await
     }
 
-    /// The sets after which the groups of a set start, as `[name] and [id]`; empty clears.
+    /// Replaces a set's dependencies with an expression of the form `[name] and [id]`. An empty expression clears them.
     pub async fn set_group_set_dependencies(&self, set: &str, expression: &str) -> Result<(), Refusal> {
         let (set, expression) = (set.into(), expression.into());
         self.execute_group_set(GroupSetCommand::SetDependencies { set, expression }).await
     }
 
-    /// Changes what a group starts after.
+    /// Changes the groups or the set that a group starts after.
     pub async fn change_group_dependency(&self, group: &str, change: GroupDependency) -> Result<(), Refusal> {
         self.execute_done(Command::Group(GroupCommand::Depend { group: group.into(), change })).await
     }

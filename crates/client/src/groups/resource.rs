@@ -1,4 +1,4 @@
-//! Resources and resource types.
+//! Commands for resources and resource types.
 
 use crate::Client;
 use crate::request::new_guid;
@@ -12,7 +12,8 @@ use proto::command::Command;
 use proto::command::types::{ResourceCommand, ResourceTypeCommand};
 
 impl Client {
-    /// `separate_monitor`: run in a resource host process of its own.
+    /// Creates a resource in `group` and returns its id. With `separate_monitor`, it runs in its own resource host
+    /// process.
     pub async fn create_resource(
         &self,
         group: &str,
@@ -40,8 +41,9 @@ impl Client {
         self.execute_resource(ResourceCommand::Rename { resource: resource.into(), name: name.into() }).await
     }
 
-    /// Asks the library of a resource, or of a type, a control code. ERROR_INVALID_FUNCTION in the reply: the cluster does what it does by default.
-    /// Asked again when the connection is lost before the answer.
+    /// Sends a control code to the library of a resource or resource type. ERROR_INVALID_FUNCTION in the reply means
+    /// that the cluster's default handling applies. The request is sent again if the connection is lost before the
+    /// reply.
     pub async fn control_resource(&self, request: ControlResourceRequest) -> Result<ControlResourceReply, Refusal> {
         if self.is_planning() {
             return Err(cannot_be_planned());
@@ -53,7 +55,7 @@ impl Client {
         self.call(call).await
     }
 
-    /// `resource` comes online only when `provider` is.
+    /// Makes `resource` come online only when `provider` is online.
     pub async fn add_dependency(&self, resource: &str, provider: &str) -> Result<Reply, Refusal> {
         let (resource, provider) = (resource.into(), provider.into());
         self.execute_resource(ResourceCommand::AddDependency { resource, provider }).await
@@ -64,7 +66,8 @@ impl Client {
         self.execute_resource(ResourceCommand::RemoveDependency { resource, provider }).await
     }
 
-    /// Replaces all dependencies: an AND of OR sets over `[name]` or `[id]`; empty for none.
+    /// Replaces all dependencies of a resource. `expression` is an AND of OR sets over `[name]` or `[id]`; an empty one
+    /// clears them.
     pub async fn set_dependencies(&self, resource: &str, expression: &str) -> Result<Reply, Refusal> {
         let (resource, expression) = (resource.into(), without_outer_parentheses(expression).into());
         self.execute_resource(ResourceCommand::SetDependencies { resource, expression }).await
@@ -80,7 +83,7 @@ impl Client {
         self.execute_resource(ResourceCommand::RemovePossibleOwner { resource, node }).await
     }
 
-    /// Moves the resource, and all that it is bound to by dependencies, to another group.
+    /// Moves a resource and its whole dependency tree to another group.
     pub async fn change_resource_group(&self, resource: &str, group: &str) -> Result<Reply, Refusal> {
         let (resource, group) = (resource.into(), group.into());
         self.execute_resource(ResourceCommand::ChangeGroup { resource, group }).await
@@ -106,17 +109,17 @@ impl Client {
         self.execute_resource(ResourceCommand::Restart { resource: resource.into() }).await
     }
 
-    /// Declares it failed: recovery runs as if it had failed by itself.
+    /// Marks a resource as failed, which triggers the same recovery as a real failure.
     pub async fn fail_resource(&self, resource: &str) -> Result<Reply, Refusal> {
         self.execute_resource(ResourceCommand::Fail { resource: resource.into() }).await
     }
 
-    /// While it is on, the health of the resource does not count.
+    /// Turns maintenance mode on or off. While it is on, the resource's health is ignored.
     pub async fn set_resource_maintenance(&self, resource: &str, on: bool) -> Result<Reply, Refusal> {
         self.execute_resource(ResourceCommand::SetMaintenance { resource: resource.into(), on }).await
     }
 
-    /// Times in milliseconds.
+    /// Registers a resource type. The two health check intervals are in milliseconds.
     pub async fn create_resource_type(
         &self,
         name: &str,

@@ -1,4 +1,5 @@
-//! A machine becomes a node of an existing cluster. Until it has proved that it knows its join code, the cluster hears nothing of it.
+//! Adds a machine to an existing cluster. The cluster is not changed until the machine has proved that it knows its
+//! join code.
 
 use super::machines::{Machine, Machines};
 use super::{Course, Phase};
@@ -11,17 +12,17 @@ use proto::joining::JoinCode;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// Between two attempts to add a node while AddEvictDelay stands against it.
+/// Delay between attempts to add a node while AddEvictDelay blocks it.
 const ADD_RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The node to be.
+/// Specification of a node to add.
 #[derive(Clone, Debug)]
 pub struct NewNode {
     pub name: String,
-    /// Where the other nodes reach it: `IP:port`.
+    /// Address at which the other nodes reach it, as `IP:port`.
     pub address: String,
     pub code: JoinCode,
-    /// Generation of its storage; without one the cluster chooses one that it never used.
+    /// Generation of its storage. With `None`, the cluster chooses an unused one.
     pub storage: Option<u32>,
 }
 
@@ -31,18 +32,19 @@ impl From<Machine> for NewNode {
     }
 }
 
-/// For how long what stands against it is waited for.
+/// Timeouts for adding a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AddWait {
-    /// Until AddEvictDelay is over; `None`: it is refused at once.
+    /// Time to wait for AddEvictDelay to expire. With `None`, the call fails immediately while the delay is in effect.
     pub to_add: Option<Duration>,
-    /// Until the node is Up; `None`: it is not waited for.
+    /// Time to wait for the node to be Up. With `None`, the call does not wait.
     pub to_be_up: Option<Duration>,
 }
 
 impl Client {
-    /// Makes the machine of this name a node, by what is known of it here ([`Machines`]). Refused with ERROR_CLUSTER_NODE_EXISTS when the
-    /// cluster has such a node, with ERROR_NODE_CANNOT_BE_CLUSTERED when the machine is a node of another one.
+    /// Adds the named machine as a node, resolving it through [`Machines`]. Fails with ERROR_CLUSTER_NODE_EXISTS if the
+    /// cluster already has a node with this name, and with ERROR_NODE_CANNOT_BE_CLUSTERED if the machine belongs to
+    /// another cluster.
     pub async fn add_machine(&self, name: &str, wait: AddWait, course: &mut Course<'_>) -> Result<NodeView, Refusal> {
         course.start(Phase::GettingCurrentMembership, name)?;
         let found = self.find_machine(name).await;
@@ -50,13 +52,13 @@ impl Client {
         self.take_in(&NewNode::from(machine), wait, course).await.map_err(map_already_member)
     }
 
-    /// The machine of a name that no node has yet.
+    /// Resolves a machine after checking that no node has its name.
     pub(super) async fn find_machine(&self, name: &str) -> Result<Machine, Refusal> {
         self.check_new_node(name).await?;
         Machines::known()?.find(name).await.map_err(map_already_member)
     }
 
-    /// Refuses a name that no node can have, and one that a node has: ERROR_CLUSTER_NODE_EXISTS.
+    /// Checks that `name` is a valid node name. Fails with ERROR_CLUSTER_NODE_EXISTS if it is taken.
     pub(super) async fn check_new_node(&self, name: &str) -> Result<(), Refusal> {
         model::name::check_node_name(name)?;
         if self.nodes().await?.iter().any(|node| fold::equals(&node.name, name)) {
@@ -66,7 +68,8 @@ impl Client {
         Ok(())
     }
 
-    /// Makes the machine a node. The view is of the node as it is when nothing is waited for any more.
+    /// Adds a machine with a known address and join code as a node. Returns the node as it is once the waits in `wait`
+    /// are over.
     pub async fn take_in(&self, new: &NewNode, wait: AddWait, course: &mut Course<'_>) -> Result<NodeView, Refusal> {
         course.start(Phase::ValidateNodeState, &new.name)?;
         let machine = JoiningMachine::connect(&new.address).await;
@@ -83,7 +86,7 @@ impl Client {
             other => other?,
         };
         let configured = match self.configure_machine(&machine, new, &membership, course).await {
-            // It may have become one, and then it must not be evicted: only the machine itself knows.
+            // The machine may have become a node, so it must not be evicted. Only the machine itself knows.
             Err(NotConfigured::Unknown(refusal)) => return Err(outcome_unknown(new, &refusal)),
             Err(NotConfigured::Refused(refusal)) => Err(refusal),
             Ok(()) => Ok(()),
@@ -91,7 +94,7 @@ impl Client {
         if let Err(refusal) = configured {
             return self.roll_back_add(new, refusal, course).await;
         }
-        // The machine is the node, and becomes it by itself.
+        // The machine is configured and will join by itself.
         course.disable_cancel();
         let Some(timeout) = wait.to_be_up else { return self.node(&new.name).await };
         course.start(Phase::NodeUp, &new.name)?;
@@ -106,7 +109,7 @@ impl Client {
     ) -> Result<(JoiningMachine, Bytes), Refusal> {
         let machine = machine?;
         let keys = machine.keys(&new.code).await?;
-        // A machine without keys could not join; or they were removed on the way.
+        // A machine without keys could not join. The keys may also have been stripped in transit.
         if keys.is_empty() && self.cluster().await?.functional_level >= Version::SECOND.level.into() {
             let message = format!(
                 "What answers at {} has not proved the keys of its machine, and the nodes of this cluster need them: is the same \
@@ -118,7 +121,8 @@ impl Client {
         Ok((machine, keys))
     }
 
-    /// As [`Client::add_node`]. After an eviction a node can only be added when AddEvictDelay is over: that is waited for as long as said.
+    /// Like [`Client::add_node`], but waits up to `wait` for AddEvictDelay, which blocks adding a node after an
+    /// eviction.
     pub async fn add_when_possible(
         &self,
         name: &str,
@@ -141,17 +145,17 @@ impl Client {
         course.start(phase, &new.name).map_err(NotConfigured::Refused)?;
         let configuration = self.node_configuration(membership).await.map_err(NotConfigured::Refused)?;
         machine.configure(&new.code, &configuration).await?;
-        // From here on it cannot be cancelled.
+        // From here on, the operation cannot be cancelled.
         course.disable_cancel();
         course.end(phase, &new.name).map_err(NotConfigured::Refused)
     }
 
-    /// The node never ran: the cluster removes it again.
+    /// Evicts a node that was added but never started, and returns `why`.
     async fn roll_back_add<T>(&self, new: &NewNode, why: Refusal, course: &mut Course<'_>) -> Result<T, Refusal> {
         course.disable_cancel();
         course.start(Phase::FailureCleanup, &new.name)?;
         let evicted = match self.evict_node(&new.name).await {
-            // It was never added.
+            // The node was never added.
             Err(refusal) if refusal.code == Win32Code::ERROR_CLUSTER_NODE_NOT_FOUND => Ok(()),
             evicted => evicted.map(|_| ()),
         };
@@ -159,7 +163,7 @@ impl Client {
         Err(why)
     }
 
-    /// What the service of the node is told that was just added.
+    /// Builds the configuration for the service of a node that was just added.
     pub async fn node_configuration(&self, membership: &Membership) -> Result<NodeConfiguration, Refusal> {
         let groups = self.groups().await?;
         let group =
@@ -195,7 +199,7 @@ impl Client {
     }
 }
 
-/// Adds the node as soon as AddEvictDelay is over, if that is within `wait`.
+/// Calls `add`, retrying for up to `wait` while AddEvictDelay blocks it.
 async fn add_with_retries<F: Future<Output = Result<Membership, Refusal>>>(
     add: impl Fn() -> F,
     name: &str,

@@ -1,5 +1,6 @@
-//! A cluster of machines that are no nodes yet. The first of them that is at hand here makes the cluster, and the cluster takes in the
-//! others; a client is answered by sockets of the machines themselves, so one of them has to be at hand.
+//! Creates a cluster from unconfigured machines. The first machine with an accessible local socket forms the cluster,
+//! which then adds the others. At least one machine must be local, because the client API is only reachable through
+//! those sockets.
 
 use super::add_node::{AddWait, NewNode};
 use super::machines::{Machine, Machines};
@@ -13,26 +14,27 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// Nodes of one cluster (policies 12.38).
+/// Maximum number of nodes in a cluster (policies 12.38).
 const NODES_MAX: usize = 64;
-/// How long a service gets to become a member, and a resource to come online.
+/// Timeout for a service to become a member, and for a resource to come online.
 const START_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const CLUSTER_GROUP: u32 = 1;
 const CLUSTER_NAME: &str = "Cluster Name";
 
-/// The cluster to be.
+/// Specification of a cluster to create.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct NewCluster {
     pub name: String,
-    /// Names of machines, each once.
+    /// Names of the machines, without duplicates.
     pub machines: Vec<String>,
-    /// Under which clients reach the cluster, with the lengths of their prefixes.
+    /// The addresses at which clients reach the cluster, each with its prefix length.
     pub addresses: Vec<(IpAddr, u32)>,
 }
 
 impl NewCluster {
-    /// Makes the cluster and connects to it. When it cannot be made, or the listener stops it, no machine is left a node.
+    /// Creates the cluster and connects to it. If creation fails or the listener cancels it, every machine that became
+    /// a node is reset.
     pub async fn create(&self, course: &mut Course<'_>) -> Result<Client, Refusal> {
         course.start(Phase::Initialize, &self.name)?;
         course.ended(Phase::Initialize, &self.name, self.check())?;
@@ -89,7 +91,7 @@ impl NewCluster {
         }
     }
 
-    /// All machines, none of them a node yet, and each of its join code.
+    /// Resolves all machines, and verifies that each is unconfigured and accepts its join code.
     async fn find_machines(&self, course: &mut Course<'_>) -> Result<Vec<Machine>, Refusal> {
         let known = match Machines::known() {
             Ok(known) => known,
@@ -153,7 +155,7 @@ impl NewCluster {
         Ok(())
     }
 
-    /// The addresses of the cluster, any of which is enough for its name.
+    /// Creates the cluster's IP address resources, and makes the cluster name depend on any one of them.
     async fn create_addresses(&self, client: &Client, course: &mut Course<'_>) -> Result<(), Refusal> {
         let groups = client.groups().await?;
         let core = groups.into_iter().find(|group| group.group_type == CLUSTER_GROUP);
@@ -200,7 +202,8 @@ fn not_online(failed: Option<&ResourceView>) -> Refusal {
     Refusal::new(code, message).next("quorate resource list")
 }
 
-/// A cluster of the first machine alone. A failure after which there may be one comes with a client of it.
+/// Forms a single-node cluster on `first`. If the cluster may exist despite an error, the error includes a client for
+/// cleaning up.
 async fn form_cluster(name: &str, first: &Machine, endpoint: &Endpoint) -> Result<Client, (Option<Client>, Refusal)> {
     let local = first.local.as_ref().unwrap_or(endpoint);
     let client = Client::connect(local).await.map_err(|refusal| (None, refusal))?;
@@ -219,7 +222,7 @@ async fn form_cluster(name: &str, first: &Machine, endpoint: &Endpoint) -> Resul
         sleep(POLL_INTERVAL).await;
     };
     match why {
-        // From here on any of the machines at hand does.
+        // From here on, any local machine can serve the client.
         None => Client::connect(endpoint).await.map_err(|refusal| (Some(client), refusal)),
         Some(why) => Err((Some(client), why)),
     }
@@ -240,7 +243,7 @@ async fn create_address(client: &Client, group: &str, name: &str, ip: IpAddr, pr
     Ok(())
 }
 
-/// Every machine that became a node is none again.
+/// Destroys a partly created cluster, so that its machines are unconfigured again. Returns `why`.
 async fn roll_back(name: &str, client: &Client, why: Refusal, course: &mut Course<'_>) -> Refusal {
     course.disable_cancel();
     drop(course.start(Phase::FailureCleanup, name));

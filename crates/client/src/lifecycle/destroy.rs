@@ -1,5 +1,5 @@
-//! The end of a cluster: the groups of its users go offline and are deleted, then the cluster decides that it is over, and every machine
-//! forgets that it was a node.
+//! Destroys a cluster: takes the user's groups offline and deletes them, commits the destruction, and waits until every
+//! machine has reset itself.
 
 use super::{Course, Phase};
 use crate::nodes::joining::{JoinStatus, JoiningMachine};
@@ -12,19 +12,21 @@ use proto::command::types::ClusterCommand;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// How long a group gets to go offline.
+/// Timeout for a group to go offline.
 const OFFLINE_TIMEOUT: Duration = Duration::from_secs(180);
-/// Between two attempts to take a group offline of which something is pending.
+/// Delay before retrying to take a group offline while it is pending.
 const OFFLINE_RETRY_INTERVAL: Duration = Duration::from_millis(50);
-/// How long a machine gets to end what it runs and to start again.
+/// Timeout for the machines to stop their resources and restart unconfigured.
 const CLEANUP_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 impl Client {
-    /// Takes everything offline, deletes it, and has every machine forget that it was a node. Before the cluster has decided that it is over
-    /// the listener may stop it, and a refusal means that it goes on existing. After that everything is done that can be, and the last failure is
-    /// returned: ERROR_CLUSTER_NODE_DOWN for a machine that was not there to be told, ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP for one that did
-    /// not do it in time. Those are to be reset by `quorate node reset`.
+    /// Takes all groups offline, deletes them, and resets every node.
+    ///
+    /// Until the destruction is committed, the listener can cancel it, and a refusal means that the cluster still
+    /// exists. After that, cleanup continues past failures and the last one is returned: ERROR_CLUSTER_NODE_DOWN for a
+    /// node that was down, or ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP for one that did not reset in time. Run `quorate node
+    /// reset` on those machines.
     pub async fn destroy_cluster(&self, course: &mut Course<'_>) -> Result<(), Refusal> {
         let name = self.cluster().await?.name;
         course.start(Phase::Initialize, &name)?;
@@ -32,7 +34,7 @@ impl Client {
         course.end(Phase::Initialize, &name)?;
         self.delete_groups(course).await?;
         course.set_progress(50);
-        // No computer objects are kept anywhere but in the database.
+        // Unlike in WSFC, there are no computer objects outside the database to clean up.
         course.start(Phase::CleanupNames, &name)?;
         let result = self.execute(&Command::Cluster(ClusterCommand::Destroy)).await;
         course.ended(Phase::CleanupNames, &name, result)?;
@@ -65,10 +67,10 @@ impl Client {
         let deadline = Instant::now() + OFFLINE_TIMEOUT;
         loop {
             match self.offline_group(&group.id).await {
-                // Nothing of it runs, and now it is not tried again.
+                // Nothing in the group is running, and it will no longer be restarted.
                 Err(refusal) if refusal.code == Win32Code::ERROR_RESOURCE_FAILED => return Ok(()),
                 Err(refusal) if refusal.code == Win32Code::ERROR_GROUP_NOT_FOUND => return Ok(()),
-                // What is pending comes to rest first.
+                // Wait for pending resources to settle.
                 Err(refusal) if refusal.code == Win32Code::ERROR_INVALID_STATE && Instant::now() < deadline => {
                     sleep(OFFLINE_RETRY_INTERVAL).await;
                 }
@@ -123,7 +125,7 @@ impl Client {
     }
 }
 
-/// Its machine says itself that it is not a node of the cluster any more.
+/// Waits until the machine itself reports that it is no longer this node of the cluster.
 async fn wait_until_cleaned(cluster: &str, node: &NodeView, deadline: Instant) -> Result<(), Refusal> {
     loop {
         let why = match query_join_status(&node.address).await {

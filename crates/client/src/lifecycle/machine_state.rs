@@ -1,4 +1,5 @@
-//! What a machine is, by its own word: whether it is a node, and where it runs. Nothing is proved by the answer, and nothing depends on it.
+//! Queries whether a machine is a node and which cloud it runs in. The responses are self-reported and unauthenticated,
+//! and no decision depends on them.
 
 use super::machines::Machines;
 use crate::nodes::joining::{JoinStatus, JoiningMachine};
@@ -7,23 +8,23 @@ use model::{Refusal, Win32Code, fold};
 use proto::join::CloudType as Wire;
 use std::path::Path;
 
-/// Written when a machine becomes a node.
+/// Settings file, written when a machine becomes a node.
 const SETTINGS_PATH: &str = "/etc/quorate/node.toml";
-/// Where the package puts the program.
+/// Path at which the package installs the binary.
 const PROGRAM_PATH: &str = "/usr/bin/quorate";
 
-/// NODE_CLUSTER_STATE.
+/// State of the cluster service on a machine (NODE_CLUSTER_STATE).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u32)]
 pub enum MachineState {
     NotInstalled = 0,
     NotConfigured = 1,
-    /// A node whose service is stopped.
+    /// The machine is a node, but its service is stopped.
     NotRunning = 3,
     Running = 19,
 }
 
-/// CLUSTER_CLOUD_TYPE of one machine.
+/// The cloud that a machine runs in (CLUSTER_CLOUD_TYPE).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(i32)]
 pub enum CloudType {
@@ -32,7 +33,8 @@ pub enum CloudType {
     Azure = 1,
 }
 
-/// Of this machine, or of the one of a name. Refused with RPC_S_SERVER_UNAVAILABLE when another one does not answer.
+/// Returns the state of the named machine, or of this one for `None`. Fails with RPC_S_SERVER_UNAVAILABLE if a remote
+/// machine does not respond.
 pub async fn machine_state(name: Option<&str>) -> Result<MachineState, Refusal> {
     let local = match Client::connect(&Endpoint::meant()?).await {
         Ok(client) => Some(client.status().await),
@@ -48,13 +50,13 @@ pub async fn machine_state(name: Option<&str>) -> Result<MachineState, Refusal> 
     }
     Ok(match local {
         Some(Ok(_)) => MachineState::Running,
-        // It runs, and says that it is none.
+        // The service is running and reports that the machine is not a node.
         Some(Err(refusal)) if refusal.code != Win32Code::RPC_S_SERVER_UNAVAILABLE => MachineState::NotConfigured,
         _ => state_from_files(Path::new(SETTINGS_PATH), Path::new(PROGRAM_PATH)),
     })
 }
 
-/// No service runs here.
+/// Derives the state from the installed files when no local service is running.
 fn state_from_files(settings: &Path, program: &Path) -> MachineState {
     match (settings.exists(), program.exists()) {
         (true, _) => MachineState::NotRunning,
@@ -73,7 +75,7 @@ async fn remote_machine_state(name: &str) -> Result<MachineState, Refusal> {
     })
 }
 
-/// Where the machines run, each by its own word. One that does not answer is refused with ERROR_CLUSTER_NODE_DOWN.
+/// Returns the cloud type that each machine reports. Fails with ERROR_CLUSTER_NODE_DOWN if one does not respond.
 pub async fn cloud_types(names: &[String]) -> Result<Vec<CloudType>, Refusal> {
     let machines = Machines::known()?;
     let mut types = Vec::new();
@@ -102,7 +104,8 @@ fn no_cloud_type(name: &str, why: &Refusal) -> Refusal {
 }
 
 impl Client {
-    /// Where the nodes of the cluster run, in the order of their ids; one that does not answer is Unknown.
+    /// Returns the cloud type of each node, in id order. A node that does not respond is reported as
+    /// [`CloudType::Unknown`].
     pub async fn node_cloud_types(&self) -> Result<Vec<CloudType>, Refusal> {
         let mut types = Vec::new();
         for node in self.nodes().await? {

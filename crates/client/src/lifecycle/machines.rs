@@ -1,13 +1,15 @@
-//! Machines by name: the address of a machine that is to become a node, and the code that proves to it that the request is meant for it.
+//! Resolves a machine's name to the address and join code that are needed to make it a node.
 //!
-//! WSFC's functions name only a machine, which knows the caller by account. Here a machine becomes a node for a caller that knows its join code
-//! (docs/decisions/0006-joining.md). So the code is looked up, in this order:
+//! WSFC's functions take only a machine name, and the machine authenticates the caller by account. Here the caller must
+//! know the machine's join code (docs/decisions/0006-joining.md), which is looked up in this order:
 //!
-//! 1. in the file that `QUORATE_JOIN_CODES` names, or else in `$XDG_CONFIG_HOME/quorate/join-codes`, `~/.config/quorate/join-codes`;
-//! 2. if the machine is this one, at its own service, which shows it to a caller that can open its socket: root.
+//! 1. in the file that `QUORATE_JOIN_CODES` names, or else in `$XDG_CONFIG_HOME/quorate/join-codes` or
+//!    `~/.config/quorate/join-codes`;
+//! 2. for the local machine, from its service, which reveals the code to callers that can open its socket (root).
 //!
-//! The file has a line for each machine, `NAME CODE [IP[:PORT]]`, or `NAME /path/to/its/socket [IP[:PORT]]` for a service that can be asked for
-//! its code; `#` begins a comment. It has to belong to the user, and no other user may read it.
+//! The file has one line per machine: `NAME CODE [IP[:PORT]]`, or `NAME /path/to/its/socket [IP[:PORT]]` for a service
+//! that can be queried for its code. `#` starts a comment. The file must belong to the user and be unreadable to
+//! everyone else.
 
 use crate::connection::cluster_file::user_config_dir;
 use crate::{Client, Endpoint};
@@ -17,11 +19,11 @@ use std::net::{IpAddr, SocketAddr};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-/// The port between nodes.
+/// Default port of the node-to-node service.
 pub(crate) const DEFAULT_NODE_PORT: u16 = 3343;
 const JOIN_CODES_VARIABLE: &str = "QUORATE_JOIN_CODES";
 
-/// What is known of machines beforehand.
+/// The machines listed in the user's join codes file.
 #[derive(Clone, Debug, Default)]
 pub struct Machines {
     known: Vec<MachineEntry>,
@@ -31,7 +33,7 @@ pub struct Machines {
 struct MachineEntry {
     name: String,
     code_source: CodeSource,
-    /// Where its node-to-node service listens, when it is not where the name leads.
+    /// Address of the node-to-node service, if the name does not resolve to it.
     address: Option<SocketAddr>,
 }
 
@@ -41,19 +43,20 @@ enum CodeSource {
     Socket(PathBuf),
 }
 
-/// A machine that can be taken in.
+/// A machine that can be added to a cluster.
 #[derive(Clone)]
 pub struct Machine {
     pub name: String,
-    /// Where its node-to-node service listens: `IP:port`.
+    /// Address of its node-to-node service.
     pub address: SocketAddr,
     pub code: JoinCode,
-    /// Its own service, where its socket can be opened.
+    /// Endpoint of its service, if the socket is accessible from here.
     pub local: Option<Endpoint>,
 }
 
 impl Machines {
-    /// What the user's file says; without one, nothing. Refused with ERROR_ACCESS_DENIED when others may read it.
+    /// Reads the user's join codes file; the result is empty if there is none. Fails with ERROR_ACCESS_DENIED if other
+    /// users can read the file.
     pub fn known() -> Result<Machines, Refusal> {
         let path = match std::env::var_os(JOIN_CODES_VARIABLE).filter(|path| !path.is_empty()) {
             Some(path) => PathBuf::from(path),
@@ -89,7 +92,8 @@ impl Machines {
         Ok(Machines { known: known.collect::<Result<_, _>>()? })
     }
 
-    /// The machine of this name. Refused with ERROR_ACCESS_DENIED when nothing proves to it that it is meant.
+    /// Resolves the address and join code of a machine. Fails with ERROR_ACCESS_DENIED if its join code is not
+    /// available.
     pub async fn find(&self, name: &str) -> Result<Machine, Refusal> {
         match self.known.iter().find(|known| fold::equals(&known.name, name)) {
             Some(MachineEntry { code_source: CodeSource::Code(code), address, .. }) => {
@@ -106,7 +110,7 @@ impl Machines {
         }
     }
 
-    /// Where the node-to-node service of the machine listens. Questions to it need no code.
+    /// Resolves the address of a machine's node-to-node service. Needs no join code.
     pub async fn address(&self, name: &str) -> Result<SocketAddr, Refusal> {
         if let Some(known) = self.known.iter().find(|known| fold::equals(&known.name, name)) {
             if let Some(address) = known.address {
@@ -126,21 +130,21 @@ impl Machines {
     }
 }
 
-/// Where a node of the cluster that this machine belongs to listens.
+/// Returns the address of a node in the cluster that this machine belongs to.
 async fn local_cluster_node_address(name: &str) -> Option<SocketAddr> {
     let client = Client::connect(&Endpoint::meant().ok()?).await.ok()?;
     let nodes = client.with_consistency(crate::Consistency::Local).nodes().await.ok()?;
     nodes.iter().find(|node| fold::equals(&node.name, name))?.address.parse().ok()
 }
 
-/// `None` when it is not this one.
+/// Returns the local machine, or `None` if it does not have this name.
 async fn this_machine(name: &str) -> Result<Option<Machine>, Refusal> {
     let endpoint = Endpoint::meant()?;
     let Ok(client) = Client::connect(&endpoint).await else { return Ok(None) };
     match client.join_code().await {
         Ok(info) if fold::equals(&info.host_name, name) => by_socket(name, endpoint, None).await.map(Some),
         Ok(_) => Ok(None),
-        // It is a node: of this name, or of another.
+        // The local machine is already a node, which is an error only if it has this name.
         Err(refusal) => match client.status().await {
             Ok(status) if fold::equals(&status.node_name, name) => Err(refusal),
             _ => Ok(None),
@@ -159,7 +163,7 @@ async fn by_socket(name: &str, endpoint: Endpoint, address: Option<SocketAddr>) 
     Ok(Machine { name: name.to_owned(), address, code, local: Some(endpoint) })
 }
 
-/// Where the service of the socket listens, whether its machine is a node or not.
+/// Returns the node-to-node address of the service at `endpoint`, whether or not its machine is a node.
 async fn address_of(endpoint: &Endpoint) -> Result<SocketAddr, Refusal> {
     let client = Client::connect(endpoint).await?;
     match client.join_code().await {
@@ -172,7 +176,8 @@ async fn address_of(endpoint: &Endpoint) -> Result<SocketAddr, Refusal> {
     }
 }
 
-/// Where it waits, or its only address; with several the file has to say which.
+/// Returns the address that the machine listens on or, for a wildcard, its only address. If it has several, the join
+/// codes file must select one.
 fn own_address(info: &crate::ShownJoinCode) -> Result<SocketAddr, Refusal> {
     let listen_address: SocketAddr =
         info.listen_address.parse().map_err(|_| invalid_response("its address", &info.listen_address))?;
@@ -196,7 +201,7 @@ fn own_address(info: &crate::ShownJoinCode) -> Result<SocketAddr, Refusal> {
     }
 }
 
-/// What the name service says; an address of this machine's own loopback only when there is no other.
+/// Resolves a host name, preferring addresses other than loopback.
 async fn resolve_host(name: &str, port: u16) -> Result<SocketAddr, Refusal> {
     let found = tokio::net::lookup_host((name, port)).await.map(|found| found.collect::<Vec<_>>()).unwrap_or_default();
     let other = found.iter().find(|address| !address.ip().is_loopback());
@@ -234,7 +239,7 @@ fn parse_line(line: &str) -> Option<MachineEntry> {
     Some(MachineEntry { name: name.to_owned(), code_source, address })
 }
 
-/// `IP` or `IP:DEFAULT_NODE_PORT`; the port is 3343 when it is not said.
+/// Parses `IP` or `IP:DEFAULT_NODE_PORT`. The port defaults to 3343.
 fn parse_address(text: &str) -> Option<SocketAddr> {
     text.parse().map(|ip: IpAddr| SocketAddr::new(ip, DEFAULT_NODE_PORT)).or_else(|_| text.parse()).ok()
 }

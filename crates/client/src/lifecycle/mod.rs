@@ -1,9 +1,10 @@
-//! The life of a cluster, from the machines that become its nodes to its end (docs/decisions/0006-joining.md).
+//! The lifecycle of a cluster: creating it, adding and replacing nodes, and destroying it
+//! (docs/decisions/0006-joining.md).
 //!
-//! What takes long tells its caller how far it is, in the phases of WSFC's setup callback, and asks whether to go on. Told to
-//! stop, it undoes what it began, as far as it can be undone.
+//! Long-running operations report their progress through a [`Course`], in the phases of WSFC's setup callback. If the
+//! listener cancels an operation, it is rolled back as far as possible.
 //!
-//! Start reading at [`Course`], then [`machines`] (where a machine is, and what proves that it is meant), [`create`] and [`destroy`].
+//! Start with [`NewCluster`]. [`Machines`] resolves machine names to addresses and join codes.
 
 mod add_node;
 mod create;
@@ -19,7 +20,7 @@ pub use machines::{Machine, Machines};
 
 use model::{Refusal, Win32Code};
 
-/// CLUSTER_SETUP_PHASE.
+/// Phase of a setup operation (CLUSTER_SETUP_PHASE).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(i32)]
 pub enum Phase {
@@ -42,7 +43,7 @@ pub enum Phase {
     FailureCleanup = 999,
 }
 
-/// CLUSTER_SETUP_PHASE_TYPE.
+/// Position of a report within its phase (CLUSTER_SETUP_PHASE_TYPE).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(i32)]
 pub enum StepKind {
@@ -52,7 +53,7 @@ pub enum StepKind {
     Report = 4,
 }
 
-/// CLUSTER_SETUP_PHASE_SEVERITY.
+/// Severity of a report (CLUSTER_SETUP_PHASE_SEVERITY).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(i32)]
 pub enum Severity {
@@ -61,29 +62,29 @@ pub enum Severity {
     Fatal = 3,
 }
 
-/// One word about how far it is.
+/// One progress report.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Step {
     pub phase: Phase,
     pub kind: StepKind,
     pub severity: Severity,
-    /// 0 to 100, and never less than before.
+    /// Overall progress from 0 to 100. Never decreases.
     pub percent: u32,
-    /// A cluster, machine, group or resource; may be empty.
+    /// Name of the affected cluster, machine, group or resource; may be empty.
     pub object: String,
     pub status: Win32Code,
-    /// What the code means here; empty for a success.
+    /// Description of the error; empty on success.
     pub message: String,
 }
 
-/// Hears each [`Step`], and says whether to go on.
+/// Progress callback. Receives each [`Step`], and returns `true` to continue or `false` to cancel.
 pub type Listener<'a> = dyn FnMut(&Step) -> bool + 'a;
 
-/// How far it is, and who is told.
+/// Tracks the progress of an operation and reports it to a [`Listener`].
 pub struct Course<'a> {
     listener: &'a mut Listener<'a>,
     percent: u32,
-    /// What was begun cannot be stopped any more: the listener only hears.
+    /// Once set, the listener still gets reports but can no longer cancel.
     cancel_disabled: bool,
 }
 
@@ -92,12 +93,12 @@ impl<'a> Course<'a> {
         Course { listener, percent: 0, cancel_disabled: false }
     }
 
-    /// From here on "stop" is not heeded.
+    /// Ignores requests to cancel from here on.
     pub(crate) fn disable_cancel(&mut self) {
         self.cancel_disabled = true;
     }
 
-    /// A part that may be stopped although another one cannot be any more.
+    /// Returns a tracker for a sub-operation, which stays cancellable whatever happened to earlier ones.
     pub(crate) fn cancellable(&mut self) -> Course<'_> {
         Course { listener: self.listener, percent: self.percent, cancel_disabled: false }
     }
@@ -106,7 +107,7 @@ impl<'a> Course<'a> {
         self.percent = self.percent.max(percent.min(100));
     }
 
-    /// A phase begins. Refused with ERROR_CANCELLED when it is to stop.
+    /// Reports the start of a phase. Fails with ERROR_CANCELLED if the listener cancels.
     pub fn start(&mut self, phase: Phase, object: &str) -> Result<(), Refusal> {
         self.report(phase, StepKind::Start, Severity::Informational, object, None)
     }
@@ -115,17 +116,18 @@ impl<'a> Course<'a> {
         self.report(phase, StepKind::End, Severity::Informational, object, None)
     }
 
-    /// It goes on all the same.
+    /// Reports a failure that does not abort the operation.
     pub(crate) fn warn(&mut self, phase: Phase, object: &str, why: &Refusal) -> Result<(), Refusal> {
         self.report(phase, StepKind::Report, Severity::Warning, object, Some(why))
     }
 
-    /// Passes on what a phase came to; a failure is told first.
+    /// Reports the end of a phase with its result, and returns that result. A success becomes ERROR_CANCELLED if the
+    /// listener cancels.
     pub fn ended<T>(&mut self, phase: Phase, object: &str, result: Result<T, Refusal>) -> Result<T, Refusal> {
         match result {
             Ok(result) => self.end(phase, object).map(|()| result),
             Err(why) => {
-                // Whatever the answer is, it does not go on.
+                // The operation fails regardless of what the listener returns.
                 drop(self.report(phase, StepKind::End, Severity::Fatal, object, Some(&why)));
                 Err(why)
             }
@@ -153,7 +155,7 @@ impl<'a> Course<'a> {
     }
 }
 
-/// The code is unconfirmed.
+/// Returns the error for a cancelled operation. It is unconfirmed that WSFC uses the same code.
 fn cancelled() -> Refusal {
     Refusal::new(Win32Code::ERROR_CANCELLED, "It was stopped by the program that asked for it").next("quorate status")
 }

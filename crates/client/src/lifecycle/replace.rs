@@ -1,8 +1,9 @@
-//! Another machine replaces a node that is down for good: it gets the votes, the properties and the places in owner lists of the old node
-//! (functions.tsv, ClusterNodeReplacement).
+//! Replaces a permanently failed node with another machine, which inherits its votes, properties and positions in owner
+//! lists (functions.tsv, ClusterNodeReplacement).
 //!
-//! It is a new node with an id of its own, since an id stands for one machine's journal. The old one is evicted last: an interrupted replacement
-//! leaves a cluster with both, and an administrator sets the new node's owners and properties, or evicts it.
+//! The new node gets its own id, because an id identifies one machine's journal. The old node is evicted last, so an
+//! interrupted replacement leaves both in the cluster. An administrator then sets the new node's owners and properties,
+//! or evicts it.
 
 use super::Course;
 use super::add_node::{AddWait, NewNode};
@@ -15,9 +16,10 @@ use proto::command::types::{PropertyChange, PropertyScope};
 use proto::command::value_from_wire;
 
 impl Client {
-    /// Puts the machine of this name, by what is known of it here ([`super::Machines`]), in place of the node `current`. Refused with
-    /// ERROR_CLUSTER_NODE_NOT_FOUND, ERROR_CLUSTER_NODE_UP while the current one is not down, ERROR_CLUSTER_NODE_EXISTS for a new one that
-    /// is a node already; and as [`Client::add_machine`].
+    /// Replaces the node `current` with the machine `new`, which is resolved through [`super::Machines`].
+    ///
+    /// Fails with ERROR_CLUSTER_NODE_NOT_FOUND if `current` does not exist, ERROR_CLUSTER_NODE_UP if it is not down,
+    /// ERROR_CLUSTER_NODE_EXISTS if `new` is already a node, and otherwise like [`Client::add_machine`].
     pub async fn replace_node(
         &self,
         current: &str,
@@ -30,7 +32,7 @@ impl Client {
         self.add_replacement(&old, &NewNode::from(machine), wait, course).await
     }
 
-    /// As [`Client::replace_node`], with what the caller knows of the machine.
+    /// Like [`Client::replace_node`], with the address and join code supplied by the caller.
     pub async fn replace_node_by(
         &self,
         current: &str,
@@ -67,7 +69,7 @@ impl Client {
         self.node(&node.name).await
     }
 
-    /// Votes, site, capacity: all properties that were set.
+    /// Copies all writable properties that are not at their defaults, such as votes, site and capacity.
     async fn copy_node_properties(&self, old: &NodeView, new: &NodeView) -> Result<(), Refusal> {
         for scope in [PropertyScope::Common, PropertyScope::Private] {
             let changes: Vec<PropertyChange> = self
@@ -87,7 +89,7 @@ impl Client {
         Ok(())
     }
 
-    /// Adds the new node to every list of owners that has the old one, at the same place where the list is ordered.
+    /// Adds the new node to every owner list that has the old one. In ordered lists it takes the old node's position.
     async fn copy_owner_entries(&self, old: &NodeView, new: &NodeView) -> Result<(), Refusal> {
         for resource_type in self.resource_types().await? {
             let path = join(keys::RESOURCE_TYPES, &resource_type.name);

@@ -1,4 +1,5 @@
-//! Alerts: who is told of which events. They are keys of the database ([`api::alert`]); the service that leads tells.
+//! Alert management. Alerts are stored as keys in the cluster database ([`api::alert`]), and the leader's service
+//! delivers them.
 
 use crate::database::registry::Key;
 use crate::query::unexpected;
@@ -15,7 +16,7 @@ use tokio::time::{Instant, sleep};
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 impl Client {
-    /// In the order of their names. Refused with ERROR_INVALID_DATA when one in the database cannot be read.
+    /// Returns all alerts, sorted by name. Fails with ERROR_INVALID_DATA if a stored alert cannot be parsed.
     pub async fn alerts(&self) -> Result<Vec<Alert>, Refusal> {
         let keys = match self.key_tree(ALERTS, 1).await {
             Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => return Ok(Vec::new()),
@@ -27,7 +28,7 @@ impl Client {
             .collect()
     }
 
-    /// Refused with ERROR_FILE_NOT_FOUND when there is none.
+    /// Returns the alert with this name. Fails with ERROR_FILE_NOT_FOUND if it does not exist.
     pub async fn alert(&self, name: &str) -> Result<Alert, Refusal> {
         let alerts = self.alerts().await?;
         let names: Vec<String> = alerts.iter().map(|alert| alert.name.clone()).collect();
@@ -35,11 +36,12 @@ impl Client {
         found.ok_or_else(|| no_such_alert(name, &names))
     }
 
-    /// Tells of what happens from now on. URL and secret of a webhook are encrypted before they are stored, and so only over the socket of a service
-    /// or with a token.
+    /// Creates an alert that reports events from now on. A webhook's URL and secret are encrypted before they are
+    /// stored, which requires a connection over the service's socket or with a token.
     ///
-    /// Refused with ERROR_ALREADY_EXISTS when there is one of that name, with ERROR_INVALID_PARAMETER when it cannot be delivered so, and with
-    /// ERROR_CLUSTER_UPGRADE_INCOMPLETE at functional level 1, where a node with an older program may lead.
+    /// Fails with ERROR_ALREADY_EXISTS if the name is taken, with ERROR_INVALID_PARAMETER if the delivery settings are
+    /// invalid, and with ERROR_CLUSTER_UPGRADE_INCOMPLETE at functional level 1, where the leader may run an older
+    /// version.
     pub async fn create_alert(&self, alert: Alert) -> Result<(), Refusal> {
         check_key_name("alert", &alert.name)?;
         self.check_level_for_alerts().await?;
@@ -48,7 +50,7 @@ impl Client {
         let last_event = Value::Qword(newest.last().map_or(0, |event| event.sequence));
         let mut steps = vec![
             BatchStep::KeyNotExists { path: path(&alert.name) },
-            // Of an earlier one of that name nothing is left.
+            // Discard the delivery state of any earlier alert with this name.
             BatchStep::DeleteKey { path: deliveries_path(&alert.name) },
             BatchStep::CreateKey { path: deliveries_path(&alert.name) },
             BatchStep::SetValue { name: TOLD.into(), value: last_event },
@@ -65,7 +67,7 @@ impl Client {
         })
     }
 
-    /// Replaces the alert of that name.
+    /// Replaces the alert that has the same name. Fails with ERROR_FILE_NOT_FOUND if it does not exist.
     pub async fn change_alert(&self, alert: Alert) -> Result<(), Refusal> {
         let alert = self.seal_secrets(alert).await?;
         let path = path(&alert.name);
@@ -77,20 +79,20 @@ impl Client {
         })
     }
 
-    /// With the memory of what it told, and the fault that says that it could not.
+    /// Deletes an alert, its delivery log, and the health fault that reports its failed deliveries.
     pub async fn delete_alert(&self, name: &str) -> Result<(), Refusal> {
         check_key_name("alert", name)?;
         match self.delete_key(&path(name), true).await {
             Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => return Err(no_such_alert(name, &[])),
             done => done?,
         }
-        // There may be neither.
+        // Either may be missing.
         drop(self.delete_key(&deliveries_path(name), true).await);
         drop(self.remove_health_fault(&fault_id(name)).await);
         Ok(())
     }
 
-    /// What became of it so far, oldest first.
+    /// Returns the alert's delivery log, oldest entry first.
     pub async fn alert_log(&self, name: &str) -> Result<Vec<Delivery>, Refusal> {
         match self.key(&deliveries_path(name)).await {
             Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => Ok(Vec::new()),
@@ -98,9 +100,9 @@ impl Client {
         }
     }
 
-    /// Has the service that leads tell of a test, once, also when the alert is switched off. What is answered is what became of it.
+    /// Has the leader send one test message, even if the alert is disabled, and returns the result of the delivery.
     ///
-    /// Refused with ERROR_TIMEOUT when no node has tried it in time.
+    /// Fails with ERROR_TIMEOUT if no node attempts the delivery within `timeout`.
     pub async fn test_alert(&self, name: &str, timeout: Duration) -> Result<Delivery, Refusal> {
         let name = self.alert(name).await?.name;
         self.check_level_for_alerts().await?;
@@ -145,7 +147,8 @@ impl Client {
         Ok(alert)
     }
 
-    /// For the services alone. Alerts have no resource of their own; the one that every cluster has lends its container.
+    /// Encrypts `text` so that only the services can read it. Alerts have no resource of their own, so this uses a key
+    /// container of the cluster name resource, which every cluster has.
     async fn seal(&self, text: &str) -> Result<String, Refusal> {
         let Value::Sz(resource) = self.value("", keys::CLUSTER_NAME_RESOURCE).await? else { return Err(unexpected()) };
         let container = self.crypt_container(&resource, sealed::CONTAINER, "Quorate", 1, true).await?;

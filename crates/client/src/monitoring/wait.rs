@@ -1,4 +1,5 @@
-//! Waiting for an object to be in a state: queried again when something happened to it, not all the time.
+//! Waits for an object to reach a state. The object is queried again when a notification concerns it, instead of being
+//! polled rapidly.
 
 use crate::{Client, GroupView, NodeView, Notification, ResourceView, Watch, object_type};
 use model::{Refusal, Win32Code, shell_word};
@@ -6,12 +7,12 @@ use std::future::Future;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout_at};
 
-/// Queried again after this long even if nothing was heard: facts without a notification.
+/// Fallback polling interval, for changes that cause no notification.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// Wait after a lost watch.
+/// Delay before reopening a lost watch.
 const WATCH_RETRY_DELAY: Duration = Duration::from_millis(50);
 
-/// What a notification has to do with an object that is waited for.
+/// Decides whether a notification may affect the object that is being waited for.
 trait Concerns {
     fn concerns(&self, notification: &Notification) -> bool;
 }
@@ -35,8 +36,8 @@ impl Concerns for NodeView {
 }
 
 impl Client {
-    /// Waits until the group is as wanted, and returns it. Refused with ERROR_TIMEOUT after `timeout`, and at once when there is no
-    /// such group.
+    /// Waits until the group's view satisfies `until`, and returns that view. Fails with ERROR_TIMEOUT after `timeout`,
+    /// and immediately if the group does not exist.
     pub async fn wait_for_group(
         &self,
         group: &str,
@@ -47,7 +48,7 @@ impl Client {
         self.wait_for("group", group, &types, || self.group(group), until, timeout).await
     }
 
-    /// As [`Client::wait_for_group`].
+    /// Like [`Client::wait_for_group`], for a resource.
     pub async fn wait_for_resource(
         &self,
         resource: &str,
@@ -58,7 +59,7 @@ impl Client {
         self.wait_for("resource", resource, &types, || self.resource(resource), until, timeout).await
     }
 
-    /// As [`Client::wait_for_group`].
+    /// Like [`Client::wait_for_group`], for a node.
     pub async fn wait_for_node(
         &self,
         node: &str,
@@ -81,7 +82,7 @@ impl Client {
         let deadline = Instant::now() + timeout;
         let waiting = async {
             loop {
-                // First the watch and then the query: nothing that happens between the two is missed.
+                // Open the watch before querying, so that no change between the two is missed.
                 let mut watch = self.watch(object_types).await?;
                 loop {
                     let view = query().await?;

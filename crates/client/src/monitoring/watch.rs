@@ -1,4 +1,4 @@
-//! Being told: notifications and events as they happen.
+//! Streams of notifications, registry batches, events and resource logs.
 
 use crate::Client;
 use crate::request::decode_failed;
@@ -13,52 +13,52 @@ use std::task::{Context, Poll};
 use tokio_stream::Stream;
 use tonic::{Status, Streaming};
 
-/// Notifications since it was made. Ends with a refusal when the connection is lost or the watcher is too slow: what happened
-/// since is then unknown, and the state has to be queried again.
+/// A stream of notifications. It ends with a refusal if the connection is lost or the consumer falls behind.
+/// Notifications may then have been missed, so the state must be queried again.
 pub struct Watch {
     stream: Streaming<Notification>,
     client: Client,
 }
 
 impl Watch {
-    /// Waits for the next one. Safe to be cancelled.
+    /// Waits for the next notification. Cancel safe.
     pub async fn next(&mut self) -> Result<Notification, Refusal> {
         let notification = next(&mut self.stream, &self.client).await?;
         self.client.observe_index(notification.index);
         Ok(notification)
     }
 
-    /// As [`Watch::next`], for polling.
+    /// Polls for the next notification.
     pub(crate) fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<Result<Notification, Refusal>> {
         let polled = Pin::new(&mut self.stream).poll_next(context);
         polled.map(|item| received(item.transpose(), &self.client))
     }
 }
 
-/// Batches of registry commands since it was made, each whole, in the order in which they were done; ends as [`Watch`] does.
+/// A stream of complete registry batches, in the order in which they were executed. It ends like [`Watch`].
 pub struct BatchWatch {
     stream: Streaming<BatchNotification>,
     client: Client,
 }
 
 impl BatchWatch {
-    /// Waits for the next one. Safe to be cancelled.
+    /// Waits for the next batch. Cancel safe.
     pub async fn next(&mut self) -> Result<Vec<BatchRecord>, Refusal> {
         let batch = next(&mut self.stream, &self.client).await?;
         batch_from_wire(batch).map_err(|error| decode_failed(&error))
     }
 }
 
-/// Events, made whole over lost connections: none is missed that the cluster still keeps.
+/// A stream of events that resumes after a lost connection, without missing any event that the cluster still retains.
 pub struct EventWatch {
     stream: Option<Streaming<EventView>>,
     client: Client,
-    /// The last one given out.
+    /// Sequence number of the last event returned.
     sequence: u64,
 }
 
 impl EventWatch {
-    /// Waits for the next one. Safe to be cancelled.
+    /// Waits for the next event. Cancel safe.
     pub async fn next(&mut self) -> Result<EventView, Refusal> {
         loop {
             let stream = match &mut self.stream {
@@ -66,7 +66,7 @@ impl EventWatch {
                 None => self.stream.insert(self.client.open_events(self.sequence).await?),
             };
             match next(stream, &self.client).await {
-                // One that was seen over the connection before.
+                // Skip events that were already returned before reconnecting.
                 Ok(event) if event.sequence <= self.sequence => {}
                 Ok(event) => {
                     self.sequence = event.sequence;
@@ -79,8 +79,8 @@ impl EventWatch {
 }
 
 impl Client {
-    /// Watches objects of these types ([`crate::object_type`]); all of them when empty. What happens after this
-    /// returned is told.
+    /// Subscribes to notifications about objects of these types ([`crate::object_type`]). An empty list selects all
+    /// types. Everything that happens after this call returns is reported.
     pub async fn watch(&self, object_types: &[u32]) -> Result<Watch, Refusal> {
         let request = WatchRequest { object_types: object_types.to_vec() };
         let stream = self
@@ -92,8 +92,8 @@ impl Client {
         Ok(Watch { stream, client: self.clone() })
     }
 
-    /// Watches batches that touch a key or what is below it. What is done after this returned is told, and nothing that was done
-    /// before.
+    /// Subscribes to registry batches that touch the key at `path` or its subtree. Batches executed after this call
+    /// returns are reported; earlier ones are not.
     pub async fn watch_batches(&self, path: &str) -> Result<BatchWatch, Refusal> {
         let request = WatchBatchesRequest { path: path.into() };
         let stream = self
@@ -105,7 +105,7 @@ impl Client {
         Ok(BatchWatch { stream, client: self.clone() })
     }
 
-    /// The events after that one which are still kept, and then new ones.
+    /// Streams the retained events after `after_sequence`, followed by new events.
     pub async fn watch_events(&self, after_sequence: u64) -> Result<EventWatch, Refusal> {
         let stream = Some(self.open_events(after_sequence).await?);
         Ok(EventWatch { stream, client: self.clone(), sequence: after_sequence })
@@ -116,22 +116,23 @@ impl Client {
     }
 }
 
-/// What a resource has printed, and then prints.
+/// A stream of a resource's output lines.
 pub struct ResourceLog {
     stream: Streaming<ResourceLogLine>,
     client: Client,
 }
 
 impl ResourceLog {
-    /// Waits for the next line; `None` after the last one. Safe to be cancelled.
+    /// Waits for the next line, or returns `None` after the last one. Cancel safe.
     pub async fn next(&mut self) -> Result<Option<ResourceLogLine>, Refusal> {
         self.stream.message().await.map_err(|status| self.client.refusal(&status))
     }
 }
 
 impl Client {
-    /// The newest lines that a resource, by name or id, has printed on all nodes together, and with `follow` those that come. Answered
-    /// without quorum; needs the right to change the cluster, because an application may print a secret.
+    /// Streams the last `lines` lines of output of a resource (name or id), merged across all nodes, and with `follow`
+    /// also new lines. Works without quorum. Requires the right to change the cluster, because an application may print
+    /// secrets.
     pub async fn resource_log(&self, resource: &str, lines: u32, follow: bool) -> Result<ResourceLog, Refusal> {
         let request = ResourceLogRequest { resource: resource.into(), lines, follow };
         let stream = self

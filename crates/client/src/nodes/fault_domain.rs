@@ -7,7 +7,7 @@ use proto::command::Command;
 use proto::command::types::FaultDomainCommand;
 
 impl Client {
-    /// `parent` by name or id.
+    /// Creates a fault domain and returns its id. `parent` is a name or id.
     pub async fn create_fault_domain(
         &self,
         name: &str,
@@ -20,7 +20,7 @@ impl Client {
         Ok(id)
     }
 
-    /// Refused with ERROR_DIR_NOT_EMPTY while something is in it.
+    /// Removes a fault domain. Fails with ERROR_DIR_NOT_EMPTY unless it is empty.
     pub async fn remove_fault_domain(&self, domain: &str) -> Result<(), Refusal> {
         self.fault_domain_command(FaultDomainCommand::Remove { domain: domain.into() }).await
     }
@@ -29,7 +29,7 @@ impl Client {
         self.fault_domain_command(FaultDomainCommand::Rename { domain: domain.into(), name: name.into() }).await
     }
 
-    /// Puts a fault domain or a node, with everything in it, into another fault domain; `None` takes it out of every one.
+    /// Moves a node, or a fault domain with its contents, into `parent`. `None` moves it to the top level.
     pub async fn move_fault_domain(&self, domain: &str, parent: Option<&str>) -> Result<(), Refusal> {
         let parent = parent.map(str::to_owned);
         self.fault_domain_command(FaultDomainCommand::SetParent { domain: domain.into(), parent }).await

@@ -1,4 +1,4 @@
-//! The service of this machine becomes the program that is installed now, while what its node runs goes on.
+//! Hand-over: replaces the local service with the installed binary while the node's resources keep running.
 
 use crate::Client;
 use crate::request::decode_reply;
@@ -10,14 +10,17 @@ use proto::client::{HandOverRequest, LocalStatus};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// Between two looks at the next program.
+/// Interval between status checks of the new service.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
-/// Longer than the longest lease that is granted for it.
+/// Timeout for the new service to take over. Exceeds the longest lease granted for a hand-over.
 const SUCCESSOR_TIMEOUT: Duration = Duration::from_secs(30);
 
 impl Client {
-    /// Ends when the next program holds a lease of its own and the cluster has taken note. A refusal means that the service was not
-    /// replaced, or (ERROR_CLUSTER_NODE_DOWN 5050) that its life has ended and its groups went elsewhere.
+    /// Replaces the connected service with the installed binary, without stopping its resources. Returns once the new
+    /// service holds its own lease and the cluster has recorded the hand-over.
+    ///
+    /// A refusal means that the service was not replaced, except for ERROR_CLUSTER_NODE_DOWN (5050): the node restarted
+    /// with a new incarnation, and its groups failed over.
     pub async fn hand_over(&self) -> Result<LocalStatus, Refusal> {
         if self.is_planning() {
             return Err(cannot_be_planned());
@@ -27,7 +30,7 @@ impl Client {
             let mut rpc = ClusterClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
             rpc.hand_over(HandOverRequest {}).await
         });
-        // The program that was asked ends with the connection.
+        // A connection error is expected: the old program closes the connection when it is replaced.
         if let Ok(reply) = request.await {
             decode_reply(reply)?;
         }

@@ -1,5 +1,5 @@
-//! Machines that become nodes: the first one by its own service, the others over the network, by a client that knows their join code
-//! (docs/decisions/0006-joining.md).
+//! Client side of the join protocol (docs/decisions/0006-joining.md). The first node is created through its own
+//! service; the others are configured over the network by a client that knows their join code.
 
 use crate::request::new_guid;
 use crate::{Client, Endpoint};
@@ -16,16 +16,17 @@ use proto::joining::{JOINING_BYTES_MAX, JoinCode, NONCE_BYTES, Said};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// One question to a machine, with all tries.
+/// Timeout for one request to a machine, including retries.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long it is found out whether a machine whose answer was lost has become a node.
+/// Time to keep checking whether a machine has become a node after its response was lost.
 const OUTCOME_TIMEOUT: Duration = Duration::from_secs(20);
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
-/// The least that one question is given, however short the whole time is.
+/// Minimum time allowed for one attempt, however short the overall timeout is.
 const ATTEMPT_TIMEOUT_MIN: Duration = Duration::from_millis(500);
 
 impl Client {
-    /// The code with which a cluster takes in the machine of this service. Refused with ERROR_CLUSTER_NODE_ALREADY_MEMBER by a node.
+    /// Returns the join code with which a cluster can add the connected service's machine. Fails with
+    /// ERROR_CLUSTER_NODE_ALREADY_MEMBER if the machine is already a node.
     pub async fn join_code(&self) -> Result<ShownJoinCode, Refusal> {
         use show_join_code_reply::Reply;
         let call = |channel| async move { SetupClient::new(channel).show_join_code(ShowJoinCodeRequest {}).await };
@@ -36,8 +37,8 @@ impl Client {
         }
     }
 
-    /// Makes a cluster of the machine of this service alone. `node_name` may be empty: then it is the host's; `address` too, where the
-    /// machine has only one.
+    /// Creates a single-node cluster on the connected service's machine. An empty `node_name` selects the host name.
+    /// `address` may be empty if the machine has only one address.
     pub async fn create_cluster(&self, name: &str, node_name: &str, address: &str) -> Result<CreatedCluster, Refusal> {
         use create_cluster_reply::Reply;
         let request = CreateClusterRequest {
@@ -58,41 +59,44 @@ impl Client {
     }
 }
 
-/// A machine that waits to be configured over the network, or says that it is a node.
+/// Connection to the join service of a machine, which is either waiting to be configured or already a node.
 pub struct JoiningMachine {
     client: Client,
     address: String,
 }
 
-/// Why a machine did not become a node.
+/// Error from [`JoiningMachine::configure`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum NotConfigured {
-    /// It did not, and will not.
+    /// The machine definitely did not become a node.
     Refused(Refusal),
-    /// It does not answer any more: perhaps it did.
+    /// The machine stopped responding, and may or may not have become a node.
     Unknown(Refusal),
 }
 
-/// What a machine says of itself.
+/// Whether a machine is a node, as reported by the machine itself.
 pub(crate) enum JoinStatus {
     Unconfigured(Unconfigured),
     Configured(Configured),
 }
 
 impl JoiningMachine {
-    /// `address` is `host:port` of its node-to-node service. Refused with ERROR_CLUSTER_NODE_UNREACHABLE.
+    /// Connects to a machine. `address` is the `host:port` of its node-to-node service. Fails with
+    /// ERROR_CLUSTER_NODE_UNREACHABLE if it cannot be reached.
     pub async fn connect(address: &str) -> Result<JoiningMachine, Refusal> {
         let client =
             Client::connect(&Endpoint::tcp(address)).await.map_err(|refusal| unreachable(address, &refusal))?;
         Ok(JoiningMachine { client: client.with_request_timeout(REQUEST_TIMEOUT), address: address.to_owned() })
     }
 
-    /// Whether this is the code of the machine, and the machine can be configured. Changes nothing, but a machine bears few wrong codes.
+    /// Checks that `code` is the machine's join code and that the machine can be configured. Changes nothing, but a
+    /// machine tolerates only a few wrong codes.
     pub async fn try_code(&self, code: &JoinCode) -> Result<(), Refusal> {
         self.keys(code).await.map(|_| ())
     }
 
-    /// As [`JoiningMachine::try_code`]; answers with the public keys of the machine, as in [`crate::NodeAddress`]. A machine of the first release has none.
+    /// Like [`JoiningMachine::try_code`], but returns the machine's public keys, encoded as in [`crate::NodeAddress`].
+    /// They are empty if the machine runs the first release.
     pub(crate) async fn keys(&self, code: &JoinCode) -> Result<Bytes, Refusal> {
         match self.join_status().await? {
             JoinStatus::Configured(node) => Err(self.already_member(&node)),
@@ -103,7 +107,8 @@ impl JoiningMachine {
         }
     }
 
-    /// Makes the machine the node that `configuration` names. Asked again, or after a lost answer, it finds out what became of it.
+    /// Configures the machine as the node that `configuration` describes. Idempotent: when it is repeated or a response
+    /// is lost, it checks whether the machine has already become that node.
     pub async fn configure(&self, code: &JoinCode, configuration: &NodeConfiguration) -> Result<(), NotConfigured> {
         let encoded = Bytes::from(prost::Message::encode_to_vec(configuration));
         let deadline = Instant::now() + OUTCOME_TIMEOUT;
@@ -126,9 +131,11 @@ impl JoiningMachine {
         }
     }
 
-    /// Waits until the machine at this address says that it is no node and keeps nothing of one, as it does when an evicted node was reset.
-    /// Refused with ERROR_CLUSTER_NODE_UNREACHABLE when it does not answer, and with ERROR_CLUSTER_NODE_ALREADY_MEMBER when it is a
-    /// node still, after `timeout`.
+    /// Waits until the machine at `address` reports that it is unconfigured, as an evicted node does once it has been
+    /// reset.
+    ///
+    /// After `timeout`, fails with ERROR_CLUSTER_NODE_UNREACHABLE if the machine does not respond, and with
+    /// ERROR_CLUSTER_NODE_ALREADY_MEMBER if it is still a node.
     pub async fn wait_until_clean(address: &str, timeout: Duration) -> Result<(), Refusal> {
         let deadline = Instant::now() + timeout;
         loop {

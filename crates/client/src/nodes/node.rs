@@ -1,4 +1,4 @@
-//! Nodes: pause and resume, join and leave, and who leads.
+//! Node commands: pause, drain and resume, add and evict, and leadership transfer.
 
 use crate::Client;
 use crate::connection::rpc;
@@ -18,13 +18,13 @@ use proto::command::types::NodeCommand;
 use proto::command::{reason_to_wire, request_id_to_wire};
 
 impl Client {
-    /// It stays a member and takes no groups.
+    /// Pauses a node. It remains a member, but accepts no new groups.
     pub async fn pause_node(&self, node: &str) -> Result<(), Refusal> {
         self.execute_done(Command::Node(NodeCommand::Pause { node: node.into() })).await
     }
 
-    /// It stays a member and takes no groups, and those it has are moved away, to `target` or where the cluster chooses. The drain
-    /// goes on when this returns: [`Client::wait_for_node`].
+    /// Pauses a node and moves its groups to `target`, or to nodes that the cluster chooses. Returns before the drain
+    /// has finished; use [`Client::wait_for_node`] to wait for it.
     pub async fn drain_node(&self, node: &str, target: Option<&str>, flags: DrainFlags) -> Result<Reply, Refusal> {
         let (node, target, flags) = (node.into(), target.map(str::to_owned), flags.bits());
         self.execute(&Command::Node(NodeCommand::Drain { node, target, flags })).await
@@ -34,29 +34,32 @@ impl Client {
         self.resume_node_with(node, ResumeFailback::None).await.map(|_| ())
     }
 
-    /// `failback`: what comes back of the groups that were drained.
+    /// Resumes a paused node. `failback` controls whether the drained groups return to it.
     pub async fn resume_node_with(&self, node: &str, failback: ResumeFailback) -> Result<Reply, Refusal> {
         self.execute(&Command::Node(NodeCommand::Resume { node: node.into(), failback: failback as u32 })).await
     }
 
-    /// A node that is quarantined may join again.
+    /// Allows a quarantined node to join again.
     pub async fn clear_quarantine(&self, node: &str) -> Result<(), Refusal> {
         self.execute_done(Command::Node(NodeCommand::ClearQuarantine { node: node.into() })).await
     }
 
-    /// The machine of a node that is down is off: what waits for that starts elsewhere. Nothing checks it.
+    /// Confirms that the machine of a down node is powered off, so that groups waiting for it to be fenced can start
+    /// elsewhere. The claim is not verified.
     pub async fn confirm_node_off(&self, node: &str) -> Result<(), Refusal> {
         self.execute_done(Command::Node(NodeCommand::ConfirmOff { node: node.into() })).await
     }
 
-    /// Adds a node, Down until its service joins. `address` is `host:port` of its node-to-node service. The answer has
-    /// what that service needs to start. `storage`: a generation of its storage that the id never had (ERROR_INVALID_PARAMETER);
-    /// without one the cluster chooses it.
+    /// Adds a node, which is Down until its service joins. Returns what that service needs in order to start.
+    ///
+    /// `address` is the `host:port` of its node-to-node service. `storage` is a storage generation that this node id
+    /// has never had (otherwise ERROR_INVALID_PARAMETER); with `None`, the cluster chooses one.
     pub async fn add_node(&self, name: &str, address: &str, storage: Option<u32>) -> Result<Membership, Refusal> {
         self.add_node_with_keys(name, address, storage, Bytes::new()).await
     }
 
-    /// `keys`: what the machine has proved to be its own; empty when that is not known.
+    /// Like [`Client::add_node`]. `keys` are the public keys that the machine proved to own, or empty if they are
+    /// unknown.
     pub(crate) async fn add_node_with_keys(
         &self,
         name: &str,
@@ -68,7 +71,7 @@ impl Client {
         self.change_membership(Change::Add(AddNode { name, address, storage, keys })).await
     }
 
-    /// Removes a node from the cluster, and its vote.
+    /// Removes a node and its vote from the cluster.
     pub async fn evict_node(&self, node: &str) -> Result<Membership, Refusal> {
         self.change_membership(Change::Evict(node.into())).await
     }
@@ -94,7 +97,7 @@ impl Client {
         }
     }
 
-    /// Makes another node the leader of the replicated log. Nothing that runs moves.
+    /// Transfers Raft leadership to `node`. No group is moved.
     pub async fn transfer_leader(&self, node: &str) -> Result<(), Refusal> {
         if self.is_planning() {
             return Err(cannot_be_planned());

@@ -1,4 +1,4 @@
-//! Programs that switch the machines of silent nodes off.
+//! Power fencing: configures the agents that power off unresponsive nodes.
 
 use crate::groups::core_resource::CoreResourceSpec;
 use crate::{Client, Value};
@@ -8,8 +8,8 @@ use std::time::Duration;
 const TYPE: &str = "Power Agent";
 
 impl Client {
-    /// From now on this program switches the machine of the node off when the others have to be sure that it is. `options` are
-    /// those that the program reads, `NAME=VALUE` each; they are stored encrypted. One that the node had is replaced.
+    /// Sets the fence agent that powers off `node` when the other nodes must be sure that it is off, replacing any
+    /// previous agent. `options` are passed to the agent, each as `NAME=VALUE`, and are stored encrypted.
     pub async fn set_power_agent(
         &self,
         node: &str,
@@ -32,7 +32,7 @@ impl Client {
         Ok(())
     }
 
-    /// Whether there was one.
+    /// Removes the node's fence agent. Returns whether it had one.
     pub async fn remove_power_agent(&self, node: &str, timeout: Duration) -> Result<bool, Refusal> {
         let node = self.node(node).await?.name;
         let old = self.power_agents_of(&node).await?;
@@ -42,7 +42,7 @@ impl Client {
         Ok(!old.is_empty())
     }
 
-    /// Ids of the resources.
+    /// Returns the ids of the node's Power Agent resources.
     async fn power_agents_of(&self, node: &str) -> Result<Vec<String>, Refusal> {
         let mut found = Vec::new();
         for resource in self.resources().await?.into_iter().filter(|resource| resource.type_name == TYPE) {

@@ -1,12 +1,13 @@
-//! The cluster as an object.
+//! Handle for a cluster.
 
 use super::{Group, HasProperties, Node, NotificationStream, Resource};
 use crate::{Client, ClusterView, Endpoint, ItemView, ItemsQuery, Object, ObjectKind};
 use model::{Refusal, group_type};
 
-/// A connection to a cluster, and the way to everything in it.
+/// A connection to a cluster, and the entry point to all of its objects.
 ///
-/// When the service dies that it is connected to, the next request goes to another one; nothing that was got from this has to be got again.
+/// If the connected service dies, the next request goes to another service of the endpoint. Handles obtained from this
+/// one remain valid.
 #[derive(Clone, Debug)]
 pub struct Cluster {
     client: Client,
@@ -29,18 +30,19 @@ impl HasProperties for Cluster {
 }
 
 impl Cluster {
-    /// To the default cluster: see [`Endpoint::meant`]. Refused with RPC_S_SERVER_UNAVAILABLE when no
-    /// service answers.
+    /// Connects to the default cluster (see [`Endpoint::meant`]). Fails with RPC_S_SERVER_UNAVAILABLE if no service
+    /// responds.
     pub async fn connect() -> Result<Cluster, Refusal> {
         Cluster::connect_to(&Endpoint::meant()?).await
     }
 
-    /// To the services of an endpoint.
+    /// Connects to the cluster at `endpoint`.
     pub async fn connect_to(endpoint: &Endpoint) -> Result<Cluster, Refusal> {
         Ok(Client::connect(endpoint).await?.into())
     }
 
-    /// For what has no object here: the registry, group sets, affinity rules, fault domains, events.
+    /// Returns the underlying client, for everything that has no handle: the registry, group sets, affinity rules,
+    /// fault domains and events.
     pub fn client(&self) -> &Client {
         &self.client
     }
@@ -49,51 +51,52 @@ impl Cluster {
         Ok(self.view().await?.name)
     }
 
-    /// What the cluster says of itself.
+    /// Returns the cluster's current status.
     pub async fn view(&self) -> Result<ClusterView, Refusal> {
         self.client.cluster().await
     }
 
-    /// All nodes, in the order of their ids.
+    /// Returns all nodes, sorted by id.
     pub async fn nodes(&self) -> Result<Vec<Node>, Refusal> {
         let views = self.client.nodes().await?;
         Ok(views.iter().map(|view| Node::new(&self.client, view)).collect())
     }
 
-    /// By name or id. Refused with ERROR_CLUSTER_NODE_NOT_FOUND.
+    /// Finds a node by name or id. Fails with ERROR_CLUSTER_NODE_NOT_FOUND if it does not exist.
     pub async fn node(&self, name: &str) -> Result<Node, Refusal> {
         Ok(Node::new(&self.client, &self.client.node(name).await?))
     }
 
-    /// All groups, the core groups too.
+    /// Returns all groups, including the core groups.
     pub async fn groups(&self) -> Result<Vec<Group>, Refusal> {
         let items = self.items(ObjectKind::Group).await?;
         Ok(items.into_iter().map(|item| Group::with_id(&self.client, item.id)).collect())
     }
 
-    /// By name or id. Refused with ERROR_GROUP_NOT_FOUND.
+    /// Finds a group by name or id. Fails with ERROR_GROUP_NOT_FOUND if it does not exist.
     pub async fn group(&self, name: &str) -> Result<Group, Refusal> {
         Ok(Group::new(&self.client, &self.client.group(name).await?))
     }
 
-    /// An empty group, offline. Refused with ERROR_OBJECT_ALREADY_EXISTS or ERROR_INVALID_NAME.
+    /// Creates an empty, offline group. Fails with ERROR_OBJECT_ALREADY_EXISTS or ERROR_INVALID_NAME.
     pub async fn create_group(&self, name: &str) -> Result<Group, Refusal> {
         self.client.create_group(name, group_type::UNKNOWN).await?;
         self.group(name).await
     }
 
-    /// All resources of all groups.
+    /// Returns the resources of all groups.
     pub async fn resources(&self) -> Result<Vec<Resource>, Refusal> {
         let items = self.items(ObjectKind::Resource).await?;
         Ok(items.into_iter().map(|item| Resource::with_id(&self.client, item.id)).collect())
     }
 
-    /// By name or id. Refused with ERROR_RESOURCE_NOT_FOUND.
+    /// Finds a resource by name or id. Fails with ERROR_RESOURCE_NOT_FOUND if it does not exist.
     pub async fn resource(&self, name: &str) -> Result<Resource, Refusal> {
         Ok(Resource::new(&self.client, &self.client.resource(name).await?))
     }
 
-    /// What happens from now on to objects of these types ([`crate::object_type`]); to all of them when empty.
+    /// Subscribes to notifications about objects of these types ([`crate::object_type`]). An empty list selects all
+    /// types.
     pub async fn notifications(&self, object_types: &[u32]) -> Result<NotificationStream, Refusal> {
         NotificationStream::open(self.client.clone(), object_types).await
     }

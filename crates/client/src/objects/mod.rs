@@ -1,8 +1,8 @@
-//! The cluster as objects: what a program holds on to, where [`Client`] takes names.
+//! Handles for cluster objects: the high-level alternative to passing names to [`Client`].
 //!
-//! An object here is a connection and the id of something in the cluster. It is found once by its name, and stays that one: when it is
-//! renamed, it still leads there; when it is deleted and another one gets its name, it leads nowhere. Objects are cheap to clone,
-//! and the connection ends with the last of them.
+//! A handle consists of a connection and an object id. The name is resolved only once, so a handle survives a rename
+//! and never refers to a later object with the same name. Handles are cheap to clone, and the connection closes when
+//! the last one is dropped.
 //!
 //! ```no_run
 //! # async fn program() -> Result<(), quorate_client::Refusal> {
@@ -38,7 +38,7 @@ use crate::{Client, Object, PropertyScope, Reply};
 use model::{Refusal, Value, Win32Code};
 use properties::{Property, PropertyType};
 
-/// What has properties: the cluster, a node, a group, a resource.
+/// Property access shared by the handles for the cluster, nodes, groups and resources.
 trait HasProperties: Sized {
     fn client(&self) -> &Client;
     fn object(&self) -> Object<'_>;
@@ -65,7 +65,7 @@ trait HasProperties: Sized {
     }
 }
 
-/// A newer service has given it another type.
+/// Returns the error for a value of an unexpected type, which a newer service may send.
 fn unreadable(name: &str) -> Refusal {
     Refusal::new(
         Win32Code::ERROR_INVALID_DATA,
@@ -73,16 +73,17 @@ fn unreadable(name: &str) -> Refusal {
     )
 }
 
-/// The methods for properties that every object has.
+/// Implements the public property methods for each handle type.
 macro_rules! property_methods {
     ($($object:ident)*) => {$(
         impl $object {
-            /// A common property, or its default.
+            /// Returns a common property, or its default if it is not set.
             pub async fn get<T: PropertyType>(&self, property: Property<$object, T>) -> Result<T, Refusal> {
                 self.typed(property).await
             }
 
-            /// Sets a common property. [`Reply::Stored`] says that it takes effect when the object is next brought online.
+            /// Sets a common property. [`Reply::Stored`] means that it takes effect the next time the object is brought
+            /// online.
             pub async fn set<T: PropertyType>(
                 &self,
                 property: Property<$object, T>,
@@ -91,17 +92,18 @@ macro_rules! property_methods {
                 self.set_typed(property, Some(value.into())).await
             }
 
-            /// Gives a common property its default again.
+            /// Resets a common property to its default.
             pub async fn reset<T: PropertyType>(&self, property: Property<$object, T>) -> Result<Reply, Refusal> {
                 self.set_typed(property, None).await
             }
 
-            /// A private property, or the default that the type of a resource has for it; else `None`.
+            /// Returns a private property. If it is not set, returns the resource type's default, or `None` if there is
+            /// none.
             pub async fn private(&self, name: &str) -> Result<Option<Value>, Refusal> {
                 self.value(PropertyScope::Private, name).await
             }
 
-            /// Sets a private property; `None` takes it away. As for [`Self::set`].
+            /// Sets a private property, or removes it if `value` is `None`. The reply is as for [`Self::set`].
             pub async fn set_private(&self, name: &str, value: Option<Value>) -> Result<Reply, Refusal> {
                 self.client().set_property(self.object(), PropertyScope::Private, name, value).await
             }

@@ -1,4 +1,4 @@
-//! A node as an object.
+//! Handle for a node.
 
 use super::HasProperties;
 use crate::{Client, NodeView, Object, Reply};
@@ -6,7 +6,7 @@ use model::flags::{DrainFlags, ResumeFailback};
 use model::{NodeState, Refusal};
 use std::time::Duration;
 
-/// A node of the cluster. When it is evicted, everything here is refused with ERROR_CLUSTER_NODE_NOT_FOUND.
+/// Handle for a node. Once the node is evicted, every request fails with ERROR_CLUSTER_NODE_NOT_FOUND.
 #[derive(Clone, Debug)]
 pub struct Node {
     client: Client,
@@ -28,7 +28,7 @@ impl Node {
         Node { client: client.clone(), id: view.id.to_string() }
     }
 
-    /// A number, from 1.
+    /// Returns the node's id, a decimal number starting at 1.
     pub fn id(&self) -> &str {
         &self.id
     }
@@ -45,28 +45,31 @@ impl Node {
         Ok(NodeState::from_name(&self.view().await?.state).unwrap_or(NodeState::Unknown))
     }
 
-    /// Waits until it is so, at most for `timeout` (ERROR_TIMEOUT).
+    /// Waits until the node is in the state `wanted`. Fails with ERROR_TIMEOUT after `timeout`.
     pub async fn wait_for(&self, wanted: NodeState, timeout: Duration) -> Result<(), Refusal> {
         let until = |view: &NodeView| view.state == wanted.name();
         self.client.wait_for_node(&self.id, until, timeout).await.map(drop)
     }
 
-    /// It keeps what it has and takes nothing new. Refused with ERROR_CLUSTER_NODE_DOWN when it is not up.
+    /// Pauses the node. It keeps its groups, but accepts no new ones. Fails with ERROR_CLUSTER_NODE_DOWN if it is not
+    /// up.
     pub async fn pause(&self) -> Result<(), Refusal> {
         self.client.pause_node(&self.id).await
     }
 
-    /// It is paused, and its groups are moved away, to `target` or where the cluster chooses. The drain goes on when this returns.
+    /// Pauses the node and moves its groups to `target`, or to nodes that the cluster chooses. Returns before the drain
+    /// has finished.
     pub async fn drain(&self, target: Option<&Node>) -> Result<Reply, Refusal> {
         self.client.drain_node(&self.id, target.map(Node::id), DrainFlags::default()).await
     }
 
-    /// Refused with ERROR_CLUSTER_NODE_NOT_PAUSED. `failback`: what comes back of the groups that were drained.
+    /// Resumes the node. `failback` controls whether the drained groups return to it. Fails with
+    /// ERROR_CLUSTER_NODE_NOT_PAUSED if it is not paused.
     pub async fn resume(&self, failback: ResumeFailback) -> Result<Reply, Refusal> {
         self.client.resume_node_with(&self.id, failback).await
     }
 
-    /// It is a node no longer. Refused with ERROR_CANT_EVICT_ACTIVE_NODE while it is up.
+    /// Removes the node from the cluster. Fails with ERROR_CANT_EVICT_ACTIVE_NODE while it is up.
     pub async fn evict(&self) -> Result<(), Refusal> {
         self.client.evict_node(&self.id).await.map(drop)
     }

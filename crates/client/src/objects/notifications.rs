@@ -6,10 +6,11 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 use tokio_stream::Stream;
 
-/// What happens in the cluster, in its order, from when this was made.
+/// The cluster's notifications in order, starting when the stream was opened.
 ///
-/// A stream for `StreamExt`, and [`NotificationStream::next`] for a loop. A refusal says that the connection was lost, or that the program
-/// was too slow, and ends the stream: what happened since is unknown, so states have to be asked for again, and a new stream made.
+/// Use it as a `Stream`, or call [`NotificationStream::next`] in a loop. A refusal ends the stream, and means that the
+/// connection was lost or the consumer fell behind. Notifications may then have been missed, so open a new stream and
+/// query the states again.
 pub struct NotificationStream {
     watch: Watch,
     ended: bool,
@@ -20,7 +21,7 @@ impl NotificationStream {
         Ok(NotificationStream { watch: client.watch(object_types).await?, ended: false })
     }
 
-    /// Waits for the next one. Safe to be cancelled.
+    /// Waits for the next notification. Cancel safe.
     pub async fn next(&mut self) -> Result<Notification, Refusal> {
         self.watch.next().await
     }

@@ -1,5 +1,5 @@
-//! Common properties by their types. Each constant is a row of the table that the cluster itself reads (`model::property`), which says
-//! ranges, units and defaults; `docs/properties.md` has all of them.
+//! Typed constants for the common properties. Each corresponds to a row of the cluster's own property tables
+//! (`model::property`), which define ranges, units and defaults. `docs/properties.md` lists them all.
 
 use super::{Cluster, Group, Node, Resource};
 use model::Value;
@@ -16,15 +16,15 @@ impl<O, T> Property<O, T> {
         Property { name, of: PhantomData }
     }
 
-    /// As administrators write it.
+    /// Returns the property's name, as used on the command line.
     pub fn name(&self) -> &'static str {
         self.name
     }
 }
 
-/// A type of a property's values. The default is what a property is without a value.
+/// A Rust type that can hold a property value. Its `Default` stands for a property that has no value.
 pub trait PropertyType: Default {
-    /// `None` for a value of another type.
+    /// Converts a stored value. Returns `None` if the value has another type.
     fn from_value(value: Value) -> Option<Self>;
     fn into_value(self) -> Value;
 }
@@ -70,7 +70,7 @@ macro_rules! properties {
 }
 
 properties! {
-    /// Of the cluster.
+    /// Common properties of the cluster.
     cluster of Cluster {
         ADD_EVICT_DELAY: u32 = "AddEvictDelay";
         ADMIN_ACCESS_POINT: u32 = "AdminAccessPoint";
@@ -143,7 +143,7 @@ properties! {
         WITNESS_DYNAMIC_WEIGHT: u32 = "WitnessDynamicWeight";
         WITNESS_RESTART_INTERVAL: u32 = "WitnessRestartInterval";
     }
-    /// Of a node.
+    /// Common properties of a node.
     node of Node {
         BUILD_NUMBER: u32 = "BuildNumber";
         CPU_OFFERED: u32 = "CpuOffered";
@@ -170,7 +170,7 @@ properties! {
         STATUS_INFORMATION: u32 = "StatusInformation";
         UNIQUE_ID: String = "UniqueID";
     }
-    /// Of a group.
+    /// Common properties of a group.
     group of Group {
         ANTI_AFFINITY_CLASS_NAMES: Vec<String> = "AntiAffinityClassNames";
         AUTO_FAILBACK_TYPE: u32 = "AutoFailbackType";
@@ -196,7 +196,7 @@ properties! {
         STATUS_INFORMATION: u64 = "StatusInformation";
         UPDATE_DOMAIN: u32 = "UpdateDomain";
     }
-    /// Of a resource.
+    /// Common properties of a resource.
     resource of Resource {
         CPU_NEEDED: u32 = "CpuNeeded";
         DEADLOCK_TIMEOUT: u32 = "DeadlockTimeout";

@@ -1,13 +1,14 @@
-//! A resource as an object.
+//! Handle for a resource.
 
 use super::{Group, HasProperties, Node};
 use crate::{Client, Object, Reply, ResourceView};
 use model::{Refusal, ResourceState};
 use std::time::Duration;
 
-/// A resource. When it is deleted, everything here is refused with ERROR_RESOURCE_NOT_FOUND.
+/// Handle for a resource. Once the resource is deleted, every request fails with ERROR_RESOURCE_NOT_FOUND.
 ///
-/// What is asked of a resource goes on when the call returns: [`Reply::Pending`]. [`Resource::wait_for`] waits.
+/// Operations may still be in progress when the call returns ([`Reply::Pending`]). Use [`Resource::wait_for`] to wait
+/// for the result.
 #[derive(Clone, Debug)]
 pub struct Resource {
     client: Client,
@@ -33,7 +34,7 @@ impl Resource {
         Resource { client: client.clone(), id }
     }
 
-    /// A GUID, 36 characters.
+    /// Returns the resource's id, a GUID of 36 characters.
     pub fn id(&self) -> &str {
         &self.id
     }
@@ -46,7 +47,7 @@ impl Resource {
         Ok(self.view().await?.name)
     }
 
-    /// Refused with ERROR_ALREADY_EXISTS or ERROR_INVALID_NAME.
+    /// Renames the resource. Fails with ERROR_ALREADY_EXISTS or ERROR_INVALID_NAME.
     pub async fn rename(&self, name: &str) -> Result<Reply, Refusal> {
         self.client.rename_resource(&self.id, name).await
     }
@@ -60,18 +61,18 @@ impl Resource {
         Ok(Group::new(&self.client, &self.client.group(&id).await?))
     }
 
-    /// Waits until it is so, at most for `timeout` (ERROR_TIMEOUT).
+    /// Waits until the resource is in the state `wanted`. Fails with ERROR_TIMEOUT after `timeout`.
     pub async fn wait_for(&self, wanted: ResourceState, timeout: Duration) -> Result<(), Refusal> {
         let until = |view: &ResourceView| view.state == wanted.name();
         self.client.wait_for_resource(&self.id, until, timeout).await.map(drop)
     }
 
-    /// With everything that it depends on.
+    /// Brings the resource online, together with everything that it depends on.
     pub async fn online(&self) -> Result<Reply, Refusal> {
         self.client.online_resource(&self.id).await
     }
 
-    /// With everything that depends on it.
+    /// Takes the resource offline, together with everything that depends on it.
     pub async fn offline(&self) -> Result<Reply, Refusal> {
         self.client.offline_resource(&self.id).await
     }
@@ -80,28 +81,28 @@ impl Resource {
         self.client.restart_resource(&self.id).await
     }
 
-    /// Declares it failed: recovery runs as if it had failed by itself.
+    /// Marks the resource as failed, which triggers the same recovery as a real failure.
     pub async fn fail(&self) -> Result<Reply, Refusal> {
         self.client.fail_resource(&self.id).await
     }
 
-    /// While maintenance is on, the health of the resource does not count.
+    /// Turns maintenance mode on or off. While it is on, the resource's health is ignored.
     pub async fn set_maintenance(&self, on: bool) -> Result<Reply, Refusal> {
         self.client.set_resource_maintenance(&self.id, on).await
     }
 
-    /// It comes online only when `provider` is. Refused with ERROR_CIRCULAR_DEPENDENCY, ERROR_DEPENDENCY_ALREADY_EXISTS, or
-    /// ERROR_INVALID_PARAMETER for a resource of another group.
+    /// Makes the resource come online only when `provider` is online. Fails with ERROR_CIRCULAR_DEPENDENCY,
+    /// ERROR_DEPENDENCY_ALREADY_EXISTS, or ERROR_INVALID_PARAMETER if `provider` is in another group.
     pub async fn depend_on(&self, provider: &Resource) -> Result<Reply, Refusal> {
         self.client.add_dependency(&self.id, &provider.id).await
     }
 
-    /// Refused with ERROR_DEPENDENCY_NOT_FOUND.
+    /// Removes the dependency on `provider`. Fails with ERROR_DEPENDENCY_NOT_FOUND if there is none.
     pub async fn no_longer_depend_on(&self, provider: &Resource) -> Result<Reply, Refusal> {
         self.client.remove_dependency(&self.id, &provider.id).await
     }
 
-    /// Replaces all dependencies: an AND of OR sets over `[name]` or `[id]`; empty for none.
+    /// Replaces all dependencies. `expression` is an AND of OR sets over `[name]` or `[id]`; an empty one clears them.
     pub async fn set_dependencies(&self, expression: &str) -> Result<Reply, Refusal> {
         self.client.set_dependencies(&self.id, expression).await
     }
@@ -114,12 +115,13 @@ impl Resource {
         self.client.remove_possible_owner(&self.id, node.id()).await
     }
 
-    /// Moves it, and all that it is bound to by dependencies, to another group.
+    /// Moves the resource and its whole dependency tree to another group.
     pub async fn change_group(&self, group: &Group) -> Result<Reply, Refusal> {
         self.client.change_resource_group(&self.id, group.id()).await
     }
 
-    /// Refused with ERROR_INVALID_STATE while it is not offline, and ERROR_DEPENDENT_RESOURCE_EXISTS.
+    /// Deletes the resource. Fails with ERROR_INVALID_STATE unless it is offline, and with
+    /// ERROR_DEPENDENT_RESOURCE_EXISTS if another resource depends on it.
     pub async fn delete(self) -> Result<(), Refusal> {
         self.client.delete_resource(&self.id).await.map(drop)
     }

@@ -1,4 +1,4 @@
-//! Lists of many objects with little of each: what an enumeration shows of them.
+//! Enumerations: lightweight listings of many objects, with only the requested fields.
 
 use crate::Client;
 use crate::query::unexpected;
@@ -8,35 +8,39 @@ use proto::client::query_reply::Result as Wire;
 use proto::client::query_request::Query;
 use proto::client::{self as wire, ItemView};
 
-/// Which objects, and what of them.
+/// Selects the objects and fields that [`Client::items`] returns.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ItemsQuery {
-    /// Nodes, resource types, resources, groups, networks, network interfaces, group sets. They are answered in this order.
+    /// Kinds of objects to list: nodes, resource types, resources, groups, networks, network interfaces, group sets.
+    /// Results come in this order.
     pub kinds: Vec<ObjectKind>,
-    /// Only the groups that this node owns, and its network interfaces; by name or id. Not with other kinds.
+    /// Restricts the list to the groups that this node (name or id) owns and to its network interfaces. Not valid with
+    /// other kinds.
     pub node: Option<String>,
-    /// State, owner and group, and whether it is a core group.
+    /// Include each object's state, owner and group, and whether it is a core group.
     pub facts: bool,
-    /// Common properties, by name. What objects of the kind do not have, or have as another sort, is left out. Only with one kind.
+    /// Names of common properties to include. Names that the kind lacks, or has as another sort of property, are
+    /// ignored. Valid only with a single kind.
     pub properties: Vec<String>,
     pub read_only_properties: Vec<String>,
 }
 
-/// Objects, all of one moment: each kind in the order of names, nodes in that of their numbers, resources by their groups first.
+/// A consistent list of objects. Each kind is sorted by name, except that nodes are sorted by id, and resources by
+/// group first.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Items {
-    /// The names of the values that each item has, and behind them `read_only_properties`.
+    /// Names of each item's values, in order. The values of `read_only_properties` follow these.
     pub properties: Vec<String>,
     pub read_only_properties: Vec<String>,
     pub items: Vec<ItemView>,
 }
 
 impl Client {
-    /// Lists objects. However many there are, all come from one state of the cluster: none is missing, and none is there twice, while others
-    /// are made, renamed and deleted.
+    /// Lists objects. However long the list is, it comes from a single state of the cluster, so concurrent changes
+    /// cause no gaps or duplicates.
     ///
-    /// Refused with ERROR_INVALID_PARAMETER for a question that does not go together, and with ERROR_CLUSTER_NODE_NOT_FOUND when there is no
-    /// such node.
+    /// Fails with ERROR_INVALID_PARAMETER if the options of the query conflict, and with ERROR_CLUSTER_NODE_NOT_FOUND
+    /// if the node does not exist.
     pub async fn items(&self, options: &ItemsQuery) -> Result<Items, Refusal> {
         let ItemsQuery { kinds, node, facts, properties, read_only_properties } = options.clone();
         let query = wire::ItemsQuery {

@@ -1,4 +1,4 @@
-//! Queries: what the cluster knows, as views.
+//! Read-only queries, which return views of the cluster's objects and events.
 
 pub(crate) mod items;
 pub(crate) mod states;
@@ -18,18 +18,18 @@ use proto::command::types::PropertyScope;
 use proto::command::{Command, command_to_wire, scope_to_wire, value_from_wire};
 use tonic::{Response, Status};
 
-/// Which events.
+/// Filter for [`Client::events`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct EventsQuery {
-    /// Only later ones.
+    /// Return only events with a higher sequence number.
     pub after_sequence: u64,
-    /// The newest so many; 0 for all that are kept.
+    /// Return only this many of the newest events; 0 for all that are retained.
     pub limit: u32,
-    /// Only those about this object: its kind, and its name or id.
+    /// Return only events about this object, given by kind and by name or id.
     pub subject: Option<(ObjectKind, String)>,
 }
 
-/// One value of a batch of reads, or the code for why it is not there.
+/// Result of one read in a batch: the value, or an error code.
 #[derive(Clone, PartialEq, Debug)]
 pub enum ReadResult {
     Value(Value),
@@ -48,7 +48,7 @@ impl ReadResult {
     }
 }
 
-/// A query whose answer is a list of views of one kind, all of one moment.
+/// Defines a method that returns a consistent list of all views of one kind.
 macro_rules! list {
     ($(#[$doc:meta])* $name:ident, $query:expr, $answer:ident.$field:ident -> $view:ty) => {
         $(#[$doc])*
@@ -66,7 +66,7 @@ macro_rules! list {
     };
 }
 
-/// A query for one object, by name or id.
+/// Defines a method that returns the view of one object, by name or id.
 macro_rules! one {
     ($(#[$doc:meta])* $name:ident, $query:ident, $answer:ident.$field:ident -> $view:ty) => {
         $(#[$doc])*
@@ -80,18 +80,18 @@ macro_rules! one {
 }
 
 impl Client {
-    /// What the service asked knows by itself; answered without quorum.
+    /// Returns the local status of the connected service. Works without quorum.
     pub async fn status(&self) -> Result<LocalStatus, Refusal> {
         self.call(|mut rpc| async move { rpc.status(StatusRequest {}).await }).await
     }
 
-    /// What would keep the cluster from its work, or from bearing the next loss: each check with its result. Answered without quorum, and
-    /// by a machine that is no node yet.
+    /// Runs the validation checks and returns the result of each. They look for anything that would keep the cluster
+    /// from working or from surviving the next failure. Works without quorum, and on a machine that is not yet a node.
     pub async fn validate(&self) -> Result<Vec<Finding>, Refusal> {
         self.findings(ValidateRequest::default()).await
     }
 
-    /// As [`Client::validate`], with what was found within the last minute: for frequent calls.
+    /// Like [`Client::validate`], but reuses results from the last minute. Intended for frequent calls.
     pub async fn validate_recently(&self) -> Result<Vec<Finding>, Refusal> {
         self.findings(ValidateRequest { recent: true, ..ValidateRequest::default() }).await
     }
@@ -111,12 +111,13 @@ impl Client {
     list!(nodes, Query::Nodes(Everything {}), Nodes.nodes -> NodeView);
     list!(groups, Query::Groups(Everything {}), Groups.groups -> GroupView);
     list!(resources, Query::Resources(Everything {}), Resources.resources -> ResourceView);
-    /// All resources of one group, by its name or id. Refused with ERROR_GROUP_NOT_FOUND when there is none.
+    /// Returns the resources of a group, given by name or id. Fails with ERROR_GROUP_NOT_FOUND if it does not exist.
     pub async fn resources_of(&self, group: &str) -> Result<Vec<ResourceView>, Refusal> {
         self.resource_views(Query::ResourcesOf(Named { name: group.into() })).await
     }
 
-    /// A resource, by its name or id, and all others of its group. Refused with ERROR_RESOURCE_NOT_FOUND when there is none.
+    /// Returns a resource, given by name or id, and all other resources of its group. Fails with
+    /// ERROR_RESOURCE_NOT_FOUND if it does not exist.
     pub async fn resources_beside(&self, resource: &str) -> Result<Vec<ResourceView>, Refusal> {
         self.resource_views(Query::ResourcesBeside(Named { name: resource.into() })).await
     }
@@ -146,39 +147,41 @@ impl Client {
     );
 
     one!(
-        /// Refused with ERROR_CLUSTER_NETWORK_NOT_FOUND when there is none.
+        /// Returns a network by name or id. Fails with ERROR_CLUSTER_NETWORK_NOT_FOUND if it does not exist.
         network, Network, Networks.networks -> NetworkView
     );
     one!(
-        /// Refused with ERROR_CLUSTER_NETINTERFACE_NOT_FOUND when there is none.
+        /// Returns a network interface by name or id. Fails with ERROR_CLUSTER_NETINTERFACE_NOT_FOUND if it does not
+        /// exist.
         network_interface, NetworkInterface, NetworkInterfaces.network_interfaces -> NetworkInterfaceView
     );
     one!(
-        /// By its name. Refused with ERROR_FILE_NOT_FOUND when there is none.
+        /// Returns an affinity rule by name. Fails with ERROR_FILE_NOT_FOUND if it does not exist.
         affinity_rule, AffinityRule, AffinityRules.affinity_rules -> AffinityRuleView
     );
     one!(
-        /// A node too, by its name. Refused with ERROR_FILE_NOT_FOUND when there is none.
+        /// Returns a fault domain, which may also be a node given by name. Fails with ERROR_FILE_NOT_FOUND if it does
+        /// not exist.
         fault_domain, FaultDomain, FaultDomains.fault_domains -> FaultDomainView
     );
     one!(
-        /// Refused with ERROR_CLUSTER_NODE_NOT_FOUND when there is none.
+        /// Returns a node by name or id. Fails with ERROR_CLUSTER_NODE_NOT_FOUND if it does not exist.
         node, Node, Nodes.nodes -> NodeView
     );
     one!(
-        /// Refused with ERROR_GROUP_NOT_FOUND when there is none.
+        /// Returns a group by name or id. Fails with ERROR_GROUP_NOT_FOUND if it does not exist.
         group, Group, Groups.groups -> GroupView
     );
     one!(
-        /// Refused with ERROR_RESOURCE_NOT_FOUND when there is none.
+        /// Returns a resource by name or id. Fails with ERROR_RESOURCE_NOT_FOUND if it does not exist.
         resource, Resource, Resources.resources -> ResourceView
     );
     one!(
-        /// Refused with ERROR_GROUPSET_NOT_FOUND when there is none.
+        /// Returns a group set by name or id. Fails with ERROR_GROUPSET_NOT_FOUND if it does not exist.
         group_set, GroupSet, GroupSets.group_sets -> GroupSetView
     );
     one!(
-        /// Refused with ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND when there is none.
+        /// Returns a resource type by name. Fails with ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND if it does not exist.
         resource_type, ResourceType, ResourceTypes.resource_types -> ResourceTypeView
     );
 
@@ -194,8 +197,8 @@ impl Client {
         }
     }
 
-    /// Whether the resource could be made dependent on the provider now, both by name or id; refused as adding the dependency would be
-    /// (87, 1059, 5003, 5006, 5007, 5019, 5929). Nothing changes.
+    /// Checks whether `resource` could be made to depend on `provider` (names or ids), without changing anything. Fails
+    /// as adding the dependency would (87, 1059, 5003, 5006, 5007, 5019, 5929).
     pub async fn can_depend(&self, resource: &str, provider: &str) -> Result<(), Refusal> {
         let query = wire::DependencyQuery { resource: resource.into(), provider: provider.into() };
         match self.query(Query::CanDepend(query)).await? {
@@ -204,7 +207,7 @@ impl Client {
         }
     }
 
-    /// What the command would be answered now, or how it would be refused. Nothing changes.
+    /// Returns the reply or refusal that `command` would get now, without executing it.
     pub async fn check(&self, command: &Command) -> Result<Reply, Refusal> {
         let query = wire::CheckQuery { command: Some(command_to_wire(command)) };
         match self.query(Query::Check(query)).await? {
@@ -213,13 +216,13 @@ impl Client {
         }
     }
 
-    /// Whether more than half of the votes would be present without the node, by name or id: when it is down, or when it is taken
-    /// out of the cluster. Refused with ERROR_CLUSTER_NODE_NOT_FOUND when there is none.
+    /// Returns whether a majority of the votes would remain if `node` (name or id) went down or, with `evicted`, were
+    /// removed from the cluster. Fails with ERROR_CLUSTER_NODE_NOT_FOUND if it does not exist.
     pub async fn quorum_without(&self, node: &str, evicted: bool) -> Result<bool, Refusal> {
         self.query_voter_loss(wire::VoterQuery { node: Some(node.into()), evicted }).await
     }
 
-    /// As [`Client::quorum_without`], without the witness.
+    /// Returns whether a majority of the votes would remain without the witness.
     pub async fn quorum_without_witness(&self) -> Result<bool, Refusal> {
         self.query_voter_loss(wire::VoterQuery { node: None, evicted: false }).await
     }
@@ -231,7 +234,7 @@ impl Client {
         }
     }
 
-    /// Oldest first.
+    /// Returns the events that match `query`, oldest first.
     pub async fn events(&self, query: &EventsQuery) -> Result<Vec<EventView>, Refusal> {
         let subject = query
             .subject
@@ -249,8 +252,8 @@ impl Client {
         self.unwrap_reply(reply)
     }
 
-    /// As [`Client::query`], for an answer that may be longer than a message. All pieces are of one moment: when the connection is lost
-    /// before the last one has come, all of it is asked for again.
+    /// Like [`Client::query`], for a result that may not fit in one message. All chunks come from the same state: if
+    /// the connection is lost before the last one, the whole query is retried.
     pub(crate) async fn query_in_pieces(&self, query: Query) -> Result<Vec<Wire>, Refusal> {
         let request = self.query_request(query);
         let replies = self
@@ -295,7 +298,7 @@ impl Client {
     }
 }
 
-/// The service answered something else than what was asked.
+/// Returns the error for a response that does not match the request.
 pub(crate) fn unexpected() -> Refusal {
     Refusal::new(Win32Code::ERROR_INVALID_DATA, "The service gave another answer than the one asked for")
         .next("quorate --version")

@@ -1,4 +1,5 @@
-//! The state of one object, for which programs ask most often.
+//! Queries for the state of one object. Programs call these most often, so there is a fast path that bypasses gRPC on
+//! the local socket.
 
 use crate::Client;
 use crate::connection::endpoint::Target;
@@ -16,15 +17,15 @@ use std::path::PathBuf;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-/// A local service answers within microseconds. One that is stopped, or so busy that it does not within this time, is asked over gRPC,
-/// which finds out.
+/// Timeout for the fast path. A local service responds within microseconds; if it is stopped or overloaded, the caller
+/// falls back to gRPC, which diagnoses that.
 const FAST_PATH_TIMEOUT: Duration = Duration::from_secs(2);
-/// As many threads can ask at once without connecting again.
+/// Maximum number of idle connections, and so of threads that can query concurrently without reconnecting.
 const IDLE_MAX: usize = 64;
 const READ_BYTES: usize = 1_024;
 
 impl Client {
-    /// The state of a node, group or resource, by name or id, and whose it is.
+    /// Returns the state and owner of a node, group or resource, given by name or id.
     pub async fn state(&self, kind: ObjectKind, name: &str) -> Result<StateView, Refusal> {
         match self.query(Query::State(state_query(kind, name))).await? {
             Wire::State(view) => Ok(view),
@@ -32,10 +33,12 @@ impl Client {
         }
     }
 
-    /// The same from what the service has applied, which costs no question to other nodes.
+    /// Like [`Client::state`], but reads the state that the connected service has applied, without contacting other
+    /// nodes.
     ///
-    /// Nothing, when there is no such answer: it would be older than something that this client or a clone of it was told before,
-    /// or the node holds no lease and may be cut off, or the service does not answer. [`Client::state`] has one.
+    /// Returns `None` if that state is older than something this client or a clone has already seen, if the node holds
+    /// no lease and may be partitioned, or if the service does not respond. Fall back to [`Client::state`] in that
+    /// case.
     pub async fn applied_state(&self, kind: ObjectKind, name: &str) -> Option<Result<StateView, Refusal>> {
         let seen = self.seen_index();
         let query = Query::State(state_query(kind, name));
@@ -43,15 +46,15 @@ impl Client {
         self.accept_if_fresh(reply, seen)
     }
 
-    /// [`Client::applied_state`] for a thread that may be blocked, for a few microseconds when the service is well. Only of a service
-    /// of this machine.
+    /// Blocking version of [`Client::applied_state`], which takes a few microseconds with a healthy service. Returns
+    /// `None` unless the service is on this machine.
     pub fn applied_state_blocking(&self, kind: ObjectKind, name: &str) -> Option<Result<StateView, Refusal>> {
         let seen = self.seen_index();
         let reply = self.state_pool().query(&state_query(kind, name))?;
         self.accept_if_fresh(reply, seen)
     }
 
-    /// Whether the service that is connected is on this machine.
+    /// Returns whether the client is connected through a Unix socket on this machine.
     pub fn is_on_this_machine(&self) -> bool {
         self.state_pool().lock().socket.is_some()
     }
@@ -73,26 +76,27 @@ fn state_query(kind: ObjectKind, name: &str) -> StateQuery {
     StateQuery { kind: object_kind_to_wire(kind) as i32, name: name.into() }
 }
 
-/// Connections on which states are asked for, to the service that the client is connected with. Each is one thread's while it asks.
+/// Pool of blocking connections for state queries to the connected service. A thread has exclusive use of a connection
+/// during a query.
 #[derive(Default)]
 pub(crate) struct StatePool(Mutex<PoolInner>);
 
 #[derive(Default)]
 struct PoolInner {
-    /// No socket of this machine when there is none.
+    /// Socket of the connected service. `None` if the client is not connected to a local one.
     socket: Option<PathBuf>,
     idle: Vec<UnixStream>,
-    /// Counts the services, so that a connection to an old one is not kept.
+    /// Incremented whenever the service changes, so that connections to the previous one are not reused.
     generation: u64,
 }
 
 impl StatePool {
-    /// No call can leave it half changed.
+    /// Locks the pool. Poisoning is ignored, because no operation leaves it inconsistent.
     fn lock(&self) -> MutexGuard<'_, PoolInner> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The client is connected with this service.
+    /// Points the pool at the service that the client has connected to.
     pub(crate) fn set_target(&self, target: &Target) {
         let socket = match target {
             Target::Unix(path) => Some(path.clone()),
@@ -102,13 +106,13 @@ impl StatePool {
         *pool = PoolInner { socket, idle: Vec::new(), generation: pool.generation + 1 };
     }
 
-    /// The client is connected with none.
+    /// Empties the pool when the client disconnects.
     pub(crate) fn close(&self) {
         let mut pool = self.lock();
         *pool = PoolInner { generation: pool.generation + 1, ..PoolInner::default() };
     }
 
-    /// Nothing when there is no service on this machine, or it does not answer.
+    /// Sends a state query. Returns `None` if the service is not local or does not respond.
     fn query(&self, query: &StateQuery) -> Option<QueryReply> {
         let (idle, generation, socket) = {
             let mut pool = self.lock();
@@ -141,7 +145,7 @@ fn connect(socket: PathBuf) -> IoResult<UnixStream> {
     Ok(stream)
 }
 
-/// Sends `bytes`, and reads the answer into them.
+/// Sends `bytes`, then reuses the buffer to read the response.
 fn exchange(stream: &mut UnixStream, bytes: &mut Vec<u8>) -> IoResult<QueryReply> {
     send_all(&*stream, bytes)?;
     bytes.clear();
@@ -167,7 +171,8 @@ mod tests {
     use std::io::Write;
     use std::os::unix::net::UnixListener;
 
-    /// Answers with its number, and ends each connection after as many answers.
+    /// Starts a fake service that reports `number` as the state, and closes each connection after `responses`
+    /// responses.
     fn service(dir: &std::path::Path, number: i32, responses: usize) -> Target {
         let path = dir.join(format!("{number}.sock"));
         let listener = UnixListener::bind(&path).expect("the folder is new");
@@ -210,7 +215,7 @@ mod tests {
         let first = Some((1, "Web".to_owned()));
         assert_eq!([query_state(&pool), query_state(&pool)], [first.clone(), first.clone()]);
         assert_eq!(pool.lock().idle.len(), 1);
-        // It has ended, and is not tried twice.
+        // The connection was closed, and the query is not retried.
         assert_eq!(query_state(&pool), None);
         assert_eq!(query_state(&pool), first);
         pool.set_target(&service(dir.path(), 2, 9));

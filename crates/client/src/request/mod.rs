@@ -1,4 +1,5 @@
-//! Requests that change something: a fresh id for each, kept while it is asked again.
+//! Executes commands. Each gets a fresh request id that is reused for retries, so that the cluster executes it at most
+//! once.
 
 pub(crate) mod outcome;
 pub(crate) mod plan;
@@ -15,13 +16,14 @@ use proto::command::{Command, command_to_wire, reason_to_wire, request_id_to_wir
 use std::time::{Instant, SystemTime};
 
 impl Client {
-    /// Has a command done. [`Reply::Pending`] says that it was accepted and goes on, ERROR_TIMEOUT that it is not known whether it was done;
-    /// every other refusal, that it was not.
+    /// Executes a command. [`Reply::Pending`] means that it was accepted and is still in progress. ERROR_TIMEOUT means
+    /// that the outcome is unknown; any other refusal means that the command was not executed.
     pub async fn execute(&self, command: &Command) -> Result<Reply, Refusal> {
         self.execute_as(new_request_id(), command).await
     }
 
-    /// Has a command done under an id of the caller's: asked again with the same id within three minutes, it is answered and not done again.
+    /// Executes a command under a request id chosen by the caller. If the same id is sent again within three minutes,
+    /// the cluster replies without executing the command again.
     pub async fn execute_as(&self, request: RequestId, command: &Command) -> Result<Reply, Refusal> {
         if self.is_planning() {
             return self.suppose(Supposed::Command(command_to_wire(command))).await;
@@ -35,7 +37,7 @@ impl Client {
             only_at_event: self.take_only_at_event(),
         };
         if !proto::fits(&request) {
-            // The same code as for a registry value that is too large (docs/divergences.md).
+            // The same code as for an oversized registry value (docs/divergences.md).
             let message = format!("The command is larger than {} bytes", proto::MESSAGE_BYTES_MAX);
             return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message));
         }
@@ -48,16 +50,16 @@ impl Client {
         decode_reply(reply)
     }
 
-    /// For commands that can only be done or refused.
+    /// Executes a command that either completes or is refused, and discards the reply.
     pub(crate) async fn execute_done(&self, command: Command) -> Result<(), Refusal> {
         self.execute(&command).await.map(|_| ())
     }
 }
 
-/// When a request was first made. The cluster does not do one that is asked again after it was forgotten.
+/// Time at which a request was first sent. The cluster refuses a retry that is too old for it to detect as a duplicate.
 pub(crate) struct FirstSent {
     monotonic: Instant,
-    /// Goes on while this machine sleeps.
+    /// Keeps advancing while this machine is suspended.
     wall: SystemTime,
 }
 
@@ -76,7 +78,7 @@ pub(crate) fn decode_reply(reply: ExecuteReply) -> Result<Reply, Refusal> {
     answer_from_wire(reply).map_err(|error| decode_failed(&error))?
 }
 
-/// An answer that this client cannot read.
+/// Returns the error for a response that this client cannot decode.
 pub(crate) fn decode_failed(error: &DecodeError) -> Refusal {
     let message = format!("The service's answer was not understood ({error})");
     Refusal::new(Win32Code::ERROR_INVALID_DATA, message).next("quorate --version")
@@ -86,7 +88,7 @@ pub(crate) fn new_request_id() -> RequestId {
     RequestId(u128::from_be_bytes(new_guid().0))
 }
 
-/// A random GUID (RFC 9562, version 4).
+/// Returns a random GUID (RFC 9562, version 4).
 pub(crate) fn new_guid() -> Guid {
     Guid(uuid::Uuid::new_v4().into_bytes())
 }

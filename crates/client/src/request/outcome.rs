@@ -1,7 +1,7 @@
-//! The outcome of a change: it is done, refused and certainly not done, or unknown.
+//! Determines the outcome of a change: executed, refused and certainly not executed, or unknown.
 //!
-//! The third is ERROR_TIMEOUT (1460), of a change: the leader or the connection was lost after the change may have begun, and the
-//! time was over before there was an answer.
+//! An unknown outcome is reported as ERROR_TIMEOUT (1460). It occurs when the leader or the connection is lost after
+//! the change may have been delivered, and the request times out before a conclusive response arrives.
 
 use crate::Client;
 use crate::connection::{CallError, CallKind};
@@ -19,7 +19,8 @@ use std::sync::atomic::Ordering;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
-/// What a service answers that has not passed the change on. It says so of this try, and not of one before it.
+/// Codes with which a service refuses a change without forwarding it. They apply only to that attempt: an earlier one
+/// may have been executed.
 const NOT_FORWARDED_CODES: [Win32Code; 4] = [
     Win32Code::ERROR_CLUSTER_NO_QUORUM,
     Win32Code::ERROR_CLUSTER_NODE_SHUTTING_DOWN,
@@ -27,9 +28,9 @@ const NOT_FORWARDED_CODES: [Win32Code; 4] = [
     Win32Code::ERROR_ACCESS_DENIED,
 ];
 
-/// The answer to a change.
+/// A response to a change request.
 pub(crate) trait Changed {
-    /// The code with which it was refused.
+    /// Returns the error code if the change was refused.
     fn refused(&self) -> Option<Win32Code>;
 }
 
@@ -54,8 +55,8 @@ changed! {
 }
 
 impl Client {
-    /// Asks for a change until it is certain what became of it. `call` may be made several times, and has to be known again by the
-    /// cluster. `look` is the command that shows whether it was done.
+    /// Retries a change until its outcome is certain. The cluster must be able to recognize a repeated `call` as a
+    /// duplicate. `verify_command` is suggested to the user if the outcome remains unknown.
     pub(crate) async fn change<T: Changed, F>(
         &self,
         verify_command: &str,
@@ -87,7 +88,7 @@ impl Client {
                 );
                 Err(Refusal::new(Win32Code::ERROR_TIMEOUT, message).next(verify_command))
             }
-            // No service was asked.
+            // The request never reached a service.
             Err(CallError { cause, .. }) if cause.code == Win32Code::ERROR_TIMEOUT => {
                 Err(self.unavailable("no answer"))
             }
@@ -95,20 +96,21 @@ impl Client {
         }
     }
 
-    /// This client with a memory of its own for [`Client::in_view_of_changes`].
+    /// Returns this client with a fresh record of changes, so that [`Client::may_have_changed`] and
+    /// [`Client::in_view_of_changes`] consider only later requests.
     #[must_use]
     pub fn for_one_change(mut self) -> Client {
         self.changed = Arc::default();
         self
     }
 
-    /// Whether something that was asked for through this client or a clone was done, or may have been.
+    /// Returns whether any change requested through this client or a clone was executed, or may have been.
     pub fn may_have_changed(&self) -> bool {
         self.changed.load(Ordering::Relaxed)
     }
 
-    /// What a refusal means after everything that was asked for through this client. That the cluster cannot be asked any more does not
-    /// mean that nothing was done: after a change it is ERROR_TIMEOUT.
+    /// Adjusts a refusal for an operation that consists of several requests. Losing the cluster after an earlier change
+    /// does not mean that nothing was done, so such a refusal becomes ERROR_TIMEOUT (outcome unknown).
     #[must_use]
     pub fn in_view_of_changes(&self, refusal: Refusal) -> Refusal {
         let is_unreachable = NOT_FORWARDED_CODES[..3].contains(&refusal.code);
@@ -120,7 +122,7 @@ impl Client {
     }
 }
 
-/// The command that shows whether another one was done.
+/// Returns the command line with which a user can check whether `command` was executed.
 pub(crate) fn verify_command(command: &Command) -> String {
     let show = |subcommand: &str, name: &str| format!("quorate {subcommand} {}", shell_word(name));
     match command {
@@ -153,7 +155,7 @@ pub(crate) fn verify_command(command: &Command) -> String {
             | ResourceCommand::Fail { resource }
             | ResourceCommand::SetMaintenance { resource, .. },
         ) => show("resource show", resource),
-        // As `quorate db set` does it.
+        // This is the form that `quorate db set` sends.
         Command::Registry(RegistryCommand::Batch { root, steps }) => match steps.first() {
             Some(BatchStep::CreateKey { path }) if root.is_empty() => show("db get", path),
             _ => show("db get", root),

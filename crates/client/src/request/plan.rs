@@ -1,5 +1,5 @@
-//! Asking before something is done: why things are as they are, what a change would bring about, and changes that are made only as they were
-//! planned.
+//! Dry runs and explanations: why an object is in its state, what a change would do, and executing a change only if its
+//! plan is still valid.
 
 use crate::Client;
 use crate::query::unexpected;
@@ -12,31 +12,33 @@ use proto::client::supposition::Supposed;
 use proto::client::{Everything, ExplainQuery, ExplanationView, LossView, LostNodes, PlanView, Supposition};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// What a client and its clones have planned.
+/// Dry-run state, shared by a client and its clones.
 #[derive(Clone, Default)]
 pub(crate) struct Planning {
-    /// What was asked for so far; `None` for a client that does what it is asked for.
+    /// The hypothetical changes so far. `None` if the client executes its commands.
     supposed: Option<Arc<Mutex<Vec<Supposition>>>>,
-    /// The next change is made only at this event.
+    /// Precondition for the next change: the expected sequence number of the cluster's next event.
     only_at_event: Arc<Mutex<Option<u64>>>,
 }
 
 impl Client {
-    /// This client as one that changes nothing. What it is asked to change it remembers, and answers as the cluster would; every query is
-    /// answered as if all of that had been done and had come to rest. [`Client::plan`] tells what would come of it.
+    /// Returns this client in dry-run mode. Changes are recorded instead of executed, and get the reply that the
+    /// cluster would give. Queries see the state after all recorded changes have settled. [`Client::plan`] returns
+    /// their combined effect.
     #[must_use]
     pub fn planning(mut self) -> Client {
         self.planning = Planning { supposed: Some(Arc::default()), ..Planning::default() };
         self
     }
 
-    /// Has the next change made only if nothing has happened since the plan that named this event ([`PlanView::next_event`]); else it is
-    /// refused with ERROR_REVISION_MISMATCH. From functional level 2 on.
+    /// Makes the next change conditional on nothing having happened since the plan that returned `next_event`
+    /// ([`PlanView::next_event`]). Otherwise the change fails with ERROR_REVISION_MISMATCH. Requires functional
+    /// level 2.
     pub fn only_at_event(&self, next_event: u64) {
         *self.planning.only_at_event.lock().unwrap_or_else(PoisonError::into_inner) = Some(next_event);
     }
 
-    /// What everything that was asked of a client that plans would bring about.
+    /// Returns the effect of all changes recorded in dry-run mode.
     pub async fn plan(&self) -> Result<PlanView, Refusal> {
         match self.query(Query::Plan(Everything {})).await? {
             Wire::Plan(plan) => Ok(plan),
@@ -44,17 +46,17 @@ impl Client {
         }
     }
 
-    /// Supposes, in a client that plans, that the machines of these nodes fail in the same moment.
+    /// In dry-run mode, simulates the simultaneous failure of these nodes.
     pub async fn suppose_loss(&self, nodes: &[String]) -> Result<(), Refusal> {
         self.suppose(Supposed::Loss(LostNodes { nodes: nodes.to_vec() })).await.map(drop)
     }
 
-    /// Supposes, in a client that plans, that the service of the node is stopped in order.
+    /// In dry-run mode, simulates a graceful stop of the node's service.
     pub async fn suppose_stop(&self, node: &str) -> Result<(), Refusal> {
         self.suppose(Supposed::Stop(node.into())).await.map(drop)
     }
 
-    /// What the loss of each one node would stop.
+    /// Returns, for each node, what would stop running if only that node were lost.
     pub async fn losses(&self) -> Result<Vec<LossView>, Refusal> {
         match self.query(Query::Losses(Everything {})).await? {
             Wire::Losses(list) => Ok(list.losses),
@@ -62,8 +64,11 @@ impl Client {
         }
     }
 
-    /// Why an object is as it is, or, with a time in milliseconds since 1970 UTC, what the events know of that moment. Without a kind the name
-    /// is that of a group, resource, node or network, the first that there is; an empty one is that of the cluster.
+    /// Explains an object's current state or, with `at_ms` (Unix time in milliseconds), what the events record about
+    /// that moment.
+    ///
+    /// Without `kind`, `name` is looked up as a group, resource, node or network, in that order. An empty name denotes
+    /// the cluster.
     pub async fn explain(
         &self,
         kind: Option<ObjectKind>,
@@ -81,7 +86,7 @@ impl Client {
         self.planning.supposed.is_some()
     }
 
-    /// What queries have to suppose.
+    /// Returns the hypothetical changes that queries must assume.
     pub(crate) fn supposed(&self) -> Vec<Supposition> {
         let supposed = self.planning.supposed.as_ref();
         supposed.map(|all| all.lock().unwrap_or_else(PoisonError::into_inner).clone()).unwrap_or_default()
@@ -91,7 +96,8 @@ impl Client {
         self.planning.only_at_event.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
 
-    /// Answers as the cluster would. What it would refuse is not remembered.
+    /// Records a hypothetical change and returns the reply that the cluster would give. A refused change is not
+    /// recorded.
     pub(crate) async fn suppose(&self, supposed: Supposed) -> Result<Reply, Refusal> {
         let Some(all) = &self.planning.supposed else { return Err(cannot_be_planned()) };
         all.lock().unwrap_or_else(PoisonError::into_inner).push(Supposition { supposed: Some(supposed) });
@@ -103,7 +109,7 @@ impl Client {
     }
 }
 
-/// Of a change that is more than one of what the cluster keeps.
+/// Returns the error for an operation that has effects outside the replicated state, and so has no dry run.
 pub(crate) fn cannot_be_planned() -> Refusal {
     Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, "This cannot be planned, and nothing was changed")
         .next("quorate plan --help")

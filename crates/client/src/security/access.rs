@@ -1,4 +1,4 @@
-//! Who may read and who may change the cluster.
+//! The cluster's access list (ACL), and the mapping between account names and SIDs.
 
 use crate::Client;
 use crate::query::unexpected;
@@ -10,21 +10,23 @@ use model::{Refusal, Value, Win32Code};
 use nix::unistd::{Gid, Group, Uid, User};
 use proto::command::types::BatchStep;
 
-/// Attempts, when others change the list in between.
+/// Maximum number of attempts when other clients modify the access list concurrently.
 const ATTEMPTS_MAX: usize = 16;
-/// The key in which properties of the cluster are.
+/// Path of the root key, which holds the cluster's properties.
 const ROOT: &str = "";
 
 impl Client {
-    /// `None`: there is no list, and only root and the service's own user may do anything.
+    /// Returns the cluster's access list. `None` means that there is no list, so only root and the service's own user
+    /// have access.
     pub async fn access_list(&self) -> Result<Option<AccessList>, Refusal> {
         let property = self.access_property().await?;
         Ok(property.and_then(|bytes| AccessList::of_property(&bytes)))
     }
 
-    /// Adds an entry for an account, or deletes all of them. Refused with ERROR_NONE_MAPPED for a SID that no account of Linux has.
+    /// Adds an access list entry for an account, or removes all of its entries. Fails with ERROR_NONE_MAPPED if the SID
+    /// does not denote a Linux account.
     ///
-    /// Who may change the cluster may have any program run as root on every node.
+    /// An account that may change the cluster can run any program as root on every node.
     pub async fn set_account_access(&self, account: &Sid, change: Change) -> Result<(), Refusal> {
         if account.account().is_none() {
             return Err(unknown(&account.to_string()));
@@ -33,7 +35,7 @@ impl Client {
         self.change_access(account, change, &extra_steps).await
     }
 
-    /// With steps that are done together with it.
+    /// Updates the access list and executes `extra_steps` in the same batch. Retries on concurrent modification.
     pub(crate) async fn change_access(
         &self,
         account: &Sid,
@@ -82,10 +84,10 @@ impl Client {
     }
 }
 
-/// The account of this name: a SID, a user, a group, `@` and the name of a group, or `Everyone`. Users and groups are looked up on
-/// this machine (NSS); their number is what counts, on every node.
+/// Resolves an account name to a SID. Accepts a SID, a user, a group, `@` followed by a group, or `Everyone`. Users and
+/// groups are looked up on this machine (NSS); the resulting numeric id applies on every node.
 ///
-/// Refused with ERROR_INVALID_PARAMETER for no name, and with ERROR_NONE_MAPPED for an unknown one.
+/// Fails with ERROR_INVALID_PARAMETER if the name is empty, and with ERROR_NONE_MAPPED if it is unknown.
 pub fn account_sid(name: &str) -> Result<Sid, Refusal> {
     if name.is_empty() || name.contains('\0') {
         let refusal = Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, "An account needs a name");
@@ -94,7 +96,7 @@ pub fn account_sid(name: &str) -> Result<Sid, Refusal> {
     if let Ok(sid) = name.parse::<Sid>() {
         return if sid.account().is_some() { Ok(sid) } else { Err(unknown(name)) };
     }
-    // What cannot be looked up is not known here.
+    // A failed lookup counts as an unknown name.
     let group = |name: &str| Group::from_name(name).ok().flatten().map(|group| Account::Group(group.gid.as_raw()));
     let account = match name.strip_prefix('@') {
         Some(name) => group(name),
@@ -107,7 +109,7 @@ pub fn account_sid(name: &str) -> Result<Sid, Refusal> {
     account.map(Account::sid).ok_or_else(|| unknown(name))
 }
 
-/// As [`account_sid`] takes it: the name that this machine has for the account, or the SID where it has none.
+/// Returns the account's name on this machine, or the SID as text if it has none. The inverse of [`account_sid`].
 pub fn account_name(sid: &Sid) -> String {
     let name = match sid.account() {
         Some(Account::User(uid)) => User::from_uid(Uid::from_raw(uid)).ok().flatten().map(|user| user.name),

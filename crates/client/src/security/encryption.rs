@@ -1,4 +1,4 @@
-//! Encrypting for resources: their containers, and what the service does with them.
+//! Encryption of resource secrets: key containers, encrypt and decrypt requests, and key rotation.
 
 use crate::Client;
 use crate::connection::rpc;
@@ -10,11 +10,11 @@ use proto::client::rotate_key_reply::Reply as WireRotated;
 use proto::client::{CryptReply, CryptRequest, RotateKeyRequest, RotatedKey};
 use proto::command::types::BatchStep;
 
-/// Where a resource's containers are, below its key.
+/// Subkey of a resource that holds its key containers.
 const CONTAINERS: &str = "Cryptography";
 const SALT_BYTES: usize = 32;
 
-/// A container of keys, which belongs to a resource and goes with it.
+/// A key container. It belongs to a resource and is deleted with it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CryptContainer {
     /// Id of the resource.
@@ -23,10 +23,11 @@ pub struct CryptContainer {
 }
 
 impl Client {
-    /// The container of that name of a resource, which is named by its name or id. What provider and type were asked for is recorded;
-    /// the cluster's own cipher serves them all.
+    /// Opens, or with `create` creates, a key container of a resource given by name or id. `provider` and
+    /// `provider_type` are only recorded: all containers use the cluster's own cipher.
     ///
-    /// Refused with ERROR_RESOURCE_NOT_FOUND, and with ERROR_FILE_NOT_FOUND when there is no such container and none is to be made.
+    /// Fails with ERROR_RESOURCE_NOT_FOUND if the resource does not exist, and with ERROR_FILE_NOT_FOUND if the
+    /// container does not exist and `create` is false.
     pub async fn crypt_container(
         &self,
         resource: &str,
@@ -57,7 +58,7 @@ impl Client {
                     set("Type", Value::Dword(provider_type)),
                 ];
                 match self.batch(&root, steps).await {
-                    // Another client was faster.
+                    // Another client created it first.
                     Err(refusal) if refusal.code == Win32Code::ERROR_CLUSTER_DATABASE_UPDATE_CONDITION_FAILED => {}
                     done => done?,
                 }
@@ -67,10 +68,11 @@ impl Client {
         Ok(CryptContainer { resource, name: name.into() })
     }
 
-    /// What only this container opens, on any node. Only over the socket of a service: the data would go over the network in the clear.
+    /// Encrypts `data` so that only this container can decrypt it, on any node. Requires a connection over the
+    /// service's socket or with a token, so that the plaintext never crosses the network unencrypted.
     pub async fn encrypt(&self, container: &CryptContainer, data: &[u8]) -> Result<Vec<u8>, Refusal> {
         if self.is_planning() {
-            // The container only has to be there; it is never opened.
+            // In a dry run the result is never decrypted, so a placeholder suffices.
             return Ok(vec![0; data.len()]);
         }
         let request = crypt_request(container, data)?;
@@ -83,7 +85,7 @@ impl Client {
         crypt_result(reply)
     }
 
-    /// Refused with ERROR_INVALID_DATA for what was changed, or encrypted for another container.
+    /// Decrypts `data`. Fails with ERROR_INVALID_DATA if it was modified or was encrypted for another container.
     pub async fn decrypt(&self, container: &CryptContainer, data: &[u8]) -> Result<Vec<u8>, Refusal> {
         let request = crypt_request(container, data)?;
         let reply = self
@@ -95,7 +97,8 @@ impl Client {
         crypt_result(reply)
     }
 
-    /// Has the cluster encrypt with a new generation of its key. What was encrypted before opens still.
+    /// Switches the cluster to a new generation of its encryption key. Previously encrypted data can still be
+    /// decrypted.
     pub async fn rotate_key(&self) -> Result<RotatedKey, Refusal> {
         let rotate = |channel| async move { rpc(channel).rotate_key(RotateKeyRequest {}).await };
         let reply = self.change("quorate events", rotate).await?;
@@ -110,7 +113,7 @@ impl Client {
 fn crypt_request(container: &CryptContainer, data: &[u8]) -> Result<CryptRequest, Refusal> {
     let CryptContainer { resource, name } = container.clone();
     let request = CryptRequest { resource, container: name, data: data.to_vec().into() };
-    // The answer is a little longer than the question.
+    // The response is slightly larger than the request.
     if !proto::fits(&request) || data.len() + 1024 > proto::MESSAGE_BYTES_MAX {
         let message = format!("More than {} bytes are not encrypted at once", proto::MESSAGE_BYTES_MAX - 1024);
         return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message));

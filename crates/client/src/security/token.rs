@@ -1,4 +1,5 @@
-//! People and programs on other machines. Each has a token, an Ed25519 key; the cluster knows the public half, by a name.
+//! Access tokens for users and programs on other machines. A token is an Ed25519 private key; the cluster stores the
+//! public key under a name.
 
 use crate::Client;
 use crate::connection::cluster_file::{Token, write};
@@ -13,33 +14,34 @@ use std::time::Duration;
 use tls::Credentials;
 use tokio::time::{Instant, sleep};
 
-/// The key of the cluster database in which each has a value: the public half, under the name.
+/// Database key that maps the name of each token to its public key.
 pub(crate) const CLIENTS: &str = "Clients";
-/// Where the state has the keys of the nodes' certificates.
+/// Database key that holds the public keys of the nodes' certificates.
 const SIGNING: &str = "Cryptography\\Signing";
-/// Before the name, where an account is named.
+/// Prefix that marks an account name as the name of a token.
 const PREFIX: &str = "key:";
-/// The bit of a network's Role that lets clients speak there.
+/// Bit in a network's Role property that allows client traffic.
 const ROLE_CLIENT_ACCESS: u32 = 2;
 const KEYS_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Gives a user on another machine access to the cluster.
+/// Credentials that give a user on another machine access to the cluster.
 #[derive(Clone, Debug)]
 pub struct AccessToken {
-    /// As the access list and events name who has it.
+    /// Name of the token's account, as shown in the access list and in events.
     pub account: String,
     pub sid: Sid,
-    /// To be kept there as the file of the cluster. It gives access to the cluster.
+    /// Contents of the cluster file to save on the other machine. Treat it as a secret: it grants access to the
+    /// cluster.
     pub file: String,
 }
 
 impl Client {
-    /// Makes a token for a user on another machine, and grants it these rights. It cannot be shown again. A user with a `certificate` (PEM, Ed25519) is
-    /// known by its key, and needs no token.
+    /// Creates a token with the given rights for a user on another machine. The token cannot be retrieved again. With a
+    /// `certificate` (PEM, Ed25519), the user is identified by its key and no secret is generated.
     ///
-    /// Refused with ERROR_INVALID_DATA for a certificate of another kind, with ERROR_ALREADY_EXISTS for a name that has one, and with ERROR_CLUSTER_UPGRADE_INCOMPLETE while the nodes speak
-    /// in the clear.
+    /// Fails with ERROR_INVALID_DATA for any other kind of certificate, with ERROR_ALREADY_EXISTS if the name is taken,
+    /// and with ERROR_CLUSTER_UPGRADE_INCOMPLETE while the nodes still communicate without encryption.
     pub async fn create_access_token(
         &self,
         name: &str,
@@ -72,7 +74,7 @@ impl Client {
         Ok(AccessToken { account: format!("{PREFIX}{name}"), sid, file: write(&heading, token, &nodes) })
     }
 
-    /// As [`crate::account_sid`], and `key:NAME` for the owner of a token.
+    /// Like [`crate::account_sid`], but also resolves `key:NAME` to the account of a token.
     pub async fn account(&self, name: &str) -> Result<Sid, Refusal> {
         let Some(token) = name.strip_prefix(PREFIX) else { return crate::account_sid(name) };
         let tokens = self.tokens().await?;
@@ -83,18 +85,18 @@ impl Client {
         })
     }
 
-    /// As [`crate::account_name`], for several at once, also of those who have tokens.
+    /// Returns a resolver that works like [`crate::account_name`], but also knows the names of tokens.
     pub async fn account_names(&self) -> Result<AccountNames, Refusal> {
         Ok(AccountNames(self.tokens().await?))
     }
 
-    /// The names of those who have tokens.
+    /// Returns the name of each token by SID.
     async fn tokens(&self) -> Result<BTreeMap<Sid, String>, Refusal> {
         let named = self.public_keys(CLIENTS).await?;
         Ok(named.into_iter().map(|(name, key)| (Account::of_key(&key).sid(), name)).collect())
     }
 
-    /// What takes the name away with the last entry about the account.
+    /// Returns the steps that delete the account's token, to run when its last access list entry is removed.
     pub(crate) async fn delete_token_steps(&self, sid: &Sid) -> Result<Vec<BatchStep>, Refusal> {
         let name = self.tokens().await?.remove(sid);
         let steps = name.map(|name| [BatchStep::CreateKey { path: CLIENTS.into() }, BatchStep::DeleteValue { name }]);
@@ -113,7 +115,7 @@ impl Client {
         Ok(key.values.into_iter().filter_map(read).collect())
     }
 
-    /// Where clients reach each node, and the key by which they know it.
+    /// Returns the addresses at which clients reach the nodes, each with the node's public key.
     async fn nodes_for_clients(&self) -> Result<Vec<(String, PublicKey)>, Refusal> {
         let keys = self.node_keys().await?;
         let networks = self.networks().await?;
@@ -135,7 +137,8 @@ impl Client {
         Ok(known.flat_map(|(node, key)| addresses(node).into_iter().map(move |address| (address, key))).collect())
     }
 
-    /// By the ids of the nodes. A new one tells its key a moment after it has joined.
+    /// Returns the nodes' public keys by node id. Waits briefly, because a new node publishes its key shortly after it
+    /// joins.
     async fn node_keys(&self) -> Result<BTreeMap<String, PublicKey>, Refusal> {
         if self.cluster().await?.functional_level < Version::SECOND.level.into() {
             let message = "The nodes speak in the clear until the functional level is raised, and no client can know them by a key";
@@ -171,7 +174,7 @@ fn with_port(address: &str, port: &str) -> String {
     if address.contains(':') { format!("[{address}]:{port}") } else { format!("{address}:{port}") }
 }
 
-/// The names of accounts: of this machine's, and of tokens.
+/// Maps SIDs to the names of local accounts and tokens.
 #[derive(Clone, Default, Debug)]
 pub struct AccountNames(BTreeMap<Sid, String>);
 

@@ -1,4 +1,4 @@
-//! Disks that the nodes share.
+//! Shared disks: listing and finding them, and adding them as Physical Disk resources.
 
 use crate::storage::shared_volume::move_to_group;
 use crate::{Client, Object, PropertyChange, PropertyScope, ResourceView};
@@ -8,30 +8,30 @@ use proto::command::Command;
 use proto::command::types::{ResourceCommand, Transaction};
 
 pub(crate) const DISK: &str = "Physical Disk";
-/// As WSFC calls them.
+/// Prefix of default disk names, as in WSFC.
 const NAME_PREFIX: &str = "Cluster Disk";
 
-/// A disk that is to become a resource.
+/// A disk to be added as a resource.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct NewDisk {
-    /// As the nodes know it.
+    /// The id under which the nodes report the disk.
     pub id: String,
-    /// Name or id; `None` for Available Storage.
+    /// Name or id of the group; `None` for Available Storage.
     pub group: Option<String>,
-    /// `None` for the next `Cluster Disk 1`.
+    /// Name of the resource; `None` for the first free name of the form `Cluster Disk 1`.
     pub name: Option<String>,
-    /// `/srv/data`, or `2=/srv/log` for partition 2.
+    /// Mount points, such as `/srv/data`, or `2=/srv/log` for partition 2.
     pub mounts: Vec<String>,
-    /// It takes no reservations, and is wanted all the same.
+    /// Use the disk even though it does not support reservations.
     pub without_reservations: bool,
 }
 
-/// What a disk of Available Storage is to become.
+/// Intended use of a disk in Available Storage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DiskPurpose<'a> {
-    /// `name`: `None` for the next `Volume1`.
+    /// A shared volume. If `name` is `None`, it gets the first free name of the form `Volume1`.
     Volume { name: Option<&'a str> },
-    /// Of the cluster.
+    /// The cluster's disk witness.
     Witness,
 }
 
@@ -49,12 +49,12 @@ impl NewDisk {
 }
 
 impl Client {
-    /// The disks that the nodes see, and the nodes of which nothing is known. Answered without quorum.
+    /// Returns the disks that the nodes see, and the nodes that could not be queried. Works without quorum.
     pub async fn disks(&self) -> Result<DisksReply, Refusal> {
         self.call(|mut rpc| async move { rpc.disks(DisksRequest {}).await }).await
     }
 
-    /// Makes a resource of it, which is offline. Answers its id.
+    /// Creates an offline resource for the disk and returns its id.
     pub async fn add_disk(&self, disk: NewDisk) -> Result<String, Refusal> {
         let changes = disk.properties();
         let group = match disk.group {
@@ -67,14 +67,15 @@ impl Client {
         };
         let id = self.create_resource(&group, &name, DISK, false).await?.to_string();
         if let Err(refusal) = self.set_properties(Object::Resource(&id), PropertyScope::Private, changes).await {
-            // What is refused leaves nothing behind. One that cannot be deleted is shown by `resource list`.
+            // Roll back. If the resource cannot be deleted, `resource list` still shows it.
             let _ = self.delete_resource(&id).await;
             return Err(refusal);
         }
         Ok(id)
     }
 
-    /// Gives a disk that is a resource already the group, name and folders that `new` names, all or none of them. It is offline then.
+    /// Atomically gives an existing disk resource the group, name and mount points in `new`. On success the disk is
+    /// offline.
     pub async fn assign_disk(&self, disk: &ResourceView, new: NewDisk) -> Result<(), Refusal> {
         let (scope, changes) = (PropertyScope::Private, new.properties());
         let set = ResourceCommand::SetProperties { resource: disk.id.clone(), scope, changes };
@@ -93,7 +94,7 @@ impl Client {
         assigned.map(drop).map_err(Refusal::without_step)
     }
 
-    /// Refuses what would be refused also when the disk is offline, so that it is not taken offline in vain.
+    /// Checks `steps` for errors that taking the disk offline would not resolve, to avoid a needless outage.
     async fn check_while_offline(&self, steps: &[Command]) -> Result<(), Refusal> {
         match self.check(&Command::Transaction(Transaction { steps: steps.to_vec(), seen: None })).await {
             Err(refusal) if refusal.code != Win32Code::ERROR_RESOURCE_ONLINE => Err(refusal.without_step()),
@@ -101,7 +102,8 @@ impl Client {
         }
     }
 
-    /// Whether the disk can be used so, as far as that is known without touching it. It need not be a resource yet.
+    /// Checks whether a disk is suitable for `purpose`, as far as that is known without accessing it. The disk need not
+    /// be a resource yet.
     pub async fn check_disk(&self, seen: &DisksReply, disk: &Disk, purpose: DiskPurpose<'_>) -> Result<(), Refusal> {
         let name = if disk.resource.is_empty() { &disk.id } else { &disk.resource };
         match purpose {
@@ -110,7 +112,7 @@ impl Client {
         }
     }
 
-    /// The same for a resource.
+    /// Like [`Client::check_disk`], for a disk that is already a resource.
     pub async fn check_disk_of(&self, resource: &ResourceView, purpose: DiskPurpose<'_>) -> Result<(), Refusal> {
         let seen = self.disks().await?;
         let unseen = Disk { resource: resource.name.clone(), ..Disk::default() };
@@ -118,7 +120,7 @@ impl Client {
         self.check_disk(&seen, disk, purpose).await
     }
 
-    /// The id of the group of disks that no role uses.
+    /// Returns the id of Available Storage, the group of the disks that no role uses.
     pub(crate) async fn available_storage(&self) -> Result<String, Refusal> {
         self.group_of_type(group_type::AVAILABLE_STORAGE).await?.ok_or_else(|| {
             let message = "This cluster has no group of the type AvailableStorage: name a group for the disk";
@@ -126,7 +128,7 @@ impl Client {
         })
     }
 
-    /// The id of the first one.
+    /// Returns the id of the first group of this type.
     pub(crate) async fn group_of_type(&self, group_type: u32) -> Result<Option<String>, Refusal> {
         let mut groups = self.groups().await?.into_iter();
         Ok(groups.find(|group| group.group_type == group_type).map(|group| group.id))
@@ -140,8 +142,8 @@ impl Client {
     }
 }
 
-/// Finds the disk that is meant: by its id, with or without its first word, by the link that udev has for it, or by the device that it is on every
-/// node which has one of that name.
+/// Finds a disk by its id (with or without a prefix such as `naa.`), by its udev link, or by a device name that denotes
+/// the same disk on every node that has such a device.
 pub fn find_disk<'a>(disks: &'a [Disk], text: &str) -> Result<&'a Disk, Refusal> {
     let text = text.trim();
     let name = text.rsplit('/').next().unwrap_or(text);

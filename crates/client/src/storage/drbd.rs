@@ -1,4 +1,4 @@
-//! Disks that DRBD keeps equal on several nodes: which copy counts while the copies may differ.
+//! Disks replicated by DRBD: tracks which replica is authoritative while the replicas may differ.
 
 use crate::request::new_guid;
 use crate::{BatchStep, Client, ResourceView, Value};
@@ -6,19 +6,19 @@ use model::{Refusal, Win32Code, fold};
 
 const TYPE: &str = "DRBD";
 const DRBD_RESOURCE: &str = "DrbdResource";
-/// The key with a value for each resource of DRBD that has a current copy.
+/// Database key with one value per DRBD resource that has an authoritative replica.
 const KEY: &str = "DRBD";
 
-/// The only copy that has every write. When there is none, all of them have.
+/// The only DRBD replica that has every write. If none is recorded, all replicas are up to date.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CurrentCopy {
-    /// The name of its node.
+    /// Name of the node that holds the replica.
     pub node: String,
     stored: Value,
 }
 
 impl Client {
-    /// The resource of the cluster that uses this resource of DRBD.
+    /// Returns the cluster resource that uses this DRBD resource.
     pub async fn replicated_disk(&self, drbd_resource: &str) -> Result<ResourceView, Refusal> {
         for resource in self.resources().await?.into_iter().filter(|known| fold::equals(&known.type_name, TYPE)) {
             let value = self.value(&format!("Resources\\{}\\Parameters", resource.id), DRBD_RESOURCE).await;
@@ -44,20 +44,21 @@ impl Client {
         }
     }
 
-    /// From now on only the copy of this node counts. Refused with ERROR_CLUSTER_DATABASE_UPDATE_CONDITION_FAILED when `known` is not what is stored.
+    /// Marks the replica on `node` as the only up-to-date one. Fails with
+    /// ERROR_CLUSTER_DATABASE_UPDATE_CONDITION_FAILED if `known` differs from the stored record.
     pub async fn set_current_copy(
         &self,
         drbd_resource: &str,
         known: Option<&CurrentCopy>,
         node: &str,
     ) -> Result<(), Refusal> {
-        // Never the same twice: whoever wants to forget an earlier one does not forget this one.
+        // The GUID makes each record unique, so a caller that clears an older record cannot clear this one.
         let value = Value::MultiSz(vec![node.to_owned(), new_guid().to_string()]);
         let set = BatchStep::SetValue { name: drbd_resource.to_owned(), value };
         self.batch("", vec![BatchStep::CreateKey { path: KEY.into() }, unchanged(drbd_resource, known), set]).await
     }
 
-    /// All copies count again. Refused as [`Client::set_current_copy`] is.
+    /// Marks all replicas as up to date again. Fails like [`Client::set_current_copy`].
     pub async fn forget_current_copy(&self, drbd_resource: &str, known: &CurrentCopy) -> Result<(), Refusal> {
         let delete = BatchStep::DeleteValue { name: drbd_resource.to_owned() };
         let steps = vec![BatchStep::CreateKey { path: KEY.into() }, unchanged(drbd_resource, Some(known)), delete];

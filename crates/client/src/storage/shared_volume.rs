@@ -1,4 +1,4 @@
-//! Shared volumes: disks that every node has at the same path.
+//! Shared volumes: disks that are mounted at the same path on every node.
 
 use crate::request::new_guid;
 use crate::storage::disk::{DISK, DiskPurpose};
@@ -12,13 +12,13 @@ use proto::command::types::{GroupCommand, ResourceCommand};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// As WSFC calls them.
+/// Prefix of default volume names, as in WSFC.
 const NAME_PREFIX: &str = "Volume";
-/// A disk is unmounted or mounted, perhaps after a check of its file system.
+/// Timeout for unmounting or mounting a disk, which may include a file system check.
 const STATE_CHANGE_TIMEOUT: Duration = Duration::from_secs(300);
-/// A node that can mount it has done so by then.
+/// Time to wait for all nodes to mount a new volume.
 const ATTACH_TIMEOUT: Duration = Duration::from_secs(10);
-/// Every node unmounts it, after 5 s whatever programs have open there.
+/// Timeout for all nodes to unmount a volume. They force the unmount after 5 s, even if files are open.
 const DETACH_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -27,12 +27,12 @@ fn is_on_all_nodes(volume: &Volume) -> bool {
 }
 
 impl Client {
-    /// The shared volumes, and how each node has them. Answered without quorum.
+    /// Returns the shared volumes and their state on each node. Works without quorum.
     pub async fn volumes(&self) -> Result<VolumesReply, Refusal> {
         self.call(|mut rpc| async move { rpc.volumes(VolumesRequest {}).await }).await
     }
 
-    /// The volume of this name, or of this disk.
+    /// Finds a shared volume by its name, its path, or the name or id of its disk.
     pub async fn volume(&self, name: &str) -> Result<Volume, Refusal> {
         let has_name = |volume: &Volume| {
             [&volume.name, &volume.resource, &volume.resource_id, &volume.folder]
@@ -45,9 +45,11 @@ impl Client {
         })
     }
 
-    /// Makes a shared volume of a disk that is online in Available Storage, and answers its name. `name`: `None` for the next `Volume1`.
+    /// Turns a disk that is online in Available Storage into a shared volume, and returns the volume's name. If `name`
+    /// is `None`, it gets the first free name of the form `Volume1`.
     ///
-    /// Ends when every node has mounted it, or after 10 s: [`Client::volume`] then says which node has not, and why.
+    /// Returns once every node has mounted the volume, or after 10 s. [`Client::volume`] then shows which nodes have
+    /// not, and why.
     pub async fn share_disk(&self, disk: &str, name: Option<&str>) -> Result<String, Refusal> {
         let disk = self.resource(disk).await?;
         check_available(&disk, &self.group(&disk.group_id).await?, "shared")?;
@@ -69,7 +71,7 @@ impl Client {
             }),
         ];
         self.change_while_offline(&disk, steps).await?;
-        // The volume exists from here on, so a query that fails is only a reason to ask again.
+        // The volume already exists, so a failed query is simply retried.
         let deadline = Instant::now() + ATTACH_TIMEOUT;
         while Instant::now() < deadline && !self.volume(&disk.id).await.is_ok_and(|volume| is_on_all_nodes(&volume)) {
             sleep(POLL_INTERVAL).await;
@@ -77,7 +79,7 @@ impl Client {
         Ok(name)
     }
 
-    /// `volume`: the name that it is to have.
+    /// Checks whether `disk` can become a shared volume with the name `volume`.
     pub(crate) async fn check_can_be_shared(
         &self,
         name: &str,
@@ -107,7 +109,8 @@ impl Client {
         Err(Refusal::new(code, format!("{name} cannot be a shared volume: {why}")).next(next))
     }
 
-    /// Makes an ordinary disk of it again, in Available Storage. Refused with 5947 while a program has something open there.
+    /// Turns a shared volume back into an ordinary disk in Available Storage. Fails with
+    /// ERROR_CLUSTER_SHARED_VOLUMES_IN_USE (5947) while a program has files open on it.
     pub async fn unshare_disk(&self, disk: &str) -> Result<(), Refusal> {
         let disk = self.resource(disk).await?;
         let group = self.group(&disk.group_id).await?;
@@ -125,7 +128,8 @@ impl Client {
         changed
     }
 
-    /// Has everything that was written on the disk, and programs that write wait: for so many seconds at most, 0 for a minute.
+    /// Turns backup mode on or off. Turning it on flushes all writes to the disk and blocks writers for at most
+    /// `seconds`, or for one minute if `seconds` is 0.
     pub async fn set_volume_backup(&self, volume: &Volume, on: bool, seconds: u32) -> Result<(), Refusal> {
         let input = BackupMode { on, seconds, volume: volume.name.clone() }.to_bytes().into();
         let (resource, code) = (volume.resource_id.clone(), SET_BACKUP_MODE);
@@ -155,7 +159,7 @@ impl Client {
         Err(Refusal::new(Win32Code::ERROR_CLUSTER_SHARED_VOLUMES_IN_USE, message).next("quorate volume list"))
     }
 
-    /// While it is still served, so that all that was written arrives.
+    /// Unmounts the volume on all nodes while it is still being served, so that no writes are lost.
     async fn unmount_on_all_nodes(&self, disk: &ResourceView) -> Result<(), Refusal> {
         self.set_resource_maintenance(&disk.id, true).await?;
         let deadline = Instant::now() + DETACH_TIMEOUT;
@@ -170,7 +174,7 @@ impl Client {
         Ok(())
     }
 
-    /// Ends when it is offline.
+    /// Takes a disk offline and waits until it is offline.
     pub async fn take_disk_offline(&self, disk: &ResourceView) -> Result<(), Refusal> {
         if self.offline_resource(&disk.id).await? == Reply::Pending {
             let is_offline = |now: &ResourceView| now.state() == ResourceState::Offline;
@@ -179,7 +183,8 @@ impl Client {
         Ok(())
     }
 
-    /// Whatever becomes of it, the disk is online afterwards if it can be.
+    /// Takes the disk offline, executes `steps` as a transaction, and tries to bring the disk online again whether or
+    /// not they succeeded.
     pub(crate) async fn change_while_offline(&self, disk: &ResourceView, steps: Vec<Command>) -> Result<(), Refusal> {
         self.take_disk_offline(disk).await?;
         let changed = self.execute_together(steps, None).await;
@@ -207,7 +212,8 @@ pub(crate) fn move_to_group(disk: &ResourceView, group: String) -> Command {
     Command::Resource(ResourceCommand::ChangeGroup { resource: disk.id.clone(), group })
 }
 
-/// In the order in which WSFC refuses. `purpose`: what the disk is to be.
+/// Checks that `disk` is an online disk in Available Storage, in the same order as WSFC does. `purpose` completes the
+/// error message.
 pub(crate) fn check_available(disk: &ResourceView, group: &GroupView, purpose: &str) -> Result<(), Refusal> {
     let name = shell_word(&disk.name);
     let refuse = |code, message: String, next: String| Err(Refusal::new(code, message).next(next));

@@ -1,4 +1,4 @@
-//! Calls: what is sent, what comes back, and what happens when the connection breaks.
+//! Tests of requests, responses and retries after a broken connection.
 
 use crate::fake_service::{DEADLINE, FakeService, FakeState};
 use bytes::Bytes;
@@ -47,7 +47,7 @@ async fn responses_are_passed_through() {
         assert_eq!(client.online_group("Web", None).await, response);
     }
     assert_eq!(client.group("nothing").await.expect_err("refused").code, Win32Code::ERROR_GROUP_NOT_FOUND);
-    // An answer to another question, and none.
+    // The fake responds to the first query with the wrong type, and to the second with nothing.
     assert_eq!(client.nodes().await.expect_err("refused").code, Win32Code::ERROR_INVALID_DATA);
     assert_eq!(client.cluster().await.expect_err("refused").code, Win32Code::ERROR_INVALID_DATA);
 }
@@ -127,7 +127,8 @@ async fn unresponsive_service_times_out() {
     assert_eq!(state.request_ids().len(), 1);
 }
 
-/// Each case: how often the connection breaks after the request was taken, what the service answers then, and what the caller is told.
+/// Each case gives the number of calls that fail after delivery, the service's eventual response, and the code that the
+/// caller must get.
 #[tokio::test]
 async fn change_is_refused_only_if_certainly_not_executed() {
     const UNKNOWN: Win32Code = Win32Code::ERROR_TIMEOUT;
@@ -173,7 +174,7 @@ async fn undelivered_change_is_reported_as_not_executed() {
     let client = client.for_one_change();
     drop(service);
     std::fs::remove_file(directory.path().join("socket")).expect("it was there");
-    // The first call may still find the connection that broke.
+    // The first call may still use the broken connection.
     drop(client.group("Web").await);
     assert_eq!(client.offline_group("Web").await.expect_err("refused").code, Win32Code::RPC_S_SERVER_UNAVAILABLE);
     assert!(!client.may_have_changed());

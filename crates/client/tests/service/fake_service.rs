@@ -1,4 +1,4 @@
-//! A service without a cluster: answers from memory, on a Unix socket, killed by ending its runtime.
+//! A fake service that serves canned responses on a Unix socket. Shutting down its runtime simulates a crash.
 
 use bytes::Bytes;
 use model::{Refusal, Win32Code};
@@ -28,25 +28,25 @@ use tokio_stream::wrappers::{UnixListenerStream, WatchStream};
 use tokio_stream::{Stream, StreamExt};
 use tonic::{Request, Response, Status};
 
-/// Long enough for a loaded machine; no test passes because of it.
+/// Generous timeout for loaded machines. No test relies on it expiring.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(20);
 
 type Reply = proto::answer::Reply;
 
-/// What services have in common: the cluster, so to say.
+/// State shared between a test and its fake services. It takes the place of the cluster.
 pub(crate) struct FakeState {
     pub(crate) executed: Mutex<Vec<(Bytes, Command)>>,
-    /// The answer to every command.
+    /// The response to every command.
     pub(crate) response: Mutex<Result<Reply, Refusal>>,
-    /// So many calls of Execute fail with UNAVAILABLE, after they were noted.
+    /// Number of Execute calls that fail with UNAVAILABLE after being recorded.
     pub(crate) failures: Mutex<usize>,
-    /// Execute never answers.
+    /// While true, Execute does not respond.
     pub(crate) unresponsive: watch::Sender<bool>,
     pub(crate) group: Mutex<GroupView>,
     pub(crate) queries: Mutex<usize>,
-    /// The answers in pieces that are given before all others.
+    /// Queued chunked responses, which take precedence over the default response.
     pub(crate) chunks: Mutex<VecDeque<Vec<QueryReply>>>,
-    /// All so far; a watcher gets those after the ones it missed by being late.
+    /// All notifications so far. A watcher receives only those added after it subscribed.
     pub(crate) notifications: watch::Sender<Vec<Notification>>,
     pub(crate) events: watch::Sender<Vec<EventView>>,
 }
@@ -81,7 +81,7 @@ impl FakeState {
     }
 }
 
-/// A service, until it is dropped.
+/// A fake service that runs until it is dropped.
 pub(crate) struct FakeService {
     path: PathBuf,
     runtime: Option<Runtime>,
@@ -109,7 +109,7 @@ impl FakeService {
 }
 
 impl Drop for FakeService {
-    /// As if killed: every connection breaks.
+    /// Simulates a crash: every connection breaks.
     fn drop(&mut self) {
         if let Some(runtime) = self.runtime.take() {
             runtime.shutdown_background();
@@ -123,7 +123,7 @@ struct FakeApi {
 
 type BoxStream<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
-/// The items of a growing list from `next` on.
+/// Streams the items of a growing list, starting at index `next`.
 fn follow_list<T: Clone + Send + Sync + 'static>(list: &watch::Sender<Vec<T>>, mut next: usize) -> BoxStream<T> {
     let lists = WatchStream::new(list.subscribe());
     let new = lists.map(move |list: Vec<T>| {
@@ -184,7 +184,7 @@ impl Cluster for FakeApi {
                 let refusal = Refusal::new(Win32Code::ERROR_GROUP_NOT_FOUND, "There is no such group");
                 Some(Answer::Refusal((&refusal).into()))
             }
-            // Not what was asked for.
+            // Deliberately the wrong type of response.
             Query::Nodes(_) => Some(Answer::Groups(GroupViews::default())),
             _ => None,
         };

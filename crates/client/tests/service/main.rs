@@ -1,4 +1,4 @@
-//! The client against a service that says what it is told to, over real sockets, and that can be killed.
+//! Tests of the client against a scripted fake service, over real sockets.
 
 mod calls;
 mod fake_service;

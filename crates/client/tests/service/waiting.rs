@@ -1,4 +1,4 @@
-//! Waiting and watching.
+//! Tests of waiting for a state, and of notification and event streams.
 
 use crate::fake_service::{DEADLINE, FakeService, FakeState};
 use model::Win32Code;

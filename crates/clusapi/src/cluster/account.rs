@@ -1,5 +1,6 @@
-//! Accounts: who may read and who may change the cluster, and the cluster's own. There is no directory: the identity of the cluster is a
-//! record in its database, which says what WSFC's account would be made for. Nothing secret is in it.
+//! Account functions: the cluster's access list and its name account. There is no directory service, so the name
+//! account is a record in the cluster database that describes what WSFC would create the account for. It contains no
+//! secrets.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::cluster::lifecycle::progress_listener;
@@ -11,12 +12,12 @@ use client::{AccessChange, BatchStep, Sid};
 use core::ffi::c_void;
 use model::{Value, Win32Code, fold};
 
-/// The key of the record.
+/// Registry key of the name account record.
 const ACCOUNT_KEY: &str = "ClusterNameAccount";
 
 exported! {
-    /// Records the identity of the cluster, and of which kind its management point is. A user, a password and a domain are for a directory, so with
-    /// one of them it is ERROR_NOT_SUPPORTED; they are neither kept nor written anywhere.
+    /// Records the cluster's identity and the type of its management point. A user name, password or domain would need
+    /// a directory service and yields ERROR_NOT_SUPPORTED; they are never stored or logged.
     fn CreateClusterNameAccount(
         hcluster: HCLUSTER,
         pconfig: *const CREATE_CLUSTER_NAME_ACCOUNT,
@@ -42,16 +43,18 @@ exported! {
         Ok(course.ended(Phase::Initialize, &current_name, recorded)?)
     }
 
-    /// Removes the record; ERROR_FILE_NOT_FOUND when there is none. There are no computer objects.
+    /// Removes the record, or fails with ERROR_FILE_NOT_FOUND. There are no computer objects to delete.
     fn RemoveClusterNameAccount(hcluster: HCLUSTER, _bdeletecomputerobjects: BOOL) -> code u32 {
         handle::get::<Cluster>(hcluster)?.change(async |client| client.delete_key(ACCOUNT_KEY, true).await)
     }
 }
 
 exported! {
-    /// Adds an entry about an account to the cluster's access list, or deletes all of them. `szaccountsid` is a SID or a name ([`client::account_sid`]).
-    /// `dwaccess`: read 1, change 2, both 3, none 4; `dwcontroltype`: allow 0, deny 1, delete 2. Another number, or no account, is ERROR_INVALID_PARAMETER,
-    /// one that this machine does not know ERROR_NONE_MAPPED.
+    /// Adds an entry for an account to the cluster's access list, or deletes all entries of the account.
+    ///
+    /// `szaccountsid` is a SID or a name ([`client::account_sid`]). `dwaccess`: read 1, change 2, both 3, none 4.
+    /// `dwcontroltype`: allow 0, deny 1, delete 2. Any other number or a missing account yields
+    /// ERROR_INVALID_PARAMETER; an account unknown on this machine yields ERROR_NONE_MAPPED.
     fn ClusterSetAccountAccess(hcluster: HCLUSTER, szaccountsid: PCWSTR, dwaccess: u32, dwcontroltype: u32) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         cluster.access.require_full()?;
@@ -61,18 +64,20 @@ exported! {
     }
 }
 
-/// Refuses ERROR_INVALID_PARAMETER for numbers without a meaning, and ERROR_NONE_MAPPED for an account that this machine does not know.
+/// Parses a change to the access list. Fails with ERROR_INVALID_PARAMETER for undefined numbers and with
+/// ERROR_NONE_MAPPED for an account unknown on this machine.
 pub fn parse_access_change(account: &str, access: u32, control: u32) -> Win32Result<(Sid, AccessChange)> {
     let change = AccessChange::from_numbers(access, control)?;
     Ok((client::account_sid(account)?, change))
 }
 
-/// The name that is said, and what is to be written.
+/// Returns the cluster name in `config` and the registry writes that record it.
 unsafe fn read_config(config: *const CREATE_CLUSTER_NAME_ACCOUNT) -> Win32Result<(Option<String>, Vec<BatchStep>)> {
     if config.is_null() {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
     }
-    // SAFETY: the caller's promise; each part is read by itself, because a truth of C may be any number.
+    // SAFETY: the caller guarantees that `config` is valid. Fields are read one by one, because a C boolean may hold
+    // any value.
     unsafe {
         let (point, name_type) = ((*config).managementPointType, (*config).managementPointResType);
         let known = (*config).dwVersion & CREATE_CLUSTER_MAJOR_VERSION_MASK == CREATE_CLUSTER_VERSION

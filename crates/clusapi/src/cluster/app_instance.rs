@@ -1,6 +1,6 @@
-//! Application instances: a GUID that a process has, and the newest version of it that the
-//! cluster knows. Versions are in the cluster database. What a process has is kept in the process: a file service on shared volumes, which would
-//! ask for it, is not there yet.
+//! Application instances (ntlanman): a GUID that a process registers, and its newest version known to the cluster.
+//! Versions are stored in the cluster database. The registration stays in the process, because its consumer, a file
+//! service on shared volumes, does not exist yet.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::marshal;
@@ -12,17 +12,18 @@ use model::{Guid, Refusal, Value, Win32Code};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-/// The key of all versions: a value for each instance, by its GUID. 16 bytes, high and low, big-endian.
+/// Registry key with one value per instance, named by its GUID. Each is 16 bytes, big-endian: the high half, then the
+/// low half.
 const VERSIONS_KEY: &str = "AppInstanceVersions";
-/// Opens are valid on the coordinator node only; there is no other flag.
+/// The only CSV flag: opens are valid on the coordinator node only.
 const COORDINATOR_ONLY: u32 = 1;
-/// GetCurrentProcess.
+/// The pseudo handle that GetCurrentProcess returns.
 const CURRENT_PROCESS: isize = -1;
 const STATUS_SUCCESS: NTSTATUS = 0;
-/// This process has said that it is an older one (unconfirmed).
+/// This process registered an older version (not confirmed against WSFC).
 const STATUS_REVISION_MISMATCH: NTSTATUS = 0xC000_0059_u32.cast_signed();
 
-/// What this process has said about itself.
+/// The registrations of this process.
 #[derive(Default)]
 struct Registrations {
     instance: Option<(Guid, bool)>,
@@ -34,8 +35,8 @@ static REGISTRATIONS: Mutex<Registrations> =
     Mutex::new(Registrations { instance: None, csv_flags: 0, versions: BTreeMap::new() });
 
 exported! {
-    /// The process has this instance from now on; another one than before is ERROR_OBJECT_ALREADY_EXISTS. The process is the caller's own
-    /// (GetCurrentProcess), else ERROR_INVALID_HANDLE.
+    /// Registers the instance for this process. Fails with ERROR_OBJECT_ALREADY_EXISTS if a different one is
+    /// registered, and with ERROR_INVALID_HANDLE unless the handle is that of GetCurrentProcess.
     fn RegisterAppInstance(
         processhandle: HANDLE,
         appinstanceid: *const GUID,
@@ -53,7 +54,8 @@ exported! {
         }
     }
 
-    /// Lower versions are void from now on, and so is this one if it is lower than one that is known: ERROR_REVISION_MISMATCH.
+    /// Registers a version, which invalidates all lower ones. Fails with ERROR_REVISION_MISMATCH if a higher one is
+    /// known.
     fn RegisterAppInstanceVersion(
         appinstanceid: *const GUID,
         instanceversionhigh: u64,
@@ -71,7 +73,8 @@ exported! {
         }
     }
 
-    /// The newest version, and whether it is what this process registered last. ERROR_FILE_NOT_FOUND when there is none.
+    /// Returns the newest version, and whether it is the one that this process last registered. Fails with
+    /// ERROR_FILE_NOT_FOUND if there is none.
     fn QueryAppInstanceVersion(
         appinstanceid: *const GUID,
         instanceversionhigh: *mut u64,
@@ -91,7 +94,7 @@ exported! {
         marshal::put_required(versionstatus, if current { STATUS_SUCCESS } else { STATUS_REVISION_MISMATCH })
     }
 
-    /// The cluster forgets all versions.
+    /// Deletes all versions from the cluster database.
     fn ResetAllAppInstanceVersions() -> code u32 {
         let cluster = Cluster::connect(None, Access::All)?;
         cluster.query(async |client| match client.delete_key(VERSIONS_KEY, true).await {
@@ -100,7 +103,7 @@ exported! {
         })
     }
 
-    /// Flags of the process, as far as the mask says. A bit that is none is ERROR_INVALID_PARAMETER.
+    /// Sets the process's flags that `mask` selects. An unknown bit yields ERROR_INVALID_PARAMETER.
     fn SetAppInstanceCsvFlags(processhandle: HANDLE, mask: u32, flags: u32) -> code u32 {
         check_process(processhandle)?;
         if (mask | flags) & !COORDINATOR_ONLY != 0 {
@@ -112,7 +115,7 @@ exported! {
     }
 }
 
-/// Each change of it is one assignment, so poison means nothing.
+/// Locks the registrations. Poisoning is ignored, because each update is a single assignment.
 fn registrations() -> std::sync::MutexGuard<'static, Registrations> {
     REGISTRATIONS.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -125,7 +128,7 @@ unsafe fn read_guid(guid: *const GUID) -> Win32Result<Guid> {
     if guid.is_null() {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
     }
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let guid = unsafe { guid.read() };
     let mut bytes = [0; 16];
     bytes[..4].copy_from_slice(&guid.data1.to_be_bytes());
@@ -144,7 +147,8 @@ async fn stored_version(client: &client::Client, instance: &str) -> Result<Optio
     }
 }
 
-/// Whether it is the newest now. What another one raises meanwhile is seen by the condition, and looked at again.
+/// Raises the stored version to `version`; returns false if a higher one is stored. A concurrent update fails the batch
+/// condition and causes a retry.
 async fn raise_version(client: &client::Client, instance: &str, version: u128) -> Result<bool, Refusal> {
     let value = |version: u128| Value::Binary(version.to_be_bytes().to_vec().into());
     loop {

@@ -1,5 +1,5 @@
-//! Backup and restoration of the cluster database. WSFC answers ERROR_CALL_NOT_IMPLEMENTED since Server 2008; here they work
-//! (docs/divergences.md).
+//! Backup and restore of the cluster database. WSFC has returned ERROR_CALL_NOT_IMPLEMENTED for these since Server
+//! 2008; here they work (docs/divergences.md).
 
 use crate::boundary::Fail;
 use crate::ffi::{handle, marshal};
@@ -11,11 +11,11 @@ use std::fs::File;
 use std::io::{Error, ErrorKind, Write};
 use std::path::Path;
 
-/// The name of the file in the folder that the caller gives.
+/// Name of the backup file in the caller's directory.
 const BACKUP_FILE: &str = "clusdb.quorate";
 
 exported! {
-    /// Writes a snapshot of the configuration to a folder, and replaces an earlier one there.
+    /// Writes a snapshot of the configuration to a directory, replacing an earlier backup.
     fn BackupClusterDatabase(hcluster: HCLUSTER, lpszpathname: PCWSTR) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let dir = marshal::read_str(lpszpathname)?;
@@ -23,8 +23,9 @@ exported! {
         write_atomically(Path::new(&dir), &file).map_err(|error| from_io_error(&error))
     }
 
-    /// Brings the objects and keys of the local cluster back to what the backup in a folder has. Where objects were made or deleted since,
-    /// only with force: the deleted ones are made again, offline. There is no quorum drive, and its letter is not looked at.
+    /// Restores the objects and keys of the local cluster from the backup in a directory. If objects were created or
+    /// deleted since the backup, `bforce` is required; deleted objects are recreated offline. There is no quorum drive,
+    /// so its letter is ignored.
     fn RestoreClusterDatabase(lpszpathname: PCWSTR, bforce: BOOL, _lpszquorumdriveletter: PCWSTR) -> code u32 {
         let dir = marshal::read_str(lpszpathname)?;
         let file = std::fs::read(Path::new(&dir).join(BACKUP_FILE)).map_err(|error| from_io_error(&error))?;
@@ -33,7 +34,7 @@ exported! {
     }
 }
 
-/// Under another name first, so that a backup that is interrupted leaves the earlier one.
+/// Writes to a temporary file and renames it, so that an interrupted backup leaves the earlier one intact.
 fn write_atomically(dir: &Path, bytes: &[u8]) -> Result<(), Error> {
     let (path, new) = (dir.join(BACKUP_FILE), dir.join(format!("{BACKUP_FILE}.new")));
     let mut file = File::create(&new)?;

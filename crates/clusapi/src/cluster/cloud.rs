@@ -1,4 +1,4 @@
-//! Where machines run, by their own word, and what that means for the name of a cluster.
+//! Cloud type of machines, as they report it themselves, and the type of cluster name resource that follows from it.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::cluster::lifecycle::read_names;
@@ -9,13 +9,15 @@ use client::lifecycle::{CloudType, cloud_types};
 use model::Win32Code;
 
 exported! {
-    /// None 0, Azure 1, mixed 128, unknown -1, which a node counts as that does not answer.
+    /// Returns the cloud type of the nodes: none 0, Azure 1, mixed 128, unknown -1. A node that does not respond counts
+    /// as unknown.
     fn DetermineClusterCloudTypeFromCluster(hcluster: HCLUSTER, pcloudtype: *mut CLUSTER_CLOUD_TYPE) -> code u32 {
         let types = cluster_cloud_types(hcluster, pcloudtype)?;
         marshal::put_required(pcloudtype, combined_type(&types))
     }
 
-    /// As [`DetermineClusterCloudTypeFromCluster`]; a machine that does not answer is ERROR_CLUSTER_NODE_DOWN.
+    /// Like [`DetermineClusterCloudTypeFromCluster`] for a list of machines. One that does not respond yields
+    /// ERROR_CLUSTER_NODE_DOWN.
     fn DetermineClusterCloudTypeFromNodelist(
         cnodes: u32,
         ppsznodenames: *const PCWSTR,
@@ -25,13 +27,13 @@ exported! {
         marshal::put_required(pcloudtype, combined_type(&types))
     }
 
-    /// A distributed name 2 where all nodes run in Azure, else one network name 1.
+    /// Returns distributed network name (2) if all nodes run in Azure, otherwise singleton network name (1).
     fn DetermineCNOResTypeFromCluster(hcluster: HCLUSTER, pcnorestype: *mut CLUSTER_MGMT_POINT_RESTYPE) -> code u32 {
         let types = cluster_cloud_types(hcluster, pcnorestype)?;
         marshal::put_required(pcnorestype, name_resource_type(&types))
     }
 
-    /// As [`DetermineCNOResTypeFromCluster`], before there is a cluster.
+    /// Like [`DetermineCNOResTypeFromCluster`], for machines that are not a cluster yet.
     fn DetermineCNOResTypeFromNodelist(
         cnodes: u32,
         ppsznodenames: *const PCWSTR,
@@ -41,7 +43,7 @@ exported! {
         marshal::put_required(pcnorestype, name_resource_type(&types))
     }
 
-    /// The type of one machine as a number.
+    /// Returns the cloud type of one machine as a DWORD.
     fn GetNodeCloudTypeDW(ppsznodename: PCWSTR, nodecloudtype: *mut u32) -> code u32 {
         let types = machine_cloud_types(1, &raw const ppsznodename, nodecloudtype)?;
         marshal::put_required(nodecloudtype, combined_type(&types).cast_unsigned())
@@ -57,7 +59,7 @@ fn cluster_cloud_types<T>(cluster: HCLUSTER, out: *mut T) -> Win32Result<Vec<Clo
 }
 
 unsafe fn machine_cloud_types<T>(count: u32, list: *const PCWSTR, out: *mut T) -> Win32Result<Vec<CloudType>> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let names = unsafe { read_names(count, list) }?;
     if out.is_null() || names.iter().any(String::is_empty) {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
@@ -65,7 +67,7 @@ unsafe fn machine_cloud_types<T>(count: u32, list: *const PCWSTR, out: *mut T) -
     Ok(runtime::block_on(cloud_types(&names))?)
 }
 
-/// Mixed when the known types differ; otherwise unknown as soon as one is not known.
+/// Combines cloud types: mixed if the known ones differ, otherwise unknown if any is unknown.
 fn combined_type(types: &[CloudType]) -> CLUSTER_CLOUD_TYPE {
     let known: Vec<CloudType> = types.iter().copied().filter(|one| *one != CloudType::Unknown).collect();
     match known.first() {

@@ -1,4 +1,4 @@
-//! The cluster itself: opening, closing, name and version.
+//! Opening and closing a cluster, and its name, id and version.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -7,30 +7,31 @@ use crate::session::{Cluster, close};
 use crate::sys::*;
 use model::Win32Code;
 
-/// "NT12" and the functional level: what a service of this version is to one that knows WSFC.
+/// The major version reported to WSFC programs. The functional level is reported separately.
 const VERSION_MAJOR: u16 = 10;
 const VENDOR: &str = "Quorate";
 
 exported! {
-    /// Connects to a cluster: a socket's path, `host:port`, the name of a cluster or of a node, with its domain or without it, or a node's
-    /// address; null is the local one, or that which `QUORATE_CLUSTER` names. A user who may not do everything, by the cluster's access list, is
-    /// refused with ERROR_ACCESS_DENIED, though [`OpenClusterEx`] may open it for reading. The service of a machine that is no node of a
-    /// cluster is ERROR_CLUSTER_NOT_INSTALLED.
+    /// Connects to a cluster. The name is a socket path, `host:port`, a cluster or node name (with or without its
+    /// domain) or a node address. Null means the local cluster, or the one that `QUORATE_CLUSTER` names.
+    ///
+    /// Fails with ERROR_ACCESS_DENIED if the access list does not give the user full access; [`OpenClusterEx`] may
+    /// still open the cluster for reading. Fails with ERROR_CLUSTER_NOT_INSTALLED if the machine is not a cluster node.
     fn OpenCluster(lpszclustername: PCWSTR) -> handle HCLUSTER {
         open(lpszclustername, Access::FULL, std::ptr::null_mut())
     }
 
-    /// [`OpenCluster`] with the access that is wanted.
+    /// Like [`OpenCluster`], with the desired access.
     fn OpenClusterEx(lpszclustername: PCWSTR, desiredaccess: u32, grantedaccess: *mut u32) -> handle HCLUSTER {
         open(lpszclustername, desiredaccess, grantedaccess)
     }
 
-    /// Handles of objects that were opened from it keep the connection.
+    /// Closes the handle. Object handles opened from it keep the connection alive.
     fn CloseCluster(hcluster: HCLUSTER) -> boolean BOOL {
         close::<Cluster>(hcluster)
     }
 
-    /// The cluster's name, and the version of the service that answers.
+    /// Returns the cluster's name and the version of the connected service.
     fn GetClusterInformation(
         hcluster: HCLUSTER,
         lpszclustername: PWSTR,
@@ -50,7 +51,7 @@ exported! {
         marshal::write_str(&view.name, lpszclustername, lpcchclustername)
     }
 
-    /// Renames the cluster. The success is ERROR_RESOURCE_PROPERTIES_STORED, as in WSFC.
+    /// Renames the cluster. As in WSFC, success is ERROR_RESOURCE_PROPERTIES_STORED.
     fn SetClusterName | SetClusterNameEx(hcluster: HCLUSTER, lpsznewclustername: PCWSTR) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let name = marshal::read_str(lpsznewclustername)?;
@@ -58,7 +59,7 @@ exported! {
         Ok(client::Reply::Stored)
     }
 
-    /// Without a witness: no resource, no path, and the type CLUS_NODE_MAJORITY_QUORUM.
+    /// Returns the witness resource. Without one, name and path are empty and the type is CLUS_NODE_MAJORITY_QUORUM.
     fn GetClusterQuorumResource(
         hcluster: HCLUSTER,
         lpszresourcename: PWSTR,
@@ -76,7 +77,7 @@ exported! {
         name
     }
 
-    /// The id that the cluster keeps when it is renamed.
+    /// Returns the cluster's id, which does not change when the cluster is renamed.
     fn ResUtilGetClusterId(hcluster: HCLUSTER, id: *mut GUID) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         if id.is_null() {
@@ -86,12 +87,12 @@ exported! {
         marshal::put_required(id, parse_guid(&instance)?)
     }
 
-    /// Removed from WSFC since Server 2008, with this answer: a network's metric is one of its properties.
+    /// Not implemented, as in WSFC since Server 2008. Set the network's metric property instead.
     fn SetClusterNetworkPriorityOrder(_hcluster: HCLUSTER, _networkcount: u32, _networklist: *const HNETWORK) -> code u32 {
         Err::<(), _>(Fail(Win32Code::ERROR_CALL_NOT_IMPLEMENTED))
     }
 
-    /// Removed from WSFC since Server 2008, with this answer: the service has no account with a password.
+    /// Not implemented, as in WSFC since Server 2008. The service has no account with a password.
     fn SetClusterServiceAccountPassword(
         _lpszclustername: PCWSTR,
         _lpsznewpassword: PCWSTR,
@@ -105,29 +106,30 @@ exported! {
 
 unsafe fn open(name: PCWSTR, desired: u32, granted: *mut u32) -> Win32Result<isize> {
     DesiredAccess::from_mask(desired)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_opt_str(name) }?;
     let cluster = connect(name.as_deref())?;
     let access = cluster.grant(desired)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe { marshal::put(granted, access.mask()) };
     Ok(handle::insert(cluster.with_access(access)))
 }
 
-/// Connects to a cluster, `None` is the local one, with all that this user may do there.
+/// Connects to a cluster (`None` for the local one) with the highest access that this user has.
 pub fn connect(name: Option<&str>) -> Win32Result<Cluster> {
     let cluster = Cluster::connect(name, Access::Read)?;
     let max_access = cluster.check_installed()?;
     Ok(cluster.with_max_access(max_access).with_access(max_access))
 }
 
-/// A GUID as C has it.
+/// Parses a GUID into the C struct.
 fn parse_guid(text: &str) -> Win32Result<GUID> {
     let guid: model::Guid = text.parse().map_err(|_| Fail(Win32Code::ERROR_INVALID_DATA))?;
     Ok(GUID::from_u128(u128::from_be_bytes(guid.0)))
 }
 
-/// The version of the service, `major.minor.patch`, and the cluster's functional level as the highest and lowest version.
+/// Builds the version info from the service's `major.minor.patch`. The functional level serves as both highest and
+/// lowest cluster version.
 fn version_info(service: &str, functional_level: u32) -> CLUSTERVERSIONINFO {
     let mut numbers = service.split(['.', '-']).map(|number| number.parse().unwrap_or(0));
     let mut next = || numbers.next().unwrap_or(0);
@@ -147,7 +149,7 @@ fn version_info(service: &str, functional_level: u32) -> CLUSTERVERSIONINFO {
     }
 }
 
-/// In an array that it does not fill.
+/// Copies a string into a fixed-size array, truncated to leave room for the NUL.
 fn fixed_string(text: &str) -> [u16; 64] {
     let mut units = [0; 64];
     for (unit, source) in units.iter_mut().take(63).zip(text.encode_utf16()) {

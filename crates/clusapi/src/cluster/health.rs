@@ -1,4 +1,4 @@
-//! Health faults of the cluster (functions, "crypto-health-worker"): records that monitors write and clients read.
+//! Cluster health faults: records that monitors write and clients read.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::marshal::LocalMem;
@@ -9,24 +9,24 @@ use model::Win32Code;
 use model::health::HealthFault;
 
 exported! {
-    /// All zero: nothing to be freed.
+    /// Zeroes a fault, so that it has nothing to free.
     fn InitializeClusterHealthFault(clusterhealthfault: *mut CLUSTER_HEALTH_FAULT) -> code u32 {
         marshal::put_required(clusterhealthfault, CLUSTER_HEALTH_FAULT::default())
     }
 
-    /// All zero: no faults.
+    /// Zeroes an array, which makes it empty.
     fn InitializeClusterHealthFaultArray(clusterhealthfaultarray: *mut CLUSTER_HEALTH_FAULT_ARRAY) -> code u32 {
         marshal::put_required(clusterhealthfaultarray, CLUSTER_HEALTH_FAULT_ARRAY::default())
     }
 
-    /// Frees the texts of a fault, which came from here or from LocalAlloc, and leaves it all zero.
+    /// Frees a fault's strings, which must come from this library or LocalAlloc, and zeroes the fault.
     fn FreeClusterHealthFault(clusterhealthfault: *mut CLUSTER_HEALTH_FAULT) -> code u32 {
         let fault = clusterhealthfault.as_mut().ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))?;
         free(std::mem::take(fault));
         Ok(())
     }
 
-    /// Frees an array with all its faults, and leaves it all zero.
+    /// Frees an array with all its faults, and zeroes it.
     fn FreeClusterHealthFaultArray(clusterhealthfaultarray: *mut CLUSTER_HEALTH_FAULT_ARRAY) -> code u32 {
         let array = clusterhealthfaultarray.as_mut().ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))?;
         let array = std::mem::take(array);
@@ -39,7 +39,7 @@ exported! {
         Ok(())
     }
 
-    /// Adds a fault, or replaces the one with its id. What the last argument means is not published; it is not looked at.
+    /// Adds a fault, or replaces the one with the same id. The last argument is undocumented and ignored.
     fn ClusAddClusterHealthFault(hcluster: HCLUSTER, failure: *const CLUSTER_HEALTH_FAULT, _param2: u32) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let fault = failure.as_ref().ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))?;
@@ -55,7 +55,7 @@ exported! {
         cluster.change(async |client| client.add_health_fault(fault).await)
     }
 
-    /// All faults, as copies that FreeClusterHealthFaultArray frees. No flag is known; they are not looked at.
+    /// Returns copies of all faults; free them with FreeClusterHealthFaultArray. The flags are ignored.
     fn ClusGetClusterHealthFaults(
         hcluster: HCLUSTER,
         objects: *mut CLUSTER_HEALTH_FAULT_ARRAY,
@@ -83,7 +83,7 @@ exported! {
         Ok(())
     }
 
-    /// Removes the fault with this id. No flag is known; they are not looked at.
+    /// Removes the fault with this id. The flags are ignored.
     fn ClusRemoveClusterHealthFault(hcluster: HCLUSTER, id: PCWSTR, _flags: u32) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let id = marshal::read_str(id)?;
@@ -95,18 +95,18 @@ exported! {
 }
 
 /// # Safety
-/// Its texts are null or of the C library's allocator.
+/// The fault's strings are null or were allocated with `malloc`.
 unsafe fn free(fault: CLUSTER_HEALTH_FAULT) {
     for text in [fault.Id, fault.Description, fault.Provider] {
-        // SAFETY: as above; null is fine.
+        // SAFETY: as above; `free` accepts null.
         unsafe { libc::free(text.cast()) };
     }
 }
 
 /// # Safety
-/// A place whose texts are null.
+/// `out` points to a fault whose strings are null.
 unsafe fn fill(out: *mut CLUSTER_HEALTH_FAULT, fault: &HealthFault) -> Win32Result<()> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let out = unsafe { &mut *out };
     (out.ErrorType, out.ErrorCode) = (fault.error_type, fault.error_code);
     (out.Flags, out.Reserved) = (fault.flags, fault.reserved);
@@ -116,9 +116,9 @@ unsafe fn fill(out: *mut CLUSTER_HEALTH_FAULT, fault: &HealthFault) -> Win32Resu
     Ok(())
 }
 
-/// Zeroed memory of the C library's allocator for so many.
+/// Allocates a zeroed array of `count` elements with `calloc`.
 fn allocate_zeroed<T>(count: usize) -> Win32Result<*mut T> {
-    // SAFETY: it takes every size.
+    // SAFETY: `calloc` accepts any size.
     let memory: *mut T = unsafe { libc::calloc(count, size_of::<T>()) }.cast();
     if memory.is_null() { Err(Fail(Win32Code::ERROR_NOT_ENOUGH_MEMORY)) } else { Ok(memory) }
 }

@@ -1,5 +1,5 @@
-//! Clusters that are made and ended, and machines that become nodes. How a machine is found that is named, and what proves to it that it
-//! is meant, is said in [`client::lifecycle`].
+//! Creating and destroying clusters, and adding nodes. See [`client::lifecycle`] for how a named machine is found and
+//! how the request is authenticated to it.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal, runtime};
@@ -12,13 +12,14 @@ use model::Win32Code;
 use std::net::IpAddr;
 use std::time::Duration;
 
-/// An addition waits for AddEvictDelay to be over, whose default is a minute; then the service of the new node gets its time to join.
+/// Timeouts for adding a node: first for AddEvictDelay to pass (one minute by default), then for the new node's service
+/// to join.
 const ADD_TIMEOUTS: AddWait =
     AddWait { to_add: Some(Duration::from_secs(120)), to_be_up: Some(Duration::from_secs(60)) };
 
 exported! {
-    /// Makes a cluster of machines that are no nodes yet, one of which is at hand here, and connects to it. When it fails, or the callback
-    /// answers FALSE (ERROR_CANCELLED), no machine is left a node.
+    /// Creates a cluster and connects to it. The machines must not be nodes yet, and one of them must be available
+    /// locally. If it fails, or the callback returns FALSE (ERROR_CANCELLED), no machine remains a node.
     fn CreateCluster(
         pconfig: *const CREATE_CLUSTER_CONFIG,
         pfnprogresscallback: PCLUSTER_SETUP_PROGRESS_CALLBACK,
@@ -30,8 +31,8 @@ exported! {
         Ok(handle::insert(Cluster::from_client(client, Access::All)))
     }
 
-    /// Makes the machine of this name a node. When it fails, or the callback answers FALSE before the machine has become one, the cluster
-    /// is as it was.
+    /// Adds the named machine as a node. If it fails, or the callback returns FALSE before the machine has joined, the
+    /// cluster is unchanged.
     fn AddClusterNode(
         hcluster: HCLUSTER,
         lpsznodename: PCWSTR,
@@ -41,7 +42,7 @@ exported! {
         add_node(hcluster, lpsznodename, pfnprogresscallback, pvcallbackarg)
     }
 
-    /// [`AddClusterNode`]; there are no flags.
+    /// Like [`AddClusterNode`]. The flags must be 0.
     fn AddClusterNodeEx(
         hcluster: HCLUSTER,
         lpsznodename: PCWSTR,
@@ -56,8 +57,8 @@ exported! {
         add_node(hcluster, lpsznodename, pfnprogresscallback, pvcallbackarg)
     }
 
-    /// Replaces a node that is down with another machine: adds it as AddClusterNode does, gives it the votes, the properties and the places in
-    /// owner lists of the old node, and evicts the old one.
+    /// Replaces a node that is down with another machine. Adds the machine like AddClusterNode, gives it the old node's
+    /// votes, properties and positions in owner lists, and evicts the old node.
     fn ClusterNodeReplacement(hcluster: HCLUSTER, lpsznodenamecurrent: PCWSTR, lpsznodenamenew: PCWSTR) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let (current, new) = (marshal::read_str(lpsznodenamecurrent)?, marshal::read_str(lpsznodenamenew)?);
@@ -69,8 +70,8 @@ exported! {
         cluster.change(async |client| client.replace_node(&current, &new, ADD_TIMEOUTS, &mut course).await).map(|_| ())
     }
 
-    /// Takes everything offline and deletes it, and has every machine forget that it was a node. There are no computer objects to be deleted.
-    /// The handle stays open, and leads nowhere any more.
+    /// Takes everything offline, deletes it, and resets every node. There are no computer objects to delete. The handle
+    /// stays open but is no longer usable.
     fn DestroyCluster(
         hcluster: HCLUSTER,
         pfnprogresscallback: PCLUSTER_SETUP_PROGRESS_CALLBACK,
@@ -82,7 +83,8 @@ exported! {
         cluster.change(async |client| client.destroy_cluster(&mut Course::new(&mut listener)).await)
     }
 
-    /// Not installed 0, not configured 1, not running 3, running 19; null is this machine.
+    /// Returns a machine's state: not installed 0, not configured 1, not running 3, running 19. Null means this
+    /// machine.
     fn GetNodeClusterState(lpsznodename: PCWSTR, pdwclusterstate: *mut u32) -> code u32 {
         if pdwclusterstate.is_null() {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
@@ -100,12 +102,12 @@ unsafe fn add_node(
     argument: *const c_void,
 ) -> Win32Result<isize> {
     let cluster = handle::get::<Cluster>(cluster)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_str(name) }?;
     if name.is_empty() {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
     }
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let mut listener = unsafe { progress_listener(callback, argument) };
     let node = cluster
         .change(async |client| client.add_machine(&name, ADD_TIMEOUTS, &mut Course::new(&mut listener)).await)?;
@@ -113,10 +115,10 @@ unsafe fn add_node(
     Ok(handle::insert(Node::new(opened)))
 }
 
-/// Tells a callback of the caller's what it hears; without one it goes on always.
+/// Adapts the caller's progress callback to a closure. Without a callback, the operation always continues.
 ///
 /// # Safety
-/// The callback may be called with the argument until the function that it was given to has returned.
+/// The callback may be called with `argument` until the function that received it returns.
 pub unsafe fn progress_listener(
     callback: PCLUSTER_SETUP_PROGRESS_CALLBACK,
     argument: *const c_void,
@@ -125,7 +127,7 @@ pub unsafe fn progress_listener(
         let Some(callback) = callback else { return true };
         let object = marshal::to_wide(&step.object);
         let (phase, kind, severity) = (step.phase as i32, step.kind as i32, step.severity as i32);
-        // SAFETY: as above; the text outlives the call.
+        // SAFETY: as above; the string outlives the call.
         let result = unsafe {
             callback(argument.cast_mut(), phase, kind, severity, step.percent, object.as_ptr(), step.status.number())
         };
@@ -138,7 +140,8 @@ unsafe fn read_config(config: *const CREATE_CLUSTER_CONFIG) -> Win32Result<NewCl
     if config.is_null() {
         return Err(invalid());
     }
-    // SAFETY: the caller's promise. A truth is read as a number: C may have written any.
+    // SAFETY: the caller guarantees that `config` is valid. The boolean is read as a byte, because C may have written
+    // any value.
     let (config, empty) = unsafe { (&*config, (&raw const (*config).fEmptyCluster).cast::<u8>().read() != 0) };
     let known_version = config.dwVersion & CREATE_CLUSTER_MAJOR_VERSION_MASK == CREATE_CLUSTER_VERSION;
     let known_types = (CLUSTER_MGMT_POINT_TYPE_NONE..=CLUSTER_MGMT_POINT_TYPE_CNO_ONLY)
@@ -147,7 +150,7 @@ unsafe fn read_config(config: *const CREATE_CLUSTER_CONFIG) -> Win32Result<NewCl
     if !known_version || !known_types || (empty && config.cIpEntries > 0) {
         return Err(invalid());
     }
-    // SAFETY: the caller's promise, for each text and array.
+    // SAFETY: the caller guarantees that each string and array is valid.
     unsafe {
         let name = marshal::read_str(config.lpszClusterName)?;
         let machines = read_names(config.cNodes, config.ppszNodeNames)?;
@@ -167,10 +170,10 @@ unsafe fn read_config(config: *const CREATE_CLUSTER_CONFIG) -> Win32Result<NewCl
     }
 }
 
-/// A list of names, at least one.
+/// Reads a non-empty array of names.
 ///
 /// # Safety
-/// Null, or so many pointers, each null or a text.
+/// `list` is null or has `count` pointers, each null or a NUL-terminated string.
 pub unsafe fn read_names(count: u32, list: *const PCWSTR) -> Win32Result<Vec<String>> {
     if count == 0 || list.is_null() {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));

@@ -1,4 +1,4 @@
-//! What stands behind the majority: the nodes, and a resource as the witness.
+//! Quorum functions: selecting the witness resource, and checking whether a shutdown would lose quorum.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::cluster::connection::connect;
@@ -9,14 +9,15 @@ use model::Win32Code;
 use resource_types::PHYSICAL_DISK;
 use std::time::Duration;
 
-/// One vote, that of a disk; the metadata has no name for it.
+/// Quorum type in which a disk has the only vote. The metadata has no constant for it.
 const CLUS_LEGACY_QUORUM: u32 = 4_194_304;
-/// Until the witness votes.
+/// Timeout for a disk witness to start voting.
 const DISK_WITNESS_TIMEOUT: Duration = Duration::from_secs(60);
 
 exported! {
-    /// CLUS_HYBRID_QUORUM makes the resource the witness; a disk comes from Available Storage. CLUS_NODE_MAJORITY_QUORUM, with the witness or the
-    /// cluster's own name resource, does without one. A resource as the only vote is ERROR_NOT_QUORUM_CAPABLE.
+    /// Sets the quorum type. CLUS_HYBRID_QUORUM makes the resource the witness; a disk is taken from Available Storage.
+    /// CLUS_NODE_MAJORITY_QUORUM, given the witness or the cluster name resource, removes the witness. A resource as
+    /// the only vote yields ERROR_NOT_QUORUM_CAPABLE.
     fn SetClusterQuorumResource | SetClusterQuorumResourceEx(
         hresource: HRESOURCE,
         lpszdevicename: PCWSTR,
@@ -25,8 +26,9 @@ exported! {
         set(hresource, lpszdevicename, dwmaxquologsize)
     }
 
-    /// What becomes of the quorum when the node of this machine is shut down now: CLUSTER_QUORUM_MAINTAINED or CLUSTER_QUORUM_LOST. WSFC describes
-    /// neither the numbers of the answer, which are those of CLUSCTL_CLUSTER_CHECK_VOTER_DOWN here, nor flags and reasons: all are taken.
+    /// Reports whether quorum would survive a shutdown of the local node: CLUSTER_QUORUM_MAINTAINED or
+    /// CLUSTER_QUORUM_LOST. WSFC does not document the result, so it follows CLUSCTL_CLUSTER_CHECK_VOTER_DOWN. Flags
+    /// and reasons are undocumented too, and any value is accepted.
     fn ResUtilVerifyShutdownSafe(_flags: u32, _reason: u32, presult: *mut u32) -> code u32 {
         if presult.is_null() {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
@@ -43,7 +45,7 @@ exported! {
 unsafe fn set(resource: HRESOURCE, device: PCWSTR, quorum_type: u32) -> Win32Result<()> {
     let resource = handle::get::<Resource>(resource)?;
     resource.access.require_full()?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe { marshal::read_opt_str(device) }?;
     let view = resource.query(async |client, id| client.resource(&id).await)?;
     match quorum_type {

@@ -1,4 +1,4 @@
-//! Shared volumes, and the paths on them. What is asked about other volumes of this machine is answered from its mount table.
+//! Cluster Shared Volume functions and volume path lookups. Queries about other local volumes use the mount table.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -14,7 +14,8 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 exported! {
-    /// The disk has to be online in Available Storage. It is offline for a moment, and every node has it when this returns.
+    /// Turns a disk that is online in Available Storage into a shared volume. The disk goes offline briefly, and every
+    /// node has the volume when this returns.
     fn AddResourceToClusterSharedVolumes(hresource: HRESOURCE) -> code u32 {
         let resource = handle::get::<Resource>(hresource)?;
         resource.access.require_full()?;
@@ -23,7 +24,7 @@ exported! {
         shared
     }
 
-    /// Refused with ERROR_CLUSTER_SHARED_VOLUMES_IN_USE while a program has something open there.
+    /// Stops sharing a disk. Fails with ERROR_CLUSTER_SHARED_VOLUMES_IN_USE while a program has a file open on it.
     fn RemoveResourceFromClusterSharedVolumes(hresource: HRESOURCE) -> code u32 {
         let resource = handle::get::<Resource>(hresource)?;
         resource.access.require_full()?;
@@ -32,7 +33,8 @@ exported! {
         unshared
     }
 
-    /// Programs that write to the volume wait while a snapshot is prepared and taken, a minute at most. ERROR_NON_CSV_PATH for a path elsewhere.
+    /// Freezes writes to the volume while a snapshot is prepared and taken, for at most a minute. Any other path yields
+    /// ERROR_NON_CSV_PATH.
     fn ClusterSharedVolumeSetSnapshotState(
         _guidsnapshotset: GUID,
         lpszvolumename: PCWSTR,
@@ -51,12 +53,12 @@ exported! {
         })
     }
 
-    /// Also for a path on which nothing is.
+    /// Returns whether a path is on a shared volume. The path need not exist.
     fn ClusterIsPathOnSharedVolume(lpszpathname: PCWSTR) -> boolean BOOL {
         Ok(shared_volume_of(&read_path(lpszpathname)?).is_some())
     }
 
-    /// For a file that is there.
+    /// Returns whether an existing file is on a shared volume.
     fn IsFileOnClusterSharedVolume(lpszpathname: PCWSTR, pbfileisonsharedvolume: *mut BOOL) -> code u32 {
         let path = read_path(lpszpathname)?;
         marshal::put_required(pbfileisonsharedvolume, 0)?;
@@ -64,7 +66,7 @@ exported! {
         marshal::put_required(pbfileisonsharedvolume, is_shared.into())
     }
 
-    /// The folder of the shared volume that a file is on, which is its name too. Nothing has to be prepared.
+    /// Returns the mount point of the file's shared volume, which is also the volume name. No preparation is needed.
     fn ClusterPrepareSharedVolumeForBackup(
         lpszfilename: PCWSTR,
         lpszvolumepathname: PWSTR,
@@ -82,21 +84,24 @@ exported! {
         marshal::write_strs([(name, lpszvolumepathname, lpcchvolumepathname), (name, lpszvolumename, lpcchvolumename)])
     }
 
-    /// There is no state of a backup to clear. ERROR_NON_CSV_PATH for a path elsewhere.
+    /// Only checks the path, because there is no backup state to clear. A path outside the shared volumes yields
+    /// ERROR_NON_CSV_PATH.
     fn ClusterClearBackupStateForSharedVolume(lpszvolumepathname: PCWSTR) -> code u32 {
         let volume = shared_volume_of(&read_path(lpszvolumepathname)?);
         volume.map(drop).ok_or(Fail(Win32Code::ERROR_NON_CSV_PATH))
     }
 
-    /// The mount point of the file system that a file or folder is in. A buffer that is too small is ERROR_FILENAME_EXCED_RANGE.
+    /// Returns the mount point of the file system that contains a path. A buffer that is too small yields
+    /// ERROR_FILENAME_EXCED_RANGE.
     fn ClusterGetVolumePathName(lpszfilename: PCWSTR, lpszvolumepathname: PWSTR, cchbufferlength: u32) -> boolean BOOL {
         let path = canonical_path(&read_path(lpszfilename)?)?;
         let point = mount_point(&path)?;
         write_path(&point, lpszvolumepathname, cchbufferlength)
     }
 
-    /// The path that the file system mounted there has by its UUID; of a shared volume its folder, which is the same on every node.
-    /// ERROR_INVALID_PARAMETER for what is no mount point, ERROR_NOT_SUPPORTED for a file system that has no UUID.
+    /// Returns the by-UUID device path of the file system at a mount point. For a shared volume it returns the mount
+    /// point, which is the same on every node. Fails with ERROR_INVALID_PARAMETER if the path is not a mount point, and
+    /// with ERROR_NOT_SUPPORTED if the file system has no UUID.
     fn ClusterGetVolumeNameForVolumeMountPoint(
         lpszvolumemountpoint: PCWSTR,
         lpszvolumename: PWSTR,
@@ -114,24 +119,24 @@ exported! {
     }
 }
 
-/// Where udev keeps links to the devices, by the UUID of the file system on them.
+/// Directory of udev's device links by file system UUID.
 const BY_UUID: &str = "/dev/disk/by-uuid";
 
-/// Every node has the shared volumes there, each in a folder of its own.
+/// Directory under which every node mounts the shared volumes.
 const SHARED_VOLUMES: &str = "/ClusterStorage";
 
-/// Its folder, when one is mounted there.
+/// Returns the mount point of the shared volume that contains `path`, if any.
 pub fn shared_volume_of(path: &Path) -> Option<PathBuf> {
     mount_point(path).ok().filter(|point| point.parent() == Some(Path::new(SHARED_VOLUMES)))
 }
 
 unsafe fn read_path(path: PCWSTR) -> Win32Result<PathBuf> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let path = unsafe { marshal::read_str(path) }?;
     if path.is_empty() { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) } else { Ok(PathBuf::from(path)) }
 }
 
-/// Without links on the way.
+/// Resolves symbolic links. The path must exist.
 fn canonical_path(path: &Path) -> Win32Result<PathBuf> {
     canonicalize(path).map_err(|error| {
         Fail(match error.kind() {
@@ -150,11 +155,11 @@ unsafe fn write_path(path: &Path, buffer: PWSTR, capacity: u32) -> Win32Result<b
         return Err(Fail(Win32Code::ERROR_FILENAME_EXCED_RANGE));
     }
     let mut length = capacity;
-    // SAFETY: the caller's promise; it fits.
+    // SAFETY: the caller guarantees that the buffer is valid, and the string fits.
     unsafe { marshal::write_str(text, buffer, &raw mut length) }.map(|()| true)
 }
 
-/// The folder nearest above, or itself, on which something is mounted (proc_pid_mountinfo(5)).
+/// Returns the closest mount point at or above `path` (proc_pid_mountinfo(5)).
 fn mount_point(path: &Path) -> Win32Result<PathBuf> {
     let table = std::fs::read("/proc/self/mountinfo").map_err(|_| Fail(Win32Code::ERROR_FILE_NOT_FOUND))?;
     let points = table.split(|byte| *byte == b'\n').filter_map(|line| line.split(|byte| *byte == b' ').nth(4));
@@ -162,7 +167,7 @@ fn mount_point(path: &Path) -> Win32Result<PathBuf> {
     above.max_by_key(|point| point.components().count()).ok_or(Fail(Win32Code::ERROR_FILE_NOT_FOUND))
 }
 
-/// Blanks and the like stand there as `\040`.
+/// Decodes the octal escapes in mountinfo, such as `\040` for a space.
 fn unescape(field: &[u8]) -> PathBuf {
     let mut bytes = Vec::with_capacity(field.len());
     let mut rest = field;
@@ -183,12 +188,12 @@ fn unescape(field: &[u8]) -> PathBuf {
     PathBuf::from(std::ffi::OsString::from_vec(bytes))
 }
 
-/// By the kernel's own word, or else by the links of udev.
+/// Returns the file system's UUID from the kernel, falling back to udev's links.
 fn uuid_of(mount_point: &Path) -> Option<String> {
     uuid_from_kernel(mount_point).or_else(|| uuid_from_udev(mount_point))
 }
 
-/// Linux has it since 6.9 (linux/fs.h, FS_IOC_GETFSUUID); not every file system answers.
+/// Uses FS_IOC_GETFSUUID (linux/fs.h, since Linux 6.9), which not every file system supports.
 fn uuid_from_kernel(mount_point: &Path) -> Option<String> {
     #[repr(C)]
     struct FsUuid {
@@ -199,7 +204,7 @@ fn uuid_from_kernel(mount_point: &Path) -> Option<String> {
     const REQUEST: u64 = READ | (size_of::<FsUuid>() as u64) << 16 | 0x15 << 8;
     let dir = File::open(mount_point).ok()?;
     let mut uuid = FsUuid { length: 0, bytes: [0; 16] };
-    // SAFETY: the kernel writes the structure of this size that the request names, and nothing else.
+    // SAFETY: the kernel writes only a struct of the size encoded in the request.
     let result = unsafe { libc::ioctl(dir.as_raw_fd(), REQUEST as libc::Ioctl, &raw mut uuid) };
     if result != 0 || uuid.length != 16 || uuid.bytes == [0; 16] {
         return None;

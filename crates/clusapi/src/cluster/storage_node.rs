@@ -1,5 +1,5 @@
-//! Storage enclosures: records in the cluster database. No enclosure is driven, and the public documents say no more of them (functions/
-//! storage-cloud-account, unconfirmed).
+//! Storage enclosures, which are only records in the cluster database. No enclosure is managed, and the public
+//! documentation specifies nothing more (not confirmed against WSFC).
 
 use crate::boundary::{Fail, Win32Result};
 use crate::cluster::lifecycle::progress_listener;
@@ -11,11 +11,11 @@ use client::lifecycle::{Course, Phase};
 use core::ffi::c_void;
 use model::{Value, Win32Code};
 
-/// The key of all of them.
+/// Registry key with one subkey per enclosure.
 const STORAGE_NODES: &str = "StorageNodes";
 
 exported! {
-    /// Notes an enclosure of this name. ERROR_OBJECT_ALREADY_EXISTS when there is one.
+    /// Records an enclosure. Fails with ERROR_OBJECT_ALREADY_EXISTS if the name is taken.
     fn AddClusterStorageNode(
         hcluster: HCLUSTER,
         lpsznodename: PCWSTR,
@@ -54,7 +54,7 @@ exported! {
         Ok(course.ended(Phase::Initialize, &name, recorded)?)
     }
 
-    /// Forgets it. ERROR_FILE_NOT_FOUND when there is none. Nothing has to be waited for.
+    /// Deletes the record, or fails with ERROR_FILE_NOT_FOUND. The timeout is ignored.
     fn RemoveClusterStorageNode(
         hcluster: HCLUSTER,
         lpszclusterstorageenclosurename: PCWSTR,
@@ -72,7 +72,7 @@ exported! {
 }
 
 unsafe fn read_name(name: PCWSTR) -> Win32Result<String> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_str(name) }?;
     if name.is_empty() || name.contains('\\') { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) } else { Ok(name) }
 }

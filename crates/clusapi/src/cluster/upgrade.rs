@@ -1,4 +1,4 @@
-//! The functional level.
+//! Upgrade of the cluster's functional level.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
@@ -8,7 +8,8 @@ use core::ffi::c_void;
 use model::Win32Code;
 
 exported! {
-    /// Checks whether the level can be raised, or raises it. The callback hears the phases; FALSE stops it until the level is raised.
+    /// Checks whether the functional level can be raised and, with `perform`, raises it. The callback receives each
+    /// phase and can cancel by returning FALSE, until the level has been raised.
     fn ClusterUpgradeFunctionalLevel(
         hcluster: HCLUSTER,
         perform: BOOL,
@@ -28,7 +29,7 @@ exported! {
         }
         report(ClusterUpgradePhaseUpgradingComponents)?;
         cluster.change(async |client| client.perform_upgrade().await)?;
-        // The level is raised: the upgrade cannot be cancelled any more.
+        // The level has been raised, so the upgrade can no longer be cancelled.
         let _ = report(ClusterUpgradePhaseInstallingNewComponents);
         cluster.change(async |client| client.clear_upgrade().await)?;
         let _ = report(ClusterUpgradePhaseUpgradeComplete);
@@ -42,7 +43,7 @@ unsafe fn report_phase(
     phase: CLUSTER_UPGRADE_PHASE,
 ) -> Win32Result<()> {
     let Some(callback) = callback else { return Ok(()) };
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let result = unsafe { callback(argument.cast_mut(), phase) };
     if result == 0 { Err(Fail(Win32Code::ERROR_CANCELLED)) } else { Ok(()) }
 }

@@ -5,7 +5,7 @@ use super::code::{Code, code};
 use super::{object_info, properties};
 use crate::boundary::Win32Result;
 
-/// In the order of the reference.
+/// The control codes, in the order of the WSFC reference.
 pub const CODES: &[Code] = &[
     code("AFFINITYRULE_GET_ID", 0x0900_0039, object_info::id),
     code("AFFINITYRULE_GET_RO_COMMON_PROPERTIES", 0x0900_0055, properties::read_only_common),
@@ -14,7 +14,7 @@ pub const CODES: &[Code] = &[
     code("AFFINITYRULE_SET_COMMON_PROPERTIES", 0x0940_005E, properties::set_common),
 ];
 
-/// The groups of the rule, in the order in which they were added.
+/// Returns the rule's groups in the order in which they were added.
 fn group_names(call: &Call<'_>) -> Win32Result<Output> {
     let view = call.query(async |client| client.affinity_rule(call.name()).await)?;
     Ok(Output::texts(view.groups))

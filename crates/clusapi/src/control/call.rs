@@ -1,4 +1,4 @@
-//! One control call: its rules, and what the functions in the table of codes see of it.
+//! Dispatch of one control call: buffer handling, access checks, and the context passed to the handlers.
 
 use super::code::{Code, Codes, Support};
 use super::library;
@@ -12,18 +12,18 @@ use client::{Client, Object, ObjectKind, Reply};
 use model::{Refusal, Win32Code};
 use std::slice;
 
-/// Where the bits of a code begin that say for which kind of object it is.
+/// Position of the object type within a control code.
 const OBJECT_SHIFT: u32 = 24;
-/// The largest buffer of a control call.
+/// Maximum buffer size of a control call.
 const BUFFER_MAX: u32 = 0x7FFF_FFFF;
 
-/// A call as the table's functions see it.
+/// The context that a control code handler receives.
 pub struct Call<'a> {
-    /// With the level of access of the object's handle.
+    /// The connection, with the access level of the object's handle.
     pub cluster: Cluster,
     pub object: Object<'a>,
     pub input: &'a [u8],
-    /// For how many bytes there is room; `None` asks for the size.
+    /// Size of the output buffer in bytes; `None` if the caller only asks for the size.
     pub capacity: Option<u32>,
 }
 
@@ -36,12 +36,12 @@ impl Call<'_> {
         self.cluster.change(call)
     }
 
-    /// The name or id of the object; empty for the cluster.
+    /// Returns the name or id of the object; empty for the cluster.
     pub fn name(&self) -> &str {
         self.object.name()
     }
 
-    /// The input as a text, which ends in a NUL.
+    /// Parses the input as a NUL-terminated string.
     pub fn text(&self) -> Win32Result<String> {
         let (units, odd) = self.input.as_chunks::<2>();
         let units: Vec<u16> = units.iter().map(|unit| u16::from_le_bytes(*unit)).collect();
@@ -50,7 +50,7 @@ impl Call<'_> {
         text.ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))
     }
 
-    /// The input as so many numbers.
+    /// Parses the input as exactly `N` DWORDs.
     pub fn numbers<const N: usize>(&self) -> Win32Result<[u32; N]> {
         let (numbers, rest) = self.input.as_chunks::<4>();
         let numbers: Vec<u32> = numbers.iter().map(|number| u32::from_le_bytes(*number)).collect();
@@ -59,7 +59,7 @@ impl Call<'_> {
     }
 }
 
-/// What a code is answered.
+/// The output of a control code handler.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Output {
     Empty(Reply),
@@ -77,28 +77,28 @@ impl Output {
         Output::Bytes(numbers.iter().flat_map(|number| number.to_le_bytes()).collect())
     }
 
-    /// With its terminator.
+    /// A NUL-terminated string.
     pub fn text(text: &str) -> Output {
         Output::Bytes(marshal::wide_bytes(text))
     }
 
-    /// MULTI_SZ: each with its terminator, and one more.
+    /// A MULTI_SZ: NUL-terminated strings followed by one more NUL.
     pub fn texts<T: AsRef<str>>(texts: impl IntoIterator<Item = T>) -> Output {
         Output::Bytes(marshal::multi_sz_bytes(texts))
     }
 
-    /// A FILETIME, of milliseconds since 1970.
+    /// A FILETIME, from Unix time in milliseconds.
     pub fn file_time(wall_ms: u64) -> Output {
         let FILETIME { dwLowDateTime, dwHighDateTime } = file_time::from_unix_ms(wall_ms);
         Output::numbers(&[dwLowDateTime, dwHighDateTime])
     }
 }
 
-/// The last arguments of a control function, as they came: the input and its bytes, the room for the answer and its bytes, and where its
-/// size is wanted.
+/// The raw buffer arguments of a control function: input, input size, output, output size, and the pointer that
+/// receives the returned size.
 pub type RawBuffers = (*const core::ffi::c_void, u32, *mut core::ffi::c_void, u32, *mut u32);
 
-/// The caller's input, and where the answer goes.
+/// The caller's input and output buffers.
 pub struct Buffers<'a> {
     input: &'a [u8],
     output: *mut u8,
@@ -108,7 +108,7 @@ pub struct Buffers<'a> {
 
 impl Buffers<'_> {
     /// # Safety
-    /// Each pointer is null or points at as many bytes as are said.
+    /// Each pointer is null or valid for the given size.
     pub unsafe fn new<'a>((input, input_bytes, output, capacity, returned): RawBuffers) -> Win32Result<Buffers<'a>> {
         let input_missing = input.is_null() && input_bytes > 0;
         if input_missing || input_bytes > BUFFER_MAX || capacity > BUFFER_MAX {
@@ -125,15 +125,16 @@ impl Buffers<'_> {
         self.input
     }
 
-    /// For how many bytes there is room.
+    /// Returns the size of the output buffer in bytes.
     pub fn capacity(&self) -> u32 {
         self.capacity
     }
 
-    /// The answer of a library that knew the size of the buffer. A null buffer asks for the size, with success.
+    /// Copies out the response of a resource library, which was given the buffer size. A null buffer queries the size
+    /// and succeeds.
     pub fn write_library_response(&self, code: Win32Code, output: &[u8], size: u32) -> Win32Result<Reply> {
         let length = output.len().min(self.capacity as usize);
-        // SAFETY: the caller's promise; not more is written than fits.
+        // SAFETY: the caller guarantees that its pointers are valid, and the write stays within the buffer.
         unsafe {
             marshal::put(self.returned, size);
             if length > 0 {
@@ -149,7 +150,8 @@ impl Buffers<'_> {
         }
     }
 
-    /// A null buffer asks for the size, with success; one that is too small gets nothing.
+    /// Copies out a handler's output. A null buffer queries the size and succeeds; a buffer that is too small is left
+    /// untouched.
     fn write_output(&self, code: &Code, output: Output) -> Win32Result<Reply> {
         let (data, reply) = match output {
             Output::Empty(reply) => (Vec::new(), reply),
@@ -157,7 +159,7 @@ impl Buffers<'_> {
         };
         let size = marshal::len_u32(data.len())?;
         let is_size_query = self.output.is_null() || (self.capacity == 0 && code.allows_size_query());
-        // SAFETY: the caller's promise; not more is written than fits.
+        // SAFETY: the caller guarantees that its pointers are valid, and the write stays within the buffer.
         unsafe {
             marshal::put(self.returned, size);
             if size == 0 || is_size_query {
@@ -172,7 +174,7 @@ impl Buffers<'_> {
     }
 }
 
-/// The object of a control call, and what its handle permits.
+/// The object of a control call and the access level of its handle.
 pub struct Target<'a> {
     pub cluster: &'a Cluster,
     pub access: Access,
@@ -181,7 +183,7 @@ pub struct Target<'a> {
 }
 
 impl Target<'_> {
-    /// Carries a code out. One without the bits of its kind of object (`CLCTL_`) is for the object that it is given with.
+    /// Executes a control code. A code without an object type (`CLCTL_`) applies to this object.
     pub fn control(self, host: HNODE, code: u32, buffers: Buffers<'_>) -> Win32Result<Reply> {
         let host = node::optional_id(host, self.cluster)?;
         let code =
@@ -209,13 +211,14 @@ impl Target<'_> {
         buffers.write_output(found, handler(&call).map_err(map_deleted)?)
     }
 
-    /// The node that is to carry the call out has to be up. Whatever is asked here every such node knows.
+    /// Fails if the host node is down. Otherwise the node does not matter, because every running node would give the
+    /// same response.
     fn check_host(&self, id: &str) -> Win32Result<()> {
         let is_down = self.cluster.state(ObjectKind::Node, id)?.state == ClusterNodeDown;
         if is_down { Err(Fail(Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE)) } else { Ok(()) }
     }
 
-    /// Of a resource type, a node is asked that has it (errors 2, "node lacks the resource type").
+    /// For a resource type, the host node must support the type (errors 2, "node lacks the resource type").
     fn check_host_supports_type(&self, id: &str) -> Win32Result<()> {
         let Object::ResourceType(name) = self.object else { return Ok(()) };
         let node = self.cluster.query(async |client| client.node(id).await)?;

@@ -1,5 +1,5 @@
-//! Registry checkpoints of resources: the keys that a resource needs wherever it runs. The only registry is the cluster database,
-//! which every node has, so there is nothing to bring back before a resource comes online: what is kept is the list of its keys.
+//! Registry checkpoints: the keys that a resource needs wherever it runs. The only registry is the cluster database,
+//! which every node has, so nothing needs restoring before a resource comes online. Only the list of keys is stored.
 
 use super::call::{Call, Output};
 use crate::boundary::{Fail, Win32Result};
@@ -7,14 +7,15 @@ use client::{Reply, Value};
 use model::hive::join;
 use model::{Win32Code, fold};
 
-/// Below the key of the resource; the names of its values are the keys.
+/// Subkey of the resource whose value names are the checkpointed keys.
 const CHECKPOINTS_KEY: &str = "RegSync";
 
 pub fn list(call: &Call<'_>) -> Win32Result<Output> {
     read_checkpoints(call).map(|(_, stored)| Output::texts(stored))
 }
 
-/// Refused with ERROR_FILE_NOT_FOUND when there is no such key, and with ERROR_ALREADY_EXISTS when it is in the list.
+/// Adds a checkpoint. Fails with ERROR_FILE_NOT_FOUND if the key does not exist, and with ERROR_ALREADY_EXISTS if it is
+/// already listed.
 pub fn add(call: &Call<'_>) -> Win32Result<Output> {
     let key = call.text()?;
     if key.is_empty() || key.starts_with('\\') {
@@ -30,14 +31,14 @@ pub fn add(call: &Call<'_>) -> Win32Result<Output> {
     Ok(Output::Empty(Reply::Done))
 }
 
-/// Refused with ERROR_FILE_NOT_FOUND when it is not in the list.
+/// Deletes a checkpoint. Fails with ERROR_FILE_NOT_FOUND if it is not listed.
 pub fn delete(call: &Call<'_>) -> Win32Result<Output> {
     let (key, (list, _)) = (call.text()?, read_checkpoints(call)?);
     call.change(async |client| client.delete_existing_value(&list, &key).await)?;
     Ok(Output::Empty(Reply::Done))
 }
 
-/// The path of the list, and what is in it.
+/// Returns the path of the checkpoint list and its entries.
 fn read_checkpoints(call: &Call<'_>) -> Win32Result<(String, Vec<String>)> {
     let id = call.query(async |client| client.resource(call.name()).await)?.id;
     let list = join(&join("Resources", &id), CHECKPOINTS_KEY);

@@ -11,7 +11,7 @@ use model::flags::UpgradeAction;
 use model::{Value, Win32Code, fold};
 use resource_types::NetworkNames;
 
-/// In the order of the reference.
+/// The control codes, in the order of the WSFC reference.
 pub const CODES: &[Code] = &[
     code("CLUSTER_UNKNOWN", 0x0700_0000, object_info::no_op),
     code("CLUSTER_GET_FQDN", 0x0700_003D, fqdn),
@@ -48,7 +48,7 @@ pub const CODES: &[Code] = &[
     unsupported("CLUSTER_STORAGE_RENAME_SHARED_VOLUME", 0x0700_2DD6, reasons::VOLUME_KEEPS_ITS_NAME),
     unsupported("CLUSTER_STORAGE_RENAME_SHARED_VOLUME_GUID", 0x0700_2DDA, reasons::VOLUME_KEEPS_ITS_NAME),
     code("CLUSTER_ENUM_AFFINITY_RULE_NAMES", 0x0700_2DDD, affinity_rule_names),
-    // As the protocol prints it (MS-CMRP).
+    // The value as printed in MS-CMRP.
     code("CLUSTER_ENUM_AFFINITY_RULE_NAMES", 0x0940_2DDD, affinity_rule_names),
     code("CLUSTER_GET_NODES_IN_FD", 0x0700_2DE1, fault_domain::nodes),
     code("CLUSTER_SET_COMMON_PROPERTIES", 0x0740_005E, properties::set_common),
@@ -71,9 +71,9 @@ pub const CODES: &[Code] = &[
 /// CLUSTER_QUORUM_VALUE
 const QUORUM_MAINTAINED: u32 = 0;
 const QUORUM_LOST: u32 = 1;
-/// The newest version of WSFC, as it counts them (`model::level`).
+/// The newest major version of WSFC, in its own numbering (`model::level`).
 const WSFC_MAJOR_VERSION: u32 = 12;
-/// What an upgrade is asked to do: check, or raise the level.
+/// Upgrade actions: check only, or raise the functional level.
 const CHECK: u32 = UpgradeAction::Check as u32;
 const PERFORM: u32 = UpgradeAction::Perform as u32;
 
@@ -81,14 +81,14 @@ fn view(call: &Call<'_>) -> Win32Result<ClusterView> {
     call.query(async |client| client.cluster().await)
 }
 
-/// The name alone where the cluster has no name server.
+/// Returns the cluster's FQDN, or the bare name if it has no name server.
 fn fqdn(call: &Call<'_>) -> Win32Result<Output> {
     let (name, server) = (view(call)?.name, call.query(async |client| client.name_server().await)?);
     let names = NetworkNames { name: name.clone(), host: name, domain: server.domain().to_owned() };
     Ok(Output::text(&names.fqdn()))
 }
 
-/// Its bits say that it reads, and it needs the right to change.
+/// Shuts the cluster down. Requires full access, although the code's bits mark it as a read.
 fn shut_down(call: &Call<'_>) -> Win32Result<Output> {
     call.change(async |client| client.shut_down_cluster().await).map(|()| Output::DONE)
 }
@@ -101,7 +101,7 @@ fn check_voter_evict(call: &Call<'_>) -> Win32Result<Output> {
     check_voter(call, true)
 }
 
-/// The input is the id of a node. No resource has a vote.
+/// Checks whether quorum survives the loss of a node, whose id is the input. A resource is not accepted as a voter.
 fn check_voter(call: &Call<'_>, evicted: bool) -> Win32Result<Output> {
     let voter = call.text()?;
     let maintained = call.query(async |client| client.quorum_without(&voter, evicted).await);
@@ -111,7 +111,7 @@ fn check_voter(call: &Call<'_>, evicted: bool) -> Win32Result<Output> {
     })
 }
 
-/// The loss of the witness.
+/// Checks whether quorum survives the loss of the witness.
 fn check_witness(call: &Call<'_>) -> Win32Result<Output> {
     call.query(async |client| client.quorum_without_witness().await).map(quorum)
 }
@@ -124,7 +124,7 @@ fn is_ready_for_upgrade(call: &Call<'_>) -> Win32Result<Output> {
     call.query(async |client| client.check_upgrade().await).map(|()| Output::DONE)
 }
 
-/// The answer is the newest major of WSFC, whose features every level of ours has.
+/// Checks or performs an upgrade. Returns the newest WSFC major version, whose features every functional level has.
 fn upgrade(call: &Call<'_>) -> Win32Result<Output> {
     match call.numbers()? {
         [CHECK] => call.change(async |client| client.check_upgrade().await)?,
@@ -138,7 +138,7 @@ fn clear_upgrade(call: &Call<'_>) -> Win32Result<Output> {
     call.change(async |client| client.clear_upgrade().await).map(|()| Output::DONE)
 }
 
-/// As ClusterSetAccountAccess, from a property list.
+/// Like ClusterSetAccountAccess, with the arguments in a property list.
 fn set_account_access(call: &Call<'_>) -> Win32Result<Output> {
     let list = encoding::parse_changes(call.input)?;
     let value = |name| list.iter().find(|listed| fold::equals(&listed.name, name))?.value.as_ref();
@@ -152,12 +152,12 @@ fn set_account_access(call: &Call<'_>) -> Win32Result<Output> {
     }
 }
 
-/// The number of the latest entry of the log in it, in 8 bytes.
+/// Returns the index of the last applied log entry, as 8 bytes.
 fn database_timestamp(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| Output::Bytes(view.applied_index.to_le_bytes().to_vec()))
 }
 
-/// The name of the node through which all updates go: the leader's.
+/// Returns the name of the leader, through which all updates go.
 fn update_lock_owner(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| Output::text(&view.leader))
 }
@@ -167,7 +167,7 @@ fn affinity_rule_names(call: &Call<'_>) -> Win32Result<Output> {
     Ok(Output::texts(rules.into_iter().map(|rule| rule.name)))
 }
 
-/// The input is the id or the name of the node, whose service has to be stopped.
+/// Evicts the node whose id or name is the input. Its service must be stopped.
 fn remove_node(call: &Call<'_>) -> Win32Result<Output> {
     let node = call.text()?;
     call.change(async |client| client.evict_node(&node).await)?;

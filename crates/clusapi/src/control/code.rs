@@ -1,12 +1,12 @@
-//! The table of control codes: one row for each code of WSFC, in a file for each kind of object.
+//! The control code tables: one row for each WSFC code, in one file per kind of object.
 
 use super::call::{Call, Output};
 use super::{affinity_rule, cluster, group, group_set, net_interface, network, node, resource, resource_type};
 use crate::boundary::Win32Result;
 
-/// One control code of one kind of object.
+/// A control code of one kind of object, and whether it is supported.
 pub struct Code {
-    /// WSFC's, without `CLUSCTL_`.
+    /// The WSFC name without the `CLUSCTL_` prefix.
     pub name: &'static str,
     pub value: u32,
     pub support: Support,
@@ -14,30 +14,30 @@ pub struct Code {
 
 pub enum Support {
     Handler(fn(&Call<'_>) -> Win32Result<Output>),
-    /// ERROR_INVALID_FUNCTION, for this reason.
+    /// Returns ERROR_INVALID_FUNCTION, for the given reason.
     Unsupported(&'static str),
 }
 
-/// A code that is answered.
+/// Builds the row of a supported code.
 pub const fn code(name: &'static str, value: u32, handler: fn(&Call<'_>) -> Win32Result<Output>) -> Code {
     Code { name, value, support: Support::Handler(handler) }
 }
 
-/// A code that nothing here can answer.
+/// Builds the row of an unsupported code.
 pub const fn unsupported(name: &'static str, value: u32, reason: &'static str) -> Code {
     Code { name, value, support: Support::Unsupported(reason) }
 }
 
 /// The codes of one kind of object.
 pub struct Codes {
-    /// As a title.
+    /// The kind of object, as a heading in the docs.
     pub title: &'static str,
-    /// The highest byte of its codes.
+    /// The object type, which is the highest byte of its codes.
     pub object_type: u32,
     pub codes: &'static [Code],
 }
 
-/// All of them, in the order of the highest byte.
+/// All tables, ordered by object type.
 pub const CODES: &[Codes] = &[
     Codes { title: "Resource", object_type: 1, codes: resource::CODES },
     Codes { title: "Resource type", object_type: 2, codes: resource_type::CODES },
@@ -51,23 +51,23 @@ pub const CODES: &[Codes] = &[
 ];
 
 impl Code {
-    /// Whether a handle has to have full access: the code changes something. What does so without the bits that say it, WSFC
-    /// asks full access for as well, or is asked it for here ([`super::cluster`]).
+    /// Returns true if the code modifies something and so requires full access. This includes codes whose bits do not
+    /// show it, whether WSFC requires full access for them or only this library does ([`super::cluster`]).
     pub fn needs_full_access(&self) -> bool {
         self.value & (MODIFY | WRITE) != 0 || UNMARKED_WRITES.contains(&self.value)
     }
 
-    /// Whether a buffer without room asks for the size, with success.
+    /// Returns true if a zero-length buffer is a size query that succeeds.
     pub fn allows_size_query(&self) -> bool {
         SIZE_QUERY_CODES.contains(&(self.value & FUNCTION_MASK))
     }
 }
 
-/// Bit 22.
+/// The modify flag, bit 22.
 const MODIFY: u32 = 1 << 22;
-/// Of the bits 0 and 1, access.
+/// The write flag in the access field, bits 0 and 1.
 const WRITE: u32 = 2;
-/// What is asked, whatever kind of object it is asked of.
+/// Mask for the operation without the object type.
 const FUNCTION_MASK: u32 = 0x00FF_FFFF;
 /// GET_CHARACTERISTICS, GET_FLAGS, GET_CLASS_INFO.
 const SIZE_QUERY_CODES: &[u32] = &[0x05, 0x09, 0x0D];

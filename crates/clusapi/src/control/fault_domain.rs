@@ -1,14 +1,14 @@
-//! Which nodes are in a fault domain.
+//! The control code that lists the nodes in a fault domain.
 
 use super::call::{Call, Output};
 use crate::boundary::Win32Result;
 use client::FaultDomainView;
 
-/// What the kind of a node is called among fault domains.
+/// The kind of a fault domain that is a node.
 const NODE: &str = "Node";
 
-/// The input is the name of the fault domain, and the answer the names of the nodes in it, at whatever depth. Refused with
-/// ERROR_FILE_NOT_FOUND when there is none of this name.
+/// Returns the names of all nodes at any depth in the fault domain that the input names. Fails with
+/// ERROR_FILE_NOT_FOUND for an unknown name.
 pub fn nodes(call: &Call<'_>) -> Win32Result<Output> {
     let name = call.text()?;
     let root = call.query(async |client| client.fault_domain(&name).await)?;
@@ -21,7 +21,7 @@ fn nodes_in(root: FaultDomainView, all: &[FaultDomainView]) -> Vec<String> {
         return vec![root.name];
     }
     let mut nodes = Vec::new();
-    // No fault domain is in two others.
+    // Fault domains form a tree, so none is visited twice.
     let mut pending = vec![&root];
     while let Some(domain) = pending.pop() {
         for child in &domain.children {

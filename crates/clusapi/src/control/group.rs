@@ -12,7 +12,7 @@ use jiff::tz::TimeZone;
 use model::GroupState;
 use model::Win32Code;
 
-/// In the order of the reference.
+/// The control codes, in the order of the WSFC reference.
 pub const CODES: &[Code] = &[
     code("GROUP_UNKNOWN", 0x0300_0000, object_info::no_op),
     code("GROUP_GET_CHARACTERISTICS", 0x0300_0005, object_info::characteristics),
@@ -37,7 +37,7 @@ pub const CODES: &[Code] = &[
     code("GROUP_SET_COMMON_PROPERTIES", 0x0340_005E, properties::set_common),
     code("GROUP_SET_PRIVATE_PROPERTIES", 0x0340_0086, properties::set_private),
     code("GROUP_SET_CCF_FROM_MASTER", 0x0340_2D86, set_ccf_epoch),
-    // Their numbers say that they are of a group set.
+    // WSFC gives these the object type of a group set.
     code("GROUP_GET_PROVIDER_GROUPS", 0x0800_2D7D, provider_groups),
     code("GROUP_GET_PROVIDER_GROUPSETS", 0x0800_2D81, provider_sets),
 ];
@@ -46,16 +46,16 @@ fn view(call: &Call<'_>) -> Win32Result<GroupView> {
     call.query(async |client| client.group(call.name()).await)
 }
 
-/// GROUP_FAILURE_INFO_BUFFER: its version, how often the group may still fail over, and in how many milliseconds an earlier failover
-/// counts no longer (WSFC does not say in what it counts).
+/// Returns a GROUP_FAILURE_INFO_BUFFER: version, remaining failovers, and the milliseconds until an earlier failover
+/// stops counting (WSFC does not document the unit).
 fn failure_info(call: &Call<'_>) -> Win32Result<Output> {
     let left = view(call)?.failovers_left.unwrap_or_default();
     let period_ms = u32::try_from(left.period_ms).unwrap_or(u32::MAX);
     Ok(Output::numbers(&[GROUP_FAILURE_INFO_VERSION_1, left.attempts, period_ms]))
 }
 
-/// When the group came to its owner: in cluster time, where WSFC has the milliseconds since the node's start, and by the time of
-/// day; and its owner. Zeros for a group that has always been where it is.
+/// Returns when the group moved to its owner, and that owner. The time is given as cluster time (WSFC uses the node's
+/// uptime in milliseconds) and as wall-clock time. Both are zero if the group has never moved.
 fn last_move_time(call: &Call<'_>) -> Win32Result<Output> {
     let view = view(call)?;
     let moved = CLUSCTL_GROUP_GET_LAST_MOVE_TIME_OUTPUT {
@@ -77,7 +77,7 @@ fn last_move_bytes(moved: &CLUSCTL_GROUP_GET_LAST_MOVE_TIME_OUTPUT) -> Vec<u8> {
     bytes
 }
 
-/// In UTC, of milliseconds since 1970.
+/// Converts Unix time in milliseconds to a SYSTEMTIME in UTC.
 fn system_time(wall_ms: u64) -> SYSTEMTIME {
     let time = Timestamp::from_millisecond(wall_ms.cast_signed()).unwrap_or_default().to_zoned(TimeZone::UTC);
     SYSTEMTIME {
@@ -92,9 +92,9 @@ fn system_time(wall_ms: u64) -> SYSTEMTIME {
     }
 }
 
-/// 0 for a group that is Online or PartialOnline, ERROR_IO_PENDING for one that is on its way or whose failed resource is going to be
-/// started again, the code of a failed start for one that stays Failed; ERROR_GROUP_NOT_ONLINE for one that is Offline, of which the
-/// original does not say what it is answered.
+/// Returns 0 for Online or PartialOnline, ERROR_IO_PENDING if the group is pending or its failed resource will be
+/// restarted, and ERROR_RESMON_ONLINE_FAILED if it stays Failed. For Offline, which WSFC leaves undocumented, returns
+/// ERROR_GROUP_NOT_ONLINE.
 fn stable_or_failed(call: &Call<'_>) -> Win32Result<Output> {
     let view = view(call)?;
     let code = match view.state() {
@@ -110,7 +110,7 @@ fn state_change_time(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| Output::file_time(view.state_changed_ms))
 }
 
-/// A list of CCFEpoch and CCFEpochHigh, and of nothing else.
+/// Sets CCFEpoch and CCFEpochHigh. The input list must contain exactly these two.
 fn set_ccf_epoch(call: &Call<'_>) -> Win32Result<Output> {
     const REQUIRED: [&str; 2] = ["CCFEpoch", "CCFEpochHigh"];
     let changes = encoding::parse_changes(call.input)?;
@@ -122,12 +122,12 @@ fn set_ccf_epoch(call: &Call<'_>) -> Win32Result<Output> {
     call.change(async |client| client.set_properties(group, PropertyScope::Common, changes).await).map(Output::Empty)
 }
 
-/// The groups after which it starts.
+/// Returns the groups that this group depends on.
 fn provider_groups(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| Output::texts(view.depends_on))
 }
 
-/// The group set after which it starts.
+/// Returns the group set that this group depends on.
 fn provider_sets(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| Output::texts(Some(view.depends_on_set).filter(|set| !set.is_empty())))
 }

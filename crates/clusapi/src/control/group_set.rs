@@ -6,7 +6,7 @@ use super::{object_info, properties};
 use crate::boundary::Win32Result;
 use client::GroupSetView;
 
-/// In the order of the reference.
+/// The control codes, in the order of the WSFC reference.
 pub const CODES: &[Code] = &[
     code("GROUPSET_GET_ID", 0x0800_0039, object_info::id),
     code("GROUPSET_GET_RO_COMMON_PROPERTIES", 0x0800_0055, properties::read_only_common),
@@ -25,12 +25,12 @@ fn groups(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| Output::texts(view.groups))
 }
 
-/// None: a set starts after other sets only.
+/// Returns an empty list, because a set can only depend on other sets.
 fn provider_groups(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|_| Output::texts::<&str>([]))
 }
 
-/// The sets after which its groups start.
+/// Returns the sets that this set depends on.
 fn provider_sets(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| Output::texts(view.depends_on))
 }

@@ -1,5 +1,6 @@
-//! Control codes of resources and resource types that are libraries: the library is asked first, on the node that owns the resource, also while that
-//! is offline. ERROR_INVALID_FUNCTION is its word for "not mine", and then the code is carried out as for any other resource or type.
+//! Forwards control codes to resource libraries. The library gets the code first, on the resource's owner node, even
+//! while the resource is offline. If it returns ERROR_INVALID_FUNCTION, the built-in handler runs as for any other
+//! resource or type.
 
 use super::call::{Buffers, Target};
 use crate::boundary::{Fail, Win32Result};
@@ -8,14 +9,15 @@ use model::Win32Code;
 use std::collections::BTreeSet;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Resources that no library runs, by their ids. A resource keeps its type, and an id is never given again.
+/// Cached ids of resources that are not implemented by a library. It never goes stale: a resource keeps its type, and
+/// ids are not reused.
 static BUILT_IN: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 
 fn built_in() -> MutexGuard<'static, BTreeSet<String>> {
     BUILT_IN.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// What is asked about; `None` for what no library is known to have.
+/// Builds the request for the target, or `None` if the target is known not to be a library.
 fn request(target: &Target<'_>, host: Option<&str>) -> Option<ControlResourceRequest> {
     let mut request = ControlResourceRequest::default();
     match target.object {
@@ -29,7 +31,8 @@ fn request(target: &Target<'_>, host: Option<&str>) -> Option<ControlResourceReq
     Some(request)
 }
 
-/// `None`: no library has answered. A caller that may only read does not reach one, because the effect of a code there is not known.
+/// Forwards a code to the library; `None` if no library handled it. Read-only callers never reach a library, because
+/// the code's effect there is unknown.
 pub fn forward(
     target: &Target<'_>,
     host: Option<&str>,
@@ -41,11 +44,12 @@ pub fn forward(
     let request = ControlResourceRequest { code, input, room: capacity, ..request };
     let reply = match target.cluster.query(async |client| client.control_resource(request.clone()).await) {
         Ok(reply) => reply,
-        // It may have been asked.
+        // The library may have received the code, so do not fall back.
         Err(Fail(code @ (Win32Code::ERROR_TIMEOUT | Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE))) => {
             return Err(Fail(code));
         }
-        // The service is older than resource libraries, or there is no such resource: the built-in answer says so.
+        // The service predates resource libraries, or the resource does not exist, which the built-in handler will
+        // report.
         Err(_) => return Ok(None),
     };
     if reply.built_in && !request.resource.is_empty() {
@@ -54,7 +58,7 @@ pub fn forward(
     match Win32Code(reply.code) {
         Win32Code::ERROR_INVALID_FUNCTION => Ok(None),
         code => {
-            // It may have changed properties.
+            // The library may have changed properties.
             target.cluster.mark_changed();
             buffers.write_library_response(code, &reply.output, reply.size).map(Some)
         }

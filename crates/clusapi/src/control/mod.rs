@@ -1,8 +1,8 @@
-//! Control codes: what an object is asked or told by a number (control-codes).
+//! The Cluster*Control functions and their control codes.
 //!
-//! The bits of a code say which kind of object it is for, whether it changes something, and what it asks. [`code::CODES`] has a row for each
-//! code of WSFC, in one file for each kind of object: either the function that answers it, or why nothing here can.
-//! `docs/control-codes.md` is made of these tables. What holds for all of them is in [`call`].
+//! The bits of a code encode the object type, whether it modifies anything, and the operation. [`code::CODES`] has a
+//! row for each WSFC code, with either its handler or the reason why it is unsupported. `docs/control-codes.md` is
+//! generated from these tables. The logic common to all codes is in [`call`].
 
 pub mod call;
 pub mod code;
@@ -33,7 +33,7 @@ use client::{Object, Reply};
 use code::{CODES, Codes};
 use model::Win32Code;
 
-/// Codes of resources, and so on.
+/// The table for each kind of object.
 const RESOURCE_CODES: &Codes = &CODES[0];
 const RESOURCE_TYPE_CODES: &Codes = &CODES[1];
 const GROUP_CODES: &Codes = &CODES[2];
@@ -164,7 +164,7 @@ exported! {
         control_object::<Resource>(hresource, hhostnode, dwcontrolcode, raw)
     }
 
-    /// [`ClusterResourceControl`] in the name of the user who calls.
+    /// Like [`ClusterResourceControl`], on behalf of the calling user.
     fn ClusterResourceControlAsUser | ClusterResourceControlAsUserEx(
         hresource: HRESOURCE,
         hhostnode: HNODE,
@@ -199,7 +199,7 @@ exported! {
         target.control(hhostnode, dwcontrolcode, buffers)
     }
 
-    /// [`ClusterResourceTypeControl`] in the name of the user who calls.
+    /// Like [`ClusterResourceTypeControl`], on behalf of the calling user.
     fn ClusterResourceTypeControlAsUser | ClusterResourceTypeControlAsUserEx(
         hcluster: HCLUSTER,
         lpszresourcetypename: PCWSTR,
@@ -221,7 +221,7 @@ exported! {
     }
 }
 
-/// What a handle of its own leads to: the objects that are opened, with their codes.
+/// An object that has its own handle and accepts control codes.
 trait Controlled: ObjectHandle {
     const CODES: &'static Codes;
 
@@ -249,10 +249,10 @@ controlled! {
     Resource: Resource, RESOURCE_CODES;
 }
 
-/// A call to an object that has a handle.
+/// Executes a control code on the object behind a handle.
 ///
 /// # Safety
-/// As [`Buffers::new`].
+/// See [`Buffers::new`].
 unsafe fn control_object<T: Controlled>(handle: isize, host: HNODE, code: u32, raw: RawBuffers) -> Win32Result<Reply> {
     let opened = handle::get::<T>(handle)?;
     let opened = opened.opened();
@@ -263,7 +263,8 @@ unsafe fn control_object<T: Controlled>(handle: isize, host: HNODE, code: u32, r
     target.control(host, code, buffers)
 }
 
-/// The service identifies callers by the socket of its own machine; a call from elsewhere cannot be made for another user.
+/// Fails for remote connections. The service identifies callers through its local socket, so a remote call cannot act
+/// for another user.
 fn check_delegation(cluster: &Cluster) -> Win32Result<()> {
     match cluster.query(async |client| Ok(client.is_on_this_machine()))? {
         true => Ok(()),

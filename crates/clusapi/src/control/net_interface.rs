@@ -6,7 +6,7 @@ use super::{object_info, properties};
 use crate::boundary::Win32Result;
 use client::NetworkInterfaceView;
 
-/// In the order of the reference.
+/// The control codes, in the order of the WSFC reference.
 pub const CODES: &[Code] = &[
     code("NETINTERFACE_UNKNOWN", 0x0600_0000, object_info::no_op),
     code("NETINTERFACE_GET_CHARACTERISTICS", 0x0600_0005, object_info::characteristics),
@@ -33,12 +33,12 @@ fn view(call: &Call<'_>) -> Win32Result<NetworkInterfaceView> {
     call.query(async |client| client.network_interface(call.name()).await)
 }
 
-/// The name of the node that has it.
+/// Returns the name of the interface's node.
 fn node(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| Output::text(&view.node))
 }
 
-/// The name of the network that it is in.
+/// Returns the name of the interface's network.
 fn network(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| Output::text(&view.network))
 }

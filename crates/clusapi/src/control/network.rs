@@ -3,7 +3,7 @@
 use super::code::{Code, code};
 use super::{object_info, properties};
 
-/// In the order of the reference.
+/// The control codes, in the order of the WSFC reference.
 pub const CODES: &[Code] = &[
     code("NETWORK_UNKNOWN", 0x0500_0000, object_info::no_op),
     code("NETWORK_GET_CHARACTERISTICS", 0x0500_0005, object_info::characteristics),

@@ -3,7 +3,7 @@
 use super::code::{Code, code, unsupported};
 use super::{object_info, properties, reasons};
 
-/// In the order of the reference.
+/// The control codes, in the order of the WSFC reference.
 pub const CODES: &[Code] = &[
     code("NODE_UNKNOWN", 0x0400_0000, object_info::no_op),
     code("NODE_GET_CHARACTERISTICS", 0x0400_0005, object_info::characteristics),

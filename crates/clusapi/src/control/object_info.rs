@@ -1,4 +1,4 @@
-//! What every kind of object is asked: its name and id, its flags and characteristics.
+//! Control codes that all kinds of object share: name, id, flags and characteristics.
 
 use super::call::{Call, Output};
 use crate::boundary::{Fail, Win32Result};
@@ -12,7 +12,7 @@ struct ObjectInfo {
     name: String,
     id: String,
     core: bool,
-    /// CLUS_CHAR_*: what its type can do.
+    /// The CLUS_CHAR_* bits of the resource type.
     characteristics: u32,
 }
 
@@ -56,12 +56,12 @@ fn object_info(call: &Call<'_>) -> Win32Result<ObjectInfo> {
             let view = call.query(async |client| client.network_interface(name).await)?;
             plain(view.name, view.id)
         }
-        // It has no control codes.
+        // Fault domains have no control codes.
         Object::FaultDomain(_) => return Err(Fail(Win32Code::ERROR_INVALID_FUNCTION)),
     })
 }
 
-/// Nothing is done: the object is there, and takes control codes.
+/// Only checks that the object exists and accepts control codes.
 pub fn no_op(call: &Call<'_>) -> Win32Result<Output> {
     object_info(call).map(|_| Output::DONE)
 }

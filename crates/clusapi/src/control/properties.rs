@@ -1,4 +1,4 @@
-//! The properties of an object as property lists: asked for, set, and checked without being set.
+//! Control codes that get, set and validate an object's properties as property lists.
 
 use super::call::{Call, Output};
 use crate::boundary::Win32Result;
@@ -16,7 +16,7 @@ macro_rules! answers {
 }
 
 answers! {
-    /// The names of those that can be written.
+    /// Returns the names of the writable common properties.
     enum_common: list(Common, Names);
     common: list(Common, Writable);
     read_only_common: list(Common, ReadOnly);
@@ -41,7 +41,7 @@ fn set(call: &Call<'_>, scope: PropertyScope) -> Win32Result<Output> {
     call.change(async |client| client.set_properties(call.object, scope, changes).await).map(Output::Empty)
 }
 
-/// Refused as setting them would be. That they would be stored for the next start is no refusal.
+/// Fails exactly when setting the properties would. Properties that would only take effect at the next start are valid.
 fn validate(call: &Call<'_>, scope: PropertyScope) -> Win32Result<Output> {
     let changes = encoding::parse_changes(call.input)?;
     call.query(async |client| client.check_properties(call.object, scope, changes).await)?;

@@ -1,4 +1,4 @@
-//! Why codes are answered ERROR_INVALID_FUNCTION, in the words of `docs/control-codes.md`.
+//! Reasons why control codes are unsupported (ERROR_INVALID_FUNCTION), as printed in `docs/control-codes.md`.
 
 pub const UNDOCUMENTED: &str = "the documents of WSFC describe no buffers for it";
 pub const INTERNAL: &str = "only the service sends it, to the implementation of a resource";

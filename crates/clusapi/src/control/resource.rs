@@ -13,7 +13,7 @@ use model::{SET_BACKUP_MODE, Win32Code, fold};
 use resource_types::{CAN_BE_QUORUM, NetworkNames, REGISTER_DNS_RECORDS, RENEW_LEASE};
 use std::collections::BTreeSet;
 
-/// In the order of the reference.
+/// The control codes, in the order of the WSFC reference.
 pub const CODES: &[Code] = &[
     code("RESOURCE_UNKNOWN", 0x0100_0000, object_info::no_op),
     code("RESOURCE_GET_CHARACTERISTICS", 0x0100_0005, object_info::characteristics),
@@ -132,13 +132,13 @@ pub const CODES: &[Code] = &[
     unsupported("RESOURCE_NOTIFY_OWNER_CHANGE", 0x0150_2122, reasons::INTERNAL),
 ];
 
-/// CLUS_MAINTENANCE_MODE_INFO and CLUS_MAINTENANCE_MODE_INFOEX, in bytes.
+/// Sizes of CLUS_MAINTENANCE_MODE_INFO and CLUS_MAINTENANCE_MODE_INFOEX, in bytes.
 const MAINTENANCE_BYTES: u32 = 4;
 const MAINTENANCE_EX_BYTES: u32 = 16;
-/// MaintenanceModeTypeDisableIsAliveCheck, and the last one.
+/// MaintenanceModeTypeDisableIsAliveCheck, and the highest mode.
 const DISABLE_IS_ALIVE: u32 = 1;
 const UNCLUSTER: u32 = 3;
-/// CLUSRESDLL_STATUS of the longer form.
+/// The signature in CLUS_MAINTENANCE_MODE_INFOEX.
 const MAINTENANCE_SIGNATURE: u32 = 0xABBA_F00F;
 
 fn view(call: &Call<'_>) -> Win32Result<ResourceView> {
@@ -158,8 +158,8 @@ fn required_dependencies(call: &Call<'_>) -> Win32Result<Output> {
     type_view(call).map(|view| required_by(&view))
 }
 
-/// RESOURCE_FAILURE_INFO_BUFFER: its version, how often the resource may still be restarted in place, and in how many milliseconds an
-/// earlier restart counts no longer (WSFC does not say in what it counts).
+/// Returns a RESOURCE_FAILURE_INFO_BUFFER: version, remaining restarts in place, and the milliseconds until an earlier
+/// restart stops counting (WSFC does not document the unit).
 fn failure_info(call: &Call<'_>) -> Win32Result<Output> {
     let left = view(call)?.restarts_left.unwrap_or_default();
     let period_ms = u32::try_from(left.period_ms).unwrap_or(u32::MAX);
@@ -174,7 +174,7 @@ fn state_change_time(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| Output::file_time(view.state_changed_ms))
 }
 
-/// The private properties of a network name.
+/// Returns the private properties of a Network Name, or ERROR_INVALID_FUNCTION for any other type.
 fn network_name_properties(call: &Call<'_>) -> Win32Result<Vec<PropertyView>> {
     if !fold::equals(&view(call)?.type_name, NETWORK_NAME) {
         return Err(Fail(Win32Code::ERROR_INVALID_FUNCTION));
@@ -187,7 +187,7 @@ fn network_name(call: &Call<'_>) -> Win32Result<Output> {
     Ok(Output::text(&name.unwrap_or_default()))
 }
 
-/// With its domain, where it has one.
+/// Returns the DNS name, with its domain if it has one.
 fn dns_name(call: &Call<'_>) -> Win32Result<Output> {
     let properties = network_name_properties(call)?;
     let server = call.query(async |client| client.name_server().await)?;
@@ -208,7 +208,8 @@ fn set_backup_mode(call: &Call<'_>) -> Win32Result<Output> {
     forward_to_owner(call, SET_BACKUP_MODE)
 }
 
-/// By the type of the resource, on the node where it is online. Other types answer ERROR_INVALID_FUNCTION.
+/// Has the resource's type execute the code on the node where the resource is online. Types that do not know the code
+/// return ERROR_INVALID_FUNCTION.
 fn forward_to_owner(call: &Call<'_>, code: u32) -> Win32Result<Output> {
     let (resource, input) = (call.name().to_owned(), call.input.to_vec().into());
     let request = ControlResourceRequest { resource, code, input, ..ControlResourceRequest::default() };
@@ -218,7 +219,7 @@ fn forward_to_owner(call: &Call<'_>, code: u32) -> Win32Result<Output> {
     }
 }
 
-/// In the longer form when there is room for it.
+/// Returns the maintenance mode, in the extended form if the buffer is large enough.
 fn maintenance_mode(call: &Call<'_>) -> Win32Result<Output> {
     let view = view(call)?;
     let on = u32::from(view.maintenance);
@@ -230,7 +231,8 @@ fn maintenance_mode(call: &Call<'_>) -> Win32Result<Output> {
     Ok(Output::numbers(&[on, mode, state, MAINTENANCE_SIGNATURE]))
 }
 
-/// Either form. Of the modes of the longer one there is the one in which health does not count; the others are of disks.
+/// Sets the maintenance mode from either form. Of the extended modes, only the one that disables health checks is
+/// supported; the others apply to disks.
 fn set_maintenance_mode(call: &Call<'_>) -> Win32Result<Output> {
     let on = match call.input.len() as u32 {
         MAINTENANCE_BYTES => {
@@ -255,12 +257,13 @@ fn set_maintenance_mode(call: &Call<'_>) -> Win32Result<Output> {
     call.change(async |client| client.set_resource_maintenance(call.name(), on == 1).await).map(Output::Empty)
 }
 
-/// Whether it cannot be the quorum resource: unless its type can be one.
+/// Returns 1 unless the resource's type can be the quorum resource.
 fn is_quorum_blocked(call: &Call<'_>) -> Win32Result<Output> {
     type_view(call).map(|view| Output::number(u32::from(view.characteristics & CAN_BE_QUORUM == 0)))
 }
 
-/// The resources to which it is bound by dependencies, in either direction and at any distance, and itself: what is validated together.
+/// Returns the resource and all resources connected to it by dependencies, in either direction and transitively. These
+/// are validated together.
 fn related_names(call: &Call<'_>) -> Win32Result<Output> {
     let view = view(call)?;
     let members = call.query(async |client| client.resources_of(&view.group_id).await)?;

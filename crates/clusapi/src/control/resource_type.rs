@@ -8,7 +8,7 @@ use crate::properties::encoding;
 use client::{PropertyScope, ResourceTypeView};
 use model::{Win32Code, fold, name};
 
-/// In the order of the reference.
+/// The control codes, in the order of the WSFC reference.
 pub const CODES: &[Code] = &[
     code("RESOURCE_TYPE_UNKNOWN", 0x0200_0000, object_info::no_op),
     code("RESOURCE_TYPE_GET_CHARACTERISTICS", 0x0200_0005, object_info::characteristics),
@@ -78,9 +78,9 @@ pub const CODES: &[Code] = &[
     unsupported("RESOURCE_TYPE_RESUME_IO", 0x0250_0042, reasons::INTERNAL),
 ];
 
-/// The type whose resources have names on the network.
+/// Name of the Network Name resource type.
 pub const NETWORK_NAME: &str = "Network Name";
-/// CLUSPROP_SYNTAX_RESCLASS, and the end of a list of values.
+/// CLUSPROP_SYNTAX_RESCLASS, and the end mark of a value list.
 const RESOURCE_CLASS: u32 = 0x0002_0002;
 const END_MARK: u32 = 0;
 
@@ -92,7 +92,7 @@ fn class_info(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| class_of(&view))
 }
 
-/// CLUS_RESOURCE_CLASS_INFO.
+/// Returns the type's CLUS_RESOURCE_CLASS_INFO.
 pub fn class_of(view: &ResourceTypeView) -> Output {
     Output::numbers(&[view.resource_class, view.resource_subclass])
 }
@@ -101,7 +101,7 @@ fn required_dependencies(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| required_by(&view))
 }
 
-/// A list of values: the class of which a resource has to have a provider, if there is one.
+/// Returns a value list with the resource class that the type must depend on, if any.
 pub fn required_by(view: &ResourceTypeView) -> Output {
     match view.required_class {
         None => Output::number(END_MARK),
@@ -118,13 +118,13 @@ fn private_resource_formats(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| Output::Bytes(encoding::resource_formats(Some(&view.name))))
 }
 
-/// None are kept, so there are none.
+/// Returns an empty list, because no such checkpoints are stored.
 pub fn no_checkpoints(call: &Call<'_>) -> Win32Result<Output> {
     object_info::no_op(call).map(|_| Output::texts::<&str>([]))
 }
 
-/// Whether a name could be that of an access point: a DNS label that no other network name has, nor the cluster, nor a node. A code of
-/// the type Network Name alone.
+/// Checks that a name is usable for an access point: a DNS label that no other network name, node or the cluster uses.
+/// Only the Network Name type supports this code.
 fn validate_network_name(call: &Call<'_>) -> Win32Result<Output> {
     let view = view(call)?;
     if !fold::equals(&view.name, NETWORK_NAME) {

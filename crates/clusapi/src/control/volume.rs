@@ -1,14 +1,14 @@
-//! Control codes about shared volumes.
+//! Control codes for shared volumes.
 
 use super::call::{Call, Output};
 use crate::boundary::{Fail, Win32Result};
 use client::Volume;
 use model::Win32Code;
 
-/// Characters of a name in the structures of WSFC.
+/// Length of a name in WSFC's structs, in UTF-16 units.
 const NAME_UNITS: usize = 260;
 
-/// `None` for a resource that is none.
+/// Returns the resource's shared volume, or `None` if it is not one.
 fn volume(call: &Call<'_>) -> Win32Result<Option<Volume>> {
     let resource = call.query(async |client| client.resource(call.name()).await)?;
     let volumes = call.query(async |client| client.volumes().await)?.volumes;
@@ -19,7 +19,8 @@ pub fn is_shared(call: &Call<'_>) -> Win32Result<Output> {
     Ok(Output::number(volume(call)?.is_some().into()))
 }
 
-/// CLUS_CSV_MAINTENANCE_MODE_INFO: whether it is to be on, and for which volume. A disk has one.
+/// Sets maintenance mode from a CLUS_CSV_MAINTENANCE_MODE_INFO, which holds the flag and the volume name. A disk has
+/// exactly one volume.
 pub fn set_maintenance(call: &Call<'_>) -> Win32Result<Output> {
     let Some((on, name)) = call.input.split_first_chunk().filter(|(_, name)| name.len() == 2 * NAME_UNITS) else {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
@@ -34,7 +35,7 @@ pub fn set_maintenance(call: &Call<'_>) -> Win32Result<Output> {
     call.change(async |client| client.set_resource_maintenance(call.name(), on == 1).await).map(Output::Empty)
 }
 
-/// Of the volume on which a path is: the disk, and where it begins there.
+/// Returns the id of the volume that contains a path: the disk's resource id and the volume's offset.
 pub fn id_of_path(call: &Call<'_>) -> Win32Result<Output> {
     let path = call.text()?;
     let volumes = call.query(async |client| client.volumes().await)?.volumes;

@@ -1,21 +1,21 @@
-//! Times as WSFC has them: units of 100 ns since 1601, in UTC.
+//! Conversions for FILETIME: ticks of 100 ns since 1601, in UTC.
 
 use crate::sys::FILETIME;
 use jiff::Timestamp;
 
 const UNIX_EPOCH_TICKS: u64 = 116_444_736_000_000_000;
 
-/// Of milliseconds since 1970.
+/// Converts Unix time in milliseconds.
 pub fn from_unix_ms(wall_ms: u64) -> FILETIME {
     from_ticks(wall_ms.saturating_mul(10_000).saturating_add(UNIX_EPOCH_TICKS))
 }
 
-/// Of RFC 3339 in UTC, to the millisecond: `2026-11-28T20:39:41.123Z`. What is no such time is 1601.
+/// Converts an RFC 3339 time in UTC, such as `2026-11-28T20:39:41.123Z`. Invalid input yields the start of 1601.
 pub fn from_rfc3339(text: &str) -> FILETIME {
     from_ticks(parse_time(text).unwrap_or(0))
 }
 
-/// The units of a time.
+/// Returns the tick count of a FILETIME.
 pub fn ticks(time: FILETIME) -> u64 {
     u64::from(time.dwHighDateTime) << 32 | u64::from(time.dwLowDateTime)
 }
@@ -42,7 +42,7 @@ mod tests {
             parse_time("1970-01-02T00:00:01.5Z"),
             Some(UNIX_EPOCH_TICKS + 86_401 * FILETIME_PER_SECOND + 5_000_000)
         );
-        // Known from elsewhere: 2000-02-29 12:00:00 UTC is 951825600 seconds after 1970.
+        // Independently known: 2000-02-29 12:00:00 UTC is Unix time 951825600.
         let leap = UNIX_EPOCH_TICKS + 951_825_600 * FILETIME_PER_SECOND;
         assert_eq!(parse_time("2000-02-29T12:00:00.000Z"), Some(leap));
         assert_eq!(parse_time("never"), None);

@@ -1,7 +1,7 @@
-//! Handles: numbers that lead to Rust objects through a table, never pointers.
+//! The handle table. A handle is a number that maps to a Rust object, never a pointer.
 //!
-//! A number is given out once, so that a closed handle never leads to something that was opened later. The kind of a handle is the Rust
-//! type behind it. A child that is made by `fork` has none of its parent's.
+//! Numbers are never reused, so a closed handle cannot refer to an object opened later. The kind of a handle is the
+//! Rust type behind it. A forked child inherits no handles.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::per_process::PerProcess;
@@ -15,10 +15,10 @@ type Object = Arc<dyn Any + Send + Sync>;
 
 static TABLE: PerProcess<RwLock<HashMap<isize, Object>>> = PerProcess::new(RwLock::default);
 
-/// Multiples of four, as in WSFC; the low ones are left out, so that a small number is never a handle.
+/// The next handle. Handles are multiples of four, as in WSFC, and start high so that a small number is never valid.
 static NEXT: AtomicIsize = AtomicIsize::new(0x1000);
 
-/// No change of the table can be half done when a thread panics, so poison means nothing.
+/// Locks the table for reading. Poisoning is ignored, because a panic cannot leave an update half done.
 fn read() -> RwLockReadGuard<'static, HashMap<isize, Object>> {
     TABLE.get().read().unwrap_or_else(PoisonError::into_inner)
 }
@@ -27,25 +27,25 @@ fn write() -> RwLockWriteGuard<'static, HashMap<isize, Object>> {
     TABLE.get().write().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// A new handle.
+/// Inserts an object and returns its new handle.
 pub fn insert<T: Any + Send + Sync>(object: T) -> isize {
     insert_shared(Arc::new(object))
 }
 
-/// A new handle of what others have too.
+/// Inserts a shared object and returns a new handle for it.
 pub fn insert_shared<T: Any + Send + Sync>(object: Arc<T>) -> isize {
     let handle = NEXT.fetch_add(4, Ordering::Relaxed);
     write().insert(handle, object);
     handle
 }
 
-/// What a handle leads to. The object lives until this is dropped, also when another thread closes the handle.
+/// Looks up a handle. The returned `Arc` keeps the object alive even if another thread closes the handle.
 pub fn get<T: Any + Send + Sync>(handle: isize) -> Win32Result<Arc<T>> {
     let object = read().get(&handle).map(Arc::clone).ok_or_else(invalid)?;
     object.downcast().map_err(|_| invalid())
 }
 
-/// Closes a handle. What it led to is dropped by the caller, outside of the table's lock.
+/// Closes a handle and returns its object, so that the caller drops it outside the table's lock.
 pub fn remove<T: Any + Send + Sync>(handle: isize) -> Win32Result<Arc<T>> {
     let mut table = write();
     let object = table.get(&handle).map(Arc::clone).ok_or_else(invalid)?;
@@ -56,7 +56,7 @@ pub fn remove<T: Any + Send + Sync>(handle: isize) -> Win32Result<Arc<T>> {
     Ok(object)
 }
 
-/// How many handles are open.
+/// Returns the number of open handles.
 pub fn open_count() -> usize {
     read().len()
 }

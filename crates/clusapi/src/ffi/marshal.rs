@@ -1,22 +1,22 @@
-//! Texts and buffers that cross the boundary.
+//! Marshals UTF-16 strings, output parameters and caller-owned memory across the C boundary.
 
 use crate::boundary::{Fail, Win32Result};
 use core::ffi::c_void;
 use model::Win32Code;
 
-/// A text that the caller gives; null is ERROR_INVALID_PARAMETER.
+/// Reads a string argument. Null yields ERROR_INVALID_PARAMETER.
 ///
 /// # Safety
-/// Null, or a text that ends in a NUL.
+/// `text` is null or NUL-terminated.
 pub unsafe fn read_str(text: *const u16) -> Win32Result<String> {
     // SAFETY: as above.
     unsafe { read_opt_str(text) }?.ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))
 }
 
-/// As [`read`], where null means something.
+/// Like [`read_str`], but null yields `None`.
 ///
 /// # Safety
-/// Null, or a text that ends in a NUL.
+/// `text` is null or NUL-terminated.
 pub unsafe fn read_opt_str(text: *const u16) -> Win32Result<Option<String>> {
     // SAFETY: as above.
     let units = unsafe { wide_slice(text) };
@@ -24,16 +24,16 @@ pub unsafe fn read_opt_str(text: *const u16) -> Win32Result<Option<String>> {
     text.map_err(|_| Fail(Win32Code::ERROR_INVALID_PARAMETER))
 }
 
-/// The characters of a text, without its NUL; none of null.
+/// Returns the UTF-16 units of a string without its NUL, or `None` for null.
 ///
 /// # Safety
-/// Null, or a text that ends in a NUL.
+/// `text` is null or NUL-terminated.
 pub unsafe fn wide_slice<'a>(text: *const u16) -> Option<&'a [u16]> {
     if text.is_null() {
         return None;
     }
     let mut length = 0;
-    // SAFETY: every place up to the NUL is in the text.
+    // SAFETY: every unit up to the NUL is part of the string.
     unsafe {
         while *text.add(length) != 0 {
             length += 1;
@@ -42,17 +42,18 @@ pub unsafe fn wide_slice<'a>(text: *const u16) -> Option<&'a [u16]> {
     }
 }
 
-/// Gives a text to a caller who says in `length` how many characters fit, with the terminator, and learns there how many there are, without it.
-/// A null buffer asks for the length alone, and is answered with success. What does not fit is cut, and ERROR_MORE_DATA.
+/// Writes a string to the caller's buffer. On entry `length` is the capacity in characters, including the NUL; on
+/// return it is the string's length, excluding it. A null buffer queries the length and succeeds. A string that does
+/// not fit is truncated and yields ERROR_MORE_DATA.
 ///
 /// # Safety
-/// Each is null or points at what it says.
+/// Each pointer is null or valid.
 pub unsafe fn write_str(text: &str, buffer: *mut u16, length: *mut u32) -> Win32Result<()> {
     if length.is_null() {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
     }
     let units: Vec<u16> = text.encode_utf16().collect();
-    // SAFETY: as above; not more is written than fits.
+    // SAFETY: as above; the write stays within the buffer.
     unsafe {
         let capacity = *length as usize;
         *length = len_u32(units.len())?;
@@ -69,10 +70,10 @@ pub unsafe fn write_str(text: &str, buffer: *mut u16, length: *mut u32) -> Win32
     }
 }
 
-/// As [`write`], where the caller need not want it: null for both is no error.
+/// Like [`write_str`] for an optional output: both pointers may be null.
 ///
 /// # Safety
-/// Each is null or points at what it says.
+/// Each pointer is null or valid.
 pub unsafe fn write_opt_str(text: &str, buffer: *mut u16, length: *mut u32) -> Win32Result<()> {
     if buffer.is_null() && length.is_null() {
         return Ok(());
@@ -81,11 +82,11 @@ pub unsafe fn write_opt_str(text: &str, buffer: *mut u16, length: *mut u32) -> W
     unsafe { write_str(text, buffer, length) }
 }
 
-/// Gives texts to a caller that counts the terminator also in the lengths that it gets: all of them, or none and ERROR_MORE_DATA when one does not
-/// fit. It gets every length in either case. A null buffer asks for the length alone.
+/// Writes several strings, or none of them and ERROR_MORE_DATA if one does not fit. All lengths are returned either
+/// way, and they include the NUL. A null buffer queries only the length.
 ///
 /// # Safety
-/// Each is null or points at what it says.
+/// Each pointer is null or valid.
 pub unsafe fn write_strs<const N: usize>(texts: [(&str, *mut u16, *mut u32); N]) -> Win32Result<()> {
     if texts.iter().any(|(_, _, length)| length.is_null()) {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
@@ -104,16 +105,16 @@ pub unsafe fn write_strs<const N: usize>(texts: [(&str, *mut u16, *mut u32); N])
         return Err(Fail(Win32Code::ERROR_MORE_DATA));
     }
     for (units, buffer, _) in texts.iter().filter(|(_, buffer, _)| !buffer.is_null()) {
-        // SAFETY: as above; it fits.
+        // SAFETY: as above; the string fits.
         unsafe { std::ptr::copy_nonoverlapping(units.as_ptr(), *buffer, units.len()) };
     }
     Ok(())
 }
 
-/// Gives one number to a caller who may not want it.
+/// Writes an optional output parameter.
 ///
 /// # Safety
-/// Null, or it points at a place for it.
+/// `out` is null or valid for writes.
 pub unsafe fn put<T>(out: *mut T, value: T) {
     if !out.is_null() {
         // SAFETY: as above.
@@ -121,10 +122,10 @@ pub unsafe fn put<T>(out: *mut T, value: T) {
     }
 }
 
-/// As [`put`], where the caller has to want it.
+/// Like [`put`], but null yields ERROR_INVALID_PARAMETER.
 ///
 /// # Safety
-/// Null, or it points at a place for it.
+/// `out` is null or valid for writes.
 pub unsafe fn put_required<T>(out: *mut T, value: T) -> Win32Result<()> {
     if out.is_null() {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
@@ -134,13 +135,13 @@ pub unsafe fn put_required<T>(out: *mut T, value: T) -> Win32Result<()> {
     Ok(())
 }
 
-/// Memory for a caller, which frees it with LocalFree. Freed when it never does.
+/// Memory that the caller will free with LocalFree. It is freed on drop unless it was handed over.
 pub struct LocalMem(*mut c_void);
 
 impl LocalMem {
-    /// A copy; also of nothing, so that null is never an answer.
+    /// Allocates a copy. Even an empty copy has a non-null pointer.
     pub fn copy(bytes: &[u8]) -> Win32Result<LocalMem> {
-        // SAFETY: the C library's allocator takes every size, and what it gives has room for all.
+        // SAFETY: `malloc` accepts any size, and the allocation holds all the bytes.
         unsafe {
             let memory = libc::malloc(bytes.len().max(1));
             if memory.is_null() {
@@ -155,7 +156,7 @@ impl LocalMem {
         LocalMem::copy(&wide_bytes(text))
     }
 
-    /// From now on it is the caller's.
+    /// Transfers ownership to the caller.
     pub fn into_raw<T>(self) -> *mut T {
         std::mem::ManuallyDrop::new(self).0.cast()
     }
@@ -163,15 +164,15 @@ impl LocalMem {
 
 impl Drop for LocalMem {
     fn drop(&mut self) {
-        // SAFETY: it is of this allocator, and nobody else has it.
+        // SAFETY: the memory came from `malloc`, and this is its only owner.
         unsafe { libc::free(self.0) };
     }
 }
 
-/// Gives a copy to a caller who may not want it.
+/// Writes an allocated copy to an optional output parameter.
 ///
 /// # Safety
-/// Null, or it points at a place for a pointer.
+/// `out` is null or valid for writes.
 pub unsafe fn put_copy<T>(out: *mut *mut T, bytes: &[u8]) -> Win32Result<()> {
     if !out.is_null() {
         let copy = LocalMem::copy(bytes)?;
@@ -181,10 +182,10 @@ pub unsafe fn put_copy<T>(out: *mut *mut T, bytes: &[u8]) -> Win32Result<()> {
     Ok(())
 }
 
-/// Gives memory to a caller who may not want it, and frees what was in the place.
+/// Stores `new` in an optional output parameter and frees its previous value.
 ///
 /// # Safety
-/// Null, or it points at null or at memory that LocalFree frees.
+/// `out` is null, or points to null or to memory that LocalFree can free.
 pub unsafe fn replace<T>(out: *mut *mut T, new: LocalMem) {
     if !out.is_null() {
         // SAFETY: as above.
@@ -192,22 +193,22 @@ pub unsafe fn replace<T>(out: *mut *mut T, new: LocalMem) {
     }
 }
 
-/// A text as C has it, with its NUL.
+/// Encodes a string as NUL-terminated UTF-16.
 pub fn to_wide(text: &str) -> Vec<u16> {
     text.encode_utf16().chain([0]).collect()
 }
 
-/// [`units`] as bytes.
+/// Like [`to_wide`], as little-endian bytes.
 pub fn wide_bytes(text: &str) -> Vec<u8> {
     text.encode_utf16().chain([0]).flat_map(u16::to_le_bytes).collect()
 }
 
-/// MULTI_SZ as bytes: each with its NUL, and one more.
+/// Encodes a MULTI_SZ: NUL-terminated strings followed by one more NUL.
 pub fn multi_sz_bytes<T: AsRef<str>>(texts: impl IntoIterator<Item = T>) -> Vec<u8> {
     texts.into_iter().flat_map(|text| wide_bytes(text.as_ref())).chain([0, 0]).collect()
 }
 
-/// A length as C counts.
+/// Converts a length to a DWORD.
 pub fn len_u32(length: usize) -> Win32Result<u32> {
     u32::try_from(length).map_err(|_| Fail(Win32Code::ERROR_NOT_ENOUGH_MEMORY))
 }
@@ -220,7 +221,7 @@ mod tests {
 
     fn written(text: &str, capacity: u32) -> (Win32Result<()>, Vec<u16>, u32) {
         let (mut buffer, mut length) = ([0xFFFF_u16; 8], capacity);
-        // SAFETY: the buffer has room for more than any capacity below.
+        // SAFETY: the buffer is larger than any capacity below.
         let result = unsafe { write_str(text, buffer.as_mut_ptr(), &raw mut length) };
         (result, buffer[..capacity as usize + 1].to_vec(), length)
     }
@@ -233,14 +234,14 @@ mod tests {
         assert_eq!(written("Web", 1), (MORE, vec![0, 0xFFFF], 3));
         assert_eq!(written("Web", 0), (MORE, vec![0xFFFF], 3));
         assert_eq!(written("", 1), (Ok(()), vec![0, 0xFFFF], 0));
-        // A character of two units counts as two.
+        // A surrogate pair counts as two characters.
         assert_eq!(written("\u{1F980}", 3).2, 2);
     }
 
     #[test]
     fn null_buffer_queries_length() {
         let mut length = 0;
-        // SAFETY: null buffers.
+        // SAFETY: each pointer is null or valid.
         unsafe {
             assert_eq!(write_str("Web", std::ptr::null_mut(), &raw mut length), Ok(()));
             assert_eq!(length, 3);
@@ -255,7 +256,7 @@ mod tests {
     #[test]
     fn copies_go_to_optional_outputs() {
         let mut out = std::ptr::null_mut::<u16>();
-        // SAFETY: the place holds null or what it was given.
+        // SAFETY: the output holds null or memory from these functions.
         unsafe {
             assert_eq!(put_copy(&raw mut out, &wide_bytes("Web")), Ok(()));
             assert_eq!(read_str(out), Ok("Web".to_owned()));
@@ -275,7 +276,7 @@ mod tests {
         {
             let (mut first, mut second, mut lengths) = (untouched, untouched, capacities);
             let [one, two] = lengths.each_mut().map(|length| &raw mut *length);
-            // SAFETY: the buffers have room for both texts.
+            // SAFETY: the buffers are large enough for both strings.
             let result = unsafe { write_strs([("Web", first.as_mut_ptr(), one), ("Shop", second.as_mut_ptr(), two)]) };
             assert_eq!((result, lengths), (expected, [4, 5]), "{capacities:?}");
             let written = ([87, 101, 98, 0, 0xFFFF, 0xFFFF], [83, 104, 111, 112, 0, 0xFFFF]);
@@ -283,7 +284,7 @@ mod tests {
         }
         let (mut length, mut buffer) = (0, untouched);
         let null = std::ptr::null_mut();
-        // SAFETY: null buffers, and one that is not to be written.
+        // SAFETY: the buffers are null, except one that must stay unwritten.
         unsafe {
             assert_eq!(write_strs([("Web", null, &raw mut length)]), Ok(()));
             assert_eq!(length, 4);
@@ -297,7 +298,7 @@ mod tests {
     #[test]
     fn null_and_invalid_utf16_are_rejected() {
         let refused = Fail(Win32Code::ERROR_INVALID_PARAMETER);
-        // SAFETY: null, or ended by NUL.
+        // SAFETY: each pointer is null or a NUL-terminated string.
         unsafe {
             assert_eq!(read_str(std::ptr::null()), Err(refused));
             assert_eq!(read_opt_str(std::ptr::null()), Ok(None));

@@ -1,10 +1,11 @@
-//! State of one process. A child that is made by `fork` has one thread: the threads that held a lock or served a connection are gone. So it starts
-//! with fresh state: its parent's handles are invalid there, and it opens a cluster for itself.
+//! Fork-safe process-wide state. A forked child has only one thread: those that held locks or served connections are
+//! gone. So the child starts with fresh state, in which the parent's handles are invalid, and must open the cluster
+//! itself.
 
 use std::sync::Once;
 use std::sync::atomic::{AtomicPtr, AtomicU64, Ordering};
 
-/// How many times this process was made by `fork` from one that has used the library.
+/// Number of forks between this process and the ancestor that first used the library.
 static FORKS: AtomicU64 = AtomicU64::new(0);
 static ATFORK_REGISTERED: Once = Once::new();
 
@@ -12,7 +13,7 @@ extern "C" fn on_fork() {
     FORKS.fetch_add(1, Ordering::Relaxed);
 }
 
-/// Another number in a child than in its parent.
+/// Returns a number that differs between a forked child and its parent.
 pub fn fork_generation() -> u64 {
     FORKS.load(Ordering::Relaxed)
 }
@@ -22,7 +23,8 @@ struct Slot<T> {
     value: T,
 }
 
-/// A value that is made when it is first asked for, and again in a child. It is never dropped: a child must not touch what is its parent's.
+/// A value that is created on first use, and again in a forked child. It is never dropped, because a child must not
+/// touch its parent's value.
 pub struct PerProcess<T: 'static> {
     slot: AtomicPtr<Slot<T>>,
     init: fn() -> T,
@@ -35,7 +37,7 @@ impl<T: Send + Sync> PerProcess<T> {
 
     pub fn get(&self) -> &'static T {
         let (slot, forks) = (self.slot.load(Ordering::Acquire), fork_generation());
-        // SAFETY: null, or what was leaked below.
+        // SAFETY: the pointer is null or was leaked by `init`.
         match unsafe { slot.as_ref() } {
             Some(current) if current.forks == forks => &current.value,
             _ => self.init(slot, forks),
@@ -44,7 +46,7 @@ impl<T: Send + Sync> PerProcess<T> {
 
     #[cold]
     fn init(&self, old: *mut Slot<T>, forks: u64) -> &'static T {
-        // SAFETY: the function only counts.
+        // SAFETY: the handler only increments a counter.
         ATFORK_REGISTERED.call_once(|| unsafe {
             libc::pthread_atfork(None, None, Some(on_fork));
         });
@@ -52,12 +54,12 @@ impl<T: Send + Sync> PerProcess<T> {
         let winner = match self.slot.compare_exchange(old, new, Ordering::AcqRel, Ordering::Acquire) {
             Ok(_) => new,
             Err(slot) => {
-                // SAFETY: another thread was faster, and nobody has seen this one.
+                // SAFETY: another thread won the race, so this value was never published.
                 drop(unsafe { Box::from_raw(new) });
                 slot
             }
         };
-        // SAFETY: it is never freed.
+        // SAFETY: the value is never freed.
         unsafe { &(*winner).value }
     }
 }

@@ -1,8 +1,8 @@
-//! Waiting for the client's answers.
+//! Runs the async client from blocking C calls.
 //!
-//! One runtime with two threads carries the connections of the process. A call is carried on by the thread that made it, which sleeps
-//! while there is nothing to do: so a function can also be called from a thread of another runtime, and nothing is handed over from
-//! thread to thread more often than an answer that arrives.
+//! One runtime with two threads drives the process's connections. Each call's future is polled by the calling thread,
+//! which parks while it is pending. So functions can also be called from another runtime's thread, and only an arriving
+//! response crosses threads.
 
 use crate::ffi::per_process::PerProcess;
 use std::future::Future;
@@ -19,8 +19,8 @@ static RUNTIME: PerProcess<Runtime> = PerProcess::new(|| {
     built.expect("two threads can be started")
 });
 
-/// Whether there is something to do is remembered: a function that is called by a callback of another one waits on the same thread, and
-/// takes what was meant to wake the other.
+/// Waker that records each wake-up in a flag. A function called from another function's callback waits on the same
+/// thread, and could otherwise consume the outer call's unpark.
 struct Unpark {
     thread: Thread,
     woken: AtomicBool,
@@ -37,7 +37,7 @@ impl Wake for Unpark {
     }
 }
 
-/// Waits until it is done.
+/// Blocks the calling thread until the future completes.
 pub fn block_on<F: Future>(future: F) -> F::Output {
     let _guard = RUNTIME.get().enter();
     let mut future = pin!(future);
@@ -54,7 +54,7 @@ pub fn block_on<F: Future>(future: F) -> F::Output {
     }
 }
 
-/// Goes on by itself.
+/// Spawns a background task.
 pub fn spawn(task: impl Future<Output = ()> + Send + 'static) -> tokio::task::JoinHandle<()> {
     RUNTIME.get().spawn(task)
 }
@@ -71,7 +71,7 @@ mod tests {
             7
         };
         assert_eq!(block_on(sleep()), 7);
-        // As when a callback calls a function: what the inner wait takes must not be missing to the outer one.
+        // As when a callback calls a function: the inner wait must not swallow the outer one's wake-up.
         let nested = async {
             let mut outer = Box::pin(sleep());
             let was_pending =

@@ -1,8 +1,8 @@
-//! The flags of both kinds of filters (notifications 2 and 3), and which of the first says what the second says.
+//! Flags of V1 and V2 notification filters (notifications 2 and 3), and the mapping from V2 to V1.
 
 use client::object_type;
 
-/// Of the cluster.
+/// V2 flags of the cluster object.
 pub mod cluster {
     pub const RECONNECT: u64 = 0x1;
     pub const STATE: u64 = 0x2;
@@ -31,7 +31,7 @@ pub mod resource_type {
     pub const DELETED: u64 = 0x1;
 }
 
-/// Of networks and of network interfaces.
+/// V2 flags of networks and network interfaces.
 pub mod link {
     pub const DELETED: u64 = 0x1;
     pub const STATE: u64 = 0x8;
@@ -49,7 +49,7 @@ pub mod registry {
     pub const SUBTREE: u64 = 0x4;
 }
 
-/// The flag that says that a handle of such an object was closed; 0 for objects without handles.
+/// Returns the HANDLE_CLOSE flag of an object type, or 0 for types without handles.
 pub fn handle_close(object_type: u32) -> u64 {
     match object_type {
         object_type::CLUSTER => cluster::HANDLE_CLOSE,
@@ -60,7 +60,7 @@ pub fn handle_close(object_type: u32) -> u64 {
     }
 }
 
-/// The flags of the first kind.
+/// V1 flags.
 pub mod v1 {
     use super::super::port::Subject;
     use super::{cluster, group, link, node, registry, resource, resource_type};
@@ -75,7 +75,7 @@ pub mod v1 {
     pub const REGISTRY_NAME: u32 = 0x10;
     pub const REGISTRY_ATTRIBUTES: u32 = 0x20;
     pub const REGISTRY_VALUE: u32 = 0x40;
-    /// Never delivered: it widens a registration to what is below the key.
+    /// Never delivered: it extends a registration to the key's subtree.
     pub const REGISTRY_SUBTREE: u32 = 0x80;
     pub const RESOURCE_STATE: u32 = 0x100;
     pub const RESOURCE_DELETED: u32 = 0x200;
@@ -101,7 +101,7 @@ pub mod v1 {
     pub const CLUSTER_PROPERTY: u32 = 0x4000_0000;
     pub const HANDLE_CLOSE: u32 = 0x8000_0000;
 
-    /// The flag for what a notification of the second kind says.
+    /// Returns the V1 flag that corresponds to a V2 notification.
     pub fn from_v2(notification: &Notification) -> u32 {
         match (notification.object_type, notification.flag) {
             (object_type::CLUSTER, cluster::GROUP_ADDED) => GROUP_ADDED,
@@ -110,9 +110,9 @@ pub mod v1 {
             (object_type::CLUSTER, cluster::RESOURCE_TYPE_ADDED) => RESOURCE_TYPE_ADDED,
             (object_type::CLUSTER, _) => CLUSTER_PROPERTY,
             (object_type::GROUP, group::DELETED) => GROUP_DELETED,
-            // A group on another node has another state, in the first kind.
+            // V1 reports an owner change as a state change.
             (object_type::GROUP, group::STATE | group::OWNER_NODE) => GROUP_STATE,
-            // The resource is the object of it, and the group its parent.
+            // The notification's object is the resource, and its parent is the group.
             (object_type::GROUP, group::RESOURCE_ADDED) => RESOURCE_ADDED,
             (object_type::GROUP, _) => GROUP_PROPERTY,
             (object_type::RESOURCE, resource::STATE) => RESOURCE_STATE,
@@ -126,7 +126,7 @@ pub mod v1 {
             (object_type::NETWORK_INTERFACE, link::STATE) => NETINTERFACE_STATE,
             (object_type::NETWORK_INTERFACE, link::DELETED) => NETINTERFACE_DELETED,
             (object_type::NETWORK_INTERFACE, _) => NETINTERFACE_PROPERTY,
-            // The interface is the object of it.
+            // The notification's object is the interface.
             (object_type::NODE, node::NETINTERFACE_ADDED) => NETINTERFACE_ADDED,
             (object_type::NODE, node::STATE) => NODE_STATE,
             (object_type::NODE, node::DELETED) => NODE_DELETED,
@@ -138,7 +138,7 @@ pub mod v1 {
         }
     }
 
-    /// Whether a flag can be bound to the object of a handle (functions, "notify").
+    /// Checks that a filter is valid for the kind of object it is registered on.
     pub fn check_filter(filter: u32, subject: &Subject) -> Win32Result<()> {
         let allowed = match subject {
             Subject::Everything => CLUSTER_STATE | CLUSTER_PROPERTY | CLUSTER_RECONNECT,

@@ -1,5 +1,5 @@
-//! Listening to a cluster for ports, over lost connections. One listener serves all ports of a connection, so that each of them sees the
-//! same in the same order, and the service says it once.
+//! Receives a cluster's notifications and distributes them to ports, reconnecting as needed. One listener serves all
+//! ports of a connection, so they see the same events in the same order and the service sends each only once.
 
 use super::port::{Port, connection_lost, reconnected};
 use crate::boundary::Win32Result;
@@ -11,37 +11,37 @@ use std::collections::HashMap;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
-/// Wait after a connection that could not be made again.
+/// Delay between attempts to reconnect.
 const RECONNECT_DELAY: Duration = Duration::from_millis(250);
-/// How soon a listener notices that its ports are gone.
+/// Interval at which a listener checks whether its ports were closed.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// How long a program that closes a handle waits for what was done before to be told.
+/// Time that closing a handle waits for earlier notifications to be delivered.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_millis(500);
-/// What is told together arrives within this time.
+/// Notifications from one log entry arrive within this time of each other.
 const BURST_WINDOW: Duration = Duration::from_millis(10);
 
-/// By the connections' numbers.
+/// The listeners, by connection id.
 static LISTENERS: PerProcess<Mutex<HashMap<usize, Arc<Listener>>>> = PerProcess::new(Mutex::default);
 
 struct Listener {
     connection: usize,
-    /// Held by a thread of a caller while it asks the service. The task that carries never waits for it: it would keep the thread busy that carries the
-    /// caller's question.
+    /// Serializes `add`, which holds it while querying the service. The forwarding task must never take it: that would
+    /// block a runtime thread that the query needs.
     add_lock: Mutex<()>,
     state: Mutex<State>,
-    /// Something was heard.
+    /// Signalled when a notification arrives.
     received: Condvar,
 }
 
 #[derive(Default)]
 struct State {
-    /// A task carries what is told.
+    /// True while the forwarding task runs.
     is_listening: bool,
     ports: Vec<Subscriber>,
-    /// What it listens by.
+    /// The client that the watch uses.
     client: Option<Client>,
-    /// The index of the log up to which everything was heard, as far as is known, and when the last of it came.
+    /// The log index up to which notifications are known to have arrived, and when the last one did.
     received_index: u64,
     last_received_at: Option<Instant>,
 }
@@ -51,11 +51,11 @@ struct Subscriber {
     start: StartPoint,
 }
 
-/// From when on a port is told.
+/// The point from which a port receives notifications.
 enum StartPoint {
-    /// Not known yet: what was heard while the service is asked.
+    /// The starting index is still being queried; notifications are buffered until then.
     Pending(Vec<Notification>),
-    /// What the service had applied when the port came: it was not asked to tell of that.
+    /// The service's applied index when the port was added. Notifications up to it are skipped.
     After(u64),
 }
 
@@ -72,7 +72,7 @@ impl Subscriber {
         }
     }
 
-    /// The service has said what it had applied.
+    /// Sets the starting index and delivers the buffered notifications that follow it.
     fn start_after(&mut self, connection: usize, applied_index: u64) {
         if let StartPoint::Pending(buffered) = std::mem::replace(&mut self.start, StartPoint::After(applied_index)) {
             buffered.iter().for_each(|notification| self.deliver(connection, notification));
@@ -80,12 +80,13 @@ impl Subscriber {
     }
 }
 
-/// No call can leave them half changed.
+/// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Has the port told what happens in the cluster from now on; once for each connection.
+/// Subscribes the port to the cluster's notifications from now on. Does nothing if it is already subscribed on this
+/// connection.
 pub fn listen(port: &Arc<Port>, cluster: &Cluster) -> Win32Result<()> {
     let connection = cluster.connection_id();
     if !port.start_listening(connection) {
@@ -103,7 +104,7 @@ pub fn listen(port: &Arc<Port>, cluster: &Cluster) -> Win32Result<()> {
     added
 }
 
-/// Waits until the ports of a connection have been told what was done before, as far as that is soon.
+/// Waits, up to a short timeout, until a connection's ports have received the notifications for all earlier changes.
 pub fn catch_up(connection: usize) {
     let listener = lock(LISTENERS.get()).get(&connection).map(Arc::clone);
     if let Some(listener) = listener {
@@ -119,7 +120,7 @@ impl Listener {
     fn catch_up(&self) {
         let Some(client) = lock(&self.state).client.clone() else { return };
         let client = client.with_request_timeout(CATCH_UP_TIMEOUT);
-        // The service has applied what it answers a question by.
+        // After serving a read, the service has applied all earlier changes, so its status includes them.
         let query = async {
             client.cluster().await?;
             client.status().await
@@ -127,7 +128,7 @@ impl Listener {
         let Ok(status) = runtime::block_on(query) else { return };
         let started_at = Instant::now();
         let mut state = lock(&self.state);
-        // What happens in one step comes in one piece, of which the index says the end.
+        // The notifications of one entry share its index and arrive in a burst, so also wait for a pause.
         let is_caught_up = |state: &State| {
             state.received_index >= status.applied_index
                 && state.last_received_at.is_none_or(|last_received_at| last_received_at.elapsed() >= BURST_WINDOW)
@@ -138,7 +139,7 @@ impl Listener {
     }
 
     fn add(self: &Arc<Listener>, port: &Arc<Port>, cluster: &Cluster) -> Win32Result<()> {
-        // A second port must not be told that it hears before the connection is listened to.
+        // Adding a second port must not succeed before the watch is established.
         let _guard = lock(&self.add_lock);
         let subscriber = || Subscriber { port: Arc::downgrade(port), start: StartPoint::Pending(Vec::new()) };
         loop {
@@ -153,7 +154,7 @@ impl Listener {
             };
             let mut state = lock(&self.state);
             match watch {
-                // Its last port was closed meanwhile.
+                // The last port was closed meanwhile, so the task has stopped.
                 None if !state.is_listening => continue,
                 None => {}
                 Some((client, watch)) => {
@@ -182,7 +183,7 @@ impl Listener {
         }
     }
 
-    /// Has every open port hear. Without one, listening ends: `false`.
+    /// Delivers a notification to every open port. Returns false, and stops listening, if none is left.
     fn deliver(&self, notification: Option<&Notification>) -> bool {
         let mut state = lock(&self.state);
         state.ports.retain(|subscriber| subscriber.port.upgrade().is_some_and(|port| !port.is_closed()));
@@ -201,13 +202,13 @@ impl Listener {
         true
     }
 
-    /// Says something about the connection to every open port.
+    /// Reports a connection event to every open port.
     fn broadcast(&self, report: fn(&Port, usize)) {
         let ports: Vec<_> = lock(&self.state).ports.iter().filter_map(|subscriber| subscriber.port.upgrade()).collect();
         ports.iter().for_each(|port| report(port, self.connection));
     }
 
-    /// Another service tells from now on.
+    /// Resets the starting indexes after a reconnect, which may be to a different service.
     fn reset_start_points(&self) {
         for subscriber in &mut lock(&self.state).ports {
             if let StartPoint::After(index) = &mut subscriber.start {
@@ -217,11 +218,11 @@ impl Listener {
     }
 }
 
-/// Until the last port is gone.
+/// Forwards notifications until the last port is closed.
 async fn forward_notifications(listener: Arc<Listener>, client: Client, mut watch: Watch) {
     loop {
         match tokio::time::timeout(POLL_INTERVAL, watch.next()).await {
-            // Nothing was heard for a while.
+            // No notification arrived within the poll interval.
             Err(_) if !listener.deliver(None) => return,
             Err(_) => {}
             Ok(Ok(notification)) if !listener.deliver(Some(&notification)) => return,

@@ -1,5 +1,5 @@
-//! Notification ports (functions, "notify"): queues of what happens to objects, by filters of the first kind (one mask of 32 bits for
-//! everything) or the second (a type of object and its own mask).
+//! Notification ports: queues of events about cluster objects. V1 filters are one 32-bit mask for all objects; V2
+//! filters are an object type with its own mask.
 
 mod flags;
 mod listener;
@@ -17,26 +17,26 @@ use model::Win32Code;
 use port::{Event, Filter, Port, Registration, Subject};
 use std::sync::Arc;
 
-/// HCHANGE
+/// The object behind an HCHANGE.
 pub struct PortHandle(Arc<Port>);
 
-/// HANDLE of a port's event
+/// The object behind a port's event HANDLE.
 pub struct PortSignal(pub Arc<Port>);
 
 const INVALID_HANDLE: isize = -1;
 
-/// The types of objects that a filter of the second kind can name.
+/// The object types that a V2 filter can name.
 const OBJECT_TYPES: &[u32] = &[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 13, 16, 17];
 
 exported! {
-    /// A new port, or one more filter for an old one. No cluster makes a port that waits for its first filter.
+    /// Creates a port, or adds a filter to an existing one. Without a cluster, creates a port that has no filter yet.
     fn CreateClusterNotifyPort(hchange: HCHANGE, hcluster: HCLUSTER, dwfilter: u32, dwnotifykey: usize) -> handle HCHANGE {
         let cluster = optional_cluster(hchange, hcluster)?;
         let filter = Filter::V1(dwfilter);
         create(hchange, false, cluster.map(|cluster| (cluster, vec![filter])), hcluster, dwnotifykey)
     }
 
-    /// [`CreateClusterNotifyPort`] with filters of the second kind.
+    /// Like [`CreateClusterNotifyPort`], with V2 filters.
     fn CreateClusterNotifyPortV2(
         hchange: HCHANGE,
         hcluster: HCLUSTER,
@@ -54,13 +54,13 @@ exported! {
         create(hchange, true, cluster.map(|cluster| (cluster, filters)), hcluster, dwnotifykey)
     }
 
-    /// Ends the port, and wakes who waits for it.
+    /// Closes the port and wakes its waiters.
     fn CloseClusterNotifyPort(hchange: HCHANGE) -> boolean BOOL {
         handle::remove::<PortHandle>(hchange)?.0.close();
         Ok(true)
     }
 
-    /// One kind of event of the object behind a handle.
+    /// Registers for events of the object behind a handle.
     fn RegisterClusterNotify(hchange: HCHANGE, dwfiltertype: u32, hobject: HANDLE, dwnotifykey: usize) -> code u32 {
         let port = port(hchange, false)?;
         let object = hobject.addr().cast_signed();
@@ -70,7 +70,7 @@ exported! {
         add(&port, &cluster, Registration::new(object, dwnotifykey, filter, subject))
     }
 
-    /// [`RegisterClusterNotify`] with a filter of the second kind.
+    /// Like [`RegisterClusterNotify`], with a V2 filter.
     fn RegisterClusterNotifyV2(
         hchange: HCHANGE,
         filter: NOTIFY_FILTER_AND_TYPE,
@@ -88,7 +88,7 @@ exported! {
         add(&port, &cluster, Registration::new(object, dwnotifykey, filter, subject))
     }
 
-    /// The events of one resource type, by its name.
+    /// Registers for events of the named resource type.
     fn RegisterClusterResourceTypeNotifyV2(
         hchange: HCHANGE,
         hcluster: HCLUSTER,
@@ -105,7 +105,7 @@ exported! {
         add(&port, &cluster, Registration::new(hcluster, dwnotifykey, filter, subject))
     }
 
-    /// The next event of a port of the first kind, for which it waits so long.
+    /// Waits up to `dwmilliseconds` for the next event of a V1 port.
     fn GetClusterNotify(
         hchange: HCHANGE,
         lpdwnotifykey: *mut usize,
@@ -123,7 +123,7 @@ exported! {
         })
     }
 
-    /// The next event of a port of the second kind. When any text or the payload does not fit, it stays the next.
+    /// Waits for the next event of a V2 port. If a string or the payload does not fit, the event stays queued.
     fn GetClusterNotifyV2(
         hchange: HCHANGE,
         lpdwnotifykey: *mut usize,
@@ -143,7 +143,7 @@ exported! {
         let port = port(hchange, true)?;
         port.next(dwmilliseconds, |event: &Event| {
             let FilterFlags = event.flags.cast_signed();
-            // All lengths are told, also when the first does not fit.
+            // Return all lengths, even if the first buffer is too small.
             let written = [
                 write_payload(&event.buffer, buffer, lpbbuffersize),
                 marshal::write_opt_str(&event.object_id, lpszobjectid, lpcchobjectid),
@@ -158,7 +158,8 @@ exported! {
         })
     }
 
-    /// What can be waited for: signalled while the port has an event. It is the port's, and ends with it.
+    /// Returns a waitable handle that is signalled while the port has an event. It belongs to the port and is closed
+    /// with it.
     fn GetNotifyEventHandle(hchange: HCHANGE, lphtargetevent: *mut HANDLE) -> code u32 {
         let port = Arc::clone(&handle::get::<PortHandle>(hchange)?.0);
         if lphtargetevent.is_null() {
@@ -169,14 +170,13 @@ exported! {
     }
 }
 
-/// An open port of that kind.
+/// Resolves a port handle and checks its version.
 fn port(handle: HCHANGE, is_v2: bool) -> Win32Result<Arc<Port>> {
     let port = Arc::clone(&handle::get::<PortHandle>(handle)?.0);
     if port.is_v2 == is_v2 { Ok(port) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
 }
 
-/// The cluster of a new port or filter; an old port needs one.
-/// Programs name no port by null as well as by INVALID_HANDLE_VALUE.
+/// Returns true if the caller asks for a new port. Programs pass either null or INVALID_HANDLE_VALUE for that.
 fn is_new(port: HCHANGE) -> bool {
     [0, INVALID_HANDLE].contains(&port)
 }
@@ -206,7 +206,7 @@ fn create(
     Ok(if is_new { handle::insert(PortHandle(port)) } else { port_handle })
 }
 
-/// What happens from when this returns on is told.
+/// Adds a registration. Every event after this returns is delivered.
 fn add(port: &Arc<Port>, cluster: &Cluster, mut registration: Registration) -> Win32Result<()> {
     listener::listen(port, cluster)?;
     if registration.wants_local_events() {
@@ -223,7 +223,7 @@ fn parse_v2_filter(filter: NOTIFY_FILTER_AND_TYPE) -> Win32Result<Filter> {
     Ok(Filter::V2 { object_type: filter.dwObjectType, flags: filter.FilterFlags.cast_unsigned() })
 }
 
-/// The cluster of an object's handle, of whatever kind, and what of it is watched.
+/// Returns the connection and the subject for a handle of any kind.
 fn subject_of(object: isize) -> Win32Result<(Cluster, Subject)> {
     if let Ok(cluster) = handle::get::<Cluster>(object) {
         return Ok((Cluster::clone(&cluster), Subject::Everything));
@@ -247,7 +247,7 @@ fn subject_of(object: isize) -> Win32Result<(Cluster, Subject)> {
     Ok((key.cluster.clone(), Subject::Key(key.path.clone())))
 }
 
-/// As the cluster calls it now; keys have none.
+/// Returns the subject's current name; empty for keys.
 fn name_of(cluster: &Cluster, subject: &Subject) -> Win32Result<String> {
     cluster.query(async |client| {
         Ok(match subject {
@@ -267,7 +267,7 @@ unsafe fn write_payload(payload: &[u8], buffer: *mut u8, size: *mut u32) -> Win3
     if size.is_null() {
         return if buffer.is_null() { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) };
     }
-    // SAFETY: the caller's promise; not more is written than fits.
+    // SAFETY: the caller guarantees that its pointers are valid, and the write stays within the buffer.
     unsafe {
         let capacity = *size as usize;
         *size = marshal::len_u32(payload.len())?;

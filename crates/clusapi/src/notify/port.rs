@@ -1,4 +1,4 @@
-//! A port: its filters, and the queue of what passed them.
+//! A notification port: its registrations and its queue of matching events.
 
 use super::PortSignal;
 use super::flags::{cluster, handle_close, resource, v1};
@@ -17,17 +17,17 @@ use std::time::{Duration, Instant};
 /// No time limit.
 const INFINITE: u32 = u32::MAX;
 
-/// All open ports, to tell them of handles that are closed.
+/// All open ports, so that they can be notified when a handle is closed.
 static PORTS: PerProcess<Mutex<Vec<Weak<Port>>>> = PerProcess::new(Mutex::default);
 
-/// What a registration wants to hear of.
+/// The events that a registration selects.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Filter {
     V1(u32),
     V2 { object_type: u32, flags: u64 },
 }
 
-/// Of which objects.
+/// The objects that a registration covers.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Subject {
     Everything,
@@ -36,14 +36,14 @@ pub enum Subject {
     Resource(String),
     Network(String),
     NetInterface(String),
-    /// By name.
+    /// A resource type, by name.
     ResourceType(String),
-    /// By path; with what is below when the filter says so.
+    /// A key, by path, including its subtree if the filter asks for that.
     Key(String),
 }
 
 impl Subject {
-    /// `None` for the cluster, which may watch everything.
+    /// Returns the object type, or `None` for the cluster, which can watch all types.
     pub fn object_type(&self) -> Option<u32> {
         Some(match self {
             Subject::Everything => return None,
@@ -57,7 +57,7 @@ impl Subject {
         })
     }
 
-    /// Whether a notification is about it; for a key, the path from there.
+    /// If the notification concerns this subject, returns the name to report. For a key, that is the relative path.
     fn covers(&self, notification: &Notification, subtree: bool) -> Option<String> {
         let same = |id: &str, kind: u32| notification.object_type == kind && notification.object_id == id;
         let covered = match self {
@@ -82,13 +82,13 @@ impl Subject {
 }
 
 pub struct Registration {
-    /// The handle that it was made with.
+    /// The handle that was registered.
     pub handle: isize,
-    /// Given back with every event.
+    /// The caller's key, returned with every event.
     pub key: usize,
     pub filter: Filter,
     pub subject: Subject,
-    /// Of the subject, for what the library says by itself.
+    /// The subject's name, for events that the library generates itself.
     pub name: String,
 }
 
@@ -97,7 +97,7 @@ impl Registration {
         Registration { handle, key, filter, subject, name: String::new() }
     }
 
-    /// Whether it hears of something that the library says by itself: then it needs a name.
+    /// Returns true if the filter selects events that the library generates itself, which need `name`.
     pub fn wants_local_events(&self) -> bool {
         let wants_connection_events = match self.filter {
             Filter::V1(mask) => mask & (v1::CLUSTER_STATE | v1::CLUSTER_RECONNECT) != 0,
@@ -114,24 +114,24 @@ impl Registration {
     }
 
     fn local_event(&self, flags: u64, object_type: u32) -> Event {
-        // That notifications were lost has no object's name.
+        // The lost-notifications event has no object name.
         let is_nameless = object_type == object_type::CLUSTER && flags == cluster::LOST_NOTIFICATIONS;
         let name = if is_nameless { String::new() } else { self.name.clone() };
         Event { key: self.key, flags, object_type, name, ..Event::default() }
     }
 
-    /// The flag with which it hears that its handle was closed; 0 if it does not want to.
+    /// Returns the flag that reports the closing of the handle, or 0 if the filter does not select it.
     fn close_flag(&self) -> u64 {
         match self.filter {
             Filter::V1(mask) => u64::from(mask & v1::HANDLE_CLOSE),
-            // The bits of another type of object mean something else.
+            // The same bits mean something else for another object type.
             Filter::V2 { object_type, flags } if object_type == self.object_type() => flags & handle_close(object_type),
             Filter::V2 { .. } => 0,
         }
     }
 }
 
-/// An event as the caller gets it.
+/// An event as returned to the caller.
 #[derive(Clone, Default)]
 pub struct Event {
     pub key: usize,
@@ -145,7 +145,7 @@ pub struct Event {
 }
 
 pub struct Port {
-    /// It has filters of the second kind.
+    /// True if the port uses V2 filters.
     pub is_v2: bool,
     state: Mutex<State>,
     not_empty: Condvar,
@@ -156,9 +156,9 @@ pub struct Port {
 #[derive(Default)]
 struct State {
     queue: VecDeque<Event>,
-    /// With the connection of each.
+    /// Each registration with its connection id.
     registrations: Vec<(usize, Registration)>,
-    /// Connections that are listened to.
+    /// Ids of the connections that this port is subscribed to.
     listening: HashSet<usize>,
     signal_handle: Option<isize>,
     closed: bool,
@@ -183,7 +183,7 @@ impl Port {
         self.signal.as_fd()
     }
 
-    /// The handle of the signal, the same each time.
+    /// Returns the port's event handle, the same one on every call while it is open.
     pub fn signal_handle(self: &Arc<Port>) -> isize {
         let mut state = self.state();
         let open = state.signal_handle.filter(|handle| handle::get::<PortSignal>(*handle).is_ok());
@@ -196,7 +196,7 @@ impl Port {
         self.state().registrations.push((connection, registration));
     }
 
-    /// Whether a connection is not listened to yet; from now on it is.
+    /// Marks a connection as subscribed. Returns false if it already was.
     pub fn start_listening(&self, connection: usize) -> bool {
         self.state().listening.insert(connection)
     }
@@ -223,7 +223,7 @@ impl Port {
         }
     }
 
-    /// Something happened, as the service tells it.
+    /// Queues a notification from the service for each matching registration.
     pub fn deliver(&self, connection: usize, notification: &Notification) {
         let mut state = self.state();
         let mut events = Vec::new();
@@ -239,7 +239,7 @@ impl Port {
             if flags == 0 {
                 continue;
             }
-            // A cluster's handle sees all of the database.
+            // A registration on the cluster handle covers the whole database.
             let subtree = subtree || registration.subject == Subject::Everything;
             let Some(name) = registration.subject.covers(notification, subtree) else { continue };
             let event = Event {
@@ -252,14 +252,14 @@ impl Port {
                 type_name: notification.type_name.clone(),
                 buffer: notification.buffer.to_vec(),
             };
-            // One event has one flag; the terminal state of a resource comes behind its state.
+            // Each event has one flag. A resource's terminal-state event follows its state event.
             let set = (0..u32::BITS).map(|bit| flags & 1 << bit).filter(|flag| *flag != 0);
             events.extend(set.map(|flag| Event { flags: u64::from(flag), ..event.clone() }));
         }
         self.push(&mut state, events);
     }
 
-    /// Something that the library itself knows about a connection: by its flags of both kinds.
+    /// Queues a connection event that the library generates, given by its V1 and V2 flags.
     pub fn announce(&self, connection: usize, v1_flags: u32, v2_flags: u64) {
         let mut state = self.state();
         let matching = state.registrations.iter().filter(|(id, _)| *id == connection);
@@ -275,14 +275,14 @@ impl Port {
         self.push(&mut state, events);
     }
 
-    /// The connections on which the end of this handle is to be told.
+    /// Returns the connections whose registrations ask to be notified when this handle is closed.
     fn connections_watching_close(&self, handle: isize) -> Vec<usize> {
         let state = self.state();
         let matching = state.registrations.iter().filter(|(_, registration)| registration.handle == handle);
         matching.filter(|(_, registration)| registration.close_flag() != 0).map(|(connection, _)| *connection).collect()
     }
 
-    /// A handle was closed: ports that want to know are told, and what was bound to it ends.
+    /// Queues the close events for a handle and removes the registrations bound to its object.
     fn closed(&self, handle: isize) {
         let mut state = self.state();
         let matching = state.registrations.iter().filter(|(_, registration)| registration.handle == handle);
@@ -307,7 +307,7 @@ impl Port {
         self.not_empty.notify_all();
     }
 
-    /// Gives the next event to `take`; it is the next still when that fails.
+    /// Waits for the next event and passes it to `consume`. If that fails, the event stays queued.
     pub fn next(&self, timeout_ms: u32, consume: impl FnOnce(&Event) -> Win32Result<()>) -> Win32Result<()> {
         let deadline = (timeout_ms != INFINITE).then(|| Instant::now() + Duration::from_millis(timeout_ms.into()));
         let mut state = self.state();
@@ -332,7 +332,7 @@ impl Port {
     }
 }
 
-/// The service's flag, and what follows from it here.
+/// Returns the notification's flag, plus TERMINAL_STATE where it applies.
 fn all_flags(notification: &Notification) -> u64 {
     let is_state = notification.object_type == object_type::RESOURCE && notification.flag == resource::STATE;
     let state = notification.buffer.first_chunk().map(|bytes| i32::from_le_bytes(*bytes));
@@ -341,18 +341,18 @@ fn all_flags(notification: &Notification) -> u64 {
     notification.flag | if terminal { resource::TERMINAL_STATE } else { 0 }
 }
 
-/// The connection was lost, or is there again.
+/// Reports that the connection was lost.
 pub fn connection_lost(port: &Port, connection: usize) {
     port.announce(connection, v1::CLUSTER_STATE, cluster::STATE);
 }
 
-/// What happened in between is not known.
+/// Reports that the connection is back and that notifications may have been lost.
 pub fn reconnected(port: &Port, connection: usize) {
     port.announce(connection, v1::CLUSTER_RECONNECT, cluster::RECONNECT);
     port.announce(connection, 0, cluster::LOST_NOTIFICATIONS);
 }
 
-/// Tells all ports, behind what was done before.
+/// Notifies all ports that a handle was closed, after the notifications for earlier changes.
 pub fn handle_closed(handle: isize) {
     let ports: Vec<Arc<Port>> = {
         let ports = PORTS.get().lock().unwrap_or_else(PoisonError::into_inner);

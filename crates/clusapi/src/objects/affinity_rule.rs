@@ -1,4 +1,4 @@
-//! Affinity rules: they are known by name, and have no handles.
+//! Affinity rule functions. Rules are addressed by name and have no handles.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -8,7 +8,7 @@ use model::{AffinityType, Win32Code};
 use std::sync::Arc;
 
 exported! {
-    /// A rule for no group yet, which is not enabled.
+    /// Creates a disabled rule without groups.
     fn ClusterCreateAffinityRule(
         hcluster: HCLUSTER,
         rulename: PCWSTR,
@@ -21,7 +21,7 @@ exported! {
         cluster.change(async |client| client.create_affinity_rule(&name, kind, &[], false).await)
     }
 
-    /// Its groups stay as they are.
+    /// Deletes a rule. Its groups are not changed.
     fn ClusterRemoveAffinityRule(hcluster: HCLUSTER, rulename: PCWSTR) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let name = marshal::read_str(rulename)?;
@@ -41,7 +41,7 @@ exported! {
     }
 }
 
-/// A cluster, and the id of a group of the same connection.
+/// Resolves a cluster handle and the id of a group opened on the same connection.
 fn cluster_and_group(cluster: HCLUSTER, group: HGROUP) -> Win32Result<(Arc<Cluster>, String)> {
     let cluster = handle::get::<Cluster>(cluster)?;
     let group = handle::get::<Group>(group)?;

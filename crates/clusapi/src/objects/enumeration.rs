@@ -1,4 +1,4 @@
-//! Enumerations: snapshots of names, taken when they are opened.
+//! The Cluster*Enum functions. An enumeration is a snapshot of names, taken when it is opened.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -8,7 +8,7 @@ use crate::session::{Cluster, Group, Node, Resource, close};
 use crate::sys::*;
 use model::Win32Code;
 
-/// What one item says, and what its type is.
+/// The type and name of an enumerated object.
 pub struct Item {
     kind: u32,
     name: String,
@@ -36,20 +36,21 @@ macro_rules! enumerations {
 }
 
 enumerations! {
-    /// HCLUSENUM
+    /// The object behind an HCLUSENUM.
     ClusterItems
-    /// HNODEENUM
+    /// The object behind an HNODEENUM.
     NodeItems
-    /// HGROUPENUM
+    /// The object behind an HGROUPENUM.
     GroupItems
-    /// HRESENUM
+    /// The object behind an HRESENUM.
     ResourceItems
-    /// HRESTYPEENUM
+    /// The object behind an HRESTYPEENUM.
     ResourceTypeItems
 }
 
 exported! {
-    /// Any mix of nodes, types, resources, groups, networks and interfaces; or the internal networks or the shared volumes alone.
+    /// Enumerates any mix of nodes, resource types, resources, groups, networks and interfaces. Internal networks and
+    /// shared volumes can only be requested on their own.
     fn ClusterOpenEnum(hcluster: HCLUSTER, dwtype: u32) -> handle HCLUSENUM {
         let cluster = handle::get::<Cluster>(hcluster)?;
         listing::check_cluster_mask(dwtype)?;
@@ -69,7 +70,7 @@ exported! {
         close::<ClusterItems>(henum).map(|_| ())
     }
 
-    /// Interfaces, owned groups, and groups that prefer the node.
+    /// Enumerates the node's interfaces, the groups it owns and the groups that prefer it.
     fn ClusterNodeOpenEnum(hnode: HNODE, dwtype: u32) -> handle HNODEENUM {
         let node = handle::get::<Node>(hnode)?;
         check_mask(dwtype, listing::NODE_MASK)?;
@@ -95,7 +96,7 @@ exported! {
         close::<NodeItems>(hnodeenum).map(|_| ())
     }
 
-    /// Resources, and preferred owners in their order.
+    /// Enumerates the group's resources and its preferred owners, in order of preference.
     fn ClusterGroupOpenEnum(hgroup: HGROUP, dwtype: u32) -> handle HGROUPENUM {
         let group = handle::get::<Group>(hgroup)?;
         check_mask(dwtype, CLUSTER_GROUP_ENUM_ALL)?;
@@ -124,7 +125,7 @@ exported! {
         close::<GroupItems>(hgroupenum).map(|_| ())
     }
 
-    /// What it depends on, what depends on it, and possible owners.
+    /// Enumerates the resource's providers, dependents and possible owners.
     fn ClusterResourceOpenEnum(hresource: HRESOURCE, dwtype: u32) -> handle HRESENUM {
         let resource = handle::get::<Resource>(hresource)?;
         let known = CLUSTER_RESOURCE_ENUM_DEPENDS | CLUSTER_RESOURCE_ENUM_PROVIDES | CLUSTER_RESOURCE_ENUM_NODES;
@@ -161,7 +162,7 @@ exported! {
         close::<ResourceItems>(hresenum).map(|_| ())
     }
 
-    /// Nodes that support the type, and its resources.
+    /// Enumerates the nodes that support the type and the resources of the type.
     fn ClusterResourceTypeOpenEnum(hcluster: HCLUSTER, lpszresourcetypename: PCWSTR, dwtype: u32) -> handle HRESTYPEENUM {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let name = marshal::read_str(lpszresourcetypename)?;
@@ -192,7 +193,7 @@ exported! {
     }
 }
 
-/// Which kinds are wanted: at least one, and only known ones.
+/// Checks that a type mask has at least one bit, and only known bits.
 pub fn check_mask(mask: u32, known: i32) -> Win32Result<()> {
     let is_valid = mask != 0 && mask & !known.cast_unsigned() == 0;
     if is_valid { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
@@ -206,10 +207,10 @@ pub fn count<T: AsRef<[Item]> + Send + Sync + 'static>(enumeration: isize) -> Wi
     marshal::len_u32(handle::get::<T>(enumeration)?.as_ref().as_ref().len())
 }
 
-/// One item, to places that are null or wanted.
+/// Writes out the item at `index`.
 ///
 /// # Safety
-/// Each is null or points at what it says.
+/// Each pointer is null or valid.
 pub unsafe fn write_item<T: AsRef<[Item]> + Send + Sync + 'static>(
     enumeration: isize,
     index: u32,
@@ -220,7 +221,7 @@ pub unsafe fn write_item<T: AsRef<[Item]> + Send + Sync + 'static>(
     let enumeration = handle::get::<T>(enumeration)?;
     let item = enumeration.as_ref().as_ref().get(index as usize);
     let item = item.ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe {
         marshal::put(kind, item.kind);
         marshal::write_str(&item.name, name, length)

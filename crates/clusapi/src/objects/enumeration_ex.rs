@@ -1,5 +1,5 @@
-//! Enumerations of the second kind: items with id, name and more, in one buffer each. They are snapshots too, all of one
-//! moment, and what an item has is asked for when the enumeration is opened: the cluster is not asked again.
+//! The Cluster*EnumEx functions, which return each item's id, name and other fields in one buffer. All data is fetched
+//! as one consistent snapshot when the enumeration is opened; the cluster is not queried again.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -13,13 +13,13 @@ use model::Win32Code;
 use std::mem::take;
 use std::sync::Arc;
 
-/// CLUS_FLAGS: a core group.
+/// The CLUS_FLAGS bit of a core group.
 const CORE: u32 = 1;
 
-/// HCLUSENUMEX
+/// The object behind an HCLUSENUMEX.
 struct ClusterItems(Vec<ListedObject>);
 
-/// HNODEENUMEX
+/// The object behind an HNODEENUMEX.
 struct NodeItems(Vec<ListedObject>);
 
 struct GroupItem {
@@ -32,7 +32,7 @@ struct GroupItem {
     read_only: Arc<[u8]>,
 }
 
-/// HGROUPENUMEX
+/// The object behind an HGROUPENUMEX.
 struct GroupItems(Vec<GroupItem>);
 
 struct ResourceItem {
@@ -44,11 +44,11 @@ struct ResourceItem {
     read_only: Arc<[u8]>,
 }
 
-/// HRESENUMEX
+/// The object behind an HRESENUMEX.
 struct ResourceItems(Vec<ResourceItem>);
 
 exported! {
-    /// As ClusterOpenEnum. No options are known.
+    /// Like ClusterOpenEnum. `poptions` must be null.
     fn ClusterOpenEnumEx(hcluster: HCLUSTER, dwtype: u32, poptions: *const core::ffi::c_void) -> handle HCLUSENUMEX {
         let cluster = handle::get::<Cluster>(hcluster)?;
         reject_options(poptions)?;
@@ -73,7 +73,7 @@ exported! {
         close::<ClusterItems>(hclusterenum).map(|_| ())
     }
 
-    /// As ClusterNodeOpenEnum. No options are known.
+    /// Like ClusterNodeOpenEnum. `poptions` must be null.
     fn ClusterNodeOpenEnumEx(hnode: HNODE, dwtype: u32, poptions: *const core::ffi::c_void) -> handle HNODEENUMEX {
         let node = handle::get::<Node>(hnode)?;
         reject_options(poptions)?;
@@ -93,7 +93,7 @@ exported! {
         close::<NodeItems>(hnodeenum).map(|_| ())
     }
 
-    /// All groups, each with the common properties that are named, those that can be written and those that can only be read.
+    /// Enumerates all groups, each with the requested writable and read-only common properties.
     fn ClusterGroupOpenEnumEx(
         hcluster: HCLUSTER,
         lpszproperties: PCWSTR,
@@ -152,7 +152,7 @@ exported! {
         close::<GroupItems>(hgroupenumex).map(|_| ())
     }
 
-    /// All resources, as [`ClusterGroupOpenEnumEx`].
+    /// Like [`ClusterGroupOpenEnumEx`] for resources.
     fn ClusterResourceOpenEnumEx(
         hcluster: HCLUSTER,
         lpszproperties: PCWSTR,
@@ -211,14 +211,14 @@ fn reject_options(options: *const core::ffi::c_void) -> Win32Result<()> {
     if options.is_null() { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
 }
 
-/// The names of common properties that an item is to have.
+/// Names of the common properties to return with each item.
 struct RequestedProperties {
     writable: Vec<String>,
     read_only: Vec<String>,
 }
 
 impl RequestedProperties {
-    /// Each list is null or as many bytes of texts as are said, with an empty one at the end.
+    /// Reads both lists. Each is null or a MULTI_SZ of the given size in bytes.
     unsafe fn read(
         writable: PCWSTR,
         bytes: u32,
@@ -229,13 +229,14 @@ impl RequestedProperties {
         if flags != 0 {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
-        // SAFETY: the caller's promise.
+        // SAFETY: the caller guarantees that its pointers are valid.
         unsafe {
             Ok(RequestedProperties { writable: names(writable, bytes)?, read_only: names(read_only, read_only_bytes)? })
         }
     }
 
-    /// All objects of a kind, each with its property lists of what is wanted. What objects of the kind do not have is left out.
+    /// Lists all objects of a kind with the requested property lists. Properties that the kind does not have are
+    /// omitted.
     fn list<T>(
         &self,
         cluster: &Cluster,
@@ -266,7 +267,7 @@ unsafe fn names(list: PCWSTR, bytes: u32) -> Win32Result<Vec<String>> {
     if list.is_null() || bytes < 2 {
         return Ok(Vec::new());
     }
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let units = unsafe { std::slice::from_raw_parts(list, bytes as usize / 2) };
     let names = units.split(|unit| *unit == 0).take_while(|name| !name.is_empty());
     let text = |name: &[u16]| String::from_utf16(name).map_err(|_| Fail(Win32Code::ERROR_INVALID_PARAMETER));
@@ -282,7 +283,7 @@ unsafe fn write_item(
     let item = items.get(index as usize).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
     let mut writer = ItemWriter::<CLUSTER_ENUM_ITEM>::new();
     let (id, name) = (writer.text(&item.id), writer.text(&item.name));
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe {
         writer.write(out, size, |at| CLUSTER_ENUM_ITEM {
             dwVersion: 1,
@@ -295,20 +296,20 @@ unsafe fn write_item(
     }
 }
 
-/// Enough for the texts of most items.
+/// Initial capacity, enough for the strings of most items.
 const INITIAL_CAPACITY: usize = 512;
 
-/// A structure with what it points at behind it, in one buffer.
+/// Builds a struct followed by the data it points to, in one buffer.
 struct ItemWriter<T> {
     trailing: Vec<u8>,
     marker: std::marker::PhantomData<T>,
 }
 
-/// A part behind the structure.
+/// A piece of data after the struct.
 #[derive(Clone, Copy)]
 struct Part {
     offset: usize,
-    /// In bytes; a text's with its terminator. Nothing has no place.
+    /// Size in bytes, including a string's NUL. An empty part gets a null pointer.
     size: u32,
 }
 
@@ -328,17 +329,18 @@ impl<T> ItemWriter<T> {
     }
 
     fn part(&mut self, put: impl FnOnce(&mut Vec<u8>)) -> Part {
-        // Property lists are made of parts of four bytes.
+        // Property lists need four-byte alignment.
         self.trailing.resize(self.trailing.len().next_multiple_of(4), 0);
         let start = self.trailing.len();
         put(&mut self.trailing);
         Part { offset: size_of::<T>() + start, size: (self.trailing.len() - start) as u32 }
     }
 
-    /// A null place asks for the size, with success; one that is too small gets nothing.
+    /// Writes the struct and its data. A null `out` queries the size and succeeds; a buffer that is too small is left
+    /// untouched.
     ///
     /// # Safety
-    /// `place` is null or has as many bytes as `size` says.
+    /// `out` is null or valid for `*size` bytes.
     unsafe fn write(
         self,
         out: *mut T,
@@ -348,7 +350,7 @@ impl<T> ItemWriter<T> {
         if size.is_null() {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
-        // SAFETY: as above; not more is written than fits.
+        // SAFETY: as above; the write stays within the buffer.
         unsafe {
             let capacity = *size as usize;
             let needed = size_of::<T>() + self.trailing.len();

@@ -1,4 +1,4 @@
-//! Groups.
+//! Group functions: open, create, delete, online, offline and move.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -13,19 +13,20 @@ use model::Win32Code;
 use model::flags::{MoveFlags, OfflineGroupFlags, OnlineGroupFlags};
 use std::time::Duration;
 
-/// The most nodes that a list of owners can have; a longer list cannot be meant.
+/// Maximum length of an owner list; a longer one must be a mistake.
 const NODES_MAX: u32 = 64;
 
-/// How long a synchronous call waits for the end of what it began: ERROR_TIMEOUT then, and it goes on. WSFC names no limit.
+/// Timeout for synchronous calls, for which WSFC documents none. On expiry the call returns ERROR_TIMEOUT and the
+/// operation continues.
 const SYNCHRONOUS_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 
 exported! {
-    /// By name or id.
+    /// Opens a group by name or id.
     fn OpenClusterGroup(hcluster: HCLUSTER, lpszgroupname: PCWSTR) -> handle HGROUP {
         open(hcluster, lpszgroupname, Access::FULL, std::ptr::null_mut())
     }
 
-    /// [`OpenClusterGroup`] with the access that is wanted.
+    /// Like [`OpenClusterGroup`], with the desired access.
     fn OpenClusterGroupEx(
         hcluster: HCLUSTER,
         lpszgroupname: PCWSTR,
@@ -43,18 +44,18 @@ exported! {
         cluster_of::<Group>(hgroup)
     }
 
-    /// A second handle, which may do what the first may.
+    /// Duplicates the handle with the same access level.
     fn ResUtilDupGroup(group: HGROUP, copy: *mut HGROUP) -> code u32 {
         duplicate::<Group>(group, ObjectKind::Group, copy)
     }
 
-    /// Whether two handles lead to one group, also over different connections.
+    /// Returns whether two handles refer to the same group, even across connections.
     fn ResUtilGroupsEqual(hself: HGROUP, hgroup: HGROUP, pequal: *mut BOOL) -> code u32 {
         let (one, other) = (handle::get::<Group>(hself)?, handle::get::<Group>(hgroup)?);
         marshal::put_required(pequal, BOOL::from(one.id == other.id))
     }
 
-    /// The CLUSGROUP_TYPE that it was created with.
+    /// Returns the CLUSGROUP_TYPE that the group was created with.
     fn ResUtilGetClusterGroupType(hgroup: HGROUP, grouptype: *mut CLUSGROUP_TYPE) -> code u32 {
         let group = handle::get::<Group>(hgroup)?;
         if grouptype.is_null() {
@@ -64,12 +65,12 @@ exported! {
         marshal::put_required(grouptype, view.group_type.cast_signed())
     }
 
-    /// An empty group, offline, of the type Unknown.
+    /// Creates an empty, offline group of type Unknown.
     fn CreateClusterGroup(hcluster: HCLUSTER, lpszgroupname: PCWSTR) -> handle HGROUP {
         create(hcluster, lpszgroupname, ClusGroupTypeUnknown.cast_unsigned())
     }
 
-    /// [`CreateClusterGroup`] of a type; null is Unknown.
+    /// Like [`CreateClusterGroup`] with a group type; null means Unknown.
     fn CreateClusterGroupEx(
         hcluster: HCLUSTER,
         lpszgroupname: PCWSTR,
@@ -83,13 +84,13 @@ exported! {
         create(hcluster, lpszgroupname, group_type.cast_unsigned())
     }
 
-    /// An empty group; the handle has to be closed still.
+    /// Deletes an empty group. The handle must still be closed.
     fn DeleteClusterGroup | DeleteClusterGroupEx(hgroup: HGROUP) -> code u32 {
         handle::get::<Group>(hgroup)?.change(async |client, id| { client.delete_group(&id, false).await })
     }
 
-    /// Takes it offline, and deletes its resources and then the group. Returns when all that is gone: success and failure are all that is documented,
-    /// and installers then delete the types of its resources.
+    /// Takes the group offline, then deletes its resources and the group. Blocks until they are gone, because WSFC
+    /// documents only success and failure, and installers delete the resource types next.
     fn DestroyClusterGroup | DestroyClusterGroupEx(hgroup: HGROUP) -> code u32 {
         handle::get::<Group>(hgroup)?.change(async |client, id| {
             if client.delete_group(&id, true).await? == Reply::Pending {
@@ -105,7 +106,7 @@ exported! {
         group.change(async |client, id| { client.rename_group(&id, &name).await })
     }
 
-    /// The state, and the owner's name if it is wanted.
+    /// Returns the state and, optionally, the owner's name.
     fn GetClusterGroupState(hgroup: HGROUP, lpsznodename: PWSTR, lpcchnodename: *mut u32) -> state CLUSTER_GROUP_STATE {
         let group = handle::get::<Group>(hgroup)?;
         let view = group.state(ObjectKind::Group)?;
@@ -113,7 +114,7 @@ exported! {
         Ok(view.state)
     }
 
-    /// Replaces the preferred owners, in order of preference; none clears them.
+    /// Replaces the preferred owners, in order of preference. An empty list clears them.
     fn SetClusterGroupNodeList | SetClusterGroupNodeListEx(hgroup: HGROUP, nodecount: u32, nodelist: *const HNODE) -> code u32 {
         let group = handle::get::<Group>(hgroup)?;
         if nodecount > NODES_MAX || (nodecount > 0 && nodelist.is_null()) {
@@ -124,14 +125,15 @@ exported! {
         group.change(async |client, id| { client.set_preferred_owners(&id, &nodes).await })
     }
 
-    /// On a node, or where it is.
+    /// Brings the group online on the given node, or on its current owner.
     fn OnlineClusterGroup(hgroup: HGROUP, hdestinationnode: HNODE) -> code u32 {
         let group = handle::get::<Group>(hgroup)?;
         let node = node::optional_id(hdestinationnode, &group.cluster)?;
         group.change(async |client, id| { client.online_group(&id, node.as_deref()).await })
     }
 
-    /// [`OnlineClusterGroup`] with flags (CLUSAPI_GROUP_ONLINE_*) and instructions for resources, of which the form is checked.
+    /// Like [`OnlineClusterGroup`], with CLUSAPI_GROUP_ONLINE_* flags. The instructions for resources are only checked
+    /// for syntax.
     fn OnlineClusterGroupEx | OnlineClusterGroupEx2(
         hgroup: HGROUP,
         hdestinationnode: HNODE,
@@ -157,7 +159,8 @@ exported! {
         handle::get::<Group>(hgroup)?.change(async |client, id| { client.offline_group(&id).await })
     }
 
-    /// [`OfflineClusterGroup`] with flags (CLUSAPI_GROUP_OFFLINE_*) and instructions for resources, of which the form is checked.
+    /// Like [`OfflineClusterGroup`], with CLUSAPI_GROUP_OFFLINE_* flags. The instructions for resources are only
+    /// checked for syntax.
     fn OfflineClusterGroupEx | OfflineClusterGroupEx2(
         hgroup: HGROUP,
         dwofflineflags: u32,
@@ -170,14 +173,15 @@ exported! {
         group.change(async |client, id| { client.offline_group_with(&id, flags).await })
     }
 
-    /// To a node, or to the one that the cluster chooses.
+    /// Moves the group to the given node, or to one that the cluster chooses.
     fn MoveClusterGroup(hgroup: HGROUP, hdestinationnode: HNODE) -> code u32 {
         let group = handle::get::<Group>(hgroup)?;
         let node = node::optional_id(hdestinationnode, &group.cluster)?;
         group.change(async |client, id| { client.move_group(&id, node.as_deref()).await })
     }
 
-    /// [`MoveClusterGroup`] with flags (CLUSAPI_GROUP_MOVE_*) and instructions for resources, by the names of their types.
+    /// Like [`MoveClusterGroup`], with CLUSAPI_GROUP_MOVE_* flags and instructions for resources, keyed by resource
+    /// type name.
     fn MoveClusterGroupEx | MoveClusterGroupEx2(
         hgroup: HGROUP,
         hdestinationnode: HNODE,
@@ -192,7 +196,7 @@ exported! {
         group.change(async |client, id| { client.move_group_with(&id, node.as_deref(), flags, instructions).await })
     }
 
-    /// Ends a move that is queued or under way; the group goes to its persistent state. No flag is known.
+    /// Cancels a queued or running move; the group returns to its persistent state. The flags must be 0.
     fn CancelClusterGroupOperation(hgroup: HGROUP, dwcancelflags_reserved: u32) -> code u32 {
         let group = handle::get::<Group>(hgroup)?;
         if dwcancelflags_reserved != 0 {
@@ -204,7 +208,7 @@ exported! {
 
 unsafe fn open(cluster: HCLUSTER, name: PCWSTR, desired: u32, granted: *mut u32) -> Win32Result<isize> {
     handle::get::<Cluster>(cluster)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe {
         let name = marshal::read_str(name)?;
         open_object::<Group>(cluster, desired, granted, async |client| Ok(client.group(&name).await?.id))
@@ -213,7 +217,7 @@ unsafe fn open(cluster: HCLUSTER, name: PCWSTR, desired: u32, granted: *mut u32)
 
 unsafe fn create(cluster: HCLUSTER, name: PCWSTR, group_type: u32) -> Win32Result<isize> {
     let cluster = handle::get::<Cluster>(cluster)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_str(name) }?;
     let id = cluster.change(async |client| client.create_group(&name, group_type).await)?;
     Ok(handle::insert(Group::new(Opened {

@@ -1,4 +1,4 @@
-//! What a group starts after: other groups, and one group set.
+//! Group dependencies: a group can start after other groups and after one group set.
 
 use crate::boundary::Win32Result;
 use crate::ffi::{handle, marshal};
@@ -8,7 +8,7 @@ use client::GroupDependency;
 use std::sync::Arc;
 
 exported! {
-    /// The first starts after the second.
+    /// Makes the first group start after the second.
     fn AddClusterGroupDependency | AddClusterGroupDependencyEx(hdependentgroup: HGROUP, hprovidergroup: HGROUP) -> code u32 {
         let (group, provider) = group_and_provider::<Group>(hdependentgroup, hprovidergroup)?;
         change(&group, GroupDependency::Add { provider })
@@ -19,7 +19,8 @@ exported! {
         change(&group, GroupDependency::Remove { provider })
     }
 
-    /// Replaces the groups: `[name] and [id]`; empty for none.
+    /// Replaces the group's dependencies on groups with an expression such as `[name] and [id]`. An empty one clears
+    /// them.
     fn SetGroupDependencyExpression | SetGroupDependencyExpressionEx(
         hgroup: HGROUP,
         lpszdependencyexpression: PCWSTR,
@@ -29,7 +30,7 @@ exported! {
         change(&group, GroupDependency::Set { expression })
     }
 
-    /// A group starts after one set at most.
+    /// Makes the group start after a group set. A group can depend on at most one set.
     fn AddClusterGroupToGroupSetDependency | AddClusterGroupToGroupSetDependencyEx(
         hdependentgroup: HGROUP,
         hprovidergroupset: HGROUPSET,
@@ -47,7 +48,7 @@ exported! {
     }
 }
 
-/// A group, and the id of what it is to start after, of the same connection.
+/// Resolves a group handle and the id of a provider opened on the same connection.
 fn group_and_provider<Provider: ObjectHandle>(group: HGROUP, provider: isize) -> Win32Result<(Arc<Group>, String)> {
     let group = handle::get::<Group>(group)?;
     let provider = handle::get::<Provider>(provider)?;

@@ -1,4 +1,4 @@
-//! Group sets, the groups in them, and what they start after.
+//! Group set functions: membership, dependencies and enumeration.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -10,14 +10,14 @@ use model::{Refusal, Win32Code};
 use std::sync::Arc;
 
 exported! {
-    /// An empty set.
+    /// Creates an empty group set.
     fn CreateClusterGroupSet(hcluster: HCLUSTER, groupsetname: PCWSTR) -> handle HGROUPSET {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let name = marshal::read_str(groupsetname)?;
         create(&cluster, async |client| client.create_group_set(&name).await)
     }
 
-    /// An empty set whose groups are given fault and update domains.
+    /// Creates an empty set whose groups are assigned fault and update domains.
     fn CreateClusterAvailabilitySet(
         hcluster: HCLUSTER,
         lpavailabilitysetname: PCWSTR,
@@ -34,7 +34,7 @@ exported! {
         create(&cluster, async |client| client.create_availability_set(&name, domains, spare).await)
     }
 
-    /// By name or id.
+    /// Opens a group set by name or id.
     fn OpenClusterGroupSet(hcluster: HCLUSTER, lpszgroupsetname: PCWSTR) -> handle HGROUPSET {
         handle::get::<Cluster>(hcluster)?;
         let name = marshal::read_str(lpszgroupsetname)?;
@@ -46,19 +46,19 @@ exported! {
         close::<GroupSet>(hgroupset)
     }
 
-    /// Its groups stay; the handle has to be closed still.
+    /// Deletes the set, but not its groups. The handle must still be closed.
     fn DeleteClusterGroupSet | DeleteClusterGroupSetEx(hgroupset: HGROUPSET) -> code u32 {
         let set = handle::get::<GroupSet>(hgroupset)?;
         set.change(async |client, id| client.delete_group_set(&id).await)
     }
 
-    /// A group is in one set at most. An availability set gives it domains.
+    /// Adds a group, which can belong to at most one set. An availability set assigns it domains.
     fn ClusterAddGroupToGroupSet(hgroupset: HGROUPSET, hgroup: HGROUP) -> code u32 {
         let (set, group) = set_and_group(hgroupset, hgroup)?;
         set.change(async |client, id| client.add_to_group_set(&id, &group).await)
     }
 
-    /// [`ClusterAddGroupToGroupSet`] with the domains of an availability set, counted from 0.
+    /// Like [`ClusterAddGroupToGroupSet`], with explicit zero-based domains of an availability set.
     fn ClusterAddGroupToGroupSetWithDomains | ClusterAddGroupToGroupSetWithDomainsEx(
         hgroupset: HGROUPSET,
         hgroup: HGROUP,
@@ -70,7 +70,7 @@ exported! {
         set.change(async |client, id| client.add_to_group_set_in(&id, &group, domains).await)
     }
 
-    /// Out of the set that it is in.
+    /// Removes the group from its set.
     fn ClusterRemoveGroupFromGroupSet | ClusterRemoveGroupFromGroupSetEx(hgroup: HGROUP) -> code u32 {
         handle::get::<Group>(hgroup)?.change(async |client, id| {
             let set = client.group(&id).await?.group_set;
@@ -81,7 +81,7 @@ exported! {
         })
     }
 
-    /// The groups of the first start after those of the second.
+    /// Makes the groups of the first set start after those of the second.
     fn AddClusterGroupSetDependency | AddClusterGroupSetDependencyEx(
         hdependentgroupset: HGROUPSET,
         hprovidergroupset: HGROUPSET,
@@ -98,7 +98,7 @@ exported! {
         set.change(async |client, id| client.remove_group_set_dependency(&id, &provider).await)
     }
 
-    /// Replaces all: `[name] and [id]`; empty for none.
+    /// Replaces all dependencies with an expression such as `[name] and [id]`. An empty one clears them.
     fn SetClusterGroupSetDependencyExpression | SetClusterGroupSetDependencyExpressionEx(
         hgroupset: HGROUPSET,
         lpszdependencyexpression: PCWSTR,
@@ -108,7 +108,7 @@ exported! {
         set.change(async |client, id| client.set_group_set_dependencies(&id, &expression).await)
     }
 
-    /// On a set of another cluster, which has to be there now.
+    /// Adds a dependency on a set in another cluster. That cluster must be reachable and have the set.
     fn AddCrossClusterGroupSetDependency(
         hdependentgroupset: HGROUPSET,
         lpremoteclustername: PCWSTR,
@@ -124,7 +124,7 @@ exported! {
         set.change(async |client, id| client.add_remote_dependency(&id, &cluster, &provider).await)
     }
 
-    /// The other cluster is not asked: it may be gone.
+    /// Removes a dependency without contacting the other cluster, which may no longer exist.
     fn RemoveCrossClusterGroupSetDependency(
         hdependentgroupset: HGROUPSET,
         lpremoteclustername: PCWSTR,
@@ -136,11 +136,11 @@ exported! {
     }
 }
 
-/// HGROUPSETENUM: names.
+/// The object behind an HGROUPSETENUM.
 struct GroupSetNames(Vec<String>);
 
 exported! {
-    /// All group sets.
+    /// Enumerates all group sets.
     fn ClusterGroupSetOpenEnum(hcluster: HCLUSTER) -> handle HGROUPSETENUM {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let query = ItemsQuery { kinds: vec![ObjectKind::GroupSet], ..ItemsQuery::default() };
@@ -172,7 +172,7 @@ fn create(
     Ok(handle::insert(GroupSet::new(opened)))
 }
 
-/// A set, and the id of a group of the same connection.
+/// Resolves a set handle and the id of a group opened on the same connection.
 fn set_and_group(set: HGROUPSET, group: HGROUP) -> Win32Result<(Arc<GroupSet>, String)> {
     let set = handle::get::<GroupSet>(set)?;
     let group = handle::get::<Group>(group)?;
@@ -180,7 +180,7 @@ fn set_and_group(set: HGROUPSET, group: HGROUP) -> Win32Result<(Arc<GroupSet>, S
     Ok((set, group.id.clone()))
 }
 
-/// A set, and the id of another of the same connection.
+/// Resolves a set handle and the id of a provider set opened on the same connection.
 fn set_and_provider(dependent: HGROUPSET, provider: HGROUPSET) -> Win32Result<(Arc<GroupSet>, String)> {
     let dependent = handle::get::<GroupSet>(dependent)?;
     let provider = handle::get::<GroupSet>(provider)?;

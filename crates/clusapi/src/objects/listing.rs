@@ -1,4 +1,4 @@
-//! What enumerations list: objects of some kinds, all of one moment.
+//! Fetches the objects for cluster and node enumerations, as a consistent snapshot.
 
 use crate::boundary::Win32Result;
 use crate::objects::enumeration::{check_mask, has_bit};
@@ -6,14 +6,14 @@ use crate::sys::*;
 use client::{Client, ItemsQuery, ObjectKind};
 use model::Refusal;
 
-/// An object, and the bit of its kind.
+/// An object and the enumeration bit of its kind.
 pub struct ListedObject {
     pub kind: u32,
     pub id: String,
     pub name: String,
 }
 
-/// Which bit of an enumeration stands for which kind.
+/// Maps enumeration bits to object kinds.
 type Kinds = &'static [(i32, ObjectKind)];
 
 const CLUSTER_KINDS: Kinds = &[
@@ -28,27 +28,27 @@ const CLUSTER_KINDS: Kinds = &[
 const NODE_KINDS: Kinds =
     &[(CLUSTER_NODE_ENUM_NETINTERFACES, ObjectKind::NetworkInterface), (CLUSTER_NODE_ENUM_GROUPS, ObjectKind::Group)];
 
-/// What is enumerated by itself, and with nothing else.
+/// Enumeration types that cannot be combined with others.
 const EXCLUSIVE_TYPES: [i32; 2] = [CLUSTER_ENUM_INTERNAL_NETWORK, CLUSTER_ENUM_SHARED_VOLUME_RESOURCE];
-/// ClusterNetworkRoleInternalUse, also beside another use.
+/// The ClusterNetworkRoleInternalUse bit, which may be combined with another role.
 const INTERNAL_USE: u32 = 1;
 
-/// Whether these bits of CLUSTER_ENUM go together.
+/// Checks that a CLUSTER_ENUM mask is a valid combination.
 pub fn check_cluster_mask(mask: u32) -> Win32Result<()> {
     if EXCLUSIVE_TYPES.contains(&mask.cast_signed()) { Ok(()) } else { check_mask(mask, CLUSTER_ENUM_ALL) }
 }
 
-/// `wanted`: bits of CLUSTER_ENUM that go together.
+/// Lists the cluster's objects for a valid CLUSTER_ENUM mask.
 pub async fn cluster_objects(client: &Client, mask: u32) -> Result<Vec<ListedObject>, Refusal> {
     match mask.cast_signed() {
         CLUSTER_ENUM_INTERNAL_NETWORK => internal_networks(client, mask).await,
-        // No resource is a shared volume yet.
+        // Shared volumes are not listed yet.
         CLUSTER_ENUM_SHARED_VOLUME_RESOURCE => client.cluster().await.map(|_| Vec::new()),
         _ => list_objects(client, CLUSTER_KINDS, mask, None).await,
     }
 }
 
-/// Those by which nodes speak to each other, in the order in which they prefer them.
+/// Lists the networks used between nodes, in order of preference.
 async fn internal_networks(client: &Client, kind: u32) -> Result<Vec<ListedObject>, Refusal> {
     let mut networks = client.networks().await?;
     networks.retain(|network| network.role & INTERNAL_USE != 0);
@@ -56,11 +56,12 @@ async fn internal_networks(client: &Client, kind: u32) -> Result<Vec<ListedObjec
     Ok(networks.into_iter().map(|network| ListedObject { kind, id: network.id, name: network.name }).collect())
 }
 
-/// What can be asked about a node: its interfaces, the groups that it owns, and those that prefer it, which are no part of "all".
+/// All valid node enumeration bits: interfaces, owned groups, and groups that prefer the node, which WSFC's "all"
+/// omits.
 pub const NODE_MASK: i32 =
     CLUSTER_NODE_ENUM_NETINTERFACES | CLUSTER_NODE_ENUM_GROUPS | CLUSTER_NODE_ENUM_PREFERRED_GROUPS;
 
-/// `wanted`: bits of CLUSTER_NODE_ENUM.
+/// Lists a node's objects for a CLUSTER_NODE_ENUM mask.
 pub async fn node_objects(client: &Client, node: &str, mask: u32) -> Result<Vec<ListedObject>, Refusal> {
     let mut found = match mask == CLUSTER_NODE_ENUM_PREFERRED_GROUPS.cast_unsigned() {
         true => Vec::new(),

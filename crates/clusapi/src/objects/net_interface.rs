@@ -1,4 +1,4 @@
-//! Network interfaces: the connections of nodes to networks.
+//! Network interface functions. An interface connects a node to a network.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -10,12 +10,12 @@ use client::NetworkInterfaceView;
 use model::Win32Code;
 
 exported! {
-    /// By name or id.
+    /// Opens an interface by name or id.
     fn OpenClusterNetInterface(hcluster: HCLUSTER, lpszinterfacename: PCWSTR) -> handle HNETINTERFACE {
         open(hcluster, lpszinterfacename, Access::FULL, std::ptr::null_mut())
     }
 
-    /// [`OpenClusterNetInterface`] with the access that is wanted.
+    /// Like [`OpenClusterNetInterface`], with the desired access.
     fn OpenClusterNetInterfaceEx(
         hcluster: HCLUSTER,
         lpszinterfacename: PCWSTR,
@@ -25,7 +25,7 @@ exported! {
         open(hcluster, lpszinterfacename, dwdesiredaccess, lpdwgrantedaccess)
     }
 
-    /// The name of the interface that connects a node to a network, both by name or id.
+    /// Returns the name of the interface that connects a node to a network, each given by name or id.
     fn GetClusterNetInterface(
         hcluster: HCLUSTER,
         lpsznodename: PCWSTR,
@@ -48,14 +48,14 @@ exported! {
         cluster_of::<NetInterface>(hnetinterface)
     }
 
-    /// Unavailable 0, Failed 1, Unreachable 2, Up 3.
+    /// Returns the state: Unavailable 0, Failed 1, Unreachable 2, Up 3.
     fn GetClusterNetInterfaceState(hnetinterface: HNETINTERFACE) -> state CLUSTER_NETINTERFACE_STATE {
         let interface = handle::get::<NetInterface>(hnetinterface)?;
         let view = interface.query(async |client, id| { client.network_interface(&id).await })?;
         Ok(view.state().number())
     }
 
-    /// Those of a node, of a network, of both, or all.
+    /// Enumerates interfaces, optionally filtered by node, network or both.
     fn ClusterNetInterfaceOpenEnum(
         hcluster: HCLUSTER,
         lpsznodename: PCWSTR,
@@ -82,7 +82,7 @@ exported! {
     }
 }
 
-/// HNETINTERFACEENUM
+/// The object behind an HNETINTERFACEENUM.
 struct Interfaces(Vec<Item>);
 
 impl AsRef<[Item]> for Interfaces {
@@ -91,7 +91,7 @@ impl AsRef<[Item]> for Interfaces {
     }
 }
 
-/// The interfaces of a node, of a network, or of both; a name that nothing has is refused.
+/// Lists the interfaces that match the given node and network. An unknown name is an error.
 fn find_interfaces(
     cluster: &Cluster,
     node: Option<&str>,
@@ -118,7 +118,7 @@ fn find_interfaces(
 
 unsafe fn open(cluster: HCLUSTER, name: PCWSTR, desired: u32, granted: *mut u32) -> Win32Result<isize> {
     handle::get::<Cluster>(cluster)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe {
         let name = marshal::read_str(name)?;
         let find = async |client: client::Client| Ok(client.network_interface(&name).await?.id);

@@ -1,4 +1,4 @@
-//! Cluster networks.
+//! Cluster network functions.
 
 use crate::boundary::Win32Result;
 use crate::ffi::{handle, marshal};
@@ -9,12 +9,12 @@ use crate::sys::*;
 use client::Reply;
 
 exported! {
-    /// By name or id.
+    /// Opens a network by name or id.
     fn OpenClusterNetwork(hcluster: HCLUSTER, lpsznetworkname: PCWSTR) -> handle HNETWORK {
         open(hcluster, lpsznetworkname, Access::FULL, std::ptr::null_mut())
     }
 
-    /// [`OpenClusterNetwork`] with the access that is wanted.
+    /// Like [`OpenClusterNetwork`], with the desired access.
     fn OpenClusterNetworkEx(
         hcluster: HCLUSTER,
         lpsznetworkname: PCWSTR,
@@ -32,14 +32,14 @@ exported! {
         cluster_of::<Network>(hnetwork)
     }
 
-    /// Its id in text; asked of the cluster, because a network may be gone.
+    /// Returns the id as a string. Queries the cluster, because the network may have been deleted.
     fn GetClusterNetworkId(hnetwork: HNETWORK, lpsznetworkid: PWSTR, lpcchname: *mut u32) -> code u32 {
         let network = handle::get::<Network>(hnetwork)?;
         let view = network.query(async |client, id| { client.network(&id).await })?;
         marshal::write_str(&view.id, lpsznetworkid, lpcchname)
     }
 
-    /// Unavailable 0, Down 1, Partitioned 2, Up 3.
+    /// Returns the state: Unavailable 0, Down 1, Partitioned 2, Up 3.
     fn GetClusterNetworkState(hnetwork: HNETWORK) -> state CLUSTER_NETWORK_STATE {
         let network = handle::get::<Network>(hnetwork)?;
         let view = network.query(async |client, id| { client.network(&id).await })?;
@@ -52,7 +52,7 @@ exported! {
         network.change(async |client, id| { client.rename_network(&id, &name).await }).map(|()| Reply::Done)
     }
 
-    /// Its interfaces.
+    /// Enumerates the network's interfaces.
     fn ClusterNetworkOpenEnum(hnetwork: HNETWORK, dwtype: u32) -> handle HNETWORKENUM {
         let network = handle::get::<Network>(hnetwork)?;
         check_mask(dwtype, CLUSTER_NETWORK_ENUM_ALL)?;
@@ -79,7 +79,7 @@ exported! {
     }
 }
 
-/// HNETWORKENUM
+/// The object behind an HNETWORKENUM.
 struct NetworkItems(Vec<Item>);
 
 impl AsRef<[Item]> for NetworkItems {
@@ -90,7 +90,7 @@ impl AsRef<[Item]> for NetworkItems {
 
 unsafe fn open(cluster: HCLUSTER, name: PCWSTR, desired: u32, granted: *mut u32) -> Win32Result<isize> {
     handle::get::<Cluster>(cluster)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe {
         let name = marshal::read_str(name)?;
         open_object::<Network>(cluster, desired, granted, async |client| Ok(client.network(&name).await?.id))

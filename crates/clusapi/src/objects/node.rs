@@ -1,4 +1,4 @@
-//! Nodes.
+//! Node functions: open, state, pause, drain, resume and evict.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal, runtime};
@@ -11,12 +11,12 @@ use model::flags::{DrainFlags, ResumeFailback};
 use std::time::Duration;
 
 exported! {
-    /// By name or id; null is the node whose service answers.
+    /// Opens a node by name or id. Null means the node of the connected service.
     fn OpenClusterNode(hcluster: HCLUSTER, lpsznodename: PCWSTR) -> handle HNODE {
         open(hcluster, marshal::read_opt_str(lpsznodename)?, Access::FULL, std::ptr::null_mut())
     }
 
-    /// [`OpenClusterNode`] with the access that is wanted.
+    /// Like [`OpenClusterNode`], with the desired access.
     fn OpenClusterNodeEx(
         hcluster: HCLUSTER,
         lpsznodename: PCWSTR,
@@ -26,7 +26,7 @@ exported! {
         open(hcluster, marshal::read_opt_str(lpsznodename)?, dwdesiredaccess, lpdwgrantedaccess)
     }
 
-    /// By the number that is its id.
+    /// Opens a node by its numeric id.
     fn OpenClusterNodeById(hcluster: HCLUSTER, nodeid: u32) -> handle HNODE {
         open(hcluster, Some(nodeid.to_string()), Access::FULL, std::ptr::null_mut())
     }
@@ -39,17 +39,17 @@ exported! {
         cluster_of::<Node>(hnode)
     }
 
-    /// Up 0, Down 1, Paused 2, Joining 3.
+    /// Returns the state: Up 0, Down 1, Paused 2, Joining 3.
     fn GetClusterNodeState(hnode: HNODE) -> state CLUSTER_NODE_STATE {
         let node = handle::get::<Node>(hnode)?;
         Ok(node.state(ObjectKind::Node)?.state)
     }
 
-    /// Its id in text; a null handle is the node of the local cluster's service.
+    /// Returns the id as a string. A null handle means the node of the local service.
     fn GetClusterNodeId(hnode: HNODE, lpsznodeid: PWSTR, lpcchname: *mut u32) -> code u32 {
         if hnode != 0 {
             let node = handle::get::<Node>(hnode)?;
-            // An evicted node has no id any more.
+            // An evicted node no longer has an id.
             node.state(ObjectKind::Node)?;
             return marshal::write_str(&node.id, lpsznodeid, lpcchname);
         }
@@ -58,13 +58,13 @@ exported! {
         marshal::write_str(&status.node_id.to_string(), lpsznodeid, lpcchname)
     }
 
-    /// Keeps its groups and takes no new ones.
+    /// Pauses the node: it keeps its groups but accepts no new ones.
     fn PauseClusterNode(hnode: HNODE) -> code u32 {
         handle::get::<Node>(hnode)?.change(async |client, id| { client.pause_node(&id).await })
     }
 
-    /// [`PauseClusterNode`], and with `bdrainnode` its groups are moved away, to the target or where the cluster chooses; flags are
-    /// CLUSAPI_NODE_PAUSE_* and CLUSAPI_NODE_AVOID_PLACEMENT.
+    /// Like [`PauseClusterNode`]. With `bdrainnode`, also moves its groups to the target, or to nodes that the cluster
+    /// chooses. The flags are CLUSAPI_NODE_PAUSE_* and CLUSAPI_NODE_AVOID_PLACEMENT.
     fn PauseClusterNodeEx | PauseClusterNodeEx2(
         hnode: HNODE,
         bdrainnode: BOOL,
@@ -87,7 +87,8 @@ exported! {
         handle::get::<Node>(hnode)?.change(async |client, id| { client.resume_node(&id).await })
     }
 
-    /// [`ResumeClusterNode`], and groups that were drained come back: none 0, at once 1, by their policies 2. No flag is known.
+    /// Like [`ResumeClusterNode`], with failback of drained groups: none 0, immediate 1, per policy 2. The flags must
+    /// be 0.
     fn ResumeClusterNodeEx | ResumeClusterNodeEx2(
         hnode: HNODE,
         eresumefailbacktype: CLUSTER_NODE_RESUME_FAILBACK_TYPE,
@@ -98,19 +99,19 @@ exported! {
         if dwresumeflagsreserved != 0 {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
-        // Documented are success and failure: the node is resumed, and groups may still be on their way.
+        // WSFC documents only success and failure. The node is resumed, though groups may still be moving.
         node.change(async |client, id| { client.resume_node_with(&id, failback).await }).map(|_| Reply::Done)
     }
 
-    /// Takes the node out of the cluster and of all lists of owners. Its service has to be stopped first.
+    /// Removes the node from the cluster and from all owner lists. Its service must be stopped first.
     fn EvictClusterNode(hnode: HNODE) -> code u32 {
         let node = handle::get::<Node>(hnode)?;
         node.change(async |client, id| { client.evict_node(&id).await }).map(|_| Reply::Done)
     }
 
-    /// [`EvictClusterNode`], and waits so many milliseconds, ten minutes at most, until the machine says that nothing of the node is left on
-    /// it (`quorate node reset`). When it does not, the node is evicted all the same: ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP, and why in
-    /// the status.
+    /// Like [`EvictClusterNode`], then waits up to `dwtimeout` milliseconds (ten minutes at most) for the machine to
+    /// report that it is clean (`quorate node reset`). If it does not, the node stays evicted, the result is
+    /// ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP, and the status holds the cause.
     fn EvictClusterNodeEx | EvictClusterNodeEx2(
         hnode: HNODE,
         dwtimeout: u32,
@@ -126,7 +127,7 @@ exported! {
     }
 }
 
-/// The longest that an eviction waits for the machine, also where more is asked for.
+/// Upper limit on the time that an eviction waits for cleanup.
 const CLEANUP_TIMEOUT_MAX: Duration = Duration::from_secs(600);
 
 /// HRESULT_FROM_WIN32
@@ -142,11 +143,11 @@ unsafe fn open(cluster: HCLUSTER, name: Option<String>, desired: u32, granted: *
         };
         Ok(id.to_string())
     };
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe { open_object::<Node>(cluster, desired, granted, find) }
 }
 
-/// The node that a handle names in a call about something else of the same connection; a null handle names none.
+/// Returns the id for an optional node argument, which must belong to the same connection. A null handle yields `None`.
 pub fn optional_id(node: HNODE, cluster: &Cluster) -> Win32Result<Option<String>> {
     if node == 0 {
         return Ok(None);
@@ -156,7 +157,7 @@ pub fn optional_id(node: HNODE, cluster: &Cluster) -> Win32Result<Option<String>
     Ok(Some(node.id.clone()))
 }
 
-/// As [`optional`], where there has to be one.
+/// Like [`optional_id`], but a null handle is an error.
 pub fn required_id(node: HNODE, cluster: &Cluster) -> Win32Result<String> {
     optional_id(node, cluster)?.ok_or(Fail(Win32Code::ERROR_INVALID_HANDLE))
 }

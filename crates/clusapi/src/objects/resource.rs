@@ -1,4 +1,4 @@
-//! Resources.
+//! Resource functions: open, create, delete, online, offline, group membership and possible owners.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -12,12 +12,12 @@ use model::Win32Code;
 use model::flags::{OfflineResourceFlags, OnlineResourceFlags};
 
 exported! {
-    /// By name or id.
+    /// Opens a resource by name or id.
     fn OpenClusterResource(hcluster: HCLUSTER, lpszresourcename: PCWSTR) -> handle HRESOURCE {
         open(hcluster, lpszresourcename, Access::FULL, std::ptr::null_mut())
     }
 
-    /// [`OpenClusterResource`] with the access that is wanted.
+    /// Like [`OpenClusterResource`], with the desired access.
     fn OpenClusterResourceEx(
         hcluster: HCLUSTER,
         lpszresourcename: PCWSTR,
@@ -35,12 +35,12 @@ exported! {
         cluster_of::<Resource>(hresource)
     }
 
-    /// A second handle, which may do what the first may.
+    /// Duplicates the handle with the same access level.
     fn ResUtilDupResource(group: HRESOURCE, copy: *mut HRESOURCE) -> code u32 {
         duplicate::<Resource>(group, ObjectKind::Resource, copy)
     }
 
-    /// Whether two handles lead to one resource, also over different connections.
+    /// Returns whether two handles refer to the same resource, even across connections.
     fn ResUtilResourcesEqual(hself: HRESOURCE, hresource: HRESOURCE) -> boolean BOOL {
         Ok(handle::get::<Resource>(hself)?.id == handle::get::<Resource>(hresource)?.id)
     }
@@ -54,7 +54,8 @@ exported! {
         marshal::write_str(&view.name, pszresourcename, pcchresourcenameinout)
     }
 
-    /// Offline, in a group, of a type that is installed. The flag is for a resource host process of its own.
+    /// Creates an offline resource of an installed type in a group. The only flag requests a separate resource host
+    /// process.
     fn CreateClusterResource | CreateClusterResourceEx(
         hgroup: HGROUP,
         lpszresourcename: PCWSTR,
@@ -74,7 +75,7 @@ exported! {
         Ok(handle::insert(Resource::new(Opened { cluster, access: Access::All, id })))
     }
 
-    /// Offline or failed, and nothing depends on it; the handle has to be closed still.
+    /// Deletes a resource that is offline or failed and has no dependents. The handle must still be closed.
     fn DeleteClusterResource | DeleteClusterResourceEx(hresource: HRESOURCE) -> code u32 {
         handle::get::<Resource>(hresource)?.change(async |client, id| { client.delete_resource(&id).await })
     }
@@ -85,7 +86,7 @@ exported! {
         resource.change(async |client, id| { client.rename_resource(&id, &name).await })
     }
 
-    /// The state, and the names of owner and group if they are wanted.
+    /// Returns the state and, optionally, the names of the owner and the group.
     fn GetClusterResourceState(
         hresource: HRESOURCE,
         lpsznodename: PWSTR,
@@ -95,19 +96,20 @@ exported! {
     ) -> state CLUSTER_RESOURCE_STATE {
         let resource = handle::get::<Resource>(hresource)?;
         let view = resource.state(ObjectKind::Resource)?;
-        // Both lengths are told also when the first text does not fit.
+        // Return both lengths, even if the first string does not fit.
         let node = marshal::write_opt_str(&view.owner, lpsznodename, lpcchnodename);
         marshal::write_opt_str(&view.group, lpszgroupname, lpcchgroupname)?;
         node?;
         Ok(view.state)
     }
 
-    /// And everything that it needs.
+    /// Brings the resource and all its providers online.
     fn OnlineClusterResource(hresource: HRESOURCE) -> code u32 {
         handle::get::<Resource>(hresource)?.change(async |client, id| { client.online_resource(&id).await })
     }
 
-    /// [`OnlineClusterResource`] with flags (CLUSAPI_RESOURCE_ONLINE_*) and instructions for resources, of which the form is checked.
+    /// Like [`OnlineClusterResource`], with CLUSAPI_RESOURCE_ONLINE_* flags. The instructions for resources are only
+    /// checked for syntax.
     fn OnlineClusterResourceEx | OnlineClusterResourceEx2(
         hresource: HRESOURCE,
         dwonlineflags: u32,
@@ -120,12 +122,13 @@ exported! {
         resource.change(async |client, id| { client.online_resource_with(&id, flags).await })
     }
 
-    /// And everything that needs it.
+    /// Takes the resource and all its dependents offline.
     fn OfflineClusterResource(hresource: HRESOURCE) -> code u32 {
         handle::get::<Resource>(hresource)?.change(async |client, id| { client.offline_resource(&id).await })
     }
 
-    /// [`OfflineClusterResource`] with flags (CLUSAPI_RESOURCE_OFFLINE_*) and instructions for resources, of which the form is checked.
+    /// Like [`OfflineClusterResource`], with CLUSAPI_RESOURCE_OFFLINE_* flags. The instructions for resources are only
+    /// checked for syntax.
     fn OfflineClusterResourceEx | OfflineClusterResourceEx2(
         hresource: HRESOURCE,
         dwofflineflags: u32,
@@ -138,7 +141,7 @@ exported! {
         resource.change(async |client, id| { client.offline_resource_with(&id, flags).await })
     }
 
-    /// Offline and online again. No flag is known.
+    /// Takes the resource offline and brings it online again. The flags must be 0.
     fn RestartClusterResource | RestartClusterResourceEx(hresource: HRESOURCE, dwflags: u32) -> code u32 {
         let resource = handle::get::<Resource>(hresource)?;
         if dwflags != 0 {
@@ -147,17 +150,18 @@ exported! {
         resource.change(async |client, id| { client.restart_resource(&id).await })
     }
 
-    /// What a failure would bring about happens.
+    /// Simulates a failure of the resource, with all its consequences.
     fn FailClusterResource | FailClusterResourceEx(hresource: HRESOURCE) -> code u32 {
         handle::get::<Resource>(hresource)?.change(async |client, id| { client.fail_resource(&id).await })
     }
 
-    /// With its whole tree of dependencies.
+    /// Moves the resource and its whole dependency tree to another group.
     fn ChangeClusterResourceGroup(hresource: HRESOURCE, hgroup: HGROUP) -> code u32 {
         change_group(hresource, hgroup)
     }
 
-    /// [`ChangeClusterResourceGroup`] with flags: CLUSAPI_CHANGE_RESOURCE_GROUP_FORCE_MOVE_TO_CSV, for which there is nothing to force.
+    /// Like [`ChangeClusterResourceGroup`], with flags. CLUSAPI_CHANGE_RESOURCE_GROUP_FORCE_MOVE_TO_CSV is accepted and
+    /// has no effect.
     fn ChangeClusterResourceGroupEx | ChangeClusterResourceGroupEx2(
         hresource: HRESOURCE,
         hgroup: HGROUP,
@@ -170,19 +174,19 @@ exported! {
         change_group(hresource, hgroup)
     }
 
-    /// The node becomes a possible owner; one that was evicted is ERROR_NODE_NOT_AVAILABLE.
+    /// Adds a possible owner. An evicted node yields ERROR_NODE_NOT_AVAILABLE.
     fn AddClusterResourceNode | AddClusterResourceNodeEx(hresource: HRESOURCE, hnode: HNODE) -> code u32 {
         let resource = handle::get::<Resource>(hresource)?;
         let node = node::required_id(hnode, &resource.cluster)?;
         let added = resource.change(async |client, id| { client.add_possible_owner(&id, &node).await });
         added.map_err(|fail| match fail {
-            // The handle is all that names it here (errors 2, "Handle refers to a deleted object").
+            // The node was named by a handle (errors 2, "Handle refers to a deleted object").
             Fail(Win32Code::ERROR_CLUSTER_NODE_NOT_FOUND) => Fail(Win32Code::ERROR_NODE_NOT_AVAILABLE),
             fail => fail,
         })
     }
 
-    /// The node is a possible owner no longer.
+    /// Removes a possible owner.
     fn RemoveClusterResourceNode | RemoveClusterResourceNodeEx(hresource: HRESOURCE, hnode: HNODE) -> code u32 {
         let resource = handle::get::<Resource>(hresource)?;
         let node = node::required_id(hnode, &resource.cluster)?;
@@ -200,7 +204,7 @@ fn change_group(resource: HRESOURCE, group: HGROUP) -> Win32Result<Reply> {
 
 unsafe fn open(cluster: HCLUSTER, name: PCWSTR, desired: u32, granted: *mut u32) -> Win32Result<isize> {
     handle::get::<Cluster>(cluster)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe {
         let name = marshal::read_str(name)?;
         let find = async |client: client::Client| Ok(client.resource(&name).await?.id);

@@ -11,7 +11,7 @@ use model::{Win32Code, dependency};
 use std::collections::BTreeSet;
 
 exported! {
-    /// The first comes online only when the second is.
+    /// Makes the first resource depend on the second, so that it comes online only when the second is online.
     fn AddClusterResourceDependency | AddClusterResourceDependencyEx(hresource: HRESOURCE, hdependson: HRESOURCE) -> code u32 {
         let (resource, provider) = resource_and_provider(hresource, hdependson)?;
         resource.change(async |client, id| { client.add_dependency(&id, &provider).await })
@@ -22,14 +22,15 @@ exported! {
         resource.change(async |client, id| { client.remove_dependency(&id, &provider).await })
     }
 
-    /// Replaces all dependencies: an AND of OR sets over `[name]` or `[id]`; empty for none.
+    /// Replaces all dependencies with an expression: an AND of OR sets over `[name]` or `[id]`. An empty one clears
+    /// them.
     fn SetClusterResourceDependencyExpression(hresource: HRESOURCE, lpszdependencyexpression: PCWSTR) -> code u32 {
         let resource = handle::get::<Resource>(hresource)?;
         let expression = marshal::read_opt_str(lpszdependencyexpression)?.unwrap_or_default();
         resource.change(async |client, id| { client.set_dependencies(&id, &expression).await })
     }
 
-    /// Over ids; empty for none.
+    /// Returns the dependency expression over resource ids; empty if there are no dependencies.
     fn GetClusterResourceDependencyExpression(
         hresource: HRESOURCE,
         lpszdependencyexpression: PWSTR,
@@ -42,12 +43,12 @@ exported! {
         marshal::write_str(&expression.to_string(), lpszdependencyexpression, lpcchdependencyexpression)
     }
 
-    /// Whether the first could be made to depend on the second. Changes nothing.
+    /// Returns whether the first resource could be made to depend on the second. Changes nothing.
     fn CanResourceBeDependent(hresource: HRESOURCE, hresourcedependent: HRESOURCE) -> boolean BOOL {
         let (resource, provider) = resource_and_provider(hresource, hresourcedependent)?;
         let all = GroupResources::load(&resource)?;
         let Ok(provider) = all.by_id(&provider) else {
-            // In another group, if it is there.
+            // The provider is in another group, or has been deleted.
             return handle::get::<Resource>(hresourcedependent)?.query(async |client, id| client.resource(&id).await).map(|_| false);
         };
         let dependent = all.by_id(&resource.id)?;
@@ -55,11 +56,12 @@ exported! {
     }
 }
 
-/// The type whose resources have names on the network.
+/// Name of the Network Name resource type.
 pub const NETWORK_NAME: &str = "Network Name";
 
 exported! {
-    /// The property Name of the Network Name that it depends on: the first one in its expression, or else one behind those.
+    /// Returns the Name property of the Network Name that the resource depends on: the first direct provider, otherwise
+    /// an indirect one.
     fn GetClusterResourceNetworkName(hresource: HRESOURCE, lpbuffer: PWSTR, nsize: *mut u32) -> boolean BOOL {
         let resource = handle::get::<Resource>(hresource)?;
         let name = encoding::find_string(&network_name(&resource)?, "Name").unwrap_or_default();
@@ -67,7 +69,7 @@ exported! {
     }
 }
 
-/// The private properties of the Network Name that a resource depends on: directly, or else through others.
+/// Returns the private properties of the Network Name that a resource depends on, preferring a direct provider.
 pub fn network_name(resource: &Resource) -> Win32Result<Vec<PropertyView>> {
     let all = GroupResources::load(resource)?;
     let dependent = all.by_id(&resource.id)?;
@@ -76,12 +78,12 @@ pub fn network_name(resource: &Resource) -> Win32Result<Vec<PropertyView>> {
     private_properties(resource, found.ok_or(Fail(Win32Code::ERROR_DEPENDENCY_NOT_FOUND))?)
 }
 
-/// Those of another resource, over the connection of the first.
+/// Returns the private properties of `target`, over the connection of `resource`.
 pub fn private_properties(resource: &Resource, target: &ResourceView) -> Win32Result<Vec<PropertyView>> {
     resource.query(async |client, _| client.properties(Object::Resource(&target.id), PropertyScope::Private).await)
 }
 
-/// A resource, and the id of another of the same connection.
+/// Resolves a resource handle and the id of a provider opened on the same connection.
 fn resource_and_provider(resource: HRESOURCE, provider: HRESOURCE) -> Win32Result<(std::sync::Arc<Resource>, String)> {
     let resource = handle::get::<Resource>(resource)?;
     let provider = handle::get::<Resource>(provider)?;
@@ -89,27 +91,27 @@ fn resource_and_provider(resource: HRESOURCE, provider: HRESOURCE) -> Win32Resul
     Ok((resource, provider.id.clone()))
 }
 
-/// The names of what a resource depends on.
+/// Returns the names of a resource's direct providers.
 pub fn providers(resource: &Resource) -> Win32Result<Vec<String>> {
     let view = resource.query(async |client, id| client.resource(&id).await)?;
     provider_names(&view)
 }
 
-/// The names of what depends on a resource.
+/// Returns the names of a resource's direct dependents.
 pub fn dependents(resource: &Resource) -> Win32Result<Vec<String>> {
     let all = GroupResources::load(resource)?;
     let dependents = all.dependents(all.by_id(&resource.id)?)?;
     Ok(dependents.into_iter().map(|dependent| dependent.name.clone()).collect())
 }
 
-/// Each once, in the order of the expression.
+/// Returns the provider names in expression order, without duplicates.
 fn provider_names(view: &ResourceView) -> Win32Result<Vec<String>> {
     let mut seen = BTreeSet::new();
     let expression = dependency::parse(&view.dependencies)?;
     Ok(expression.providers().filter(|name| seen.insert(fold(name))).cloned().collect())
 }
 
-/// All resources of a group, of one moment: dependencies do not lead out of it.
+/// A consistent snapshot of all resources in a group. Dependencies never cross groups.
 pub struct GroupResources(Vec<ResourceView>);
 
 impl GroupResources {
@@ -127,7 +129,7 @@ impl GroupResources {
         found.ok_or(Fail(Win32Code::ERROR_RESOURCE_NOT_FOUND))
     }
 
-    /// What depends on a resource directly.
+    /// Returns the direct dependents of a resource.
     pub fn dependents(&self, provider: &ResourceView) -> Win32Result<Vec<&ResourceView>> {
         let mut dependents = Vec::new();
         for other in &self.0 {
@@ -138,8 +140,8 @@ impl GroupResources {
         Ok(dependents)
     }
 
-    /// What a resource depends on, each once, in the order of its expression. With `all` also what those depend on, and so on: what
-    /// is behind the first comes before the second.
+    /// Returns the providers of a resource in expression order, without duplicates. With `all`, includes indirect
+    /// providers, depth first.
     pub fn providers(&self, dependent: &ResourceView, all: bool) -> Win32Result<Vec<&ResourceView>> {
         let mut seen = BTreeSet::from([&dependent.id]);
         let (mut stack, mut found) = (self.direct_providers(dependent)?, Vec::new());
@@ -154,12 +156,12 @@ impl GroupResources {
         Ok(found)
     }
 
-    /// The last one first.
+    /// Returns the direct providers in reverse order.
     fn direct_providers(&self, dependent: &ResourceView) -> Win32Result<Vec<&ResourceView>> {
         provider_names(dependent)?.iter().rev().map(|name| self.by_name(name)).collect()
     }
 
-    /// Directly or through others.
+    /// Returns true if `dependent` depends on `provider`, directly or indirectly.
     fn depends_on(&self, dependent: &ResourceView, provider: &ResourceView) -> Win32Result<bool> {
         Ok(self.providers(dependent, true)?.iter().any(|found| found.id == provider.id))
     }
@@ -169,7 +171,7 @@ impl GroupResources {
 mod tests {
     use super::*;
 
-    /// Each resource with what it depends on; its name is its id.
+    /// Builds a group from pairs of id and dependency expression. Each name is the id in upper case.
     fn group(resources: &[(&str, &str)]) -> GroupResources {
         let view = |(name, dependencies): &(&str, &str)| ResourceView {
             id: (*name).into(),

@@ -1,4 +1,4 @@
-//! Resource types: they are known by name, and have no handles.
+//! Resource type functions. Types are addressed by name and have no handles.
 
 use crate::ffi::{handle, marshal};
 use crate::session::{Cluster, Resource};
@@ -6,7 +6,8 @@ use crate::sys::*;
 use model::fold;
 
 exported! {
-    /// Intervals in milliseconds; 0 is the default. The program that implements the type is not looked for.
+    /// Registers a resource type. Intervals are in milliseconds, and 0 means the default. Does not check that the
+    /// implementing library exists.
     fn CreateClusterResourceType | CreateClusterResourceTypeEx(
         hcluster: HCLUSTER,
         lpszresourcetypename: PCWSTR,
@@ -24,13 +25,13 @@ exported! {
         })
     }
 
-    /// A type that has no resources.
+    /// Deletes a resource type that has no resources.
     fn DeleteClusterResourceType | DeleteClusterResourceTypeEx(hcluster: HCLUSTER, lpszresourcetypename: PCWSTR) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let name = marshal::read_str(lpszresourcetypename)?;
         cluster.change(async |client| client.delete_resource_type(&name).await)
     }
-    /// Whether a resource is of the type.
+    /// Returns whether a resource is of the named type.
     fn ResUtilResourceTypesEqual(lpszresourcetypename: PCWSTR, hresource: HRESOURCE) -> boolean BOOL {
         let resource = handle::get::<Resource>(hresource)?;
         let name = marshal::read_str(lpszresourcetypename)?;

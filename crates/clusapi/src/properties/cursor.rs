@@ -1,5 +1,5 @@
-//! Reading a list value by value (functions, "property-list", "Cursor functions"): the value is checked, and the place in the list goes on to
-//! the next property. Nothing changes when the value is refused.
+//! The ResUtilGet*Property functions, which read a property list value by value. Each validates the value and advances
+//! the caller's cursor to the next property. Nothing changes if the value is rejected.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::file_time::ticks;
@@ -11,7 +11,7 @@ use model::Win32Code;
 use model::property_list::{PropertyValue, raw_values};
 
 exported! {
-    /// Two limits of 0 are none.
+    /// Reads a DWORD within the limits. If both limits are 0, any value is accepted.
     fn ResUtilGetDwordProperty(
         pdwoutvalue: *mut u32,
         pvaluestruct: *const CLUSPROP_DWORD,
@@ -26,7 +26,7 @@ exported! {
         cursor.advance()
     }
 
-    /// As above.
+    /// Like [`ResUtilGetDwordProperty`] for a LONG.
     fn ResUtilGetLongProperty(
         ploutvalue: *mut i32,
         pvaluestruct: *const CLUSPROP_LONG,
@@ -41,7 +41,7 @@ exported! {
         cursor.advance()
     }
 
-    /// As above.
+    /// Like [`ResUtilGetDwordProperty`] for a FILETIME.
     fn ResUtilGetFileTimeProperty(
         pftoutvalue: *mut FILETIME,
         pvaluestruct: *const CLUSPROP_FILETIME,
@@ -56,7 +56,7 @@ exported! {
         cursor.advance()
     }
 
-    /// A text that differs from the old one takes the place of what is there, which is freed.
+    /// Reads a string. If it differs from the old value, frees the output string and replaces it.
     fn ResUtilGetSzProperty(
         ppszoutvalue: *mut PWSTR,
         pvaluestruct: *const CLUSPROP_SZ,
@@ -72,7 +72,7 @@ exported! {
         cursor.advance()
     }
 
-    /// As above.
+    /// Like [`ResUtilGetSzProperty`] for a MULTI_SZ.
     fn ResUtilGetMultiSzProperty(
         ppszoutvalue: *mut PWSTR,
         pcboutvaluesize: *mut u32,
@@ -87,7 +87,7 @@ exported! {
         cursor.advance()
     }
 
-    /// As above.
+    /// Like [`ResUtilGetSzProperty`] for binary data.
     fn ResUtilGetBinaryProperty(
         ppboutvalue: *mut *mut u8,
         pcboutvaluesize: *mut u32,
@@ -105,20 +105,21 @@ exported! {
 
 const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 
-/// The value at a place of a list, and the way to the next property.
+/// The value at the caller's position in a list, and the distance to the next property.
 struct Cursor {
     value: PropertyValue,
     list: *mut *mut u8,
     size: *mut u32,
-    /// From the place up to the next property.
+    /// Bytes from the current position to the next property.
     length: u32,
 }
 
 impl Cursor {
-    /// The value has to be in what is left of the list, and is read through that alone. One that does not end there is ERROR_INVALID_DATA.
+    /// Reads the value. It must lie within the rest of the list, and is read only through the list pointer. A value
+    /// that extends past the end yields ERROR_INVALID_DATA.
     ///
     /// # Safety
-    /// Each is null or points at what it says; so for all that follow.
+    /// Each pointer is null or valid. The same applies to the other methods.
     unsafe fn new<T>(
         value: *const T,
         format: CLUSTER_PROPERTY_FORMAT,
@@ -142,7 +143,7 @@ impl Cursor {
         Ok(Cursor { value, list, size, length: marshal::len_u32(before + length)? })
     }
 
-    /// If it is in the range.
+    /// Writes out the number if it is within `range`.
     unsafe fn put_number<T>(&self, range: Range, out: *mut T) -> Win32Result<()> {
         number(&self.value, false).filter(|number| range.contains(*number)).ok_or(INVALID)?;
         // SAFETY: as above.
@@ -150,7 +151,7 @@ impl Cursor {
         Ok(())
     }
 
-    /// Where the value differs from the old one.
+    /// Replaces the output if the value differs from the old one.
     unsafe fn replace<T>(&self, out: *mut *mut T, size: *mut u32, old: *const u8, old_size: u32) -> Win32Result<()> {
         let new = self.value.data();
         // SAFETY: as above.
@@ -163,9 +164,9 @@ impl Cursor {
         Ok(())
     }
 
-    /// To the next property.
+    /// Advances the caller's cursor to the next property.
     unsafe fn advance(self) -> Win32Result<()> {
-        // SAFETY: it is in the list, or its end.
+        // SAFETY: the new position is within the list or at its end.
         unsafe {
             *self.list = (*self.list).add(self.length as usize);
             *self.size -= self.length;

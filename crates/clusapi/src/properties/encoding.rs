@@ -1,4 +1,4 @@
-//! Properties as property lists.
+//! Converts between the client's property types and WSFC property lists.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::marshal;
@@ -10,20 +10,20 @@ use proto::command::value_from_wire;
 use proto::log;
 use std::sync::Arc;
 
-/// Which part of the properties, and in what form.
+/// Selects which properties to return, and in what form.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Selection {
-    /// A list of those that can be written, with values.
+    /// The writable properties with their values.
     Writable,
-    /// A list of those that can only be read, with values.
+    /// The read-only properties with their values.
     ReadOnly,
-    /// The names of those that can be written.
+    /// The names of the writable properties.
     Names,
-    /// A list of all, with the number of the format in place of the value.
+    /// All properties, each with its format number in place of the value.
     Formats,
 }
 
-/// The bytes of an answer.
+/// Encodes the selected properties for a control code's output.
 pub fn encode_selected(
     kind: ObjectKind,
     scope: PropertyScope,
@@ -41,7 +41,7 @@ pub fn encode_selected(
     let mut list = Vec::new();
     for view in selected {
         let Some(value) = view.value.and_then(|value| value_from_wire(value).ok()) else {
-            // Of a type that is newer than this library.
+            // The value's type is newer than this library.
             continue;
         };
         let syntax = table_syntax(kind, scope, &view.name).unwrap_or_else(|| value_syntax(&value));
@@ -55,7 +55,7 @@ pub fn encode_selected(
     Ok(encode_property_list(&list).to_vec())
 }
 
-/// The formats of the properties that resources of a type have, or without a type of those that all have, as a list.
+/// Encodes the formats of a resource type's private properties or, without a type, of the common resource properties.
 pub fn resource_formats(type_name: Option<&str>) -> Vec<u8> {
     let table = match type_name {
         Some(type_name) => resource_types::private_properties(type_name),
@@ -68,7 +68,7 @@ pub fn resource_formats(type_name: Option<&str>) -> Vec<u8> {
     encode_property_list(&table.iter().map(format).collect::<Vec<_>>()).to_vec()
 }
 
-/// The property of this name, if it is a text.
+/// Returns the named property if it is a string.
 pub fn find_string(views: &[PropertyView], name: &str) -> Option<String> {
     let view = views.iter().find(|view| view.name.eq_ignore_ascii_case(name))?;
     match value_from_wire(view.value.clone()?).ok()? {
@@ -77,7 +77,7 @@ pub fn find_string(views: &[PropertyView], name: &str) -> Option<String> {
     }
 }
 
-/// The format that the table knows for it, which may be finer than its value's own.
+/// Returns the syntax from the property table, which may be more specific than the value's own type.
 fn table_syntax(kind: ObjectKind, scope: PropertyScope, name: &str) -> Option<Syntax> {
     match (scope, table_kind(kind)) {
         (PropertyScope::Common, Some(object_kind)) => {
@@ -91,25 +91,25 @@ fn with_value(name: &str, value: Value, syntax: Syntax) -> ListedProperty {
     output_property(name, PropertyValue::from_value(&value, syntax))
 }
 
-/// A property as those are told who ask for it.
+/// Builds a property as it is returned to callers: an EXPAND_SZ is followed by an EXPANDED_SZ.
 pub fn output_property(name: &str, value: PropertyValue) -> ListedProperty {
     let mut values = vec![value];
     if let PropertyValue::ExpandSz(text) = &values[0] {
-        // Nothing in a text is expanded here: there is no environment that all nodes share.
+        // The text is not actually expanded, because the nodes share no environment.
         values.push(PropertyValue::ExpandedSz(text.clone()));
     }
     ListedProperty { name: name.to_owned(), values }
 }
 
-/// A stored value of which nothing else is known.
+/// Builds a property from a stored value that has no table entry.
 pub fn stored_property(name: &str, value: &Value) -> ListedProperty {
     output_property(name, PropertyValue::from_value(value, value_syntax(value)))
 }
 
-/// Properties that many objects have, each with values of its own.
+/// Encodes the same properties for many objects.
 pub struct ListEncoder<'a> {
     names: Vec<(&'a str, Option<Syntax>)>,
-    /// The latest values, and their list: most objects have the values of the one before.
+    /// Cache of the last values and their encoding; most objects have the same values as the previous one.
     cached: Option<(Vec<log::Value>, Arc<[u8]>)>,
 }
 
@@ -121,7 +121,7 @@ impl ListEncoder<'_> {
         }
     }
 
-    /// The property list of one object, of its values in the order of the names.
+    /// Encodes one object's property list from its values, given in the order of the names.
     pub fn list(&mut self, values: Vec<log::Value>) -> Arc<[u8]> {
         if let Some((cached, list)) = &self.cached
             && *cached == values
@@ -135,7 +135,7 @@ impl ListEncoder<'_> {
 
     fn encode(&self, values: Vec<log::Value>) -> Vec<u8> {
         let property = |((name, syntax), value): (&(&str, Option<Syntax>), log::Value)| {
-            // One of a type that is newer than this library is left out.
+            // Skip a value whose type is newer than this library.
             let value = value_from_wire(value).ok()?;
             let syntax = syntax.unwrap_or_else(|| value_syntax(&value));
             Some(with_value(name, value, syntax))
@@ -170,11 +170,11 @@ fn table_kind(kind: ObjectKind) -> Option<ObjectKind> {
     })
 }
 
-/// The instructions of a request: a value for resources of a type, by the type's name. Null or no
-/// bytes are none; what is no list is ERROR_INVALID_PARAMETER.
+/// Parses the instructions of a request: one value per resource type name. A null or empty buffer means none, and a
+/// malformed list yields ERROR_INVALID_PARAMETER.
 ///
 /// # Safety
-/// Null, or as many bytes as are said.
+/// `list` is null or valid for `bytes` bytes.
 pub unsafe fn read_instructions(list: *const u8, bytes: u32) -> Win32Result<Vec<(String, Value)>> {
     if list.is_null() || bytes == 0 {
         return Ok(Vec::new());
@@ -190,7 +190,7 @@ pub unsafe fn read_instructions(list: *const u8, bytes: u32) -> Win32Result<Vec<
     list.into_iter().map(named).collect()
 }
 
-/// What a list wants changed; no bytes are no list.
+/// Parses a property list into changes. An empty buffer is invalid.
 pub fn parse_changes(list: &[u8]) -> Win32Result<Vec<PropertyChange>> {
     if list.is_empty() {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));

@@ -1,21 +1,21 @@
-//! References to variables of the environment in texts.
+//! Expansion of `%NAME%` environment variable references, as in EXPAND_SZ values.
 
 use crate::ffi::marshal;
 use crate::sys::*;
 use model::fold;
 
 exported! {
-    /// A copy with the references replaced from the environment of this process, whose names are compared without regard to case.
+    /// Returns a copy with references expanded from this process's environment. Names are case-insensitive.
     fn ResUtilExpandEnvironmentStrings(pszsrc: PCWSTR) -> pointer PWSTR {
         Ok(marshal::LocalMem::text(&expand(&marshal::read_str(pszsrc)?))?.into_raw())
     }
 }
 
-/// Replaces each `%NAME%`. Names that are not known stay as they are.
+/// Expands each `%NAME%`. Unknown names are left as they are.
 pub fn expand(text: &str) -> String {
     let value = |name: &str| {
         let has_name = |(other, _): &(std::ffi::OsString, _)| fold::equals(&other.to_string_lossy(), name);
-        // The very name goes before one that only differs in case.
+        // An exact match takes precedence over one that differs in case.
         let value = std::env::var_os(name).or_else(|| std::env::vars_os().find(has_name).map(|(_, value)| value));
         value.map(|value| value.to_string_lossy().into_owned())
     };
@@ -32,7 +32,7 @@ fn expand_with(text: &str, value: impl Fn(&str) -> Option<String>) -> String {
                 expanded.push_str(&value);
                 rest = after;
             }
-            // The next one may begin a reference.
+            // The next `%` may start a reference.
             None => {
                 expanded.push('%');
                 rest = after;

@@ -1,5 +1,5 @@
-//! Finding a property in a list (functions, "property-list", "Find functions"). The first of the name counts, and of that the first value.
-//! What is given back is a copy, which LocalFree frees.
+//! The ResUtilFind*Property functions. They use the first value of the first property with the name, and return copies
+//! that the caller frees with LocalFree.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::marshal;
@@ -25,7 +25,7 @@ exported! {
         Ok(())
     }
 
-    /// The size is in bytes, with both NULs at the end.
+    /// Finds a MULTI_SZ. The size is in bytes and includes both trailing NULs.
     fn ResUtilFindMultiSzProperty(
         ppropertylist: *const c_void,
         cbpropertylistsize: u32,
@@ -49,7 +49,7 @@ exported! {
         marshal::put_copy(pszpropertyvalue, &value.data())
     }
 
-    /// As it is, with its references.
+    /// Finds an EXPAND_SZ and returns it unexpanded.
     fn ResUtilFindExpandSzProperty(
         ppropertylist: *const c_void,
         cbpropertylistsize: u32,
@@ -60,7 +60,7 @@ exported! {
         marshal::put_copy(pszpropertyvalue, &value.data())
     }
 
-    /// With its references replaced from the environment of this process.
+    /// Finds an EXPAND_SZ and expands it from this process's environment.
     fn ResUtilFindExpandedSzProperty(
         ppropertylist: *const c_void,
         cbpropertylistsize: u32,
@@ -120,14 +120,15 @@ exported! {
 
 const INVALID_DATA: Fail = Fail(Win32Code::ERROR_INVALID_DATA);
 
-/// What is malformed behind the property is not looked at. Another format, and no data, are ERROR_INVALID_DATA.
+/// Finds a property's value. Malformed data after the property is ignored. A different format or an empty value yields
+/// ERROR_INVALID_DATA.
 unsafe fn find(
     list: *const c_void,
     size: u32,
     name: PCWSTR,
     format: CLUSTER_PROPERTY_FORMAT,
 ) -> Win32Result<PropertyValue> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let (list, name) = unsafe { (input_bytes(list, size).ok_or(INVALID_DATA)?, marshal::read_str(name)?) };
     for property in RawProperties::new(list).map_err(|_| INVALID_DATA)? {
         let property = property.map_err(|_| INVALID_DATA)?;

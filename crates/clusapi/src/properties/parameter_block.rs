@@ -1,5 +1,5 @@
-//! Parameter blocks (functions, "property-list"): the structure in which a resource's implementation keeps its private properties, described
-//! by its property table.
+//! Parameter blocks: the structs in which resource libraries hold their private properties, as described by a property
+//! table.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::marshal;
@@ -16,7 +16,7 @@ use model::Win32Code;
 use model::property_list::{ListedProperty, PropertyValue, encode_property_list};
 
 exported! {
-    /// Copies the members that the table has, with what they point at. What was in the block before is not looked at.
+    /// Deep-copies the members listed in the table. The previous contents of the output block are ignored.
     fn ResUtilDupParameterBlock(
         poutparams: *mut u8,
         pinparams: *const u8,
@@ -32,7 +32,7 @@ exported! {
         Ok(())
     }
 
-    /// Frees what the members point at, but for what the other block, which may be null, points at too.
+    /// Frees the memory that the members point to, except where `pinparams`, which may be null, shares the pointer.
     fn ResUtilFreeParameterBlock(
         poutparams: *mut u8,
         pinparams: *const u8,
@@ -46,7 +46,7 @@ exported! {
         Ok(())
     }
 
-    /// A list of the block's values, as it can be set.
+    /// Builds a property list from the block's values, in a form that can be set.
     fn ResUtilPropertyListFromParameterBlock(
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
         poutpropertylist: *mut c_void,
@@ -68,7 +68,8 @@ exported! {
         out.write(&encode_property_list(&table.iter().map(property).collect::<Win32Result<Vec<_>>>()?))
     }
 
-    /// Gives the block what is stored, and defaults where nothing is. The name of the property that stands in the way is the table's own text.
+    /// Loads the block from the database, with defaults for missing values. On failure, `psznameofpropinerror` points
+    /// to the offending property's name in the table.
     fn ResUtilGetPropertiesToParameterBlock(
         hkeyclusterkey: HKEY,
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
@@ -92,7 +93,8 @@ exported! {
         Ok(())
     }
 
-    /// Stores what differs in the block from the database, and of the list, which may be null, what the table does not have.
+    /// Stores the block's values that differ from the database, and the properties of the optional list that are not in
+    /// the table.
     fn ResUtilSetPropertyParameterBlock(
         hkeyclusterkey: HKEY,
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
@@ -106,7 +108,7 @@ exported! {
         set(hkeyclusterkey, ppropertytable, pinparams, list, false, poutparams)
     }
 
-    /// [`ResUtilSetPropertyParameterBlock`] that can store also what is there already.
+    /// Like [`ResUtilSetPropertyParameterBlock`]; `bforcewrite` also writes unchanged values.
     fn ResUtilSetPropertyParameterBlockEx(
         hkeyclusterkey: HKEY,
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
@@ -122,7 +124,7 @@ exported! {
     }
 }
 
-/// The value that a block is to have.
+/// Returns the stored value of a property, or its default.
 fn load_value(item: &Item, stored: &StoredValues, check_required: bool) -> Win32Result<Option<PropertyValue>> {
     match stored.value(&item.path) {
         Some(stored) => item.convert_stored(stored).map(Some).ok_or(Fail(Win32Code::ERROR_INVALID_DATA)),
@@ -142,7 +144,7 @@ unsafe fn set(
     block: *mut u8,
 ) -> Win32Result<()> {
     let key = key::get_with(key, KEY_SET_VALUE)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let table = unsafe { Table::read(table) }?;
     if source.is_null() {
         return Err(BAD_ARGUMENTS);
@@ -156,7 +158,7 @@ unsafe fn set(
     let value = |item| Ok((item, unsafe { validated_value(item, source, &stored) }?));
     let values = table.iter().map(value).collect::<Win32Result<Values<'_>>>()?;
     add_values(&values, &mut changes);
-    // SAFETY: as above. All memory is there before anything is stored.
+    // SAFETY: as above. All memory is allocated before anything is stored.
     let updates = unsafe { block_updates(values, block) }?;
     changes.write(&key, &stored, force)?;
     // SAFETY: as above.
@@ -164,10 +166,10 @@ unsafe fn set(
     Ok(())
 }
 
-/// The value that a block has, if it may be stored: one that can only be read has to be what it is. A null pointer leaves an empty value as
-/// it is.
+/// Returns the block's value if it may be stored: a read-only property must be unchanged. A null pointer preserves a
+/// stored empty value.
 unsafe fn validated_value(item: &Item, block: *const u8, stored: &StoredValues) -> Win32Result<Option<PropertyValue>> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let value = unsafe { item.read_block(block) }?;
     value.iter().try_for_each(|value| item.check(value))?;
     let is_unchanged =

@@ -1,5 +1,5 @@
-//! Private properties without a table (functions, "property-list", "Private list functions"): all values in a key and below it, each by its
-//! own name and type. Backslashes in a property's name lead through keys.
+//! Private properties without a property table: all values in a key and its subkeys, each with its own name and type.
+//! Backslashes in a property name denote subkeys.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::marshal;
@@ -13,7 +13,7 @@ use model::Win32Code;
 use model::property_list::{RawProperty, encode_property_list};
 
 exported! {
-    /// The names, each with its NUL, and one more. A default value has none.
+    /// Returns the property names as a MULTI_SZ. The unnamed default value is omitted.
     fn ResUtilEnumPrivateProperties(
         hkeyclusterkey: HKEY,
         pszoutproperties: PWSTR,
@@ -42,12 +42,12 @@ exported! {
         out.write(&encode_property_list(&properties))
     }
 
-    /// Whether [`ResUtilSetPrivatePropertyList`] could store the list.
+    /// Checks whether [`ResUtilSetPrivatePropertyList`] could store the list.
     fn ResUtilVerifyPrivatePropertyList(pinpropertylist: *const c_void, cbinpropertylistsize: u32) -> code u32 {
         read_changes(pinpropertylist, cbinpropertylistsize).map(|_| ())
     }
 
-    /// Stores all properties of the list, or none. A value without data removes what is stored.
+    /// Stores all properties of the list atomically. A value without data deletes the stored value.
     fn ResUtilSetPrivatePropertyList(
         hkeyclusterkey: HKEY,
         pinpropertylist: *const c_void,
@@ -59,16 +59,18 @@ exported! {
     }
 }
 
-/// Of these two functions the reference says that a null list is a buffer that is too small.
+/// Parses a list into changes. For the two functions that use this, the WSFC reference treats a null list as a buffer
+/// that is too small.
 unsafe fn read_changes(list: *const c_void, size: u32) -> Win32Result<Changes> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let list = unsafe { input_bytes(list, size) }.ok_or(Fail(Win32Code::ERROR_INSUFFICIENT_BUFFER))?;
     let mut changes = Changes::default();
     parse_input(list)?.iter().try_for_each(|property| add(property, &mut changes))?;
     Ok(changes)
 }
 
-/// A property of which only a list tells. A name that leads nowhere and a format that is not stored are ERROR_INVALID_PARAMETER.
+/// Adds a property that has no table entry to `changes`. An invalid name or a format that cannot be stored yields
+/// ERROR_INVALID_PARAMETER.
 pub fn add(property: &RawProperty<'_>, changes: &mut Changes) -> Win32Result<()> {
     let value = &property.values[0];
     if !value.format().is_some_and(|format| is_storable(format.into())) {
@@ -79,7 +81,7 @@ pub fn add(property: &RawProperty<'_>, changes: &mut Changes) -> Win32Result<()>
     Ok(())
 }
 
-/// Lists in a list are not, and the expansion of a text is only told.
+/// Returns true for formats that can be stored. Nested lists cannot, and EXPANDED_SZ is output only.
 fn is_storable(format: CLUSTER_PROPERTY_FORMAT) -> bool {
     (CLUSPROP_FORMAT_BINARY..=CLUSPROP_FORMAT_FILETIME).contains(&format) && format != CLUSPROP_FORMAT_EXPANDED_SZ
 }
@@ -94,7 +96,7 @@ mod tests {
     fn only_storable_properties_are_accepted() {
         let code = |name: &str, value: PropertyValue| {
             let list = encode_property_list(&[output_property(name, value)]);
-            // SAFETY: the list is as long as is said.
+            // SAFETY: the size is the length of the list.
             unsafe { read_changes(list.as_ptr().cast(), list.len() as u32) }.map(|_| ()).map_err(|Fail(code)| code)
         };
         let invalid = Err(Win32Code::ERROR_INVALID_PARAMETER);
@@ -105,7 +107,7 @@ mod tests {
         for format in [0, 13, 14, 0x8000] {
             assert_eq!(code("A", PropertyValue::Empty(format)), invalid, "{format}");
         }
-        // SAFETY: null.
+        // SAFETY: null is allowed.
         let null = unsafe { read_changes(std::ptr::null(), 9) };
         assert_eq!(null.map(|_| ()), Err(Fail(Win32Code::ERROR_INSUFFICIENT_BUFFER)));
     }

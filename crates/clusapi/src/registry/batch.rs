@@ -1,4 +1,4 @@
-//! Batches of the registry: writes under conditions, all or none, and reads of one moment (functions, "registry-batch").
+//! Registry batches: atomic conditional writes, and reads from one consistent snapshot.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -10,24 +10,25 @@ use client::{BatchStep, ReadResult};
 use model::Win32Code;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// Waits until the change is on every node; a change here is on a quorum's disks when the call returns, whatever the flag says.
+/// The only write flag, which asks to wait for all nodes. It has no effect: a change is always on the disks of a quorum
+/// when the call returns.
 const WRITE_FLAGS: u32 = CLUSREG_DATABASE_SYNC_WRITE_TO_ALL_NODES;
-/// All values come from one moment, as they do here without the flag.
+/// The only read flag, which asks for a consistent snapshot. It has no effect: reads are always consistent.
 const READ_FLAGS: u32 = CLUSREG_DATABASE_ISOLATE_READ;
 
-/// HREGBATCH
+/// The object behind an HREGBATCH.
 struct Batch {
     key: Arc<OpenKey>,
     steps: Mutex<Vec<BatchStep>>,
 }
 
-/// HREGREADBATCH
+/// The object behind an HREGREADBATCH.
 struct ReadBatch {
     key: Arc<OpenKey>,
     steps: Mutex<Vec<(String, String)>>,
 }
 
-/// HREGREADBATCHREPLY. What it points out to the caller does not move while it is open.
+/// The object behind an HREGREADBATCHREPLY. Pointers into it stay valid until it is closed.
 struct ReadReply {
     records: Vec<Record>,
     next: Mutex<usize>,
@@ -42,9 +43,9 @@ struct Record {
 }
 
 exported! {
-    /// The key is the batch's root.
+    /// Creates a batch whose paths are relative to `hkey`.
     fn ClusterRegCreateBatch(hkey: HKEY, phregbatch: *mut HREGBATCH) -> long i32 {
-        // Of this one function the reference says that a null handle is a null argument.
+        // For this function alone, the WSFC reference treats a null handle as an invalid parameter.
         if hkey.is_null() {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
@@ -53,7 +54,7 @@ exported! {
         marshal::put_required(phregbatch, handle::insert(Batch { key, steps: Mutex::default() }))
     }
 
-    /// Nothing is sent yet.
+    /// Appends a command to the batch. Nothing is sent until the batch is committed.
     fn ClusterRegBatchAddCommand(
         hregbatch: HREGBATCH,
         dwcommand: CLUSTER_REG_COMMAND,
@@ -68,12 +69,12 @@ exported! {
         Ok(())
     }
 
-    /// Has the batch done or discards it, and closes the handle in any case.
+    /// Commits or discards the batch. Always closes the handle.
     fn ClusterRegCloseBatch(hregbatch: HREGBATCH, bcommit: BOOL, failedcommandnumber: *mut i32) -> long i32 {
         commit(hregbatch, bcommit != 0, failedcommandnumber)
     }
 
-    /// [`ClusterRegCloseBatch`] that commits, with flags.
+    /// Like [`ClusterRegCloseBatch`], but takes flags and always commits.
     fn ClusterRegCloseBatchEx(hregbatch: HREGBATCH, flags: u32, failedcommandnumber: *mut i32) -> long i32 {
         if flags & !WRITE_FLAGS != 0 {
             handle::remove::<Batch>(hregbatch)?;
@@ -89,7 +90,7 @@ exported! {
         marshal::put_required(phregreadbatch, handle::insert(ReadBatch { key, steps: Mutex::default() }))
     }
 
-    /// A null key is the root, a null name the default value.
+    /// Appends a read. A null subkey means the batch's root, and a null name the default value.
     fn ClusterRegReadBatchAddCommand(hregreadbatch: HREGREADBATCH, wzsubkeyname: PCWSTR, wzvaluename: PCWSTR) -> long i32 {
         let batch = handle::get::<ReadBatch>(hregreadbatch)?;
         let subkey = marshal::read_opt_str(wzsubkeyname)?.unwrap_or_default();
@@ -101,12 +102,12 @@ exported! {
         Ok(())
     }
 
-    /// Reads, and closes the batch in any case.
+    /// Executes the reads. Always closes the batch.
     fn ClusterRegCloseReadBatch(hregreadbatch: HREGREADBATCH, phregreadbatchreply: *mut HREGREADBATCHREPLY) -> long i32 {
         read_all(hregreadbatch, 0, phregreadbatchreply)
     }
 
-    /// [`ClusterRegCloseReadBatch`] with flags.
+    /// Like [`ClusterRegCloseReadBatch`], with flags.
     fn ClusterRegCloseReadBatchEx(
         hregreadbatch: HREGREADBATCH,
         flags: u32,
@@ -115,7 +116,7 @@ exported! {
         read_all(hregreadbatch, flags, phregreadbatchreply)
     }
 
-    /// One record for each read, in order. What it points at lives until the reply is closed.
+    /// Returns the result of the next read, in order. Its pointers stay valid until the reply is closed.
     fn ClusterRegReadBatchReplyNextCommand(
         hregreadbatchreply: HREGREADBATCHREPLY,
         pbatchcommand: *mut CLUSTER_READ_BATCH_COMMAND,
@@ -143,7 +144,7 @@ exported! {
     }
 }
 
-/// A command as it was added. Those that only notifications and replies have, and unknown ones, are refused.
+/// Converts a batch command to a step. Rejects unknown commands and those that occur only in notifications and replies.
 fn parse_step(command: CLUSTER_REG_COMMAND, name: Option<String>, options: u32, data: &[u8]) -> Win32Result<BatchStep> {
     let invalid = Fail(Win32Code::ERROR_INVALID_PARAMETER);
     let has_data = matches!(
@@ -158,7 +159,7 @@ fn parse_step(command: CLUSTER_REG_COMMAND, name: Option<String>, options: u32, 
         return Err(invalid);
     }
     let value = || decode(options, data);
-    // The default value has no name; a key has to have one.
+    // The default value has an empty name, but a key must have a path.
     let path = || name.clone().filter(|path| !path.is_empty() && !path.starts_with('\\')).ok_or(invalid);
     let named = || name.clone().unwrap_or_default();
     Ok(match command {
@@ -180,7 +181,7 @@ fn parse_step(command: CLUSTER_REG_COMMAND, name: Option<String>, options: u32, 
 
 unsafe fn commit(batch: HREGBATCH, should_commit: bool, failed: *mut i32) -> Win32Result<()> {
     let batch = handle::remove::<Batch>(batch)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe { marshal::put(failed, -1) };
     let steps = std::mem::take(&mut *batch.steps.lock().unwrap_or_else(PoisonError::into_inner));
     if !should_commit || steps.is_empty() {
@@ -194,7 +195,7 @@ unsafe fn commit(batch: HREGBATCH, should_commit: bool, failed: *mut i32) -> Win
         result
     }));
     if let Some(step) = step.and_then(|step| i32::try_from(step).ok()) {
-        // SAFETY: the caller's promise.
+        // SAFETY: the caller guarantees that its pointers are valid.
         unsafe { marshal::put(failed, step) };
     }
     result
@@ -202,7 +203,7 @@ unsafe fn commit(batch: HREGBATCH, should_commit: bool, failed: *mut i32) -> Win
 
 unsafe fn read_all(batch: HREGREADBATCH, flags: u32, reply: *mut HREGREADBATCHREPLY) -> Win32Result<()> {
     let batch = handle::remove::<ReadBatch>(batch)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe { marshal::put_required(reply, 0) }?;
     if flags & !READ_FLAGS != 0 {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
@@ -211,7 +212,7 @@ unsafe fn read_all(batch: HREGREADBATCH, flags: u32, reply: *mut HREGREADBATCHRE
     let key = &batch.key;
     let results = key.cluster.query(async |client| client.read_batch(&key.path, &steps).await)?;
     let records = steps.iter().zip(results).map(|((subkey, name), result)| record(subkey, name, result)).collect();
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe { marshal::put_required(reply, handle::insert(ReadReply { records, next: Mutex::new(0) })) }
 }
 

@@ -1,4 +1,4 @@
-//! Batch ports (functions, "registry-batch"): queues of the batches that were committed at a key or below it.
+//! Batch notification ports: queues of the batches committed at or below a key.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal, runtime};
@@ -12,12 +12,12 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
-/// Wait after a connection that could not be made again.
+/// Delay between attempts to reconnect.
 const RECONNECT_DELAY: Duration = Duration::from_millis(250);
-/// How soon a listener notices that its port is gone.
+/// Interval at which the forwarding task checks whether its port was closed.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// HREGBATCHPORT
+/// The object behind an HREGBATCHPORT.
 struct BatchPort(Arc<Port>);
 
 #[derive(Default)]
@@ -28,12 +28,12 @@ struct Port {
 
 #[derive(Default)]
 struct State {
-    /// A connection that was lost stands between what was done before and after it.
+    /// Committed batches. An error entry marks the point where the connection was lost.
     queue: VecDeque<Win32Result<Vec<BatchRecord>>>,
     closed: bool,
 }
 
-/// HREGBATCHNOTIFICATION. What it points out to the caller does not move while it is open.
+/// The object behind an HREGBATCHNOTIFICATION. Pointers into it stay valid until it is closed.
 struct BatchNotification {
     commands: Vec<CommandRecord>,
     next: Mutex<usize>,
@@ -47,7 +47,7 @@ struct CommandRecord {
 }
 
 exported! {
-    /// Batches that are committed at the key or below it from now on. Single writes are not told.
+    /// Creates a port for the batches committed at or below the key from now on. Single writes are not reported.
     fn ClusterRegCreateBatchNotifyPort(hkey: HKEY, phbatchnotifyport: *mut HREGBATCHPORT) -> long i32 {
         let key = key::get(hkey)?;
         marshal::put_required(phbatchnotifyport, 0)?;
@@ -63,8 +63,8 @@ exported! {
         marshal::put_required(phbatchnotifyport, handle::insert(BatchPort(port)))
     }
 
-    /// Waits for the next batch. A port that is closed meanwhile is ERROR_NO_MORE_ITEMS. After a connection was lost the answer is once
-    /// RPC_S_SERVER_UNAVAILABLE: what was committed in between is not known, and what comes after it is.
+    /// Waits for the next batch. Returns ERROR_NO_MORE_ITEMS if the port is closed meanwhile. After a lost connection
+    /// it returns RPC_S_SERVER_UNAVAILABLE once: batches committed during the gap are missed, later ones are delivered.
     fn ClusterRegGetBatchNotification(
         hbatchnotify: HREGBATCHPORT,
         phbatchnotification: *mut HREGBATCHNOTIFICATION,
@@ -75,7 +75,7 @@ exported! {
         marshal::put_required(phbatchnotification, handle::insert(BatchNotification { commands, next: Mutex::new(0) }))
     }
 
-    /// The next command of a batch. What it points at lives until the notification is closed.
+    /// Returns the next command of a batch. Its pointers stay valid until the notification is closed.
     fn ClusterRegBatchReadCommand(
         hbatchnotification: HREGBATCHNOTIFICATION,
         pbatchcommand: *mut CLUSTER_BATCH_COMMAND,
@@ -101,7 +101,7 @@ exported! {
         close::<BatchNotification>(hbatchnotification).map(|_| ())
     }
 
-    /// Ends the port, and wakes who waits for it. Notifications that were taken from it stay.
+    /// Closes the port and wakes its waiters. Notifications already retrieved stay valid.
     fn ClusterRegCloseBatchNotifyPort(hbatchnotifyport: HREGBATCHPORT) -> long i32 {
         handle::remove::<BatchPort>(hbatchnotifyport)?.0.close();
         Ok(())
@@ -139,14 +139,14 @@ impl Port {
     }
 }
 
-/// Until the port is closed.
+/// Forwards committed batches to the port until it is closed, reconnecting as needed.
 async fn forward_batches(port: Weak<Port>, client: Client, mut watch: BatchWatch, path: String) {
     let open = || port.upgrade().filter(|port| !port.state().closed);
     loop {
         let received = tokio::time::timeout(POLL_INTERVAL, watch.next()).await;
         let Some(port) = open() else { return };
         match received {
-            // Nothing was heard for a while.
+            // No notification arrived within the poll interval.
             Err(_) => {}
             Ok(Ok(records)) => port.push(Ok(records)),
             Ok(Err(_)) => {

@@ -1,4 +1,4 @@
-//! Keys of the cluster database: opening, creating, deleting, enumerating (functions, "registry").
+//! Keys of the cluster database: open, create, delete and enumerate.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{file_time, handle, marshal};
@@ -9,17 +9,17 @@ use model::hive::join;
 use model::{Refusal, Win32Code};
 use std::sync::Arc;
 
-/// HKEY
+/// The object behind an HKEY.
 pub struct OpenKey {
     pub cluster: Cluster,
-    /// From the root of the database, whose own path is empty.
+    /// Path from the database root; empty for the root itself.
     pub path: String,
-    /// KEY_* bits that it was opened with.
+    /// The KEY_* rights that the key was opened with.
     rights: u32,
 }
 
 impl OpenKey {
-    /// Each call needs its bit; what changes something needs all rights of the connection too.
+    /// Checks that the key was opened with `right`. Write rights also require full access to the cluster.
     pub fn require(&self, right: REG_SAM_FLAGS) -> Win32Result<()> {
         if right & (KEY_SET_VALUE | KEY_CREATE_SUB_KEY) != 0 {
             self.cluster.access.require_full()?;
@@ -35,7 +35,8 @@ impl OpenKey {
         })
     }
 
-    /// An answer about something in this key: what was not found may be the key itself.
+    /// Passes a result through, but turns ERROR_FILE_NOT_FOUND into ERROR_KEY_DELETED if this key itself no longer
+    /// exists.
     pub fn check_deleted<T>(&self, result: Win32Result<T>) -> Win32Result<T> {
         if matches!(result, Err(Fail(Win32Code::ERROR_FILE_NOT_FOUND))) {
             self.read()?;
@@ -48,7 +49,7 @@ pub fn get(key: HKEY) -> Win32Result<Arc<OpenKey>> {
     handle::get(key.addr().cast_signed())
 }
 
-/// A key that was opened with that right.
+/// Resolves a key handle and checks that it has `right`.
 pub fn get_with(key: HKEY, right: REG_SAM_FLAGS) -> Win32Result<Arc<OpenKey>> {
     let key = get(key)?;
     key.require(right)?;
@@ -56,7 +57,7 @@ pub fn get_with(key: HKEY, right: REG_SAM_FLAGS) -> Win32Result<Arc<OpenKey>> {
 }
 
 exported! {
-    /// The root of the database.
+    /// Opens the root of the database.
     fn GetClusterKey(hcluster: HCLUSTER, samdesired: u32) -> key HKEY {
         let cluster = handle::get::<Cluster>(hcluster)?;
         open(Cluster::clone(&cluster), String::new(), samdesired)
@@ -93,7 +94,7 @@ exported! {
         close::<OpenKey>(hkey.addr().cast_signed()).map(|_| ())
     }
 
-    /// An existing key below; the empty path is the same key again.
+    /// Opens an existing subkey. An empty path reopens the same key.
     fn ClusterRegOpenKey(hkey: HKEY, lpszsubkey: PCWSTR, samdesired: u32, phkresult: *mut HKEY) -> long i32 {
         let key = get(hkey)?;
         let path = subkey_path(&key, &marshal::read_str(lpszsubkey)?)?;
@@ -102,7 +103,7 @@ exported! {
         marshal::put_required(phkresult, to_hkey(opened))
     }
 
-    /// Opens the key, and creates it with all that is missing above it. Options and security are ignored, as in WSFC.
+    /// Opens a key, creating it and any missing parents. Options and security attributes are ignored, as in WSFC.
     fn ClusterRegCreateKey | ClusterRegCreateKeyEx(
         hkey: HKEY,
         lpszsubkey: PCWSTR,
@@ -126,7 +127,7 @@ exported! {
         marshal::put_required(phkresult, to_hkey(opened))
     }
 
-    /// A key that has no keys below it. Its values go with it.
+    /// Deletes a key that has no subkeys, with its values.
     fn ClusterRegDeleteKey | ClusterRegDeleteKeyEx(hkey: HKEY, lpszsubkey: PCWSTR) -> long i32 {
         let key = get(hkey)?;
         let name = marshal::read_str(lpszsubkey)?;
@@ -138,7 +139,7 @@ exported! {
         key.check_deleted(key.cluster.change(async |client| { client.delete_key(&path, false).await }))
     }
 
-    /// A key with all that is below it. That there is none is an error only if the caller wants that.
+    /// Deletes a key recursively. A missing key is an error only if `treatnokeyaserror` is set.
     fn ResUtilsDeleteKeyTree(key: HKEY, keyname: PCWSTR, treatnokeyaserror: BOOL) -> code u32 {
         let key = get_with(key, KEY_CREATE_SUB_KEY)?;
         let name = marshal::read_str(keyname)?;
@@ -152,7 +153,7 @@ exported! {
         }
     }
 
-    /// The name and the time of the last change of one key below.
+    /// Returns the name and last write time of one subkey.
     fn ClusterRegEnumKey(
         hkey: HKEY,
         dwindex: u32,
@@ -171,7 +172,7 @@ exported! {
         marshal::write_str(name, lpszname, lpcchname)
     }
 
-    /// Counts and longest lengths: of names in characters, of values in bytes. Every place may be null.
+    /// Returns counts and maximum lengths: of names in characters, of values in bytes. Each output pointer may be null.
     fn ClusterRegQueryInfoKey(
         hkey: HKEY,
         lpcsubkeys: *const u32,
@@ -186,7 +187,7 @@ exported! {
         let found = key.read()?;
         let units = |name: &String| name.encode_utf16().count();
         let longest = |lengths: &mut dyn Iterator<Item = usize>| marshal::len_u32(lengths.max().unwrap_or(0));
-        // WSFC declares places that it writes to as constant.
+        // WSFC declares these output pointers as const.
         marshal::put(lpcsubkeys.cast_mut(), marshal::len_u32(found.keys.len())?);
         marshal::put(lpcchmaxsubkeylen.cast_mut(), longest(&mut found.keys.iter().map(units))?);
         marshal::put(lpcvalues.cast_mut(), marshal::len_u32(found.values.len())?);
@@ -213,9 +214,9 @@ fn open_object_key<T: ObjectHandle>(object: &T, class: &str, desired: u32) -> Wi
     }
 }
 
-/// A handle of a key that is there.
+/// Opens an existing key and returns its handle.
 fn open(cluster: Cluster, path: String, desired: u32) -> Win32Result<isize> {
-    // Generic rights are those of the connection.
+    // Generic rights are limited by the access level of the connection.
     let rights = match desired {
         0 => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
         desired if desired & (GENERIC_ALL | MAXIMUM_ALLOWED) != 0 => KEY_ALL_ACCESS,
@@ -230,7 +231,7 @@ fn open(cluster: Cluster, path: String, desired: u32) -> Win32Result<isize> {
     Ok(handle::insert(OpenKey { cluster, path, rights }))
 }
 
-/// The path of a key below another.
+/// Returns the full path of a subkey.
 fn subkey_path(key: &OpenKey, path: &str) -> Win32Result<String> {
     if path.starts_with('\\') {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));

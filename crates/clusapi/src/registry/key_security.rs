@@ -1,5 +1,5 @@
-//! Security descriptors of keys: kept and told, in their self-relative form. What they say is not enforced:
-//! the cluster's access list decides for all keys (docs/divergences.md).
+//! Security descriptors of keys, stored and returned in self-relative form. They are not enforced: the cluster's access
+//! list governs all keys (docs/divergences.md).
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::marshal;
@@ -9,10 +9,11 @@ use bytes::Bytes;
 use model::Win32Code;
 use model::security::{self, DESCRIPTOR_BYTES_MAX, Descriptor, part};
 
-/// What a buffer is that is too small for a descriptor; the sources name this one and ERROR_MORE_DATA.
+/// Error for a buffer that is too small for the descriptor. WSFC's documentation names both this code and
+/// ERROR_MORE_DATA.
 const TOO_SMALL: Win32Code = Win32Code::ERROR_INSUFFICIENT_BUFFER;
 
-/// For reading the owner, the group and the DACL; for changing the DACL; for changing the owner and the group; for the SACL.
+/// The rights to, in order: read owner, group and DACL; change the DACL; change owner and group; access the SACL.
 const READ_CONTROL: u32 = 0x2_0000;
 const WRITE_DAC: u32 = 0x4_0000;
 const WRITE_OWNER: u32 = 0x8_0000;
@@ -23,7 +24,7 @@ const SID_HEADER: usize = 8;
 const ACL_HEADER: usize = 8;
 
 exported! {
-    /// The parts that are asked for, in the self-relative form. A null place for them asks for the size.
+    /// Returns the requested parts in self-relative form. A null buffer queries the size.
     fn ClusterRegGetKeySecurity(
         hkey: HKEY,
         requestedinformation: u32,
@@ -44,7 +45,7 @@ exported! {
         let stored = key.read()?.effective_security;
         let descriptor = Descriptor::parse(&stored)?;
         let selected = descriptor.select(parts);
-        // Bytes that say nothing else are told as they were set.
+        // If all parts are selected, return the bytes exactly as they were set.
         let bytes = if selected == descriptor { stored } else { selected.encode() };
         let capacity = std::mem::replace(&mut *lpcbsecuritydescriptor, marshal::len_u32(bytes.len())?) as usize;
         if psecuritydescriptor.is_null() {
@@ -57,7 +58,7 @@ exported! {
         Ok(())
     }
 
-    /// Replaces these parts of what holds for the key, which has a descriptor of its own from then on.
+    /// Replaces the given parts of the key's effective descriptor. From then on the key has its own descriptor.
     fn ClusterRegSetKeySecurity | ClusterRegSetKeySecurityEx(
         hkey: HKEY,
         securityinformation: u32,
@@ -78,7 +79,7 @@ unsafe fn set(key: HKEY, parts: u32, descriptor: PSECURITY_DESCRIPTOR) -> Win32R
             key.require(right)?;
         }
     }
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let bytes = unsafe { read_descriptor(descriptor.cast()) }?;
     key.check_deleted(key.cluster.change(async |client| client.set_key_security(&key.path, Some(bytes), parts).await))
 }
@@ -87,16 +88,16 @@ fn check_parts(parts: u32) -> Win32Result<u32> {
     if parts == 0 || parts & !part::ALL != 0 { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) } else { Ok(parts) }
 }
 
-/// The bytes of a self-relative descriptor, whose length is not given: up to the end of its last part.
+/// Copies a self-relative descriptor. Its length is not given, so it is taken to end with its last part.
 ///
 /// # Safety
-/// Null, or it points at a descriptor with all its parts.
+/// `at` is null or points to a complete descriptor.
 unsafe fn read_descriptor(at: *const u8) -> Win32Result<Bytes> {
     let invalid = Fail(Win32Code::ERROR_INVALID_PARAMETER);
     if at.is_null() {
         return Err(invalid);
     }
-    // SAFETY: every descriptor has its header.
+    // SAFETY: every descriptor starts with a header.
     let header = unsafe { &*at.cast::<[u8; HEADER]>() };
     let parts = security::offsets(header).ok_or(invalid)?;
     let mut end = HEADER;
@@ -107,7 +108,7 @@ unsafe fn read_descriptor(at: *const u8) -> Win32Result<Bytes> {
         if !(HEADER..DESCRIPTOR_BYTES_MAX).contains(&offset) {
             return Err(invalid);
         }
-        // SAFETY: the part is where the header says, and begins with its length.
+        // SAFETY: the part is at the offset in the header, and starts with its length.
         let length = unsafe {
             let start = at.add(offset);
             match part {
@@ -117,6 +118,6 @@ unsafe fn read_descriptor(at: *const u8) -> Win32Result<Bytes> {
         };
         end = end.max(offset + length);
     }
-    // SAFETY: it reaches to the end of its last part.
+    // SAFETY: the descriptor extends to the end of its last part.
     Ok(Bytes::copy_from_slice(unsafe { std::slice::from_raw_parts(at, end) }))
 }

@@ -1,4 +1,4 @@
-//! Values of keys: reading, writing, enumerating, and their bytes.
+//! Registry values: read, write, enumerate, and conversion to and from bytes.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -9,7 +9,7 @@ use bytes::Bytes;
 use model::{Value, Win32Code};
 
 exported! {
-    /// A null name is the default value.
+    /// Sets a value. A null name means the default value.
     fn ClusterRegSetValue | ClusterRegSetValueEx(
         hkey: HKEY,
         lpszvaluename: PCWSTR,
@@ -29,7 +29,8 @@ exported! {
         key.check_deleted(key.cluster.change(async |client| client.delete_existing_value(&key.path, &name).await))
     }
 
-    /// What a call has written is on the disks of a quorum when it returns, so there is nothing to wait for but an answer. No flag is known.
+    /// Only makes a round trip to the cluster, because every write is already on the disks of a quorum when it returns.
+    /// The flags must be 0.
     fn ClusterRegSyncDatabase(hcluster: HCLUSTER, flags: u32) -> long i32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         if flags != 0 {
@@ -38,7 +39,7 @@ exported! {
         cluster.query(async |client| client.cluster().await).map(|_| ())
     }
 
-    /// Type and data. A null place for the data asks for the size.
+    /// Returns a value's type and data. A null data buffer queries the size.
     fn ClusterRegQueryValue(
         hkey: HKEY,
         lpszvaluename: PCWSTR,
@@ -53,7 +54,7 @@ exported! {
         write_data(&value, lpdata, lpcbdata)
     }
 
-    /// Name, type and data of one value.
+    /// Returns the name, type and data of one value.
     fn ClusterRegEnumValue(
         hkey: HKEY,
         dwindex: u32,
@@ -67,17 +68,17 @@ exported! {
         let found = key.read()?;
         let (name, value) = found.values.get(dwindex as usize).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
         marshal::put(lpdwtype, value.type_number());
-        // Both sizes are told also when the name does not fit.
+        // Return both sizes, even if the name does not fit.
         let named = marshal::write_str(name, lpszvaluename, lpcchvaluename);
         write_data(value, lpdata, lpcbdata)?;
         named
     }
 }
 
-/// The bytes that a caller gives.
+/// Returns the caller's data as a slice.
 ///
 /// # Safety
-/// Null, or it points at so many.
+/// `data` is null or valid for `bytes` bytes.
 pub unsafe fn read_data<'a>(data: *const u8, bytes: u32) -> Win32Result<&'a [u8]> {
     match (data.is_null(), bytes) {
         (_, 0) => Ok(&[]),
@@ -92,7 +93,7 @@ unsafe fn write_data(value: &Value, data: *mut u8, bytes: *mut u32) -> Win32Resu
         return if data.is_null() { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) };
     }
     let encoded = encode(value);
-    // SAFETY: the caller's promise; not more is written than fits.
+    // SAFETY: the caller guarantees that its pointers are valid, and the write stays within the buffer.
     unsafe {
         let capacity = *bytes as usize;
         *bytes = marshal::len_u32(encoded.len())?;
@@ -107,7 +108,7 @@ unsafe fn write_data(value: &Value, data: *mut u8, bytes: *mut u32) -> Win32Resu
     Ok(())
 }
 
-/// The bytes of a value: texts in UTF-16 with their terminators, numbers little-endian.
+/// Encodes a value: strings as NUL-terminated UTF-16, numbers as little-endian.
 pub fn encode(value: &Value) -> Vec<u8> {
     match value {
         Value::Sz(content) | Value::ExpandSz(content) => marshal::wide_bytes(content),
@@ -118,7 +119,7 @@ pub fn encode(value: &Value) -> Vec<u8> {
     }
 }
 
-/// The value of a type and bytes. Types that the database does not have, and bytes that are not of their type, are
+/// Decodes a value of the given type. Types that the database does not support and invalid data yield
 /// ERROR_INVALID_PARAMETER.
 pub fn decode(kind: REG_VALUE_TYPE, bytes: &[u8]) -> Win32Result<Value> {
     let invalid = Fail(Win32Code::ERROR_INVALID_PARAMETER);
@@ -138,7 +139,7 @@ pub fn decode(kind: REG_VALUE_TYPE, bytes: &[u8]) -> Win32Result<Value> {
     })
 }
 
-/// Up to its terminator, or to the end when there is none.
+/// Decodes a string up to its NUL, or to the end if it has none.
 fn decode_text(bytes: &[u8]) -> Win32Result<String> {
     let units = units(bytes)?;
     let text = units.split(|unit| *unit == 0).next().unwrap_or_default();

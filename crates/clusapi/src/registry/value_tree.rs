@@ -1,4 +1,4 @@
-//! Values in a key and below it: read at one moment, and changed at once.
+//! The values in a key and its subkeys: read as one snapshot and changed atomically.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::registry::key::OpenKey;
@@ -8,21 +8,21 @@ use model::hive::{below, join};
 use model::{Value, Win32Code};
 use std::collections::BTreeMap;
 
-/// Reads all that is below a key.
+/// Depth that includes all subkeys.
 pub const ALL_LEVELS: u32 = u32::MAX;
 
-/// Where a value is: the path of its key, empty for the one that is meant, and its name there.
+/// The location of a value: the subkey path (empty for the base key) and the value name.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ValuePath {
     pub subkey: String,
     pub name: String,
 }
 
-/// Places are in the order of their keys, the one that is meant first.
+/// Case-insensitive sort key. Values are ordered by subkey, with the base key first.
 type SortKey = (Folded, Folded);
 
 impl ValuePath {
-    /// The place of a property without a table: what stands before a backslash is a key.
+    /// Parses the name of a property that has no table entry. The part before the last backslash is the subkey.
     pub fn from_property(name: &str) -> Win32Result<ValuePath> {
         let (subkey, name) = match name.rsplit_once('\\') {
             Some((subkey, _)) if subkey.split('\\').any(str::is_empty) => {
@@ -34,12 +34,12 @@ impl ValuePath {
         Ok(ValuePath { subkey: subkey.to_owned(), name: name.to_owned() })
     }
 
-    /// The name that leads here.
+    /// Returns the property name for this path.
     pub fn property_name(&self) -> String {
         join(&self.subkey, &self.name)
     }
 
-    /// How many levels down its key is.
+    /// Returns the depth of the subkey.
     pub fn depth(&self) -> u32 {
         let names = self.subkey.split('\\').filter(|name| !name.is_empty());
         names.count().try_into().unwrap_or(ALL_LEVELS)
@@ -50,12 +50,12 @@ impl ValuePath {
     }
 }
 
-/// What was there when it was read.
+/// A snapshot of the stored values.
 #[derive(Default, Debug)]
 pub struct StoredValues(BTreeMap<SortKey, (ValuePath, Value)>);
 
 impl StoredValues {
-    /// The values of the key, and of those so many levels below it.
+    /// Reads the values of the key and of its subkeys down to `depth`.
     pub fn read(key: &OpenKey, depth: u32) -> Win32Result<StoredValues> {
         let keys = key.check_deleted(key.cluster.query(async |client| client.key_tree(&key.path, depth).await))?;
         Ok(StoredValues::from_keys(&key.path, keys))
@@ -77,13 +77,13 @@ impl StoredValues {
         self.0.get(&value_path.sort_key()).map(|(_, value)| value)
     }
 
-    /// By the names that [`Place::from_property`] reads.
+    /// Iterates over the values, named as [`ValuePath::from_property`] expects.
     pub fn properties(&self) -> impl Iterator<Item = (String, &Value)> {
         self.0.values().map(|(value_path, value)| (value_path.property_name(), value))
     }
 }
 
-/// What is wanted: a value, or with `None` that there is none. The last word about a place counts.
+/// Pending changes: a new value, or `None` to delete. The last change to a path wins.
 #[derive(Default, Debug)]
 pub struct Changes(BTreeMap<SortKey, (ValuePath, Option<Value>)>);
 
@@ -92,12 +92,12 @@ impl Changes {
         self.0.insert(value_path.sort_key(), (value_path, value));
     }
 
-    /// How many levels down the changes reach.
+    /// Returns the depth of the deepest changed subkey.
     pub fn depth(&self) -> u32 {
         self.0.values().map(|(value_path, _)| value_path.depth()).max().unwrap_or(0)
     }
 
-    /// Makes all changes at once, or none. What is as it should be is left alone, unless it is to be written again.
+    /// Applies all changes atomically. Unchanged values are skipped unless `force` is set.
     pub fn write(&self, key: &OpenKey, stored: &StoredValues, force: bool) -> Win32Result<()> {
         let steps = self.steps(stored, force);
         if steps.is_empty() {
@@ -115,7 +115,7 @@ impl Changes {
             }
             if fold(&value_path.subkey) != fold(subkey) {
                 subkey = &value_path.subkey;
-                // Makes it the one that the following steps are about, also when it is there.
+                // This selects the key for the following steps, even if it already exists.
                 steps.push(BatchStep::CreateKey { path: subkey.to_owned() });
             }
             let name = value_path.name.clone();

@@ -1,4 +1,4 @@
-//! What belongs to the cluster itself: its group, its name and address, and the witness.
+//! The cluster's core objects: its group, its name and address resources, and the witness.
 
 use crate::boundary::Win32Result;
 use crate::ffi::{handle, marshal};
@@ -11,8 +11,8 @@ use client::GroupView;
 use model::{Win32Code, fold};
 
 exported! {
-    /// The resources that are the cluster's name, the first of its addresses, and the witness. What the cluster does not have is null, as is its
-    /// handle; the caller need not want each.
+    /// Opens the cluster's name resource, its first address resource and the witness. A resource that does not exist
+    /// yields a null handle. Each output pointer may be null.
     fn ResUtilGetCoreClusterResources(
         hcluster: HCLUSTER,
         phclusternameresource: *mut HRESOURCE,
@@ -31,7 +31,7 @@ exported! {
         Ok(())
     }
 
-    /// [`ResUtilGetCoreClusterResources`] without the address, and with the access that is wanted.
+    /// Like [`ResUtilGetCoreClusterResources`] without the address, and with the desired access.
     fn ResUtilGetCoreClusterResourcesEx(
         hclusterin: HCLUSTER,
         phclusternameresourceout: *mut HRESOURCE,
@@ -46,7 +46,7 @@ exported! {
         Ok(())
     }
 
-    /// The group of the cluster's name and address.
+    /// Opens the group that contains the cluster's name and address.
     fn ResUtilGetCoreGroup(hcluster: HCLUSTER) -> handle HGROUP {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let access = cluster.grant(Access::FULL)?;
@@ -61,7 +61,7 @@ fn core_group(cluster: &Cluster) -> Win32Result<GroupView> {
     core.ok_or(Win32Code::ERROR_GROUP_NOT_FOUND.into())
 }
 
-/// Ids of resources.
+/// Ids of the core resources.
 struct CoreResources {
     name: Option<String>,
     address: Option<String>,
@@ -69,7 +69,7 @@ struct CoreResources {
 }
 
 impl CoreResources {
-    /// The address is looked for when it is wanted.
+    /// Finds the core resources. The address is looked up only if `with_address` is set.
     fn find(cluster: &Cluster, with_address: bool) -> Win32Result<CoreResources> {
         let witness = cluster.query(async |client| client.cluster().await)?.witness.map(|witness| witness.resource);
         let group = core_group(cluster)?.id;
@@ -85,17 +85,17 @@ impl CoreResources {
     }
 }
 
-/// What a network name depends on that is of the network class.
+/// Returns the first resource of the network class that a network name depends on.
 fn address_of(cluster: &Cluster, name: &str) -> Win32Result<Option<String>> {
     let name = Resource::new(Opened { cluster: cluster.clone(), access: Access::Read, id: name.to_owned() });
     let network = ResourceClass { class: CLUS_RESCLASS_NETWORK.cast_unsigned(), subclass: 0 };
     Ok(find_provider(&name, false, network.matcher(cluster))?.map(|address| address.id))
 }
 
-/// A handle, if the caller wants one.
+/// Writes a handle for `id` to `out`, unless `out` is null.
 ///
 /// # Safety
-/// `place` is null or points at a place for a handle.
+/// `out` is null or valid for writes.
 unsafe fn put_handle(cluster: &Cluster, access: Access, id: Option<String>, out: *mut HRESOURCE) {
     if out.is_null() {
         return;

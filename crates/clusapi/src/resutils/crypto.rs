@@ -1,5 +1,5 @@
-//! The crypto provider (functions, "crypto-health-worker"): data of a resource, encrypted so that any node opens it after a failover. The
-//! keys stay in the service.
+//! The cluster crypto provider: encrypts a resource's data so that any node can decrypt it after a failover. The keys
+//! never leave the service.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -11,22 +11,22 @@ use client::CryptContainer;
 use core::ffi::{CStr, c_char};
 use model::Win32Code;
 
-/// The types of providers that WSFC's system knows; one cipher serves them all.
+/// The provider types that Windows knows. All of them use the same cipher here.
 const PROVIDER_TYPES: std::ops::RangeInclusive<u32> = 1..=24;
 const UNKNOWN_TYPES: &[u32] = &[7, 8, 9, 10, 11, 19];
-/// Makes a container that is not there.
+/// Flag that creates the container if it does not exist.
 const CREATE: u32 = 1;
-/// The container for callers that name none.
+/// Name of the default container.
 const DEFAULT_CONTAINER: &str = "Default";
 
-/// HCLUSCRYPTPROVIDER
+/// The object behind an HCLUSCRYPTPROVIDER.
 struct Provider {
     cluster: Cluster,
     container: CryptContainer,
 }
 
 exported! {
-    /// The container of a resource of the local cluster.
+    /// Opens the default key container of a resource in the local cluster.
     fn OpenClusterCryptProvider(
         lpszresource: PCWSTR,
         lpszprovider: *const i8,
@@ -36,7 +36,7 @@ exported! {
         open(lpszresource, std::ptr::null(), lpszprovider, dwtype, dwflags)
     }
 
-    /// [`OpenClusterCryptProvider`] for the container of a name; null is the container for callers that name none.
+    /// Like [`OpenClusterCryptProvider`] for a named container; null means the default.
     fn OpenClusterCryptProviderEx(
         lpszresource: PCWSTR,
         lpszkeyname: PCWSTR,
@@ -51,7 +51,7 @@ exported! {
         close::<Provider>(hcluscryptprovider).map(|_| ())
     }
 
-    /// No data is data too. FreeClusterCrypt frees the answer.
+    /// Encrypts data, which may be empty. Free the output with FreeClusterCrypt.
     fn ClusterEncrypt(
         hcluscryptprovider: HCLUSCRYPTPROVIDER,
         pdata: *const u8,
@@ -66,7 +66,8 @@ exported! {
         put_output(&result.map_err(map_deleted)?, ppdata, pcbdata)
     }
 
-    /// What was changed, cut, or encrypted for another container is ERROR_INVALID_DATA. FreeClusterCrypt frees the answer.
+    /// Decrypts data. Input that was modified, truncated or encrypted for another container yields ERROR_INVALID_DATA.
+    /// Free the output with FreeClusterCrypt.
     fn ClusterDecrypt(
         hcluscryptprovider: HCLUSCRYPTPROVIDER,
         pcryptinput: *const u8,
@@ -84,11 +85,11 @@ exported! {
         put_output(&result.map_err(map_deleted)?, ppcryptoutput, pcbcryptoutput)
     }
 
-    /// Overwrites the memory before it is given back. Null is fine.
+    /// Zeroes and frees the memory. Accepts null.
     fn FreeClusterCrypt(pcryptinfo: *const core::ffi::c_void) -> code u32 {
         let memory = pcryptinfo.cast_mut();
         if !memory.is_null() {
-            // Volatile, so that it is not left out as being of no use.
+            // Volatile, so that the compiler does not remove the writes as dead stores.
             let bytes = memory.cast::<u8>();
             for at in 0..libc::malloc_usable_size(memory) {
                 bytes.add(at).write_volatile(0);
@@ -101,13 +102,13 @@ exported! {
 
 unsafe fn open(resource: PCWSTR, name: PCWSTR, provider: *const i8, kind: u32, flags: u32) -> Win32Result<isize> {
     let invalid = Fail(Win32Code::ERROR_INVALID_PARAMETER);
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let (resource, name) = unsafe { (marshal::read_str(resource)?, marshal::read_opt_str(name)?) };
     let name = name.filter(|name| !name.is_empty()).unwrap_or_else(|| DEFAULT_CONTAINER.into());
     let provider = if provider.is_null() {
         String::new()
     } else {
-        // SAFETY: the caller's promise.
+        // SAFETY: the caller guarantees that its pointers are valid.
         unsafe { CStr::from_ptr(provider.cast::<c_char>()) }.to_string_lossy().into_owned()
     };
     if !PROVIDER_TYPES.contains(&kind) || UNKNOWN_TYPES.contains(&kind) || flags & !CREATE != 0 {
@@ -122,17 +123,17 @@ unsafe fn open(resource: PCWSTR, name: PCWSTR, provider: *const i8, kind: u32, f
 }
 
 unsafe fn clear_outputs(out: *mut *mut u8, size: *mut u32) -> Win32Result<()> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe {
         marshal::put_required(out, std::ptr::null_mut())?;
         marshal::put_required(size, 0)
     }
 }
 
-/// A copy that the caller frees.
+/// Writes out a copy that the caller must free.
 unsafe fn put_output(bytes: &[u8], out: *mut *mut u8, size: *mut u32) -> Win32Result<()> {
     let (count, copy) = (marshal::len_u32(bytes.len())?, marshal::LocalMem::copy(bytes)?);
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe {
         marshal::put_required(out, copy.into_raw())?;
         marshal::put_required(size, count)

@@ -1,7 +1,7 @@
-//! Searches among what a resource depends on.
+//! Resutils functions that search a resource's providers.
 //!
-//! All of them look at one moment of the group, in the order of the dependency expressions, of which every member counts, also one of an
-//! OR set. A search of the whole tree goes to the end of one branch before it begins the next, and looks at each resource once.
+//! Each search uses one snapshot of the group and follows the order of the dependency expressions, including every
+//! member of an OR set. A recursive search is depth first and visits each resource once.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::cluster::connection::connect;
@@ -19,23 +19,24 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-/// There is no such dependency, for callers that want its handle. The reference has ERROR_RESOURCE_NOT_PRESENT as another possibility.
+/// Error for a missing dependency in functions that return its handle. The WSFC reference also allows
+/// ERROR_RESOURCE_NOT_PRESENT.
 const NOT_FOUND: Fail = Fail(Win32Code::ERROR_RESOURCE_NOT_FOUND);
-/// The same for callers that want to know something of it.
+/// Error for a missing dependency in functions that return its properties.
 const NO_MORE_ITEMS: Fail = Fail(Win32Code::ERROR_NO_MORE_ITEMS);
 
 exported! {
-    /// The first resource of a type that `hself`, the handle of a resource, depends on directly.
+    /// Opens the first direct provider of the given type. `hself` is a resource handle.
     fn ResUtilGetResourceDependency(hself: HANDLE, lpszresourcetype: PCWSTR) -> handle HRESOURCE {
         open_by_type(&*handle::get(to_hresource(hself))?, lpszresourcetype, false, Access::FULL)
     }
 
-    /// [`ResUtilGetResourceDependency`] with the access that is wanted.
+    /// Like [`ResUtilGetResourceDependency`], with the desired access.
     fn ResUtilGetResourceDependencyEx(hself: HANDLE, lpszresourcetype: PCWSTR, dwdesiredaccess: u32) -> handle HRESOURCE {
         open_by_type(&*handle::get(to_hresource(hself))?, lpszresourcetype, false, dwdesiredaccess)
     }
 
-    /// [`ResUtilGetResourceDependency`], with `brecurse` of the whole tree.
+    /// Like [`ResUtilGetResourceDependency`]; `brecurse` includes indirect providers.
     fn ResUtilGetResourceDependencyByName(
         hcluster: HCLUSTER,
         hself: HANDLE,
@@ -45,7 +46,7 @@ exported! {
         open_by_type(&*resource_of(hcluster, to_hresource(hself))?, lpszresourcetype, brecurse != 0, Access::FULL)
     }
 
-    /// [`ResUtilGetResourceDependencyByName`] with the access that is wanted.
+    /// Like [`ResUtilGetResourceDependencyByName`], with the desired access.
     fn ResUtilGetResourceDependencyByNameEx(
         hcluster: HCLUSTER,
         hself: HANDLE,
@@ -56,7 +57,7 @@ exported! {
         open_by_type(&*resource_of(hcluster, to_hresource(hself))?, lpszresourcetype, brecurse != 0, dwdesiredaccess)
     }
 
-    /// The first resource of a class that `hself` depends on, with `brecurse` of the whole tree. The subclass 0 is any.
+    /// Opens the first provider of the given class; `brecurse` includes indirect providers. Subclass 0 matches any.
     fn ResUtilGetResourceDependencyByClass(
         hcluster: HCLUSTER,
         hself: HANDLE,
@@ -66,7 +67,7 @@ exported! {
         open_by_class(&*resource_of(hcluster, to_hresource(hself))?, prci, brecurse != 0, Access::FULL)
     }
 
-    /// [`ResUtilGetResourceDependencyByClass`] with the access that is wanted.
+    /// Like [`ResUtilGetResourceDependencyByClass`], with the desired access.
     fn ResUtilGetResourceDependencyByClassEx(
         hcluster: HCLUSTER,
         hself: HANDLE,
@@ -77,12 +78,12 @@ exported! {
         open_by_class(&*resource_of(hcluster, to_hresource(hself))?, prci, brecurse != 0, dwdesiredaccess)
     }
 
-    /// [`ResUtilGetResourceDependency`] of a resource of the local cluster, by its name.
+    /// Like [`ResUtilGetResourceDependency`] for a resource of the local cluster, given by name.
     fn ResUtilGetResourceNameDependency(lpszresourcename: PCWSTR, lpszresourcetype: PCWSTR) -> handle HRESOURCE {
         open_by_type(&open_by_name(lpszresourcename)?, lpszresourcetype, false, Access::FULL)
     }
 
-    /// [`ResUtilGetResourceNameDependency`] with the access that is wanted.
+    /// Like [`ResUtilGetResourceNameDependency`], with the desired access.
     fn ResUtilGetResourceNameDependencyEx(
         lpszresourcename: PCWSTR,
         lpszresourcetype: PCWSTR,
@@ -91,7 +92,7 @@ exported! {
         open_by_type(&open_by_name(lpszresourcename)?, lpszresourcetype, false, dwdesiredaccess)
     }
 
-    /// Whether a resource is of a class. The subclass 0 is any.
+    /// Returns whether a resource is of the given class. Subclass 0 matches any.
     fn ResUtilIsResourceClassEqual(prci: *mut CLUS_RESOURCE_CLASS_INFO, hresource: HRESOURCE) -> boolean BOOL {
         let resource = handle::get::<Resource>(hresource)?;
         let class = ResourceClass::read(prci)?;
@@ -101,8 +102,8 @@ exported! {
 }
 
 exported! {
-    /// Address, subnet mask and network of the first IP Address that the resource depends on directly. What is not set is that of the
-    /// cluster network which the address is in. Lengths count the terminator.
+    /// Returns the address, subnet mask and network of the first IP Address that the resource depends on directly.
+    /// Unset values are taken from the cluster network that contains the address. Lengths include the NUL.
     fn ResUtilGetResourceDependentIPAddressProps(
         hresource: HRESOURCE,
         pszaddress: PWSTR,
@@ -126,7 +127,8 @@ exported! {
         ])
     }
 
-    /// Where the first disk is mounted that the resource depends on directly, or its device. The length counts the terminator.
+    /// Returns the mount point or device of the first disk that the resource depends on directly. The length includes
+    /// the NUL.
     fn ResUtilFindDependentDiskResourceDriveLetter(
         hcluster: HCLUSTER,
         hresource: HRESOURCE,
@@ -146,10 +148,11 @@ exported! {
     }
 }
 
-/// The private property that has the path of a disk of other types than ours.
+/// Private property that holds the path of a third-party disk resource.
 const DISK_PATH: &str = "DiskPath";
 
-/// Where the first file system of a Physical Disk is mounted: `/srv/data`, or `2=/srv/log` with the number of its partition.
+/// Returns the first mount point of a Physical Disk. Entries look like `/srv/data`, or `2=/srv/log` with a partition
+/// number.
 fn mount_point(properties: &[PropertyView]) -> Option<String> {
     let view = properties.iter().find(|view| view.name.eq_ignore_ascii_case(MOUNT_POINTS))?;
     let Value::MultiSz(dirs) = value_from_wire(view.value.clone()?).ok()? else { return None };
@@ -157,7 +160,7 @@ fn mount_point(properties: &[PropertyView]) -> Option<String> {
     Some(first[first.find('/')?..].trim().to_owned())
 }
 
-/// The handle of a resource, where WSFC declares one of the system's.
+/// Converts a resource handle that WSFC declares as a plain HANDLE.
 fn to_hresource(object: HANDLE) -> HRESOURCE {
     object.addr().cast_signed()
 }
@@ -169,16 +172,16 @@ fn resource_of(cluster: HCLUSTER, resource: HRESOURCE) -> Win32Result<Arc<Resour
     Ok(resource)
 }
 
-/// A resource of the local cluster.
+/// Opens a resource of the local cluster by name.
 unsafe fn open_by_name(name: PCWSTR) -> Win32Result<Resource> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_str(name) }?;
     let cluster = connect(None)?;
     let id = cluster.query(async |client| client.resource(&name).await)?.id;
     Ok(Resource::new(Opened { cluster, access: Access::Read, id }))
 }
 
-/// The first of what a resource depends on that is meant.
+/// Returns the first provider that matches.
 pub fn find_provider(
     resource: &Resource,
     recursive: bool,
@@ -193,7 +196,7 @@ pub fn find_provider(
     Ok(None)
 }
 
-/// A handle of what was found.
+/// Opens the first provider that matches.
 fn open(
     resource: &Resource,
     recursive: bool,
@@ -206,7 +209,7 @@ fn open(
 }
 
 unsafe fn open_by_type(resource: &Resource, name: PCWSTR, recursive: bool, desired: u32) -> Win32Result<HRESOURCE> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_str(name) }?;
     open(resource, recursive, desired, |provider| Ok(fold::equals(&provider.type_name, &name)))
 }
@@ -217,7 +220,7 @@ unsafe fn open_by_class(
     recursive: bool,
     desired: u32,
 ) -> Win32Result<HRESOURCE> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let class = unsafe { ResourceClass::read(class) }?;
     open(resource, recursive, desired, class.matcher(&resource.cluster))
 }
@@ -226,18 +229,18 @@ unsafe fn open_by_class(
 #[derive(Clone, Copy)]
 pub struct ResourceClass {
     pub class: u32,
-    /// 0 is any.
+    /// Subclass 0 matches any.
     pub subclass: u32,
 }
 
 impl ResourceClass {
     /// # Safety
-    /// Null, or it points at one.
+    /// `info` is null or valid.
     unsafe fn read(info: *const CLUS_RESOURCE_CLASS_INFO) -> Win32Result<ResourceClass> {
         if info.is_null() {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
-        // SAFETY: as above; any bits are good for every member of the unions.
+        // SAFETY: as above; every bit pattern is valid for each union member.
         unsafe {
             let info = info.read().Anonymous.Anonymous;
             Ok(ResourceClass { class: info.Anonymous.dw, subclass: info.SubClass })
@@ -249,7 +252,7 @@ impl ResourceClass {
         Ok(self.class == view.resource_class && (self.subclass == 0 || self.subclass == view.resource_subclass))
     }
 
-    /// Whether resources are of it. The cluster is asked once for each of their types.
+    /// Returns a predicate for resources of this class. It queries the cluster once per resource type.
     pub fn matcher(self, cluster: &Cluster) -> impl FnMut(&ResourceView) -> Win32Result<bool> {
         let mut cache = BTreeMap::new();
         move |resource| {
@@ -263,7 +266,7 @@ impl ResourceClass {
     }
 }
 
-/// What an IP Address serves, in the words of its properties.
+/// The address settings of an IP Address resource, as in its properties.
 struct AddressSettings {
     address: String,
     mask: String,
@@ -288,7 +291,7 @@ impl AddressSettings {
         Ok(settings)
     }
 
-    /// Takes what is not set from the network, by its name and subnets, that has the address.
+    /// Fills in unset fields from the network (name and subnets) that contains the address.
     fn complete<'a>(&mut self, address: IpAddr, networks: impl Iterator<Item = (&'a str, &'a [String])>) {
         let subnets = networks.flat_map(|(name, subnets)| subnets.iter().map(move |subnet| (name, subnet)));
         let mut subnets = subnets.filter_map(|(name, subnet)| Some((name, subnet.parse::<Subnet>().ok()?)));

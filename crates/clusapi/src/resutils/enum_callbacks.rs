@@ -1,8 +1,8 @@
-//! Enumerations that call the program back for each object.
+//! Resutils enumerations that invoke a callback for each object.
 //!
-//! What there is, is listed once; what was deleted before its turn is left out. No lock is held while the program is called, so it may call
-//! any function. The handles that it is given are closed when it returns. Its answer 0 goes on, ERROR_NO_MORE_ITEMS ends
-//! the enumeration with success, and any other code ends it and is its result.
+//! Objects are listed once; those deleted before their turn are skipped. No lock is held during a callback, so it may
+//! call any function. The handles passed to it are closed when it returns. It returns 0 to continue,
+//! ERROR_NO_MORE_ITEMS to stop with success, or any other code to stop with that code.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::cluster::connection::connect;
@@ -17,12 +17,12 @@ use core::ffi::c_void;
 use model::{Win32Code, fold};
 use std::sync::Arc;
 
-/// What objects that were listed are when they are no longer there.
+/// Errors that mean a listed object has since been deleted.
 const DELETED_CODES: [Win32Code; 3] =
     [Win32Code::ERROR_CLUSTER_NODE_NOT_FOUND, Win32Code::ERROR_GROUP_NOT_FOUND, Win32Code::ERROR_RESOURCE_NOT_FOUND];
 
 exported! {
-    /// Every node, with its state.
+    /// Calls back for every node, with its state.
     fn ResUtilNodeEnum(hcluster: HCLUSTER, pnodecallback: LPNODE_CALLBACK, pparameter: *mut c_void) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let callback = required(pnodecallback)?;
@@ -33,7 +33,7 @@ exported! {
         for_each_object::<Node>(&cluster, ObjectKind::Node, access, ids, call).map(|_| ())
     }
 
-    /// Every group but `hself`, which may be null.
+    /// Calls back for every group except `hself`, which may be null.
     fn ResUtilEnumGroups(
         hcluster: HCLUSTER,
         hself: HGROUP,
@@ -43,7 +43,7 @@ exported! {
         enumerate_groups(hcluster, hself, None, prescallback, pparameter)
     }
 
-    /// [`ResUtilEnumGroups`] of one type.
+    /// Like [`ResUtilEnumGroups`], for groups of one type.
     fn ResUtilEnumGroupsEx(
         hcluster: HCLUSTER,
         hself: HGROUP,
@@ -54,7 +54,8 @@ exported! {
         enumerate_groups(hcluster, hself, Some(grouptype.cast_unsigned()), prescallback, pparameter)
     }
 
-    /// Every resource but `hself`, or those of one type; null is all types. They are those of the cluster of `hself`, and of the local one when that is null.
+    /// Calls back for every resource of a type (null for all types) except `hself`. Enumerates the cluster of `hself`,
+    /// or the local cluster if `hself` is null.
     fn ResUtilEnumResources(
         hself: HRESOURCE,
         lpszrestypename: PCWSTR,
@@ -72,7 +73,7 @@ exported! {
         enumerate_resources(&cluster, &filter, |resource| callback(hself, resource, pparameter))
     }
 
-    /// [`ResUtilEnumResources`] of a cluster, whose handle the callback gets too.
+    /// Like [`ResUtilEnumResources`] for a given cluster, whose handle is passed to the callback too.
     fn ResUtilEnumResourcesEx(
         hcluster: HCLUSTER,
         hself: HRESOURCE,
@@ -83,7 +84,7 @@ exported! {
         enumerate_cluster_resources(hcluster, hself, lpszrestypename, prescallback, pparameter, Access::FULL)
     }
 
-    /// [`ResUtilEnumResourcesEx`] with the access that the handles are to have.
+    /// Like [`ResUtilEnumResourcesEx`], with the desired access for the handles.
     fn ResUtilEnumResourcesEx2(
         hcluster: HCLUSTER,
         hself: HRESOURCE,
@@ -95,8 +96,8 @@ exported! {
         enumerate_cluster_resources(hcluster, hself, lpszrestypename, prescallback, pparameter, dwdesiredaccess)
     }
 
-    /// What a resource depends on, what depends on it, and its possible owners, as far as the bits CLUSTER_RESOURCE_ENUM_* ask for them. For an
-    /// owner, the third argument of the callback is the handle of a node.
+    /// Calls back for a resource's providers, dependents and possible owners, as selected by the
+    /// CLUSTER_RESOURCE_ENUM_* bits. For an owner, the callback's third argument is a node handle.
     fn ResUtilResourceDepEnum(
         hself: HRESOURCE,
         enumtype: u32,
@@ -121,12 +122,13 @@ fn required<T>(callback: Option<T>) -> Win32Result<T> {
     callback.ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))
 }
 
-/// What a handle leads to that may be null.
+/// Resolves a handle that may be null.
 fn optional<T: ObjectHandle>(object: isize) -> Win32Result<Option<Arc<T>>> {
     if object == 0 { Ok(None) } else { handle::get(object).map(Some) }
 }
 
-/// Calls back for each object that is there when its turn comes, with its state. Whether the callback wants more.
+/// Calls back with the handle and state of each object that still exists. Returns false if the callback stopped the
+/// enumeration.
 fn for_each_object<T: ObjectHandle>(
     cluster: &Cluster,
     kind: ObjectKind,
@@ -164,12 +166,12 @@ unsafe fn enumerate_groups(
     let groups = cluster.query(async |client| client.groups().await)?;
     let groups = groups.into_iter().filter(|group| type_filter.is_none_or(|wanted| group.group_type == wanted));
     let ids = groups.map(|group| group.id).filter(|id| excluded.as_ref().is_none_or(|own| own.id != *id));
-    // SAFETY: the callback is of the type that was promised.
+    // SAFETY: the caller guarantees that the callback has this signature.
     let call = |group, _| unsafe { callback(hcluster, hself, group, parameter) };
     for_each_object::<Group>(&cluster, ObjectKind::Group, access, ids, call).map(|_| ())
 }
 
-/// Which resources, and what their handles may do.
+/// Selects the resources to enumerate and the access level of their handles.
 struct ResourceFilter {
     excluded: Option<Arc<Resource>>,
     type_filter: Option<String>,
@@ -205,14 +207,14 @@ unsafe fn enumerate_cluster_resources(
     let cluster = handle::get::<Cluster>(hcluster)?;
     let excluded = optional::<Resource>(hself)?;
     let callback = required(callback)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let type_filter = unsafe { marshal::read_opt_str(type_filter) }?;
     let filter = ResourceFilter { excluded, type_filter, access: cluster.grant(desired)? };
-    // SAFETY: the callback is of the type that was promised.
+    // SAFETY: the caller guarantees that the callback has this signature.
     enumerate_resources(&cluster, &filter, |resource| unsafe { callback(hcluster, hself, resource, parameter) })
 }
 
-/// The ids of the resources that are asked for, and those of the nodes.
+/// Returns the ids of the requested related resources and possible owners.
 fn related(resource: &Resource, mask: u32) -> Win32Result<(Vec<String>, Vec<String>)> {
     let all = GroupResources::load(resource)?;
     let view = all.by_id(&resource.id)?;

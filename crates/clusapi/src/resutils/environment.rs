@@ -1,4 +1,4 @@
-//! Environments for processes that take the name of a Network Name for that of their machine.
+//! Environment blocks for processes that use a Network Name as their host name.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -14,22 +14,22 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 
 exported! {
-    /// The environment of this process, with the name that GetClusterResourceNetworkName has for the resource: texts of the form NAME=VALUE
-    /// in the order of their names, each with its NUL, and one NUL more. ERROR_DEPENDENCY_NOT_FOUND when there is no such name.
-    /// ResUtilFreeEnvironment frees it.
+    /// Returns this process's environment with the resource's network name (see GetClusterResourceNetworkName), as a
+    /// MULTI_SZ of NAME=VALUE strings sorted by name. Fails with ERROR_DEPENDENCY_NOT_FOUND if there is no such name.
+    /// Free it with ResUtilFreeEnvironment.
     fn ResUtilGetEnvironmentWithNetName(hresource: HRESOURCE) -> pointer *mut c_void {
         let resource = handle::get::<Resource>(hresource)?;
         Ok(marshal::LocalMem::copy(&environment_block(std::env::vars_os(), network_names(&resource)?.variables()))?.into_raw())
     }
 
-    /// Null is fine.
+    /// Frees an environment block. Accepts null.
     fn ResUtilFreeEnvironment(lpenvironment: *mut c_void) -> code u32 {
         quorate_LocalFree(lpenvironment);
         Ok(())
     }
 }
 
-/// Those that the resource has by the Network Name that it depends on; ERROR_DEPENDENCY_NOT_FOUND for none.
+/// Returns the names of the Network Name that the resource depends on, or ERROR_DEPENDENCY_NOT_FOUND.
 pub fn network_names(resource: &Resource) -> Win32Result<NetworkNames> {
     let properties = network_name(resource)?;
     let names = NetworkNames::read(|name| encoding::find_string(&properties, name));
@@ -38,7 +38,7 @@ pub fn network_names(resource: &Resource) -> Win32Result<NetworkNames> {
     Ok(names.with_default_domain(server.domain()))
 }
 
-/// A variable that is no text has no form in UTF-16, and is left out.
+/// Builds the environment block. Variables that are not valid UTF-8 have no UTF-16 form and are omitted.
 fn environment_block(
     inherited: impl Iterator<Item = (OsString, OsString)>,
     names: [(&'static str, String); 5],

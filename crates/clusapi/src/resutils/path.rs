@@ -1,4 +1,4 @@
-//! Paths as programs for Windows write them, on a machine that has one tree of folders and no drives.
+//! Resutils path functions: Windows-style paths on a system with one directory tree and no drives.
 
 use crate::boundary::Fail;
 use crate::ffi::marshal;
@@ -8,8 +8,8 @@ use std::io::ErrorKind;
 use std::path::PathBuf;
 
 exported! {
-    /// Makes every folder of a path that is not there. Backslashes separate folders too. On a drive or a share of Windows, of which there are none
-    /// here, it is ERROR_PATH_NOT_FOUND; where a file is in the way, ERROR_DIRECTORY.
+    /// Creates a directory and its missing parents. Backslashes also separate components. A Windows drive or share
+    /// yields ERROR_PATH_NOT_FOUND, and a file in the way yields ERROR_DIRECTORY.
     fn ResUtilCreateDirectoryTree(pszpath: PCWSTR) -> code u32 {
         match ParsedPath::parse(&marshal::read_str(pszpath)?) {
             None => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
@@ -18,7 +18,7 @@ exported! {
         }
     }
 
-    /// Whether a text has the form of a path; nothing is looked for.
+    /// Checks the syntax of a path without accessing the file system.
     fn ResUtilIsPathValid(pszpath: PCWSTR) -> boolean BOOL {
         Ok(ParsedPath::parse(&marshal::read_str(pszpath)?).is_some())
     }
@@ -34,19 +34,19 @@ fn io_error_code(kind: ErrorKind) -> Win32Code {
     }
 }
 
-/// Where a path leads to.
+/// A syntactically valid path.
 #[derive(PartialEq, Eq, Debug)]
 enum ParsedPath {
     Local(PathBuf),
-    /// To a drive, or to a share of another machine.
+    /// A path on a drive or a UNC share, which does not exist here.
     Foreign,
 }
 
-/// What no name has on Windows.
+/// Characters that Windows forbids in file names.
 const FORBIDDEN_CHARS: &[char] = &['<', '>', ':', '"', '|', '?', '*'];
 
 impl ParsedPath {
-    /// `None` for what is no path. One that begins with a slash is this system's own, where a name may have every character.
+    /// Parses a path; `None` if it is invalid. A path that starts with a slash is native and may contain any character.
     fn parse(path: &str) -> Option<ParsedPath> {
         let local = || ParsedPath::Local(PathBuf::from(path.replace('\\', "/")));
         if path.starts_with('/') {
@@ -64,13 +64,13 @@ impl ParsedPath {
     }
 }
 
-/// `machine\share`, and what is below.
+/// Returns true if the path starts with `machine\share`.
 fn is_unc_share(path: &str) -> bool {
     let mut names = path.split(['\\', '/']);
     [names.next(), names.next()].iter().all(|name| name.is_some_and(|name| !name.is_empty()))
 }
 
-/// What is behind `C:`, and whether there was one.
+/// Strips a drive prefix such as `C:`, and returns whether there was one.
 fn strip_drive(path: &str) -> (&str, bool) {
     match path.as_bytes() {
         [letter, b':', ..] if letter.is_ascii_alphabetic() => (&path[2..], true),

@@ -1,23 +1,23 @@
-//! Version tags of the configuration of a cluster: which of two is newer.
+//! Comparison of Paxos tags, the version stamps of a WSFC cluster configuration.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::sys::*;
 use model::Win32Code;
 
 exported! {
-    /// Whether two tags are the same.
+    /// Returns whether two tags are equal.
     fn ResUtilPaxosComparer(left: *const PaxosTagCStruct, right: *const PaxosTagCStruct) -> boolean BOOL {
         Ok(Tag::read(left)? == Tag::read(right)?)
     }
 
-    /// Whether the first is older than the second.
+    /// Returns whether the first tag is older than the second.
     fn ResUtilLeftPaxosIsLessThanRight(left: *const PaxosTagCStruct, right: *const PaxosTagCStruct) -> boolean BOOL {
         Ok(Tag::read(left)? < Tag::read(right)?)
     }
 }
 
-/// What counts of a tag, in the order in which it counts: the epoch, and the sequence within it. Published is no more than that; the rest
-/// keeps two tags apart that are not the same.
+/// The significant fields of a tag, in comparison order. WSFC documents only the epoch and the sequence within it; the
+/// other fields break ties.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct Tag {
     epoch: i32,
@@ -29,7 +29,7 @@ struct Tag {
 
 impl Tag {
     /// # Safety
-    /// Null, or it points at a tag.
+    /// `tag` is null or valid.
     unsafe fn read(tag: *const PaxosTagCStruct) -> Win32Result<Tag> {
         if tag.is_null() {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
@@ -51,7 +51,7 @@ mod tests {
     use super::*;
 
     fn compare(left: &PaxosTagCStruct, right: &PaxosTagCStruct) -> [bool; 3] {
-        // SAFETY: they are tags.
+        // SAFETY: both references are valid tags.
         unsafe {
             [
                 ResUtilLeftPaxosIsLessThanRight(left, right) != 0,
@@ -83,7 +83,7 @@ mod tests {
         ] {
             assert_eq!(compare(&tag, &other), [true, false, false]);
         }
-        // SAFETY: null, or a tag.
+        // SAFETY: each pointer is null or a valid tag.
         unsafe {
             assert_eq!(ResUtilPaxosComparer(std::ptr::null(), std::ptr::null()), 0);
             assert_eq!(ResUtilLeftPaxosIsLessThanRight(std::ptr::null(), &raw const tag), 0);

@@ -1,6 +1,6 @@
-//! Single values of keys, as implementations of resources read and write them (functions, "property-list", "Value helpers"). A null name is the
-//! default value. What is given back is a copy, which LocalFree frees; the place for a copy of what was written holds null or an older one,
-//! which is freed.
+//! Resutils helpers with which resource libraries read and write single registry values. A null name means the default
+//! value. Results are copies that the caller frees with LocalFree. The output pointer of a setter must hold null or an
+//! earlier copy, which is freed.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::marshal;
@@ -34,7 +34,7 @@ exported! {
         }
     }
 
-    /// One that is not there has the value that is given.
+    /// Reads a DWORD, or returns the given default if the value does not exist.
     fn ResUtilGetDwordValue(
         hkeyclusterkey: HKEY,
         pszvaluename: PCWSTR,
@@ -47,7 +47,7 @@ exported! {
         }
     }
 
-    /// As above. A DWORD is a number too.
+    /// Like [`ResUtilGetDwordValue`] for a QWORD. A stored DWORD is accepted too.
     fn ResUtilGetQwordValue(
         hkeyclusterkey: HKEY,
         pszvaluename: PCWSTR,
@@ -61,7 +61,7 @@ exported! {
         }
     }
 
-    /// A text of any kind as it is: references stay, and several texts end with one more NUL.
+    /// Reads a string of any type unchanged: references are not expanded, and a MULTI_SZ ends with an extra NUL.
     fn ResUtilGetSzValue(hkeyclusterkey: HKEY, pszvaluename: PCWSTR) -> pointer PWSTR {
         match read(hkeyclusterkey, pszvaluename)? {
             value @ (Value::Sz(_) | Value::ExpandSz(_) | Value::MultiSz(_)) => {
@@ -71,7 +71,7 @@ exported! {
         }
     }
 
-    /// One that is there already is not written again.
+    /// Writes binary data, unless the same data is already stored.
     fn ResUtilSetBinaryValue(
         hkeyclusterkey: HKEY,
         pszvaluename: PCWSTR,
@@ -94,7 +94,7 @@ exported! {
         set(hkeyclusterkey, pszvaluename, value, ppszoutstring, std::ptr::null_mut())
     }
 
-    /// In the copy, references are replaced from the environment of this process.
+    /// Writes an EXPAND_SZ. The returned copy is expanded from this process's environment.
     fn ResUtilSetExpandSzValue(
         hkeyclusterkey: HKEY,
         pszvaluename: PCWSTR,
@@ -105,7 +105,7 @@ exported! {
         set(hkeyclusterkey, pszvaluename, value, ppszoutstring, std::ptr::null_mut())
     }
 
-    /// The size is in bytes, with both NULs at the end.
+    /// Writes a MULTI_SZ. The size is in bytes and includes both trailing NULs.
     fn ResUtilSetMultiSzValue(
         hkeyclusterkey: HKEY,
         pszvaluename: PCWSTR,
@@ -143,7 +143,7 @@ exported! {
         Ok(())
     }
 
-    /// A value of any type. No flag is known; they are not looked at.
+    /// Writes a value of any type. The flags are ignored.
     fn ResUtilSetValueEx(
         hkeyclusterkey: HKEY,
         valuename: PCWSTR,
@@ -163,7 +163,7 @@ const NO_COPY: *mut *mut u8 = std::ptr::null_mut();
 
 unsafe fn read(key: HKEY, name: PCWSTR) -> Win32Result<Value> {
     let key = key::get_with(key, KEY_QUERY_VALUE)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_opt_str(name) }?.unwrap_or_default();
     key.check_deleted(key.cluster.query(async |client| client.value(&key.path, &name).await))
 }
@@ -175,7 +175,7 @@ fn or_default(found: Win32Result<Value>, default: Value) -> Win32Result<Value> {
     }
 }
 
-/// Writes a value, and gives who wants it a copy with its size. The memory for that is there before anything is written.
+/// Writes a value and optionally returns a copy and its size. The copy is allocated before anything is written.
 unsafe fn set<T>(
     key: HKEY,
     name: PCWSTR,
@@ -184,7 +184,7 @@ unsafe fn set<T>(
     size: *mut u32,
 ) -> Win32Result<()> {
     let key = key::get_with(key, KEY_SET_VALUE)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_opt_str(name) }?.unwrap_or_default();
     let value = value()?;
     let data = match &value {
@@ -195,7 +195,7 @@ unsafe fn set<T>(
     if !is_already_stored(&key, &name, &value) {
         key.check_deleted(key.cluster.change(async |client| client.set_value(&key.path, &name, value).await))?;
     }
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     unsafe {
         marshal::replace(out, copy);
         marshal::put(size, count);
@@ -203,7 +203,8 @@ unsafe fn set<T>(
     Ok(())
 }
 
-/// Of bytes only: everything else is not longer than the question.
+/// Returns true if the same binary value is already stored. Other types are not checked, because writing them costs no
+/// more than the query.
 fn is_already_stored(key: &OpenKey, name: &str, value: &Value) -> bool {
     let current = || key.cluster.query(async |client| client.value(&key.path, name).await);
     matches!(value, Value::Binary(_)) && current().as_ref() == Ok(value)

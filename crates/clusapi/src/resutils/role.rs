@@ -1,4 +1,4 @@
-//! Roles: what a cluster is used for, by the type of the resource that does it.
+//! Cluster roles, each identified by the resource type that implements it.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -6,7 +6,7 @@ use crate::session::Cluster;
 use crate::sys::*;
 use model::Win32Code;
 
-/// The resource type of each CLUSTER_ROLE, from 0 on.
+/// The resource type of each role, indexed by CLUSTER_ROLE.
 const ROLE_TYPES: [PCWSTR; 32] = [
     CLUS_RESTYPE_NAME_DHCP,
     CLUS_RESTYPE_NAME_MSDTC,
@@ -43,7 +43,7 @@ const ROLE_TYPES: [PCWSTR; 32] = [
 ];
 
 exported! {
-    /// Clustered when there is a resource of the role's type.
+    /// Returns Clustered if a resource of the role's type exists.
     fn ResUtilGetClusterRoleState(hcluster: HCLUSTER, eclusterrole: CLUSTER_ROLE) -> state CLUSTER_ROLE_STATE {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let type_name = marshal::read_str(type_of(eclusterrole)?)?;
@@ -67,7 +67,7 @@ mod tests {
     #[test]
     fn role_maps_to_resource_type() {
         let name = |role| {
-            // SAFETY: the types are texts.
+            // SAFETY: the type names are NUL-terminated constants.
             type_of(role).and_then(|name| unsafe { marshal::read_str(name) })
         };
         for (role, expected) in [

@@ -1,6 +1,6 @@
-//! Services of the system: those of systemd on this machine. `name` means `name.service`.
+//! Resutils functions for system services, backed by the local systemd. `name` means `name.service`.
 //!
-//! A handle of a service is one of ours. The log callback is told why something failed, and may be null.
+//! Service handles live in this library's handle table. The optional log callback receives the cause of a failure.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal, runtime};
@@ -14,17 +14,18 @@ use rustix::io::Errno;
 use rustix::process::{Pid, PidfdFlags, Signal, pidfd_open, pidfd_send_signal};
 use systemd::{DropIn, Lifetime, Service, Systemd, UnitError, environment};
 
-/// The drop-ins of these functions. They go with the boot, because what runs under the name of a cluster does too.
+/// Names of the drop-ins that these functions write. They last until the next boot, like anything that runs under a
+/// cluster's name.
 const ENVIRONMENT_DROP_IN: &str = "quorate-network-name";
 const START_DROP_IN: &str = "quorate-start";
-/// How long a process has after SIGTERM, before SIGKILL.
+/// Seconds between SIGTERM and SIGKILL.
 const TERM_TIMEOUT_S: i64 = 5;
 
-/// What a service handle leads to.
+/// The object behind a service handle.
 pub struct ServiceHandle(pub Service);
 
 exported! {
-    /// Ends when the service runs; one that does already is no failure.
+    /// Starts the service and waits until it runs. Succeeds if it is already running.
     fn ResUtilStartResourceService(pszservicename: PCWSTR, phservicehandle: *mut SC_HANDLE) -> code u32 {
         marshal::put(phservicehandle, null_handle());
         let service = with_service(&marshal::read_str(pszservicename)?, async |service| service.start().await)?;
@@ -34,18 +35,18 @@ exported! {
         Ok(())
     }
 
-    /// Ends when nothing of it runs; one that does not run is no failure.
+    /// Stops the service and waits until all its processes have exited. Succeeds if it is not running.
     fn ResUtilStopResourceService(pszservicename: PCWSTR) -> code u32 {
         with_service(&marshal::read_str(pszservicename)?, async |service| service.stop().await).map(drop)
     }
 
-    /// Closes the handle, whatever comes of it.
+    /// Stops the service. Closes the handle even on failure.
     fn ResUtilStopService(hservicehandle: SC_HANDLE) -> code u32 {
         let service = handle::remove::<ServiceHandle>(raw_handle(hservicehandle))?;
         wait(service.0.stop())
     }
 
-    /// Success while it runs or starts, else ERROR_SERVICE_NOT_ACTIVE.
+    /// Succeeds if the service is running or starting; otherwise ERROR_SERVICE_NOT_ACTIVE.
     fn ResUtilVerifyResourceService(pszservicename: PCWSTR) -> code u32 {
         verify(&with_service(&marshal::read_str(pszservicename)?, async |_| Ok(()))?)
     }
@@ -54,7 +55,7 @@ exported! {
         verify(&handle::get::<ServiceHandle>(raw_handle(hservicehandle))?.0)
     }
 
-    /// Keeps the service from starting at boot, and from restarting when it ends. Returns its handle.
+    /// Disables starting at boot and automatic restarts, and returns the service's handle.
     fn ResUtilSetResourceServiceStartParameters(
         pszservicename: PCWSTR,
         schscmhandle: SC_HANDLE,
@@ -65,7 +66,8 @@ exported! {
         set_start_parameters(pszservicename, schscmhandle, phservice, Log(pfnlogevent, hresourcehandle))
     }
 
-    /// Access rights that are asked for have no effect: a handle may do what this user may.
+    /// Like [`ResUtilSetResourceServiceStartParameters`]. The desired access has no effect: the handle has the user's
+    /// rights.
     fn ResUtilSetResourceServiceStartParametersEx(
         pszservicename: PCWSTR,
         schscmhandle: SC_HANDLE,
@@ -80,7 +82,7 @@ exported! {
         set_start_parameters(pszservicename, schscmhandle, phservice, Log(pfnlogevent, hresourcehandle))
     }
 
-    /// The service sees the network name that the resource depends on as the name of its machine, from its next start on.
+    /// Makes the service see the resource's network name as its host name, from its next start.
     fn ResUtilSetResourceServiceEnvironment(
         pszservicename: PCWSTR,
         hresource: HRESOURCE,
@@ -113,8 +115,8 @@ exported! {
         Log(pfnlogevent, hresourcehandle).on_failure(removed).map(drop)
     }
 
-    /// SIGTERM and, if that does not end it soon, SIGKILL, for a process of a service. Tells that the resource is Offline if it was to be that and
-    /// the process is gone, else that it has failed.
+    /// Sends SIGTERM to a service's process, then SIGKILL if it does not exit soon. Reports the resource as Offline if
+    /// `boffline` is set and the process is gone, otherwise as Failed.
     fn ResUtilTerminateServiceProcessFromResDll(
         dwservicepid: u32,
         boffline: BOOL,
@@ -129,7 +131,7 @@ exported! {
     }
 }
 
-/// Closes a handle of a service, or of the service manager; the service goes on.
+/// Closes a service or service manager handle. The service keeps running.
 pub fn close(service: SC_HANDLE) -> Win32Result<bool> {
     let number = raw_handle(service);
     handle::remove::<ServiceHandle>(number)
@@ -139,7 +141,7 @@ pub fn close(service: SC_HANDLE) -> Win32Result<bool> {
 }
 
 /// # Safety
-/// As for the functions that call it.
+/// The pointers are valid as for the exported callers.
 unsafe fn set_start_parameters(name: PCWSTR, manager: SC_HANDLE, out: *mut SC_HANDLE, log: Log) -> Win32Result<()> {
     // SAFETY: as above.
     let name = unsafe {
@@ -155,7 +157,7 @@ unsafe fn set_start_parameters(name: PCWSTR, manager: SC_HANDLE, out: *mut SC_HA
         write_drop_in(service, &drop_in).await
     });
     let service = log.on_failure(set)?;
-    // SAFETY: it is not null.
+    // SAFETY: the pointer is not null.
     unsafe { out.write(new_handle(service)) };
     Ok(())
 }
@@ -167,7 +169,7 @@ async fn write_drop_in(service: &Service, drop_in: &DropIn) -> Result<(), UnitEr
     }
 }
 
-/// Has something done with a service, and gives it back.
+/// Looks up a service, runs `call` on it and returns it.
 fn with_service(name: &str, call: impl AsyncFnOnce(&Service) -> Result<(), UnitError>) -> Win32Result<Service> {
     wait(async {
         let service = Systemd::connect().await?.service(name).await?;
@@ -187,11 +189,11 @@ fn verify(service: &Service) -> Win32Result<()> {
     }
 }
 
-/// Ends processes of services only, so that a wrong number kills nothing else.
+/// Kills a process, but only if it belongs to a service, so that a wrong pid kills nothing else.
 fn kill_service_process(process: u32) -> Win32Result<()> {
     const NO_PROCESS: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
     let pid = i32::try_from(process).ok().and_then(Pid::from_raw).ok_or(NO_PROCESS)?;
-    // Before it is asked whose it is, so that its number cannot pass on meanwhile.
+    // Open the pidfd before checking the owner, so that the pid cannot be reused in between.
     let handle = pidfd_open(pid, PidfdFlags::empty()).map_err(|_| NO_PROCESS)?;
     wait(async { Systemd::connect().await?.service_of(process).await })?.ok_or(NO_PROCESS)?;
     for (signal, timeout_s) in [(Signal::TERM, Some(TERM_TIMEOUT_S)), (Signal::KILL, None)] {
@@ -201,7 +203,7 @@ fn kill_service_process(process: u32) -> Win32Result<()> {
             _ => {}
         }
         let timeout = timeout_s.map(|tv_sec| Timespec { tv_sec, tv_nsec: 0 });
-        // Readable when it has ended.
+        // The pidfd becomes readable when the process exits.
         let mut exited = [PollFd::new(&handle, PollFlags::IN)];
         if rustix::io::retry_on_intr(|| poll(&mut exited, timeout.as_ref())) != Ok(0) {
             return Ok(());
@@ -210,15 +212,15 @@ fn kill_service_process(process: u32) -> Win32Result<()> {
     Ok(())
 }
 
-/// The callback for diagnostics, and what it is to be told first.
+/// The caller's log callback and its first argument.
 struct Log(PLOG_EVENT_ROUTINE, isize);
 
 impl Log {
     fn on_failure<T>(&self, result: Win32Result<T>) -> Win32Result<T> {
         if let (Some(routine), Err(Fail(code))) = (self.0, &result) {
-            // It is a format: none of its letters may ask for an argument.
+            // The line is a format string, so escape `%`.
             let line = marshal::to_wide(&format!("The service: {code}").replace('%', "%%"));
-            // SAFETY: the caller's function takes a handle of its own, a level and a text, which lives as long as the call.
+            // SAFETY: the callback takes the caller's handle, a level and a string that outlives the call.
             unsafe { routine(self.1, LOG_ERROR, line.as_ptr()) };
         }
         result

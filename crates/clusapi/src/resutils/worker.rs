@@ -1,7 +1,7 @@
-//! Worker threads: what a resource does while its host waits for nothing.
+//! Worker threads (ClusWorker*), in which a resource does slow work without blocking its host.
 //!
-//! The block CLUS_WORKER is the caller's: `hThread` leads to the thread, and `Terminate` asks it to end, which it looks for itself. No
-//! thread is ended by force.
+//! The caller owns the CLUS_WORKER: `hThread` is the thread's handle, and `Terminate` is a stop request that the thread
+//! must poll. No thread is ever killed.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
@@ -19,8 +19,8 @@ type DeclaredRoutine = unsafe extern "system" fn(*mut CLUS_WORKER, *mut c_void) 
 const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 
 exported! {
-    /// Starts a thread that calls the routine with the block and the parameter. The block is zeroed, or one whose thread has ended;
-    /// ERROR_NOT_READY while it has another thread, or one that was told to end.
+    /// Starts a thread that calls the routine with the worker and the parameter. The CLUS_WORKER must be zeroed, or its
+    /// thread must have exited. Fails with ERROR_NOT_READY while it has a running thread or a pending stop request.
     fn ClusWorkerCreate(
         lpworker: *mut CLUS_WORKER,
         lpstartaddress: PWORKER_START_ROUTINE,
@@ -28,18 +28,18 @@ exported! {
     ) -> code u32 {
         let routine = lpstartaddress.ok_or(INVALID)?;
         let block = WorkerBlock::new(lpworker)?;
-        // The same function, which may end its thread.
+        // The same function with an ABI that allows ExitThread to unwind.
         let routine = std::mem::transmute::<DeclaredRoutine, WorkerRoutine>(routine);
         create(&block, Routine::Worker(routine, lpworker, lpparameter))
     }
 
-    /// Whether the worker was told to end.
+    /// Returns whether the worker was asked to stop.
     fn ClusWorkerCheckTerminate(lpworker: *mut CLUS_WORKER) -> boolean BOOL {
         Ok(WorkerBlock::new(lpworker)?.terminate.load(Ordering::SeqCst) != 0)
     }
 
-    /// Tells a worker to end, waits until it has, and zeroes its block; one that has no thread is left as it is. A worker may tell itself, and is
-    /// not waited for.
+    /// Asks a worker to stop, waits for it and zeroes its CLUS_WORKER. Does nothing if it has no thread. A worker may
+    /// call this on itself, which does not wait.
     fn ClusWorkerTerminate(lpworker: *const CLUS_WORKER) -> void () {
         let block = WorkerBlock::new(lpworker.cast_mut())?;
         if block.is_current_thread() {
@@ -49,13 +49,13 @@ exported! {
         wait_for(&[block], INFINITE, true)
     }
 
-    /// [`ClusWorkerTerminate`] that waits so many milliseconds at most: WAIT_TIMEOUT then, and the worker goes on until it sees that it was
-    /// told. With `waitonly` it is not told. A worker that waits for itself is refused with ERROR_INVALID_PARAMETER.
+    /// Like [`ClusWorkerTerminate`] with a timeout. After WAIT_TIMEOUT the worker runs until it sees the request. With
+    /// `waitonly` it is not asked to stop. A worker that waits for itself gets ERROR_INVALID_PARAMETER.
     fn ClusWorkerTerminateEx(clusworker: *mut CLUS_WORKER, timeoutinmilliseconds: u32, waitonly: BOOL) -> code u32 {
         wait_for(&[WorkerBlock::new(clusworker)?], timeoutinmilliseconds, waitonly == 0)
     }
 
-    /// [`ClusWorkerTerminateEx`] for several, within one time for all.
+    /// Like [`ClusWorkerTerminateEx`] for several workers, with one shared timeout.
     fn ClusWorkersTerminate(
         clusworkers: *mut *mut CLUS_WORKER,
         clusworkerscount: usize,
@@ -71,15 +71,15 @@ exported! {
     }
 }
 
-/// No change here can be half done when a thread panics.
+/// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Held while blocks are looked at and changed, and never during a wait.
+/// Held while a CLUS_WORKER is inspected or changed, never during a wait.
 static BLOCKS: Mutex<()> = Mutex::new(());
 
-/// The caller's CLUS_WORKER, which threads read and write at the same time.
+/// An atomic view of the caller's CLUS_WORKER, which several threads access concurrently.
 struct WorkerBlock<'a> {
     thread: &'a AtomicPtr<c_void>,
     terminate: &'a AtomicI32,
@@ -87,12 +87,12 @@ struct WorkerBlock<'a> {
 
 impl<'a> WorkerBlock<'a> {
     /// # Safety
-    /// Null, or it points at a block that lives as long as the call and that only these functions change.
+    /// `worker` is null, or stays valid during the call and is changed only by these functions.
     unsafe fn new(worker: *mut CLUS_WORKER) -> Win32Result<WorkerBlock<'a>> {
         if worker.is_null() {
             return Err(INVALID);
         }
-        // SAFETY: as above; the fields are as long and as aligned as what they are taken for.
+        // SAFETY: as above; the fields have the size and alignment of the atomic types.
         unsafe {
             Ok(WorkerBlock {
                 thread: AtomicPtr::from_ptr(&raw mut (*worker).hThread),
@@ -101,7 +101,7 @@ impl<'a> WorkerBlock<'a> {
         }
     }
 
-    /// Its thread, if it has one, and the number of the handle.
+    /// Returns the worker's handle and thread, if it has one.
     fn worker(&self) -> Option<(isize, Arc<Thread>)> {
         let number = self.thread.load(Ordering::SeqCst).addr().cast_signed();
         handle::get(number).ok().map(|worker| (number, worker))
@@ -115,7 +115,7 @@ impl<'a> WorkerBlock<'a> {
         self.thread.store(std::ptr::without_provenance_mut(thread.cast_unsigned()), Ordering::SeqCst);
     }
 
-    /// Its thread has ended: unless it has another one since, there is nothing in it any more.
+    /// Zeroes the block after `thread` has exited, unless it has a new thread by now.
     fn clear(&self, thread: isize) {
         let _guard = lock(&BLOCKS);
         if self.thread.load(Ordering::SeqCst).addr().cast_signed() == thread {
@@ -127,7 +127,7 @@ impl<'a> WorkerBlock<'a> {
 }
 
 /// # Safety
-/// The routine takes the block and the parameter, on another thread.
+/// The routine may be called with the block and the parameter on another thread.
 unsafe fn create(block: &WorkerBlock<'_>, routine: Routine) -> Win32Result<()> {
     let _guard = lock(&BLOCKS);
     if block.terminate.load(Ordering::SeqCst) != 0 {
@@ -141,7 +141,7 @@ unsafe fn create(block: &WorkerBlock<'_>, routine: Routine) -> Win32Result<()> {
     }
     let thread = Arc::new(Thread::new()?);
     let number = handle::insert_shared(Arc::clone(&thread));
-    // The routine may look at its own block at once.
+    // Set the handle first, because the routine may read its block immediately.
     block.set(number);
     let before = before.map_or(0, |(ended, _)| ended);
     // SAFETY: as above.
@@ -158,7 +158,8 @@ fn close_thread(thread: isize) {
     let _: Win32Result<Arc<Thread>> = handle::remove(thread);
 }
 
-/// Waits within one time until all have ended, after it has told them to if that is wanted. Blocks without a thread are left as they are.
+/// Waits for all workers within one timeout, after asking them to stop if `request_stop` is set. Blocks without a
+/// thread are skipped.
 fn wait_for(blocks: &[WorkerBlock<'_>], milliseconds: u32, request_stop: bool) -> Win32Result<()> {
     let workers: Vec<_> = {
         let _guard = lock(&BLOCKS);
@@ -190,38 +191,38 @@ mod tests {
     use std::sync::mpsc::{Receiver, Sender, channel};
     use std::thread::ThreadId;
 
-    /// A program's block. Its thread and its owner share it.
+    /// Allocates a CLUS_WORKER that the test shares with its thread.
     fn block() -> *mut CLUS_WORKER {
         Box::into_raw(Box::new(CLUS_WORKER { hThread: std::ptr::null_mut(), Terminate: 0 }))
     }
 
     fn free(block: *mut CLUS_WORKER) {
-        // SAFETY: it comes from a box, and nobody has it any more.
+        // SAFETY: the block came from a `Box` and is no longer used.
         let block = unsafe { Box::from_raw(block) };
         assert!(block.hThread.is_null() && block.Terminate == 0, "it is as it was before it had a thread");
     }
 
-    /// Says that it runs, and ends when it is let go.
+    /// Reports that it is running, and returns when released.
     unsafe extern "system" fn run_until_released(_: *mut CLUS_WORKER, parameter: *mut c_void) -> u32 {
-        // SAFETY: it is what the test below gave.
+        // SAFETY: this is the box that `start_worker` leaked.
         let (runs, go) = unsafe { *Box::from_raw(parameter.cast::<(Sender<ThreadId>, Receiver<()>)>()) };
         runs.send(std::thread::current().id()).expect("the test waits");
         go.recv().map_or(1, |()| 0)
     }
 
-    /// A worker that runs, and what lets it go.
+    /// Starts a worker and returns the sender that releases it.
     unsafe fn start_worker(block: *mut CLUS_WORKER) -> Sender<()> {
         let ((runs, is_running), (release, go)) = (channel::<ThreadId>(), channel());
         let parameter = Box::into_raw(Box::new((runs, go)));
-        // SAFETY: the block is the test's, the parameter is what the routine takes.
+        // SAFETY: the test owns the block, and the parameter has the type that the routine expects.
         assert_eq!(unsafe { ClusWorkerCreate(block, Some(run_until_released), parameter.cast()) }, 0);
         assert_ne!(is_running.recv().expect("it runs"), std::thread::current().id());
         release
     }
 
-    /// As a program does by WaitForSingleObject.
+    /// Waits for the thread, as a program would with WaitForSingleObject.
     unsafe fn wait_for_exit(block: *mut CLUS_WORKER) {
-        // SAFETY: the block is the test's.
+        // SAFETY: the test owns the block.
         let worker = unsafe { WorkerBlock::new(block) }.and_then(|block| block.worker().ok_or(INVALID));
         assert_eq!(worker.and_then(|(_, worker)| worker.wait(None)), Ok(true));
     }
@@ -229,7 +230,7 @@ mod tests {
     #[test]
     fn block_has_one_thread_at_a_time() {
         let block = block();
-        // SAFETY: the block lives, and is read when its threads have ended.
+        // SAFETY: the block stays alive, and is read only after its threads have exited.
         unsafe {
             let release = start_worker(block);
             assert_eq!(ClusWorkerCreate(block, Some(run_until_released), std::ptr::null_mut()), 21);
@@ -240,7 +241,7 @@ mod tests {
             assert_eq!(ClusWorkerCreate(block, Some(run_until_released), std::ptr::null_mut()), 21);
             release.send(()).expect("it waits");
             assert_eq!(ClusWorkerTerminateEx(block, INFINITE, 1), 0);
-            // One that has ended by itself makes room too.
+            // A block whose worker exited by itself can be reused too.
             drop(start_worker(block));
             wait_for_exit(block);
             drop(start_worker(block));
@@ -272,9 +273,9 @@ mod tests {
         blocks.into_iter().for_each(free);
     }
 
-    /// Its answers when it waits for itself, and then tells itself to end.
+    /// Tries to wait for itself, then asks itself to stop, and sends the results.
     unsafe extern "system" fn terminate_self(worker: *mut CLUS_WORKER, parameter: *mut c_void) -> u32 {
-        // SAFETY: the block is the worker's own, the parameter is what the test below gave.
+        // SAFETY: the block is the worker's own, and the parameter is the box that the test below leaked.
         unsafe {
             let results = Box::from_raw(parameter.cast::<Sender<[u32; 4]>>());
             let mut list = [worker];
@@ -307,7 +308,7 @@ mod tests {
     fn invalid_block_is_rejected() {
         let null = std::ptr::null_mut();
         let mut forged = CLUS_WORKER { hThread: std::ptr::without_provenance_mut(0x7777), Terminate: 0 };
-        // SAFETY: null, or a block.
+        // SAFETY: each pointer is null or a valid block.
         unsafe {
             assert_eq!(ClusWorkerCreate(null, Some(run_until_released), null.cast()), 87);
             assert_eq!(ClusWorkerCreate(&raw mut forged, None, null.cast()), 87);

@@ -1,12 +1,12 @@
-//! Which rights a handle carries.
+//! Access levels of handles, and how a desired access mask is granted.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::sys::{GENERIC_ALL, GENERIC_READ, MAXIMUM_ALLOWED};
 use client::Rights;
 use model::Win32Code;
 
-/// What may be done through a handle. The level of the object's handle counts, not that of the cluster's; and at each call, what the cluster's access
-/// list says then.
+/// The access level of a handle. The level of the object's handle applies, not that of the cluster handle. Each call is
+/// also checked against the cluster's current access list.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Access {
     Read,
@@ -14,10 +14,10 @@ pub enum Access {
 }
 
 impl Access {
-    /// What functions without "Ex" ask for.
+    /// The access mask that functions without "Ex" request.
     pub const FULL: u32 = GENERIC_ALL;
 
-    /// The highest level for a caller with these rights; the service refuses callers without any.
+    /// Returns the highest level for a caller with these rights. The service refuses callers that have no rights.
     pub fn highest(rights: Rights) -> Access {
         if rights.contains(Rights::CHANGE) { Access::All } else { Access::Read }
     }
@@ -29,13 +29,13 @@ impl Access {
         }
     }
 
-    /// For what changes something.
+    /// Fails with ERROR_ACCESS_DENIED unless this level permits changes.
     pub fn require_full(self) -> Win32Result<()> {
         if self == Access::All { Ok(()) } else { Err(Fail(Win32Code::ERROR_ACCESS_DENIED)) }
     }
 }
 
-/// What a program asks for when it opens something.
+/// The range of access levels that a program accepts when it opens an object.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DesiredAccess {
     min: Access,
@@ -43,7 +43,7 @@ pub struct DesiredAccess {
 }
 
 impl DesiredAccess {
-    /// Zero is undefined in WSFC, and refused here.
+    /// Parses an access mask. Zero is undefined in WSFC and is rejected.
     pub fn from_mask(desired: u32) -> Win32Result<DesiredAccess> {
         const KNOWN: u32 = GENERIC_ALL | GENERIC_READ | MAXIMUM_ALLOWED;
         if desired == 0 || desired & !KNOWN != 0 {
@@ -54,7 +54,8 @@ impl DesiredAccess {
         Ok(DesiredAccess { min, max })
     }
 
-    /// What of it who may do so much is granted. Refuses ERROR_ACCESS_DENIED when that is not enough.
+    /// Returns the level granted to a caller that is limited to `max_access`, or ERROR_ACCESS_DENIED if that is below
+    /// the required minimum.
     pub fn granted_to(self, max_access: Access) -> Win32Result<Access> {
         let granted = self.max.min(max_access);
         if granted < self.min { Err(Fail(Win32Code::ERROR_ACCESS_DENIED)) } else { Ok(granted) }

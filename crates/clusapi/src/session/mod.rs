@@ -1,4 +1,5 @@
-//! A connection to a cluster, and the handles that are opened over it.
+//! Connections to a cluster and the object handles opened over them. All queries and changes of the exported functions
+//! go through [`Cluster`].
 
 pub mod access;
 pub mod resolve;
@@ -16,39 +17,39 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
-/// How long a service that was just connected to is given to say whether its machine is a node.
+/// Timeout for the status request that checks whether a newly connected machine is a node.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
-/// What a service says that will not change while it is asked.
+/// Status errors that are final: retrying would not change them.
 const FINAL_ERRORS: [Win32Code; 2] = [Win32Code::ERROR_CLUSTER_NOT_INSTALLED, Win32Code::ERROR_ACCESS_DENIED];
-/// How long a state is waited for before it is asked whether there is a quorum to confirm it, and how long for that answer.
+/// Time to wait for a state before checking that there is a quorum to confirm it, and the timeout for that check.
 const QUORUM_CHECK_DELAY: Duration = Duration::from_millis(1_200);
 const QUORUM_CHECK_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// A cluster as a handle sees it. Handles of one connection share it; it lives as long as the last of them.
+/// A handle's view of a cluster connection. The connection is shared and lives until its last handle is closed.
 #[derive(Clone)]
 pub struct Cluster {
     client: Arc<Client>,
-    /// Identifies the connection; never used again.
+    /// Unique id of the connection, never reused.
     connection_id: usize,
     freshness: Arc<Freshness>,
     pub access: Access,
-    /// The highest level that a handle over this connection can have.
+    /// The highest access level that a handle on this connection can have.
     max_access: Access,
 }
 
-/// Whether all that was changed over this connection is known to be in what the client has seen.
+/// Tracks whether the client is known to have seen all changes made over this connection.
 #[derive(Default)]
 struct Freshness {
-    /// Counts what was changed.
+    /// Number of changes made.
     changes: AtomicU64,
-    /// One more than the changes that were done when the latest question began that a quorum confirmed; 0 before.
+    /// One more than the value of `changes` at the start of the latest quorum-confirmed read; 0 before the first.
     confirmed: AtomicU64,
 }
 
 static NEXT_CONNECTION_ID: AtomicUsize = AtomicUsize::new(1);
 
 impl Cluster {
-    /// `None` is the local cluster.
+    /// Connects to the named cluster, or to the local one for `None`.
     pub fn connect(name: Option<&str>, access: Access) -> Win32Result<Cluster> {
         let client = runtime::block_on(async {
             match name {
@@ -59,48 +60,48 @@ impl Cluster {
         Ok(Cluster::from_client(client, access))
     }
 
-    /// What this user may do. Refuses ERROR_CLUSTER_NOT_INSTALLED for the service of a machine that is no node of any cluster, and ERROR_ACCESS_DENIED
-    /// for a user who may not read. A service that does not say what it is now may say so later.
+    /// Returns the user's access level. Fails with ERROR_CLUSTER_NOT_INSTALLED if the machine is not a node, and with
+    /// ERROR_ACCESS_DENIED if the user may not read. Other errors are ignored, because the service may respond later.
     pub fn check_installed(&self) -> Win32Result<Access> {
         let client = Client::clone(&self.client).with_request_timeout(STATUS_TIMEOUT);
         match runtime::block_on(client.status()) {
-            // A service of an earlier version does not say.
+            // Older services do not report the access.
             Ok(status) if status.access != 0 => Ok(Access::highest(Rights::from_bits(status.access))),
             Err(refusal) if FINAL_ERRORS.contains(&refusal.code) => Err(refusal.into()),
             _ => Ok(Access::All),
         }
     }
 
-    /// A connection that was made already, to which the service has not said what may be done over it.
+    /// Wraps a connected client whose rights the service has not reported.
     pub fn from_client(client: Client, access: Access) -> Cluster {
         let connection_id = NEXT_CONNECTION_ID.fetch_add(1, Ordering::Relaxed);
         Cluster { client: Arc::new(client), connection_id, freshness: Arc::default(), access, max_access: Access::All }
     }
 
-    /// The same connection with the level of another handle.
+    /// Returns the same connection with the access level of another handle.
     #[must_use]
     pub fn with_access(&self, access: Access) -> Cluster {
         Cluster { access, ..self.clone() }
     }
 
-    /// The same connection; its handles have at most this level.
+    /// Returns the same connection with an upper limit on the access level of its handles.
     #[must_use]
     pub fn with_max_access(&self, max_access: Access) -> Cluster {
         Cluster { max_access, ..self.clone() }
     }
 
-    /// The level of a handle over this connection for which so much is wanted.
+    /// Returns the access level granted for a desired access mask.
     pub fn grant(&self, desired: u32) -> Win32Result<Access> {
         DesiredAccess::from_mask(desired)?.granted_to(self.max_access)
     }
 
-    /// Asks the cluster and waits for its answer.
+    /// Runs a request and blocks until the response arrives.
     pub fn query<T>(&self, call: impl AsyncFnOnce(Client) -> Result<T, Refusal>) -> Win32Result<T> {
         Ok(runtime::block_on(call(Client::clone(&self.client)))?)
     }
 
-    /// Has the cluster change something, for the reason of the call that is being made ([`reason`]). ERROR_TIMEOUT: it is not known whether
-    /// it was done; every other failure, that it was not.
+    /// Runs a change, with the reason for the current call ([`reason`]). After ERROR_TIMEOUT the outcome is unknown;
+    /// any other error means that nothing was changed.
     pub fn change<T>(&self, call: impl AsyncFnOnce(Client) -> Result<T, Refusal>) -> Win32Result<T> {
         self.access.require_full()?;
         let client = Client::clone(&self.client).with_reason(&reason::for_change(self)).for_one_change();
@@ -109,14 +110,14 @@ impl Cluster {
         Ok(result.map_err(|refusal| client.in_view_of_changes(refusal))?)
     }
 
-    /// Something was changed, or may have been.
+    /// Records that something was, or may have been, changed.
     pub fn mark_changed(&self) {
         self.freshness.changes.fetch_add(1, Ordering::SeqCst);
     }
 
-    /// The state of an object, from what the service has applied, which needs no other node. The answer is not older than any change or
-    /// question that this connection has been answered before: where the service has not seen them, or is not known to, a quorum
-    /// confirms it (decisions, 0010).
+    /// Returns an object's state from what the service has applied, without involving other nodes. The result is never
+    /// older than an earlier change or read on this connection: unless the service is known to have seen those, a
+    /// quorum confirms it (decision 0010).
     pub fn state(&self, kind: ObjectKind, id: &str) -> Win32Result<StateView> {
         let changes = self.freshness.changes.load(Ordering::SeqCst);
         if self.freshness.confirmed.load(Ordering::SeqCst) > changes {
@@ -129,14 +130,14 @@ impl Cluster {
             }
         }
         let result = runtime::block_on(self.confirmed_state(kind, id));
-        // Without a quorum a refusal is not confirmed.
+        // An error may be due to a missing quorum, so it confirms nothing.
         if result.is_ok() {
             self.freshness.confirmed.fetch_max(changes + 1, Ordering::SeqCst);
         }
         Ok(result?)
     }
 
-    /// As a quorum confirms it. Without one the state is unknown at once, where other questions wait for an answer.
+    /// Reads the state with quorum confirmation. Unlike other reads, it fails early if there is no quorum.
     async fn confirmed_state(&self, kind: ObjectKind, id: &str) -> Result<StateView, Refusal> {
         let mut request = pin!(self.client.state(kind, id));
         loop {
@@ -152,22 +153,22 @@ impl Cluster {
         }
     }
 
-    /// A number for the connection that no other has.
+    /// Returns the unique id of the connection.
     pub fn connection_id(&self) -> usize {
         self.connection_id
     }
 
-    /// Handles of different connections do not go together.
+    /// Fails unless both belong to one connection. Handles of different connections cannot be combined.
     pub fn check_same_connection(&self, other: &Cluster) -> Win32Result<()> {
         if self.connection_id == other.connection_id { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
     }
 }
 
-/// A node, group or resource that a handle was opened to: the cluster, and the id of the object in text.
+/// An opened cluster object, such as a node, group or resource: its connection and its id.
 #[derive(Clone)]
 pub struct Opened {
     pub cluster: Cluster,
-    /// The level of this handle; that of `cluster` is what the cluster's handle had.
+    /// The access level of this handle. `cluster` has the level of the cluster handle it was opened from.
     pub access: Access,
     pub id: String,
 }
@@ -177,7 +178,8 @@ impl Opened {
         self.cluster.query(async |client| call(client, self.id.clone()).await).map_err(|fail| self.map_deleted(fail))
     }
 
-    /// As [`gone`], when it is this object that was not found, and not another that the call named.
+    /// Applies [`map_deleted`] only if this object is the one that was not found, rather than another that the call
+    /// named.
     fn map_deleted(&self, Fail(code): Fail) -> Fail {
         let exists = match code {
             Win32Code::ERROR_GROUP_NOT_FOUND => self.cluster.query(async |client| client.group(&self.id).await).is_ok(),
@@ -193,31 +195,31 @@ impl Opened {
     }
 
     pub fn change<T>(&self, call: impl AsyncFnOnce(Client, String) -> Result<T, Refusal>) -> Win32Result<T> {
-        // The level of this handle counts, not that of the cluster's.
+        // This handle's access level applies, not that of the cluster handle.
         self.access.require_full()?;
         let cluster = self.cluster.with_access(self.access);
         cluster.change(async |client| call(client, self.id.clone()).await).map_err(|fail| self.map_deleted(fail))
     }
 
-    /// As [`Cluster::state`].
+    /// See [`Cluster::state`].
     pub fn state(&self, kind: ObjectKind) -> Win32Result<StateView> {
         self.cluster.state(kind, &self.id).map_err(map_deleted)
     }
 }
 
-/// An object that was opened and is no longer there is "not available", where one that is looked up is "not found".
+/// Maps "not found" to "not available", which WSFC returns for an object that was deleted after it was opened.
 pub fn map_deleted(Fail(code): Fail) -> Fail {
     Fail(match code {
         Win32Code::ERROR_GROUP_NOT_FOUND => Win32Code::ERROR_GROUP_NOT_AVAILABLE,
         Win32Code::ERROR_GROUPSET_NOT_FOUND => Win32Code::ERROR_GROUPSET_NOT_AVAILABLE,
         Win32Code::ERROR_RESOURCE_NOT_FOUND => Win32Code::ERROR_RESOURCE_NOT_AVAILABLE,
-        // An interface has no other code than "not found" (errors 2).
+        // Interfaces have no "not available" code (errors 2).
         Win32Code::ERROR_CLUSTER_NETWORK_NOT_FOUND => Win32Code::ERROR_NETWORK_NOT_AVAILABLE,
         code => code,
     })
 }
 
-/// What a handle of an object leads to; one type for each kind, so that one kind is never taken for another.
+/// The object behind an object handle. Each kind has its own type, so that kinds cannot be confused.
 pub trait ObjectHandle: Send + Sync + Sized + 'static {
     fn opened(&self) -> &Opened;
     fn new(opened: Opened) -> Self;
@@ -249,24 +251,24 @@ macro_rules! object_handles {
 }
 
 object_handles! {
-    /// HNODE
+    /// The object behind an HNODE.
     Node
-    /// HGROUP
+    /// The object behind an HGROUP.
     Group
-    /// HGROUPSET
+    /// The object behind an HGROUPSET.
     GroupSet
-    /// HRESOURCE
+    /// The object behind an HRESOURCE.
     Resource
-    /// HNETWORK
+    /// The object behind an HNETWORK.
     Network
-    /// HNETINTERFACE
+    /// The object behind an HNETINTERFACE.
     NetInterface
 }
 
-/// Opens an object of a cluster: `find` looks its id up.
+/// Opens a cluster object whose id `find` looks up.
 ///
 /// # Safety
-/// `granted` is null or points at a place for a number.
+/// `granted` is null or valid for writes.
 pub unsafe fn open_object<T: ObjectHandle>(
     cluster: isize,
     desired: u32,
@@ -281,16 +283,16 @@ pub unsafe fn open_object<T: ObjectHandle>(
     Ok(handle::insert(T::new(Opened { cluster: Cluster::clone(&cluster), access, id })))
 }
 
-/// A new handle of the cluster that an object was opened from.
+/// Returns a new handle for the cluster that an object was opened from.
 pub fn cluster_of<T: ObjectHandle>(object: isize) -> Win32Result<isize> {
     let object = handle::get::<T>(object)?;
     Ok(handle::insert(object.opened().cluster.clone()))
 }
 
-/// A second handle, with the level of the first, of an object that is there still.
+/// Duplicates the handle of an object that still exists, with the same access level.
 ///
 /// # Safety
-/// `copy` is null or points at a place for a handle.
+/// `copy` is null or valid for writes.
 pub unsafe fn duplicate<T: ObjectHandle>(object: isize, kind: ObjectKind, copy: *mut isize) -> Win32Result<()> {
     let object = handle::get::<T>(object)?;
     if copy.is_null() {
@@ -301,7 +303,7 @@ pub unsafe fn duplicate<T: ObjectHandle>(object: isize, kind: ObjectKind, copy: 
     unsafe { crate::ffi::marshal::put_required(copy, handle::insert(T::new(object.opened().clone()))) }
 }
 
-/// A handle that a callback is given. It is closed afterwards, also when the callback has closed it itself.
+/// A temporary handle for a callback. It is closed on drop, and the callback may close it earlier.
 pub struct ScopedHandle<T: Send + Sync + 'static> {
     pub handle: isize,
     marker: PhantomData<T>,
@@ -319,7 +321,7 @@ impl<T: Send + Sync + 'static> Drop for ScopedHandle<T> {
     }
 }
 
-/// "BOOL + last error" of the functions that close.
+/// Closes a handle and notifies the ports. Shared by the Close* functions.
 pub fn close<T: Send + Sync + 'static>(object: isize) -> Win32Result<bool> {
     handle::remove::<T>(object)?;
     notify::handle_closed(object);

@@ -1,14 +1,14 @@
-//! Which cluster a program means by a name.
+//! Resolves the name that a program passes to OpenCluster to a connection.
 
 use client::{Client, Consistency, Endpoint};
 use model::{Refusal, Win32Code, fold};
 use std::net::{IpAddr, ToSocketAddrs};
 
-/// Where a service listens for clients of other machines.
+/// Default port on which a service accepts remote clients.
 const CLIENT_PORT: u16 = 3344;
 
-/// A path, an address or a name that is written down; the name of the local cluster, or name or address of one of its nodes; the same of a cluster that is
-/// written down; or a machine.
+/// Connects by name. Tries, in order: a path, address or saved cluster name; the local cluster, by its name or a node's
+/// name or address; the saved clusters, in the same way; and a host with that name.
 pub async fn connect_to(name: &str) -> Result<Client, Refusal> {
     let refusal = match Endpoint::parse(name) {
         Ok(endpoint) => return Client::connect(&endpoint).await,
@@ -30,7 +30,7 @@ pub async fn connect_to(name: &str) -> Result<Client, Refusal> {
     Client::connect(&Endpoint::tcp(format!("{name}:{CLIENT_PORT}"))).await.map_err(|_| refusal)
 }
 
-/// Whether the cluster or one of its nodes is meant, as far as the service that answers knows them.
+/// Returns true if the name matches the cluster or one of its nodes, according to the connected service's local state.
 async fn matches_cluster(client: &Client, name: &str, addresses: &[IpAddr]) -> bool {
     let client = client.clone().with_consistency(Consistency::Local);
     if client.cluster().await.is_ok_and(|cluster| same_host_name(&cluster.name, name)) {
@@ -40,7 +40,7 @@ async fn matches_cluster(client: &Client, name: &str, addresses: &[IpAddr]) -> b
     nodes.iter().any(|node| same_host_name(&node.name, name) || matches_host(host_of(&node.address), name, addresses))
 }
 
-/// Names on the network may be said with their domain or without it.
+/// Compares host names, either of which may omit the domain.
 fn same_host_name(one: &str, other: &str) -> bool {
     let [short, long] = if one.len() < other.len() { [one, other] } else { [other, one] };
     let is_short = long.get(short.len()..).is_some_and(|rest| rest.starts_with('.')) && !short.contains('.');
@@ -52,7 +52,7 @@ fn matches_host(host: &str, name: &str, addresses: &[IpAddr]) -> bool {
     host.parse().map_or_else(|_| same_host_name(host, name), |address| addresses.contains(&address))
 }
 
-/// Of `host:port`, or of an address alone.
+/// Returns the host of `host:port` or of a bare address.
 fn host_of(address: &str) -> &str {
     match address.parse::<IpAddr>() {
         Ok(_) => address,
@@ -60,7 +60,7 @@ fn host_of(address: &str) -> &str {
     }
 }
 
-/// None when the name is unknown, here and to the name servers.
+/// Resolves a name; empty if neither this machine nor the DNS knows it.
 fn resolve(name: &str) -> Vec<IpAddr> {
     let found = (name, 0).to_socket_addrs().map(|found| found.map(|address| address.ip()).collect());
     found.unwrap_or_default()

@@ -1,5 +1,5 @@
-//! Processes of the system's kind: started by this one ([`crate::win32::create_process`]), or found by their numbers. What is behind a handle is a file descriptor
-//! of the process, which is readable when that has ended.
+//! Win32 process handles, for processes started by this one ([`crate::win32::create_process`]) or opened by id. Each
+//! wraps a pidfd, which becomes readable when the process exits.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
@@ -17,13 +17,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 const STILL_ACTIVE: u32 = 259;
-/// GetCurrentProcess.
+/// The pseudo handle that GetCurrentProcess returns.
 const CURRENT_PROCESS: isize = -1;
-/// As shells tell it: what a signal has ended has this code and the signal's number.
+/// As in shells, the exit code of a process killed by a signal is this plus the signal number.
 const SIGNAL_EXIT_BASE: u32 = 128;
 
 exported! {
-    /// A process by its number. Its exit code is known only to the one that has started it.
+    /// Opens a process by id. Only its parent can read its exit code.
     fn quorate_OpenProcess(_access: u32, _inherits: BOOL, id: u32) -> key HANDLE {
         let invalid = Fail(Win32Code::ERROR_INVALID_PARAMETER);
         let pid = i32::try_from(id).ok().and_then(Pid::from_raw).ok_or(invalid)?;
@@ -38,7 +38,7 @@ exported! {
         get(process).map(|child| child.id())
     }
 
-    /// STILL_ACTIVE before it has ended.
+    /// Returns the exit code, or STILL_ACTIVE while the process runs.
     fn quorate_GetExitCodeProcess(process: HANDLE, code: *mut u32) -> boolean BOOL {
         let exit_code = match process.addr().cast_signed() {
             CURRENT_PROCESS => STILL_ACTIVE,
@@ -48,7 +48,7 @@ exported! {
         Ok(true)
     }
 
-    /// Ends the process alone, and not what it has started.
+    /// Kills the process, but not its descendants.
     fn quorate_TerminateProcess(process: HANDLE, code: u32) -> boolean BOOL {
         if process.addr().cast_signed() == CURRENT_PROCESS {
             libc::_exit(code.cast_signed());
@@ -59,11 +59,11 @@ exported! {
 }
 
 pub struct Child {
-    /// Readable when it has ended.
+    /// The pidfd; readable once the process has exited.
     fd: OwnedFd,
     pid: Pid,
     leads_group: AtomicBool,
-    /// Written to when it may begin; none when it has.
+    /// Pipe that resumes a suspended process when written to; `None` once it runs.
     resume_pipe: Mutex<Option<OwnedFd>>,
     exit: Mutex<ExitState>,
 }
@@ -71,14 +71,15 @@ pub struct Child {
 #[derive(Default)]
 struct ExitState {
     code: Option<u32>,
-    /// What TerminateProcess has said that it is to be.
+    /// The exit code passed to TerminateProcess.
     forced_code: Option<u32>,
 }
 
-/// Children that have run on when their handles were closed. The system keeps what is left of each until its exit code has been read.
+/// Children that were still running when their last handle was closed. They must be reaped later, or they remain as
+/// zombies.
 static UNREAPED: Mutex<Vec<OwnedFd>> = Mutex::new(Vec::new());
 
-/// No change here can be half done when a thread panics.
+/// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -87,7 +88,7 @@ pub fn get(process: HANDLE) -> Win32Result<Arc<Child>> {
     handle::get(process.addr().cast_signed())
 }
 
-/// How a child has ended. What is left of it stays, so that its number is not used again.
+/// Returns a child's exit code, if it has exited. Does not reap it, so that its pid is not reused.
 fn peek_exit_code(fd: BorrowedFd<'_>) -> Result<Option<u32>, Errno> {
     let options = WaitIdOptions::EXITED | WaitIdOptions::NOHANG | WaitIdOptions::NOWAIT;
     let status = rustix::io::retry_on_intr(|| waitid(WaitId::PidFd(fd), options))?;
@@ -97,7 +98,7 @@ fn peek_exit_code(fd: BorrowedFd<'_>) -> Result<Option<u32>, Errno> {
     }))
 }
 
-/// Takes away what is left of a child; whether it runs on.
+/// Reaps the child if it has exited. Returns true if it is still running.
 fn is_running_after_reap(fd: &OwnedFd) -> bool {
     let options = WaitIdOptions::EXITED | WaitIdOptions::NOHANG;
     matches!(rustix::io::retry_on_intr(|| waitid(WaitId::PidFd(fd.as_fd()), options)), Ok(None))
@@ -114,7 +115,7 @@ impl Child {
         }
     }
 
-    /// A child of this process. Its number cannot be another's by now, because it has not been waited for.
+    /// Wraps a newly started child. Its pid cannot have been reused, because it has not been reaped.
     pub fn started(pid: Pid, leads_group: bool, resume_pipe: Option<OwnedFd>) -> Win32Result<Child> {
         lock(&UNREAPED).retain(is_running_after_reap);
         let fd = pidfd_open(pid, PidfdFlags::empty()).map_err(|_| Fail(Win32Code::ERROR_NOT_ENOUGH_MEMORY))?;
@@ -129,13 +130,14 @@ impl Child {
         self.fd.as_fd()
     }
 
-    /// Lets it begin if it was held; whether it was.
+    /// Resumes the process. Returns true if it was suspended.
     pub fn resume(&self) -> bool {
         let resume_pipe = lock(&self.resume_pipe).take();
         resume_pipe.is_some_and(|resume_pipe| rustix::io::write(&resume_pipe, &[1]).is_ok())
     }
 
-    /// Of another process's child it is not known: ERROR_ACCESS_DENIED when that has ended.
+    /// Returns the exit code, or `None` while the process runs. Fails with ERROR_ACCESS_DENIED for an exited process
+    /// that is not our child.
     fn exit_code(&self) -> Win32Result<Option<u32>> {
         let mut exit = lock(&self.exit);
         if exit.code.is_none() {
@@ -154,9 +156,9 @@ impl Child {
         poll(&mut fds, Some(&no_wait)) == Ok(1)
     }
 
-    /// ERROR_ACCESS_DENIED when it has ended already.
+    /// Kills the process. Fails with ERROR_ACCESS_DENIED if it has already exited.
     fn kill(&self, code: u32) -> Win32Result<()> {
-        // Held, so that no other thread gets another code meanwhile.
+        // Hold the lock so that no other thread reads a different exit code meanwhile.
         let mut exit = lock(&self.exit);
         if self.has_exited() || pidfd_send_signal(&self.fd, Signal::KILL).is_err() {
             return Err(Fail(Win32Code::ERROR_ACCESS_DENIED));
@@ -165,16 +167,17 @@ impl Child {
         Ok(())
     }
 
-    /// Makes it lead a process group, which it can only do before it runs its program. What it has started is in that too.
+    /// Makes the process a process group leader, so that its descendants join the group. This only works before it
+    /// calls `exec`.
     pub fn lead_group(&self) {
         if setpgid(Some(self.pid), Some(self.pid)).is_ok() {
             self.leads_group.store(true, Ordering::SeqCst);
         }
     }
 
-    /// Ends it, with its process group if it leads one, which may be there when it is not.
+    /// Kills the process, and its process group if it leads one. The group may outlive its leader.
     pub fn kill_all(&self, code: u32) {
-        // One that has ended needs no end.
+        // Failure means that it has already exited.
         let _ = self.kill(code);
         if self.leads_group.load(Ordering::SeqCst) {
             let _ = kill_process_group(self.pid, Signal::KILL);

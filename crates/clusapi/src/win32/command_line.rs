@@ -1,4 +1,5 @@
-//! Command lines of Windows: one text with all arguments, which is taken apart by rules about quotation marks and backslashes.
+//! Windows command lines: one string with all arguments, split and joined by the Windows rules for quotes and
+//! backslashes.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::marshal;
@@ -9,7 +10,7 @@ use std::str::Chars;
 use std::sync::LazyLock;
 
 exported! {
-    /// The command line of this process. It is never freed.
+    /// Returns the command line of this process. It is never freed.
     fn quorate_GetCommandLineW() -> pointer PWSTR {
         static LINE: LazyLock<Vec<u16>> = LazyLock::new(|| {
             let arguments = std::env::args_os().map(|argument| argument.to_string_lossy().into_owned());
@@ -18,7 +19,7 @@ exported! {
         Ok(LINE.as_ptr().cast_mut())
     }
 
-    /// A list of the arguments, in memory that is freed at once by LocalFree.
+    /// Splits a command line into an argv array, in one allocation that LocalFree frees.
     fn quorate_CommandLineToArgvW(line: PCWSTR, count: *mut i32) -> pointer *mut PWSTR {
         let arguments = split(&marshal::read_str(line)?);
         let texts: Vec<Vec<u16>> = arguments.iter().map(|argument| marshal::to_wide(argument)).collect();
@@ -27,12 +28,12 @@ exported! {
     }
 }
 
-/// Pointers, one that is null, and then the texts that they lead to.
+/// Allocates a null-terminated array of pointers, followed by the strings they point to.
 fn allocate_argv(texts: &[Vec<u16>]) -> Win32Result<*mut PWSTR> {
     let head = (texts.len() + 1) * size_of::<PWSTR>();
     let all = marshal::LocalMem::copy(&vec![0; head + texts.iter().map(|text| size_of_val(&text[..])).sum::<usize>()])?;
     let argv = all.into_raw::<PWSTR>();
-    // SAFETY: there is room for all, and what was allocated is aligned for pointers.
+    // SAFETY: the allocation holds all pointers and strings, and is aligned for pointers.
     unsafe {
         let mut cursor = argv.byte_add(head).cast::<u16>();
         for (index, text) in texts.iter().enumerate() {
@@ -48,7 +49,7 @@ fn is_blank(character: char) -> bool {
     matches!(character, ' ' | '\t')
 }
 
-/// The first argument is the program, in which a backslash is nothing special.
+/// Splits a command line. The first argument is the program, in which backslashes are literal.
 pub fn split(line: &str) -> Vec<String> {
     let mut rest = line.trim_start_matches(is_blank).chars().peekable();
     let (mut program, mut is_quoted) = (String::new(), false);
@@ -68,7 +69,8 @@ pub fn split(line: &str) -> Vec<String> {
     }
 }
 
-/// Before a quotation mark two backslashes are one, and a single one takes its meaning from it. Two quotation marks between others are one.
+/// Parses one argument. Before a quote, two backslashes yield one, and a single backslash escapes the quote. Inside
+/// quotes, two quotes yield one.
 fn parse_argument(rest: &mut Peekable<Chars<'_>>) -> String {
     let (mut text, mut is_quoted) = (String::new(), false);
     loop {
@@ -94,7 +96,7 @@ fn parse_argument(rest: &mut Peekable<Chars<'_>>) -> String {
     }
 }
 
-/// A line from which [`split`] makes these arguments.
+/// Joins arguments into a line; the inverse of [`split`].
 fn join(arguments: impl Iterator<Item = String>) -> String {
     arguments.map(|argument| quoted(&argument)).collect::<Vec<_>>().join(" ")
 }
@@ -138,7 +140,7 @@ mod tests {
     proptest! {
         #[test]
         fn split_inverts_join(arguments in vec(r#"[ab\\" ]{0,6}"#, 1..5)) {
-            // No program has a quotation mark in its name.
+            // A program name cannot contain a quote.
             let arguments: Vec<String> = std::iter::once("/bin/a b".to_owned()).chain(arguments).collect();
             prop_assert_eq!(split(&join(arguments.iter().cloned())), arguments);
         }
@@ -147,7 +149,7 @@ mod tests {
     #[test]
     fn argv_is_null_terminated() {
         let (line, mut count) = (marshal::to_wide("program \"Größe 2\" 3"), 0);
-        // SAFETY: a text, and a place for a number; the list has so many pointers to texts, and one that is null.
+        // SAFETY: the string and the count pointer are valid; the array has `count` strings and a null pointer.
         unsafe {
             let list = quorate_CommandLineToArgvW(line.as_ptr(), &raw mut count);
             let read = |index: i32| marshal::read_opt_str(*list.add(index as usize));

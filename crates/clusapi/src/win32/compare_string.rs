@@ -1,4 +1,5 @@
-//! Comparing texts as Windows does: letters in both cases may be equal, in every script, and the answer does not depend on the locale.
+//! CompareString and CompareStringOrdinal. Case can be ignored in every script, and the result does not depend on the
+//! locale.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::marshal;
@@ -9,11 +10,11 @@ use std::cmp::Ordering;
 
 /// NORM_IGNORECASE and LINGUISTIC_IGNORECASE.
 const IGNORES_CASE: u32 = 0x1 | 0x10;
-/// SORT_STRINGSORT and NORM_LINGUISTIC_CASING: so it is anyway.
+/// SORT_STRINGSORT and NORM_LINGUISTIC_CASING, which are accepted and change nothing.
 const IMPLIED_FLAGS: u32 = 0x1000 | 0x0800_0000;
 
 exported! {
-    /// CSTR_LESS_THAN 1, CSTR_EQUAL 2, CSTR_GREATER_THAN 3. A length of -1 is up to the NUL.
+    /// Returns CSTR_LESS_THAN 1, CSTR_EQUAL 2 or CSTR_GREATER_THAN 3. A length of -1 means NUL-terminated.
     fn quorate_CompareStringW(
         _locale: u32,
         flags: u32,
@@ -40,7 +41,7 @@ exported! {
 }
 
 /// # Safety
-/// Null, or so many units, or with a length below 0 a text that ends in a NUL.
+/// `text` is null, or has `length` units, or is NUL-terminated if `length` is negative.
 unsafe fn read(text: PCWSTR, length: i32) -> Win32Result<String> {
     // SAFETY: as above.
     let units = unsafe {
@@ -71,7 +72,7 @@ mod tests {
     fn compare_ignores_case_on_request() {
         let compare = |flags, one: &str, one_length, other: &str, other_length| {
             let (one, other) = (to_wide(one), to_wide(other));
-            // SAFETY: texts, of which no length below says more than there is.
+            // SAFETY: no length below exceeds its string.
             unsafe { quorate_CompareStringW(0, flags, one.as_ptr(), one_length, other.as_ptr(), other_length) }
         };
         assert_eq!([compare(1, "GRÖSSE", -1, "grösse", -1), compare(0, "GRÖSSE", -1, "grösse", -1)], [2, 1]);
@@ -81,7 +82,7 @@ mod tests {
         );
         assert_eq!((compare(2, "a", -1, "a", -1), last_error()), (0, 1004));
         let text = to_wide("a");
-        // SAFETY: null, and a text.
+        // SAFETY: the pointers are null and a NUL-terminated string.
         let refused = unsafe { quorate_CompareStringOrdinal(std::ptr::null(), -1, text.as_ptr(), -1, 0) };
         assert_eq!((refused, last_error()), (0, 87));
     }

@@ -1,6 +1,6 @@
-//! Starting a program as Windows does (CreateProcess): from a command line, an environment in one block, and a directory.
+//! CreateProcess: starts a program from a command line, an environment block and a working directory.
 //!
-//! Between `fork` and `exec` there are only system calls, because other threads may hold any lock of the process.
+//! Only system calls are made between `fork` and `exec`, because other threads may have held any lock.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -24,7 +24,7 @@ use std::sync::Arc;
 const CREATE_SUSPENDED: u32 = 0x4;
 const CREATE_NEW_PROCESS_GROUP: u32 = 0x200;
 const CREATE_UNICODE_ENVIRONMENT: u32 = 0x400;
-/// DETACHED_PROCESS, CREATE_NEW_CONSOLE and CREATE_NO_WINDOW: it does not share the console.
+/// DETACHED_PROCESS, CREATE_NEW_CONSOLE and CREATE_NO_WINDOW: the child does not share the console.
 const WITHOUT_CONSOLE: u32 = 0x8 | 0x10 | 0x0800_0000;
 const STARTF_USESTDHANDLES: u32 = 0x100;
 
@@ -37,7 +37,7 @@ pub struct StartupInfo {
     flags: u32,
     _more: [u16; 2],
     _reserved: *mut u8,
-    /// Where it reads, writes, and writes its errors, if the flags say so.
+    /// Stdin, stdout and stderr, used with STARTF_USESTDHANDLES.
     files: [HANDLE; 3],
 }
 
@@ -53,8 +53,8 @@ pub struct ProcessInformation {
 const _: () = assert!(size_of::<StartupInfo>() == 104 && size_of::<ProcessInformation>() == 24);
 
 exported! {
-    /// Starts a program. Without a path it is looked for where this program is, and where PATH says. A program that does not share the console, and
-    /// one that is suspended, leads a process group, and so does every one where there is no console to share.
+    /// Starts a program. A name without a path is searched in this program's directory, then in PATH. The child leads a
+    /// new process group if it is suspended or does not share the console, or if there is no console.
     fn quorate_CreateProcessW(
         application: PCWSTR,
         command_line: PWSTR,
@@ -123,7 +123,7 @@ fn find_program(name: &str) -> Win32Result<PathBuf> {
     program.ok_or(Fail(Win32Code::ERROR_FILE_NOT_FOUND))
 }
 
-/// From a block of texts that ends in an empty one; null is this process's own environment.
+/// Reads an environment block, which ends with an empty string. Null means this process's environment.
 unsafe fn read_environment(block: *const c_void, is_wide: bool) -> Win32Result<Vec<CString>> {
     if block.is_null() {
         let variable = |(name, value): (std::ffi::OsString, std::ffi::OsString)| {
@@ -133,7 +133,7 @@ unsafe fn read_environment(block: *const c_void, is_wide: bool) -> Win32Result<V
     }
     let (mut all, mut cursor) = (Vec::new(), block);
     loop {
-        // SAFETY: the caller's promise: a text begins here.
+        // SAFETY: the caller guarantees that a string starts here.
         let (text, size) = unsafe {
             if is_wide {
                 let text = marshal::read_str(cursor.cast())?;
@@ -149,12 +149,12 @@ unsafe fn read_environment(block: *const c_void, is_wide: bool) -> Win32Result<V
             return Ok(all);
         }
         all.push(to_c_string(text)?);
-        // SAFETY: as above; another text follows.
+        // SAFETY: as above; another string follows.
         cursor = unsafe { cursor.byte_add(size) };
     }
 }
 
-/// None of them is one of the three that they take the place of.
+/// Duplicates the standard handles to descriptors above 2, so that none is overwritten while they are installed.
 fn files(handles: &[HANDLE; 3]) -> Win32Result<[Option<OwnedFd>; 3]> {
     let mut files = [None, None, None];
     for (file, handle) in files.iter_mut().zip(handles) {
@@ -168,7 +168,7 @@ fn files(handles: &[HANDLE; 3]) -> Win32Result<[Option<OwnedFd>; 3]> {
     Ok(files)
 }
 
-/// What is to be started, as the system takes it.
+/// The program to start, converted to C strings and descriptors.
 struct SpawnRequest {
     program: CString,
     arguments: Vec<CString>,
@@ -178,7 +178,7 @@ struct SpawnRequest {
     leads_group: bool,
 }
 
-/// The same, and two pipes, for between `fork` and `exec`.
+/// A [`SpawnRequest`] as raw pointers, plus two pipes, for use between `fork` and `exec`.
 struct ExecArgs {
     program: *const c_char,
     arguments: *const *const c_char,
@@ -186,11 +186,11 @@ struct ExecArgs {
     directory: *const c_char,
     files: [c_int; 3],
     leads_group: bool,
-    /// It goes on when there is something to read; -1 for at once.
+    /// The child waits to read from this pipe before it continues; -1 if it is not suspended.
     resume_read: c_int,
-    /// The other end, which is its parent's.
+    /// The parent's end of that pipe.
     resume_write: c_int,
-    /// Told why it cannot go on.
+    /// Receives the errno if the program cannot be started.
     error_write: c_int,
 }
 
@@ -214,7 +214,7 @@ impl SpawnRequest {
             resume_write: resume_write.as_raw_fd(),
             error_write: error_write.as_raw_fd(),
         };
-        // SAFETY: the child makes nothing but system calls, with what was prepared above.
+        // SAFETY: the child only makes system calls, with the data prepared above.
         let pid = unsafe {
             match libc::fork() {
                 0 => exec_args.exec(),
@@ -223,7 +223,7 @@ impl SpawnRequest {
         };
         drop(error_write);
         if self.leads_group {
-            // Parent and child both do this, so that it is done when this returns.
+            // Both parent and child do this, so that the group exists when this function returns.
             let _ = setpgid(Some(pid), Some(pid));
         }
         let child = Child::started(pid, self.leads_group, is_suspended.then_some(resume_write))?;
@@ -236,15 +236,15 @@ impl SpawnRequest {
 }
 
 impl ExecArgs {
-    /// In the child. It has none of its parent's signal settings that Rust makes.
+    /// Runs in the child: resets the signal settings inherited from the parent and executes the program.
     unsafe fn exec(&self) -> ! {
-        // SAFETY: system calls, with texts and numbers that were prepared.
+        // SAFETY: only system calls, with prepared strings and descriptors.
         unsafe {
             let mut none = std::mem::zeroed::<libc::sigset_t>();
             libc::sigemptyset(&raw mut none);
             libc::sigprocmask(libc::SIG_SETMASK, &raw const none, null_mut());
             libc::signal(libc::SIGPIPE, libc::SIG_DFL);
-            // While it is held, nothing that it is told is to be its parent's.
+            // A signal to the suspended child must not run the parent's handlers. Ignored signals stay ignored.
             for number in [libc::SIGINT, libc::SIGTERM, libc::SIGHUP] {
                 if libc::signal(number, libc::SIG_DFL) == libc::SIG_IGN {
                     libc::signal(number, libc::SIG_IGN);
@@ -255,7 +255,7 @@ impl ExecArgs {
             }
             libc::close(self.resume_write);
             let mut byte = 0_u8;
-            // Its parent ended without letting it go, and no other process can.
+            // The parent exited without resuming the child, and no other process can.
             if self.resume_read >= 0 && libc::read(self.resume_read, (&raw mut byte).cast(), 1) != 1 {
                 libc::_exit(127);
             }

@@ -1,4 +1,4 @@
-//! Events as Windows has them: set or not, for all threads that wait or for one of them.
+//! Win32 events, manual-reset and auto-reset.
 
 use crate::boundary::{Fail, Win32Result, set_last_error};
 use crate::ffi::{handle, marshal};
@@ -16,8 +16,8 @@ const _: SetEvent = quorate_SetEvent;
 const _: ResetEvent = quorate_ResetEvent;
 
 exported! {
-    /// An event with a name is shared with the other processes of this user. If one of them has it, it stays as it is, and the last error is
-    /// ERROR_ALREADY_EXISTS, else 0.
+    /// Creates an event. A named event is shared with the user's other processes. If it already exists, it is opened
+    /// unchanged and the last error is ERROR_ALREADY_EXISTS; otherwise the last error is 0.
     fn quorate_CreateEventW(
         _lpeventattributes: *const SECURITY_ATTRIBUTES,
         bmanualreset: BOOL,
@@ -27,7 +27,7 @@ exported! {
         create(lpname, bmanualreset != 0, binitialstate != 0)
     }
 
-    /// [`quorate_CreateEventW`] with its choices as flags.
+    /// Like [`quorate_CreateEventW`], with the options as flags.
     fn quorate_CreateEventExW(
         _lpeventattributes: *const SECURITY_ATTRIBUTES,
         lpname: PCWSTR,
@@ -40,12 +40,12 @@ exported! {
         create(lpname, dwflags & CREATE_EVENT_MANUAL_RESET != 0, dwflags & CREATE_EVENT_INITIAL_SET != 0)
     }
 
-    /// An event that another process, or this one, has open under a name.
+    /// Opens a named event that this or another process has open.
     fn quorate_OpenEventW(_access: u32, _inherits: BOOL, name: PCWSTR) -> key HANDLE {
         Event::named(&marshal::read_str(name)?, None, false).map(|(event, _)| handle::insert(event))
     }
 
-    /// Wakes the threads that wait: all until the event is reset, or one of them.
+    /// Signals the event. A manual-reset event wakes all waiters until it is reset; an auto-reset event wakes one.
     fn quorate_SetEvent(hevent: HANDLE) -> boolean BOOL {
         get(hevent)?.flag.set();
         Ok(true)
@@ -57,7 +57,7 @@ exported! {
     }
 }
 
-/// A file that is readable while it is set, so that several of them can be waited for.
+/// A flag whose file descriptor is readable while it is set, so that several flags can be polled together.
 pub struct PollableFlag(OwnedFd);
 
 impl PollableFlag {
@@ -66,19 +66,19 @@ impl PollableFlag {
         fd.map(PollableFlag).map_err(|_| Fail(Win32Code::ERROR_NOT_ENOUGH_MEMORY))
     }
 
-    /// Of a pipe that is not waited for when there is nothing to read, or no room.
+    /// Wraps a non-blocking pipe.
     pub fn from_pipe(fd: OwnedFd) -> PollableFlag {
         PollableFlag(fd)
     }
 
     pub fn set(&self) {
-        // It fails when it was set too often to count, and is set then.
+        // The write fails only if the counter or pipe is full, and then the flag is already set.
         let _ = rustix::io::write(&self.0, &1_u64.to_ne_bytes());
     }
 
-    /// Whether it was set, and no other thread has cleared it.
+    /// Clears the flag. Returns true if it was set and no other thread cleared it first.
     pub fn clear(&self) -> bool {
-        // As much as there may be in a pipe.
+        // Large enough to drain a pipe.
         let mut all = [MaybeUninit::<u8>::uninit(); 0x1_0000];
         rustix::io::read(&self.0, &mut all[..]).is_ok()
     }
@@ -90,7 +90,7 @@ impl PollableFlag {
 
 pub struct Event {
     pub flag: PollableFlag,
-    /// It stays set until it is reset.
+    /// A manual-reset event stays set until it is reset.
     is_manual: bool,
     _name: Option<NameGuard>,
 }
@@ -100,7 +100,7 @@ impl Event {
         Ok(Event { flag: PollableFlag::new()?, is_manual, _name: None })
     }
 
-    /// And whether it is new. `new` as in [`open_named`].
+    /// Opens or creates a named event, and returns whether it is new. For `new`, see [`open_named`].
     fn named(name: &str, new: Option<bool>, is_set: bool) -> Win32Result<(Event, bool)> {
         let shared = open_named(name, new)?;
         let event =
@@ -111,12 +111,13 @@ impl Event {
         Ok((event, shared.is_new))
     }
 
-    /// Takes the signal that was seen: it is for one, unless the event is reset by hand. Another may have been faster.
+    /// Consumes the signal of an auto-reset event. Returns false if another waiter was faster. Always succeeds for a
+    /// manual-reset event.
     pub fn try_acquire(&self) -> bool {
         self.is_manual || self.flag.clear()
     }
 
-    /// After a [`take`](Event::take) that was one too many.
+    /// Undoes a [`try_acquire`](Event::try_acquire).
     pub fn undo_acquire(&self) {
         if !self.is_manual {
             self.flag.set();
@@ -125,7 +126,7 @@ impl Event {
 }
 
 unsafe fn create(name: PCWSTR, is_manual: bool, is_set: bool) -> Win32Result<isize> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     if let Some(name) = unsafe { marshal::read_opt_str(name) }? {
         let (event, is_new) = Event::named(&name, Some(is_manual), is_set)?;
         set_last_error(if is_new { 0 } else { Win32Code::ERROR_ALREADY_EXISTS.number() });

@@ -1,4 +1,5 @@
-//! Files and pipes of the system's kind, as far as programs for clusters write logs, and have processes whose output they read.
+//! Win32 files and pipes, to the extent that cluster programs need them for writing logs and reading the output of
+//! child processes.
 
 use crate::boundary::{Fail, Win32Result, set_last_error};
 use crate::ffi::per_process::PerProcess;
@@ -18,10 +19,10 @@ const FILE_FLAG_OVERLAPPED: u32 = 0x4000_0000;
 const FILE_FLAG_DELETE_ON_CLOSE: u32 = 0x0400_0000;
 const FILE_ATTRIBUTE_DIRECTORY: u32 = 0x10;
 const FILE_ATTRIBUTE_NORMAL: u32 = 0x80;
-/// STD_INPUT_HANDLE; those for output and errors are the two below it.
+/// STD_OUTPUT_HANDLE and STD_ERROR_HANDLE are the two numbers below this one.
 const STD_INPUT_HANDLE: u32 = 0xFFFF_FFF6;
 
-/// Codes that only the system gives, and no cluster.
+/// Codes that only system functions return, never cluster functions.
 const TOO_MANY_OPEN_FILES: Win32Code = Win32Code(4);
 const GEN_FAILURE: Win32Code = Win32Code(31);
 const SHARING_VIOLATION: Win32Code = Win32Code(32);
@@ -30,7 +31,8 @@ const BROKEN_PIPE: Win32Code = Win32Code(109);
 const BAD_EXE_FORMAT: Win32Code = Win32Code(193);
 
 exported! {
-    /// A program that does not share the file has it alone among those that open it by this function. There is no overlapped input and output.
+    /// Opens or creates a file. A share mode of 0 excludes only other callers of this function. Overlapped I/O is not
+    /// supported.
     fn quorate_CreateFileW(
         name: PCWSTR,
         access: u32,
@@ -52,7 +54,7 @@ exported! {
             return Err(Fail(SHARING_VIOLATION));
         }
         if truncates {
-            // Not before: it may belong to another program.
+            // Truncate only after locking: another program may be using the file.
             ftruncate(&file, 0).map_err(from_errno)?;
         }
         if reports_existing {
@@ -61,7 +63,7 @@ exported! {
         Ok(handle::insert(File::new(file)))
     }
 
-    /// Ends when there is something. At its end a file gives nothing, and a pipe ERROR_BROKEN_PIPE.
+    /// Blocks until data is available. At the end, a file returns 0 bytes and a pipe fails with ERROR_BROKEN_PIPE.
     fn quorate_ReadFile(file: HANDLE, buffer: *mut c_void, size: u32, read: *mut u32, overlapped: *mut c_void) -> boolean BOOL {
         marshal::put(read, 0);
         let file = get(file, overlapped)?;
@@ -77,7 +79,7 @@ exported! {
         Ok(true)
     }
 
-    /// All of it.
+    /// Writes the whole buffer.
     fn quorate_WriteFile(file: HANDLE, buffer: *const c_void, size: u32, written: *mut u32, overlapped: *mut c_void) -> boolean BOOL {
         marshal::put(written, 0);
         let file = get(file, overlapped)?;
@@ -90,7 +92,7 @@ exported! {
         Ok(true)
     }
 
-    /// Moves the place in a file, and tells it; all ones for a failure.
+    /// Moves the file position and returns it; all ones on failure.
     fn quorate_SetFilePointer(file: HANDLE, low: i32, high: *mut i32, from: u32) -> number u32 {
         let file = get(file, null_mut())?;
         let distance = high.as_ref().map_or(i64::from(low), |high| i64::from(*high) << 32 | i64::from(low.cast_unsigned()));
@@ -116,7 +118,7 @@ exported! {
         Ok(true)
     }
 
-    /// One end to read, and one to write.
+    /// Creates a pipe and returns its read and write ends.
     fn quorate_CreatePipe(
         reading: *mut HANDLE,
         writing: *mut HANDLE,
@@ -133,7 +135,7 @@ exported! {
         Ok(true)
     }
 
-    /// Input, output and errors of this process. A program that closes one does not get it again.
+    /// Returns the handle of stdin, stdout or stderr. Once closed, it is not reopened.
     fn quorate_GetStdHandle(which: u32) -> file HANDLE {
         static ALL: PerProcess<[isize; 3]> = PerProcess::new(|| [0, 1, 2].map(std_handle));
         let slot = STD_INPUT_HANDLE.checked_sub(which).and_then(|slot| ALL.get().get(slot as usize));
@@ -152,7 +154,7 @@ exported! {
         }
     }
 
-    /// Whether it is there, and a folder; all ones when it is not there.
+    /// Reports only whether the path is a directory; all ones if it does not exist.
     fn quorate_GetFileAttributesW(name: PCWSTR) -> number u32 {
         let found = rustix::fs::stat(read_path(name)?).map_err(from_errno)?;
         let is_dir = FileType::from_raw_mode(found.st_mode) == FileType::Directory;
@@ -160,7 +162,7 @@ exported! {
     }
 }
 
-/// What a handle of a file or of one end of a pipe leads to.
+/// The object behind the handle of a file or a pipe end.
 pub struct File(OwnedFd);
 
 impl File {
@@ -176,9 +178,9 @@ impl File {
         fstat(&self.0).is_ok_and(|found| FileType::from_raw_mode(found.st_mode) == FileType::Fifo)
     }
 
-    /// A pipe without a reader is an error, and does not end the program by SIGPIPE.
+    /// Writes with SIGPIPE blocked, so that a pipe without a reader yields an error instead of killing the program.
     fn write(&self, bytes: &[u8]) -> Win32Result<usize> {
-        // SAFETY: the sets are set up before they are used, and the thread has its own again in the end.
+        // SAFETY: the signal sets are initialized before use, and the thread's mask is restored at the end.
         unsafe {
             let (mut pipe, mut before, mut pending) =
                 std::mem::zeroed::<(libc::sigset_t, libc::sigset_t, libc::sigset_t)>();
@@ -197,7 +199,7 @@ impl File {
     }
 }
 
-/// What waits for nothing is refused for what would have to.
+/// Resolves a file handle. Rejects overlapped I/O.
 fn get(file: HANDLE, overlapped: *const c_void) -> Win32Result<Arc<File>> {
     if !overlapped.is_null() {
         return Err(Fail(Win32Code::ERROR_NOT_SUPPORTED));
@@ -205,16 +207,16 @@ fn get(file: HANDLE, overlapped: *const c_void) -> Win32Result<Arc<File>> {
     handle::get(file.addr().cast_signed())
 }
 
-/// 0 when it is closed.
+/// Returns a handle for a standard stream, or 0 if the stream is closed.
 fn std_handle(number: i32) -> isize {
-    // SAFETY: it is only copied, which fails for one that is not open.
+    // SAFETY: the descriptor is only duplicated, which fails if it is not open.
     let open = unsafe { BorrowedFd::borrow_raw(number) };
     rustix::io::fcntl_dupfd_cloexec(open, 3).map_or(0, |copy| handle::insert(File::new(copy)))
 }
 
-/// The names of Windows have backslashes between folders, and programs write them.
+/// Reads a path and converts the backslashes that Windows programs use to slashes.
 unsafe fn read_path(name: PCWSTR) -> Win32Result<String> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     Ok(unsafe { marshal::read_str(name) }?.replace('\\', "/"))
 }
 
@@ -230,11 +232,11 @@ fn access_flags(access: u32) -> OFlags {
     }
 }
 
-/// What is wanted of a file that is there, or is not.
+/// A creation disposition: the behaviour when the file does or does not exist.
 struct Disposition {
     open_flags: OFlags,
     truncates: bool,
-    /// The last error says whether it was there.
+    /// The last error reports whether the file existed.
     reports_existing: bool,
 }
 
@@ -257,7 +259,7 @@ fn from_errno(error: Errno) -> Fail {
     Fail(errno_code(error))
 }
 
-/// What the system says, as a code.
+/// Maps an errno to a Win32 code.
 pub fn errno_code(error: Errno) -> Win32Code {
     match error {
         Errno::NOENT => Win32Code::ERROR_FILE_NOT_FOUND,
@@ -282,7 +284,7 @@ mod tests {
     use std::ptr::null;
 
     fn open_file(name: &[u16], share: u32, disposition: u32) -> HANDLE {
-        // SAFETY: a text, and null.
+        // SAFETY: the name is NUL-terminated, and the other pointers are null.
         unsafe {
             quorate_CreateFileW(name.as_ptr(), GENERIC_READ | GENERIC_WRITE, share, null(), disposition, 0, null_mut())
         }
@@ -292,7 +294,7 @@ mod tests {
     fn file_is_appended_to_and_read_back() {
         let dir = tempfile::tempdir().expect("a folder");
         let name = marshal::to_wide(&format!("{}\\a log.txt", dir.path().display()));
-        // SAFETY: handles that are open, and buffers that are as long as is said.
+        // SAFETY: the handles are open, and the buffers have the given sizes.
         unsafe {
             let file = open_file(&name, 1, 4);
             assert_eq!(last_error(), 0);

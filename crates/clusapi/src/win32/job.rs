@@ -1,5 +1,5 @@
-//! Jobs: processes that end together. Each is ended with its process group, so what it has started ends too, unless it shares the console of this
-//! process ([`crate::win32::create_process`]).
+//! Win32 job objects: processes that are killed together. Each member is killed with its process group, which includes
+//! its descendants unless it shares this process's console ([`crate::win32::create_process`]).
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
@@ -10,16 +10,16 @@ use model::Win32Code;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// JobObjectBasicLimitInformation, and its longer form, which begins with it.
+/// JobObjectBasicLimitInformation and JobObjectExtendedLimitInformation, which starts with the basic struct.
 const LIMIT_CLASSES: [i32; 2] = [2, 9];
-/// Where the flags are in both, behind two times.
+/// Offset of the flags in both structs, after two time limits.
 const FLAGS_OFFSET: usize = 16;
 const KILL_ON_JOB_CLOSE: u32 = 0x2000;
-/// JOB_OBJECT_LIMIT_DIE_ON_UNHANDLED_EXCEPTION, BREAKAWAY_OK and SILENT_BREAKAWAY_OK: so it is here anyway.
+/// JOB_OBJECT_LIMIT_DIE_ON_UNHANDLED_EXCEPTION, BREAKAWAY_OK and SILENT_BREAKAWAY_OK, which always apply here.
 const IMPLIED_FLAGS: u32 = 0x1C00;
 
 exported! {
-    /// Jobs have no names here: one with a name is ERROR_CALL_NOT_IMPLEMENTED.
+    /// Creates a job. Named jobs yield ERROR_CALL_NOT_IMPLEMENTED.
     fn quorate_CreateJobObjectW(_attributes: *const SECURITY_ATTRIBUTES, name: PCWSTR) -> key HANDLE {
         if !name.is_null() {
             return Err(Fail(Win32Code::ERROR_CALL_NOT_IMPLEMENTED));
@@ -39,7 +39,7 @@ exported! {
         Ok(true)
     }
 
-    /// Of all limits there is the one that the processes end with the last handle of the job.
+    /// Sets the job's limits. The only supported limit kills the processes when the job's last handle is closed.
     fn quorate_SetInformationJobObject(job: HANDLE, class: i32, information: *const c_void, size: u32) -> boolean BOOL {
         let job = get(job)?;
         if !LIMIT_CLASSES.contains(&class) {
@@ -68,7 +68,7 @@ fn get(job: HANDLE) -> Win32Result<Arc<Job>> {
 }
 
 impl Job {
-    /// No change of them can be half done when a thread panics.
+    /// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
     fn members(&self) -> std::sync::MutexGuard<'_, Vec<Arc<Child>>> {
         self.members.lock().unwrap_or_else(PoisonError::into_inner)
     }

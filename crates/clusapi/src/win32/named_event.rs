@@ -1,5 +1,5 @@
-//! Events with names, which the processes of one user on this machine share. Each is a pipe in a folder in memory: what is in the pipe is the
-//! signal. So it can be waited for like any other event, and is forgotten when no process has it open any more.
+//! Named events, shared by one user's processes on this machine. Each is a FIFO in `/dev/shm` that holds data while the
+//! event is signalled. So it can be polled like any other event, and it disappears when no process has it open.
 
 use crate::boundary::{Fail, Win32Result};
 use model::Win32Code;
@@ -12,29 +12,30 @@ use rustix::process::geteuid;
 use std::fmt::Write;
 use std::os::fd::{AsFd, OwnedFd};
 
-/// Of the pipe, so that one call reads all that is in it. The system rounds it up to a page.
+/// Pipe capacity, small enough for one read to drain it. The kernel rounds it up to a page.
 const PIPE_BYTES: usize = 4096;
-/// The file's own mark of an event that is reset by hand: its user may run it.
+/// Mode bit (owner execute) that marks a manual-reset event.
 const MANUAL_RESET_MODE: u32 = 0o100;
-/// Of a file's name.
+/// Maximum length of a file name.
 const NAME_BYTES_MAX: usize = 255;
 
-/// An event that this process has open, under a shared lock of its file.
+/// A named event that this process has open, with a shared lock on its file.
 pub struct NamedEvent {
     pub file: OwnedFd,
     pub is_manual: bool,
-    /// It did not exist before.
+    /// True if the event did not exist before.
     pub is_new: bool,
     pub name: NameGuard,
 }
 
-/// The last process that drops it removes the file.
+/// Removes the event's file when the last process drops it.
 pub struct NameGuard {
     file: OwnedFd,
     name: String,
 }
 
-/// `new`: whether an event that does not exist yet is created with manual reset; `None` opens an existing one only.
+/// Opens a named event. `new` is `Some(manual_reset)` to create it if it is missing, or `None` to open only an existing
+/// one.
 pub fn open_named(name: &str, new: Option<bool>) -> Win32Result<NamedEvent> {
     let name = file_name(name)?;
     let dir = DirLock::lock()?;
@@ -55,13 +56,13 @@ pub fn open_named(name: &str, new: Option<bool>) -> Win32Result<NamedEvent> {
             fcntl_setpipe_size(&file, PIPE_BYTES).map_err(from_errno)?;
         }
         None if is_new => {
-            // It was left by a process that was killed.
+            // A killed process left the file behind.
             let _ = unlinkat(&dir.0, &name, AtFlags::empty());
             return Err(Fail(Win32Code::ERROR_FILE_NOT_FOUND));
         }
         _ => {}
     }
-    // No other process changes a lock while the folder has one.
+    // No other process changes its lock while we hold the directory lock.
     flock(&file, FlockOperation::LockShared).map_err(from_errno)?;
     let is_manual = fstat(&file).map_err(from_errno)?.st_mode & MANUAL_RESET_MODE != 0;
     let held = file.try_clone().map_err(|_| Fail(Win32Code::ERROR_NOT_ENOUGH_MEMORY))?;
@@ -77,7 +78,7 @@ impl Drop for NameGuard {
     }
 }
 
-/// While this lives, no other process creates, opens or closes such an event.
+/// Lock on the events directory. While it is held, no other process creates, opens or closes a named event.
 struct DirLock(OwnedFd);
 
 impl DirLock {
@@ -89,7 +90,7 @@ impl DirLock {
         }
         let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
         let dir = open(&path, flags, Mode::empty()).map_err(from_errno)?;
-        // Every user may make a folder there, under any name.
+        // Any user can create a directory of any name in /dev/shm, so check its owner and mode.
         let found = fstat(&dir).map_err(from_errno)?;
         if found.st_uid != geteuid().as_raw() || found.st_mode & 0o077 != 0 {
             return Err(Fail(Win32Code::ERROR_ACCESS_DENIED));
@@ -103,7 +104,7 @@ fn from_errno(error: Errno) -> Fail {
     Fail(crate::win32::file::errno_code(error))
 }
 
-/// There is one namespace, so `Global\` and `Local\` are the same.
+/// Converts an event name to a file name. There is one namespace, so `Global\` and `Local\` are equivalent.
 fn file_name(name: &str) -> Win32Result<String> {
     let name = ["Global\\", "Local\\"].iter().find_map(|prefix| name.strip_prefix(prefix)).unwrap_or(name);
     if name.contains('\\') {

@@ -1,4 +1,4 @@
-//! Semaphores as Windows has them: they let a limited number through, and the others wait.
+//! Win32 semaphores, implemented on eventfd.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 
 exported! {
-    /// Semaphores have no names here: one with a name is ERROR_CALL_NOT_IMPLEMENTED.
+    /// Creates a semaphore. Named semaphores yield ERROR_CALL_NOT_IMPLEMENTED.
     fn quorate_CreateSemaphoreW(
         _attributes: *const SECURITY_ATTRIBUTES,
         free: i32,
@@ -24,7 +24,8 @@ exported! {
         Semaphore::new(free, max_count).map(handle::insert)
     }
 
-    /// Lets so many more in, and tells how many were free before. More than there may be is ERROR_TOO_MANY_POSTS, and changes nothing.
+    /// Increases the count and returns the previous one. Exceeding the maximum yields ERROR_TOO_MANY_POSTS and changes
+    /// nothing.
     fn quorate_ReleaseSemaphore(semaphore: HANDLE, count: i32, previous: *mut i32) -> boolean BOOL {
         let semaphore: Arc<Semaphore> = handle::get(semaphore.addr().cast_signed())?;
         marshal::put(previous, semaphore.release(count)?);
@@ -33,10 +34,10 @@ exported! {
 }
 
 pub struct Semaphore {
-    /// Each read takes one of those that are free, and waits for nothing.
+    /// Non-blocking eventfd; each read decrements the count by one.
     fd: OwnedFd,
     max_count: i32,
-    /// As many as the file has.
+    /// Mirrors the counter of the eventfd.
     available: Mutex<i32>,
 }
 
@@ -48,7 +49,7 @@ impl Semaphore {
         Ok(Semaphore { fd, max_count, available: Mutex::new(free) })
     }
 
-    /// No change of the number can be half done when a thread panics.
+    /// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
     fn available(&self) -> MutexGuard<'_, i32> {
         self.available.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -57,7 +58,7 @@ impl Semaphore {
         self.fd.as_fd()
     }
 
-    /// Takes one, if another waiter was not faster.
+    /// Decrements the count. Returns false if another waiter was faster.
     pub fn try_acquire(&self) -> bool {
         let mut free = self.available();
         let is_taken = rustix::io::read(&self.fd, &mut [0; 8]).is_ok();
@@ -65,7 +66,7 @@ impl Semaphore {
         is_taken
     }
 
-    /// Gives how many were free.
+    /// Increases the count and returns the previous one.
     pub fn release(&self, count: i32) -> Win32Result<i32> {
         let mut free = self.available();
         let before = *free;
@@ -87,7 +88,7 @@ mod tests {
 
     #[test]
     fn semaphore_admits_up_to_its_count() {
-        // SAFETY: handles, and places that are there or null.
+        // SAFETY: each pointer is null or valid.
         unsafe {
             let semaphore = quorate_CreateSemaphoreW(null(), 2, 3, null());
             let enter = || quorate_WaitForSingleObject(semaphore, 0);

@@ -1,5 +1,5 @@
-//! The service manager of Windows, as libraries for resource types ask it that run a service: what it has are the services of systemd on this
-//! machine. The functions of resutils for that are in [`crate::resutils::system_service`].
+//! The Win32 service control manager API, for resource libraries that run a service, backed by the local systemd. The
+//! related resutils functions are in [`crate::resutils::system_service`].
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
@@ -16,10 +16,10 @@ const OWN_PROCESS: u32 = 0x10;
 const SERVICE_ACCEPT_STOP: u32 = 1;
 const SERVICE_CONTROL_STOP: u32 = 1;
 const SERVICE_CONTROL_INTERROGATE: u32 = 4;
-/// SC_STATUS_PROCESS_INFO, the only level that there is.
+/// SC_STATUS_PROCESS_INFO, the only info level.
 const PROCESS_INFO: i32 = 0;
 
-/// What the handle of the service manager leads to.
+/// The object behind a service control manager handle.
 pub struct ScmHandle(Systemd);
 
 /// SERVICE_STATUS.
@@ -43,7 +43,8 @@ pub struct ServiceStatusProcess {
 }
 
 exported! {
-    /// That of this machine: another one is RPC_S_SERVER_UNAVAILABLE. A handle may do what this user may, whatever is asked for.
+    /// Opens the local service manager; any other machine yields RPC_S_SERVER_UNAVAILABLE. The requested access is
+    /// ignored: the handle has the user's rights.
     fn quorate_OpenSCManagerW(machine: PCWSTR, _database: PCWSTR, _access: u32) -> key SC_HANDLE {
         let machine = marshal::read_opt_str(machine)?.unwrap_or_default();
         if !is_local_machine(machine.trim_start_matches('\\')) {
@@ -58,7 +59,8 @@ exported! {
         wait(manager.0.service(&name)).map(|service| raw_handle(new_handle(service)))
     }
 
-    /// Ends when it runs. Services of systemd take no arguments: with some it is ERROR_NOT_SUPPORTED.
+    /// Starts the service and waits until it runs. Systemd services take no arguments, so passing any yields
+    /// ERROR_NOT_SUPPORTED.
     fn quorate_StartServiceW(service: SC_HANDLE, count: u32, _arguments: *const PCWSTR) -> boolean BOOL {
         let service = handle::get::<ServiceHandle>(raw_handle(service))?;
         if count > 0 {
@@ -70,7 +72,8 @@ exported! {
         wait(service.0.start()).map(|()| true)
     }
 
-    /// Stops it, and ends when nothing of it runs; or only tells its state. Any other control is ERROR_INVALID_SERVICE_CONTROL.
+    /// Stops the service and waits until all its processes have exited, or only queries its status. Any other control
+    /// yields ERROR_INVALID_SERVICE_CONTROL.
     fn quorate_ControlService(service: SC_HANDLE, control: u32, place: *mut ServiceStatus) -> boolean BOOL {
         let service = handle::get::<ServiceHandle>(raw_handle(service))?;
         if ![SERVICE_CONTROL_STOP, SERVICE_CONTROL_INTERROGATE].contains(&control) {
@@ -90,7 +93,7 @@ exported! {
         Ok(true)
     }
 
-    /// With the number of its main process.
+    /// Returns the status with the id of the main process.
     fn quorate_QueryServiceStatusEx(
         service: SC_HANDLE,
         level: i32,
@@ -115,7 +118,7 @@ exported! {
     }
 }
 
-/// A handle of the manager, or null, which stands for that of this machine.
+/// Checks that `manager` is a service manager handle, or null for the local one.
 pub fn check(manager: SC_HANDLE) -> Win32Result<()> {
     match raw_handle(manager) {
         0 => Ok(()),

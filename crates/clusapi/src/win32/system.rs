@@ -1,4 +1,4 @@
-//! What programs use of the system's own libraries, under names with a prefix.
+//! Basic Win32 functions (last error, LocalAlloc, closing keys and services), exported with the `quorate_` prefix.
 
 use crate::boundary::{last_error, set_last_error};
 use crate::registry::key;
@@ -15,7 +15,7 @@ const _: sys::LocalAlloc = quorate_LocalAlloc;
 const _: sys::LocalFree = quorate_LocalFree;
 const _: sys::CloseServiceHandle = quorate_CloseServiceHandle;
 
-/// The calling thread's last error.
+/// Returns the calling thread's last error.
 #[unsafe(no_mangle)]
 pub unsafe extern "system" fn quorate_GetLastError() -> u32 {
     last_error()
@@ -26,7 +26,7 @@ pub unsafe extern "system" fn quorate_SetLastError(code: u32) {
     set_last_error(code);
 }
 
-/// The name of a Win32 code in the headers, a text that is never freed; null for a code without one here.
+/// Returns the symbolic name of a Win32 code as a string that is never freed, or null if the code is unknown.
 #[unsafe(no_mangle)]
 pub unsafe extern "system" fn quorate_ErrorName(code: u32) -> *const c_char {
     static NAMES: Mutex<BTreeMap<u32, &CStr>> = Mutex::new(BTreeMap::new());
@@ -39,10 +39,10 @@ pub unsafe extern "system" fn quorate_ErrorName(code: u32) -> *const c_char {
     names.entry(code).or_insert_with(text).as_ptr()
 }
 
-/// Memory that is given back by LocalFree. LMEM_ZEROINIT is heeded; there is no memory that moves.
+/// Allocates memory that LocalFree frees. Honours LMEM_ZEROINIT; movable memory is not supported.
 #[unsafe(no_mangle)]
 pub unsafe extern "system" fn quorate_LocalAlloc(flags: sys::LOCAL_ALLOC_FLAGS, bytes: usize) -> sys::HLOCAL {
-    // SAFETY: the C library's allocator takes every size.
+    // SAFETY: `malloc` and `calloc` accept any size.
     let memory = unsafe { if flags & sys::LMEM_ZEROINIT == 0 { libc::malloc(bytes) } else { libc::calloc(1, bytes) } };
     if memory.is_null() {
         set_last_error(Win32Code::ERROR_NOT_ENOUGH_MEMORY.number());
@@ -50,23 +50,23 @@ pub unsafe extern "system" fn quorate_LocalAlloc(flags: sys::LOCAL_ALLOC_FLAGS, 
     memory
 }
 
-/// Gives back what LocalAlloc, or a function that allocates for its caller, gave. Null is fine; the answer is null.
+/// Frees memory from LocalAlloc or from a function that allocates for its caller. Accepts null, and returns null.
 #[unsafe(no_mangle)]
 pub unsafe extern "system" fn quorate_LocalFree(memory: sys::HLOCAL) -> sys::HLOCAL {
-    // SAFETY: the caller got it from the same allocator.
+    // SAFETY: the caller got the memory from the same allocator.
     unsafe { libc::free(memory.cast::<c_void>()) };
     std::ptr::null_mut()
 }
 
-/// Closes the handle of a service that a function here gave. The service goes on.
+/// Closes a service handle from this library. The service keeps running.
 #[unsafe(no_mangle)]
 pub unsafe extern "system" fn quorate_CloseServiceHandle(service: sys::SC_HANDLE) -> sys::BOOL {
     crate::boundary::boolean(|| crate::resutils::system_service::close(service))
 }
 
-/// For what frees a key by itself: closes a key of the cluster database, as there are no others.
+/// Closes a key of the cluster database, the only kind of key here. For wrappers that close keys automatically.
 #[unsafe(no_mangle)]
 pub unsafe extern "system" fn quorate_RegCloseKey(key: sys::HKEY) -> u32 {
-    // SAFETY: it takes a number.
+    // SAFETY: the handle is never dereferenced.
     unsafe { key::ClusterRegCloseKey(key).cast_unsigned() }
 }

@@ -1,5 +1,5 @@
-//! Threads of the system's kind. A thread may end in the middle of what it does (ExitThread), which threads of the standard library must not:
-//! so they are the C library's, and nothing here has anything to give back while the program's routine runs.
+//! Win32 threads. ExitThread can end a thread at any point, which `std::thread` does not allow. So these are raw
+//! pthreads, and no Rust frame has a pending destructor while the program's routine runs.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, per_process};
@@ -16,14 +16,14 @@ use std::time::Duration;
 
 const STILL_ACTIVE: u32 = 259;
 const CREATE_SUSPENDED: u32 = 4;
-/// The size is that of the stack, and not of what is taken from the system at once. Here it is always the former.
+/// The size is the stack's reservation, not its initial commit. That is always the case here.
 const STACK_SIZE_PARAM_IS_A_RESERVATION: u32 = 0x1_0000;
 
 type ThreadRoutine = unsafe extern "C-unwind" fn(*mut c_void) -> u32;
 pub type WorkerRoutine = unsafe extern "C-unwind" fn(*mut CLUS_WORKER, *mut c_void) -> u32;
 
 exported! {
-    /// Starts a thread, which can be told to wait for [`quorate_ResumeThread`].
+    /// Starts a thread. With CREATE_SUSPENDED it waits for [`quorate_ResumeThread`].
     fn quorate_CreateThread(
         _attributes: *const SECURITY_ATTRIBUTES,
         stack: usize,
@@ -43,7 +43,7 @@ exported! {
         Ok(handle::insert_shared(thread))
     }
 
-    /// Lets a thread, or a process, begin that was created so that it waits. The answer is whether it did.
+    /// Resumes a thread or process that was created suspended. Returns 1 if it was suspended, otherwise 0.
     fn quorate_ResumeThread(thread: HANDLE) -> number u32 {
         if let Ok(child) = crate::win32::child_process::get(thread) {
             return Ok(child.resume().into());
@@ -54,7 +54,7 @@ exported! {
         Ok(was_suspended.into())
     }
 
-    /// What its routine has returned; STILL_ACTIVE before.
+    /// Returns the exit code, or STILL_ACTIVE while the thread runs.
     fn quorate_GetExitCodeThread(thread: HANDLE, code: *mut u32) -> boolean BOOL {
         let thread = get(thread)?;
         let exit_code = if thread.has_exited() { thread.code.load(Ordering::SeqCst) } else { STILL_ACTIVE };
@@ -67,22 +67,22 @@ unsafe extern "C-unwind" {
     fn pthread_exit(value: *mut c_void) -> !;
 }
 
-/// Ends the thread that calls. What a routine in C++ has on its stack is given back.
+/// Exits the calling thread. C++ destructors on its stack are run.
 #[unsafe(no_mangle)]
 pub unsafe extern "C-unwind" fn quorate_ExitThread(code: u32) -> ! {
     set_exit_code(code);
-    // SAFETY: no frame of this library that it leaves has anything to give back.
+    // SAFETY: no frame of this library that is unwound has a destructor.
     unsafe { pthread_exit(std::ptr::null_mut()) }
 }
 
-/// What a handle of a thread leads to.
+/// The object behind a thread handle.
 pub struct Thread {
-    /// Set when it has ended.
+    /// Set when the thread has exited.
     pub exited: PollableFlag,
     has_exited: AtomicBool,
-    /// What its routine has returned, or what it has ended itself with.
+    /// The routine's return value, or the code passed to ExitThread.
     code: AtomicU32,
-    /// The C library's name for it, until it has been joined.
+    /// The `pthread_t`, until the thread is joined.
     pthread: Mutex<Option<usize>>,
     startup: Mutex<Startup>,
     changed: Condvar,
@@ -90,23 +90,23 @@ pub struct Thread {
 
 #[derive(Default)]
 struct Startup {
-    /// 0 before it runs.
+    /// The thread id; 0 until the thread runs.
     id: u32,
-    /// It is not to call its routine yet.
+    /// The thread must not call its routine yet.
     is_suspended: bool,
 }
 
 thread_local! {
-    /// The thread that this is, if it is one of these.
+    /// The current thread, if this module started it.
     static CURRENT: RefCell<Option<ExitGuard>> = const { RefCell::new(None) };
 }
 
-/// Held by the thread until all else that it has is gone.
+/// Thread-local guard that marks the thread as exited when its thread-locals are destroyed.
 struct ExitGuard(Arc<Thread>, u64);
 
 impl Drop for ExitGuard {
     fn drop(&mut self) {
-        // The copy that a child has of this thread ends for itself.
+        // A forked child's copy of this thread must not signal the parent's flag.
         if self.1 != per_process::fork_generation() {
             return;
         }
@@ -115,14 +115,14 @@ impl Drop for ExitGuard {
     }
 }
 
-/// What a thread calls: plain data, because it is left as it is by a thread that ends in the middle.
+/// A thread's entry point. It is plain data, because ExitThread does not drop it.
 #[derive(Clone, Copy)]
 pub enum Routine {
     Plain(ThreadRoutine, *mut c_void),
     Worker(WorkerRoutine, *mut CLUS_WORKER, *mut c_void),
 }
 
-/// No change here can be half done when a thread panics.
+/// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -139,17 +139,17 @@ impl Thread {
         })
     }
 
-    /// Starts it, once. The stack has the usual size at least.
+    /// Starts the thread; call it only once. The stack has at least the default size.
     ///
     /// # Safety
-    /// The routine takes its arguments, on another thread.
+    /// The routine may be called with its arguments on another thread.
     pub unsafe fn start(self: &Arc<Thread>, routine: Routine, stack: usize) -> Win32Result<()> {
         let start = Box::into_raw(Box::new((Arc::clone(self), routine)));
         let mut attributes = MaybeUninit::uninit();
-        // Held until it is known, because the thread may have ended by then, and be waited for.
+        // Hold the lock until the `pthread_t` is stored: the thread may exit and be joined before that.
         let mut pthread = lock(&self.pthread);
         let (mut thread, mut default_size) = (MaybeUninit::uninit(), 0);
-        // SAFETY: the attributes are set up first, and `begin` takes what it is given.
+        // SAFETY: the attributes are initialized first, and `thread_main` takes ownership of its argument.
         let code = unsafe {
             libc::pthread_attr_init(attributes.as_mut_ptr());
             libc::pthread_attr_getstacksize(attributes.as_ptr(), &raw mut default_size);
@@ -162,16 +162,16 @@ impl Thread {
             code
         };
         if code != 0 {
-            // SAFETY: nobody has taken it.
+            // SAFETY: no thread was started, so this is still the only owner.
             drop(unsafe { Box::from_raw(start) });
             return Err(Fail(Win32Code::ERROR_NOT_ENOUGH_MEMORY));
         }
-        // SAFETY: it was created.
+        // SAFETY: `pthread_create` succeeded.
         *pthread = Some(unsafe { thread.assume_init() } as usize);
         Ok(())
     }
 
-    /// Its number, when it runs.
+    /// Waits until the thread runs and returns its id.
     fn id(&self) -> u32 {
         let startup = lock(&self.startup);
         let running = self.changed.wait_while(startup, |startup| startup.id == 0);
@@ -185,20 +185,20 @@ impl Thread {
         CURRENT.try_with(is_this).unwrap_or(false)
     }
 
-    /// Whether its routine has ended, and all else that it does.
+    /// Returns true once the routine and the thread's cleanup have finished.
     pub fn has_exited(&self) -> bool {
         self.has_exited.load(Ordering::SeqCst)
     }
 
-    /// Whether it ends within this time; `None` is no limit. A thread that waits for itself is refused.
+    /// Returns whether the thread exits within `timeout`; `None` waits forever. A thread cannot wait for itself.
     pub fn wait(self: &Arc<Thread>, timeout: Option<Duration>) -> Win32Result<bool> {
         wait_for_any(&[Waitable::Thread(Arc::clone(self))], timeout).map(|ended| ended.is_some())
     }
 
-    /// It has ended: what the system still does for it is over in a moment.
+    /// Joins a thread that has already signalled its exit, so it blocks only briefly.
     pub fn join(&self) {
         if let Some(thread) = lock(&self.pthread).take() {
-            // SAFETY: it was not waited for yet, as it is taken once.
+            // SAFETY: the `pthread_t` is taken only once, so it has not been joined.
             unsafe { libc::pthread_join(thread as libc::pthread_t, std::ptr::null_mut()) };
         }
     }
@@ -207,7 +207,7 @@ impl Thread {
 impl Drop for Thread {
     fn drop(&mut self) {
         if let Some(thread) = lock(&self.pthread).take() {
-            // SAFETY: as above; nobody can wait for it any more.
+            // SAFETY: as above; nobody can join the thread any more.
             unsafe { libc::pthread_detach(thread as libc::pthread_t) };
         }
     }
@@ -219,10 +219,10 @@ fn get(thread: HANDLE) -> Win32Result<Arc<Thread>> {
 
 type ThreadMain = extern "C-unwind" fn(*mut c_void) -> *mut c_void;
 
-/// Where a thread begins.
+/// Entry point of every thread.
 extern "C-unwind" fn thread_main(start: *mut c_void) -> *mut c_void {
     let routine = enter(start);
-    // SAFETY: as was promised when it was started.
+    // SAFETY: guaranteed by the caller of `start`.
     let code = unsafe {
         match routine {
             Routine::Plain(call, parameter) => call(parameter),
@@ -233,9 +233,9 @@ extern "C-unwind" fn thread_main(start: *mut c_void) -> *mut c_void {
     std::ptr::null_mut()
 }
 
-/// Becomes the thread that was started, and waits until it may go on.
+/// Registers the new thread and waits while it is suspended.
 fn enter(start: *mut c_void) -> Routine {
-    // SAFETY: it is what `start` gave.
+    // SAFETY: this is the box that `start` leaked.
     let (thread, routine) = *unsafe { Box::from_raw(start.cast::<(Arc<Thread>, Routine)>()) };
     CURRENT.set(Some(ExitGuard(Arc::clone(&thread), per_process::fork_generation())));
     let mut startup = lock(&thread.startup);
@@ -246,7 +246,7 @@ fn enter(start: *mut c_void) -> Routine {
     routine
 }
 
-/// Sets the exit code of the calling thread, if it is one of these.
+/// Sets the exit code of the calling thread, if this module started it.
 fn set_exit_code(code: u32) {
     let _ = CURRENT.try_with(|current| {
         if let Some(ExitGuard(thread, _)) = current.borrow().as_ref() {
@@ -263,25 +263,25 @@ mod tests {
     use std::ptr::{null, null_mut};
 
     fn spawn(routine: ThreadRoutine, parameter: *mut c_void, flags: u32, id: *mut u32) -> HANDLE {
-        // SAFETY: the routines of these tests take these parameters.
+        // SAFETY: the test routines accept these parameters.
         unsafe { quorate_CreateThread(null(), 0, Some(routine), parameter, flags, id) }
     }
 
     fn exit_code_of(thread: HANDLE) -> u32 {
         let mut code = 0;
-        // SAFETY: a handle, and a place for a number.
+        // SAFETY: the output pointer is valid.
         assert_eq!(unsafe { quorate_GetExitCodeThread(thread, &raw mut code) }, 1);
         code
     }
 
     unsafe extern "C-unwind" fn write_thread_id(at: *mut c_void) -> u32 {
-        // SAFETY: it is a place for a number.
+        // SAFETY: the parameter points to a `u32`.
         unsafe { at.cast::<u32>().write(rustix::thread::gettid().as_raw_nonzero().get().cast_unsigned()) };
         7
     }
 
     unsafe extern "C-unwind" fn exit_early(parameter: *mut c_void) -> u32 {
-        // SAFETY: nothing here has anything to give back.
+        // SAFETY: nothing here has a destructor.
         unsafe { quorate_ExitThread(parameter.addr() as u32 + 1) }
     }
 
@@ -289,7 +289,7 @@ mod tests {
     fn suspended_thread_runs_after_resume() {
         let (mut id, mut own) = (0, 0_u32);
         let thread = spawn(write_thread_id, (&raw mut own).cast(), CREATE_SUSPENDED, &raw mut id);
-        // SAFETY: a handle; the thread writes its number before it ends.
+        // SAFETY: the thread writes its id before it exits.
         unsafe {
             assert_eq!((quorate_WaitForSingleObject(thread, 20), exit_code_of(thread)), (258, STILL_ACTIVE));
             assert_eq!([quorate_ResumeThread(thread), quorate_ResumeThread(thread)], [1, 0]);
@@ -302,7 +302,7 @@ mod tests {
     #[test]
     fn thread_can_exit_early_or_outlive_its_handle() {
         let thread = spawn(exit_early, std::ptr::without_provenance_mut(4), 0, null_mut());
-        // SAFETY: handles; the event lives until the thread has set it.
+        // SAFETY: the event stays open until the thread has set it.
         unsafe {
             assert_eq!((quorate_WaitForSingleObject(thread, INFINITE), exit_code_of(thread)), (0, 5));
             quorate_CloseHandle(thread);
@@ -316,7 +316,7 @@ mod tests {
     }
 
     unsafe extern "C-unwind" fn set_event(event: *mut c_void) -> u32 {
-        // SAFETY: a handle.
+        // SAFETY: handles are never dereferenced.
         unsafe { crate::win32::event::quorate_SetEvent(event).cast_unsigned() }
     }
 }

@@ -1,5 +1,5 @@
-//! What calls back: timers of timer queues, and waits that are registered for an object. Each is a thread that sleeps until then, so a callback may
-//! take its time; it may not end its thread.
+//! Win32 timer queues and registered waits. Each timer or wait has its own thread, so a callback may block, but it must
+//! not exit its thread.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
@@ -13,11 +13,11 @@ use model::Win32Code;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-/// Parameter, and whether the time was over before an object was signalled.
+/// Receives the parameter, and whether the timer fired rather than the object being signalled.
 type Callback = unsafe extern "C-unwind" fn(*mut c_void, u8);
 
 const WT_EXECUTEONLYONCE: u32 = 8;
-/// Given instead of an event: the caller waits until no callback runs any more.
+/// INVALID_HANDLE_VALUE as the completion event: block until no callback is running.
 const WAIT_FOR_CALLBACKS: isize = -1;
 const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 
@@ -26,7 +26,8 @@ exported! {
         Ok(handle::insert(TimerQueue::default()))
     }
 
-    /// Calls after so many milliseconds, and then after every period; without one, once. A null queue is that of the process.
+    /// Calls back after `due` milliseconds and then every `period`, or only once if that is 0. A null queue is the
+    /// process's default queue.
     fn quorate_CreateTimerQueueTimer(
         place: *mut HANDLE,
         queue: HANDLE,
@@ -53,21 +54,21 @@ exported! {
         Ok(true)
     }
 
-    /// Null does not wait: ERROR_IO_PENDING while the callback is still at work. An event is set when it has returned; INVALID_HANDLE_VALUE waits
-    /// for that.
+    /// Deletes a timer. With a null `completion` it does not wait, and fails with ERROR_IO_PENDING if the callback is
+    /// running. An event is set once the callback has returned; INVALID_HANDLE_VALUE blocks until then.
     fn quorate_DeleteTimerQueueTimer(_queue: HANDLE, timer: HANDLE, completion: HANDLE) -> boolean BOOL {
         cancel(&[handle::remove(raw_handle(timer))?], completion)
     }
 
-    /// The queue, and all its timers.
+    /// Deletes the queue and all its timers.
     fn quorate_DeleteTimerQueueEx(queue: HANDLE, completion: HANDLE) -> boolean BOOL {
         let queue = handle::remove::<TimerQueue>(raw_handle(queue))?;
-        // Some may have been deleted already.
+        // Some timers may already have been deleted.
         let timers: Vec<Arc<Watch>> = lock(&queue.0).drain(..).filter_map(|timer| handle::remove(timer).ok()).collect();
         cancel(&timers, completion)
     }
 
-    /// Calls when the object is signalled, or after so many milliseconds without that; again and again, or once.
+    /// Calls back when the object is signalled or the timeout expires, repeatedly or only once.
     fn quorate_RegisterWaitForSingleObject(
         place: *mut HANDLE,
         object: HANDLE,
@@ -83,7 +84,7 @@ exported! {
         Ok(true)
     }
 
-    /// As [`quorate_DeleteTimerQueueTimer`].
+    /// Cancels a registered wait. For `completion`, see [`quorate_DeleteTimerQueueTimer`].
     fn quorate_UnregisterWaitEx(wait: HANDLE, completion: HANDLE) -> boolean BOOL {
         cancel(&[handle::remove(raw_handle(wait))?], completion)
     }
@@ -97,20 +98,20 @@ fn due_time(milliseconds: u32) -> Option<Instant> {
     timeout(milliseconds).map(|due| Instant::now() + due)
 }
 
-/// 0 is never again.
+/// Converts a period in milliseconds; 0 means no repetition.
 fn repeat_period(milliseconds: u32) -> Option<Duration> {
     timeout(milliseconds).filter(|period| !period.is_zero())
 }
 
-/// The handles of its timers.
+/// A timer queue: the handles of its timers.
 #[derive(Default)]
 struct TimerQueue(Mutex<Vec<isize>>);
 
-/// What a handle of a timer, or of a registered wait, leads to.
+/// The object behind the handle of a timer or registered wait.
 struct Watch {
     thread: Arc<Thread>,
     schedule: Mutex<Schedule>,
-    /// The plan is another one.
+    /// Set when the schedule changes.
     changed: Arc<Event>,
 }
 
@@ -119,15 +120,15 @@ struct Schedule {
     next: Option<Instant>,
     period: Option<Duration>,
     is_once: bool,
-    /// It was called once.
+    /// The one-shot callback has fired.
     has_fired: bool,
     is_calling: bool,
     is_cancelled: bool,
-    /// Dropped when nothing is called any more.
+    /// Dropped once no callback can run any more.
     done: Option<Arc<CompletionGuard>>,
 }
 
-/// Sets an event when the last one has dropped it.
+/// Sets the completion event when its last reference is dropped.
 struct CompletionGuard(Arc<Event>);
 
 impl Drop for CompletionGuard {
@@ -136,12 +137,12 @@ impl Drop for CompletionGuard {
     }
 }
 
-/// No change here can be half done when a thread panics.
+/// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// What the thread takes with it.
+/// The data moved to the callback thread.
 struct ThreadArgs {
     watch: Arc<Watch>,
     object: Option<Waitable>,
@@ -149,10 +150,10 @@ struct ThreadArgs {
     parameter: *mut c_void,
 }
 
-/// The handle, which the caller has before anything is called.
+/// Starts the callback thread. The handle is written to `out` before any callback runs.
 ///
 /// # Safety
-/// Null or a place for a handle; the callback takes the parameter, on another thread.
+/// `out` is null or valid for writes, and the callback may be called with `parameter` on another thread.
 unsafe fn start_watch(
     out: *mut HANDLE,
     schedule: Schedule,
@@ -166,13 +167,13 @@ unsafe fn start_watch(
     let watch = Arc::new(Watch { thread: Arc::clone(&thread), schedule: Mutex::new(schedule), changed });
     let handle = handle::insert_shared(Arc::clone(&watch));
     let args = Box::into_raw(Box::new(ThreadArgs { watch, object, callback, parameter }));
-    // SAFETY: as above; `run` takes what it is given.
+    // SAFETY: as above; `run` takes ownership of its argument.
     let started = unsafe {
         marshal::put_required(out, std::ptr::without_provenance_mut(handle.cast_unsigned()))
             .and_then(|()| thread.start(Routine::Plain(run, args.cast()), 0))
     };
     if let Err(fail) = started {
-        // SAFETY: nobody has taken it.
+        // SAFETY: no thread was started, so this is still the only owner.
         drop(unsafe { Box::from_raw(args) });
         let _: Win32Result<Arc<Watch>> = handle::remove(handle);
         return Err(fail);
@@ -181,11 +182,11 @@ unsafe fn start_watch(
 }
 
 unsafe extern "C-unwind" fn run(args: *mut c_void) -> u32 {
-    // SAFETY: it is what `begin` gave.
+    // SAFETY: this is the box that `start_watch` leaked.
     let ThreadArgs { watch, object, callback, parameter } = *unsafe { Box::from_raw(args.cast::<ThreadArgs>()) };
     let objects: Vec<Waitable> = [Waitable::Event(Arc::clone(&watch.changed))].into_iter().chain(object).collect();
     while let Some(timer_fired) = watch.next(&objects) {
-        // SAFETY: as was promised when it was registered.
+        // SAFETY: guaranteed by the caller that registered the callback.
         unsafe { callback(parameter, timer_fired.into()) };
         lock(&watch.schedule).is_calling = false;
     }
@@ -193,7 +194,7 @@ unsafe extern "C-unwind" fn run(args: *mut c_void) -> u32 {
     0
 }
 
-/// As the functions that end something say it.
+/// Cancels the watches and handles `completion` as the Delete and Unregister functions specify.
 fn cancel(watches: &[Arc<Watch>], completion: HANDLE) -> Win32Result<bool> {
     let done = match raw_handle(completion) {
         0 | WAIT_FOR_CALLBACKS => None,
@@ -217,7 +218,7 @@ impl Watch {
         self.changed.flag.set();
     }
 
-    /// Whether the callback is at work.
+    /// Cancels the watch. Returns true if its callback is running.
     fn cancel(&self, done: Option<Arc<CompletionGuard>>) -> bool {
         let mut is_calling = false;
         self.change(|schedule| {
@@ -228,8 +229,8 @@ impl Watch {
         is_calling
     }
 
-    /// Waits until something is to be called, and says whether it was the time; `None` when it is over. The first object says that the plan is
-    /// another.
+    /// Waits until the callback is due and returns whether the timer fired, or `None` once cancelled. `objects[0]`
+    /// signals a change of the schedule.
     fn next(&self, objects: &[Waitable]) -> Option<bool> {
         loop {
             let (next, watched) = {
@@ -266,7 +267,7 @@ mod tests {
     const TIMEOUT: Duration = Duration::from_secs(20);
 
     unsafe extern "C-unwind" fn send_fired(parameter: *mut c_void, timer_fired: u8) {
-        // SAFETY: it is what the tests below give.
+        // SAFETY: the tests below pass a `Sender`.
         let _ = unsafe { &*parameter.cast::<Sender<u8>>() }.send(timer_fired);
     }
 
@@ -274,7 +275,7 @@ mod tests {
     fn timer_fires_periodically_until_deleted() {
         let (sender, receiver) = channel::<u8>();
         let (parameter, mut timer) = ((&raw const sender).cast_mut().cast(), null_mut());
-        // SAFETY: the sender lives until the timer has ended.
+        // SAFETY: the sender outlives the timer.
         unsafe {
             let queue = quorate_CreateTimerQueue();
             let created = quorate_CreateTimerQueueTimer(&raw mut timer, queue, Some(send_fired), parameter, 1, 2, 0);

@@ -1,4 +1,5 @@
-//! Waiting for objects of the system's kind: events, semaphores, threads, processes, and the events of notification ports.
+//! Win32 wait functions and CloseHandle, for events, semaphores, threads, processes and the events of notification
+//! ports.
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
@@ -22,24 +23,26 @@ const _: CloseHandle = quorate_CloseHandle;
 const _: WaitForSingleObject = quorate_WaitForSingleObject;
 const _: WaitForMultipleObjects = quorate_WaitForMultipleObjects;
 
-/// How many objects can be waited for at once (MAXIMUM_WAIT_OBJECTS).
+/// Maximum number of objects in one wait.
 const MAXIMUM_WAIT_OBJECTS: u32 = 64;
 
 exported! {
-    /// Closes a handle of the system's kind. The event of a port is the port's, and a thread or a process goes on.
+    /// Closes a Win32 handle. Closing does not stop a thread or process, nor close the port that an event belongs to.
     fn quorate_CloseHandle(object: HANDLE) -> boolean BOOL {
         let number = object.addr().cast_signed();
         let closed = CLOSERS.iter().any(|close| close(number));
         if closed { Ok(true) } else { Err(Fail(Win32Code::ERROR_INVALID_HANDLE)) }
     }
 
-    /// Waits until an event is set, a port has one, a semaphore lets in, or a thread or process has ended: WAIT_OBJECT_0, WAIT_TIMEOUT, or WAIT_FAILED and the last error.
+    /// Waits until an event is set, a port has an event, a semaphore is acquired, or a thread or process exits. Returns
+    /// WAIT_OBJECT_0, WAIT_TIMEOUT, or WAIT_FAILED with the last error set.
     fn quorate_WaitForSingleObject(object: HANDLE, milliseconds: u32) -> number WAIT_EVENT {
         let is_signalled = wait_for_any(&[Waitable::from_handle(object)?], timeout(milliseconds))?.is_some();
         Ok(if is_signalled { WAIT_OBJECT_0 } else { WAIT_TIMEOUT })
     }
 
-    /// [`quorate_WaitForSingleObject`] for the first of several, whose place is added to WAIT_OBJECT_0, or for all of them.
+    /// Like [`quorate_WaitForSingleObject`] for all of several objects, or for the first of them, whose index is added
+    /// to WAIT_OBJECT_0.
     fn quorate_WaitForMultipleObjects(
         count: u32,
         objects: *const HANDLE,
@@ -62,14 +65,14 @@ exported! {
     }
 }
 
-/// The file descriptor behind an object that can be waited for, for epoll and the like; -1 for another handle. It is the object's: readable
-/// while there is something, never to be read or closed.
+/// Returns the file descriptor of a waitable object, for epoll and the like, or -1 for any other handle. It is readable
+/// while the object is signalled. The caller must never read or close it.
 #[unsafe(no_mangle)]
 pub unsafe extern "system" fn quorate_EventDescriptor(object: HANDLE) -> core::ffi::c_int {
     Waitable::from_handle(object).map_or(-1, |object| object.fd().as_raw_fd())
 }
 
-/// One for each kind that CloseHandle closes.
+/// One function for each kind of handle that CloseHandle accepts.
 const CLOSERS: &[fn(isize) -> bool] = &[
     try_close::<Event>,
     try_close::<Thread>,
@@ -84,7 +87,7 @@ fn try_close<T: Any + Send + Sync>(number: isize) -> bool {
     handle::remove::<T>(number).is_ok()
 }
 
-/// What can be waited for.
+/// An object that can be waited for.
 pub enum Waitable {
     Port(Arc<PortSignal>),
     Event(Arc<Event>),
@@ -103,7 +106,7 @@ impl Waitable {
         object.or_else(|_| handle::get(number).map(Waitable::Semaphore))
     }
 
-    /// Readable while there is something.
+    /// Returns a descriptor that is readable while the object is signalled.
     fn fd(&self) -> BorrowedFd<'_> {
         match self {
             Waitable::Port(signal) => signal.0.signal(),
@@ -114,7 +117,7 @@ impl Waitable {
         }
     }
 
-    /// Whether what was seen is this waiter's.
+    /// Consumes the signal. Returns false if another waiter was faster.
     fn try_acquire(&self) -> bool {
         match self {
             Waitable::Port(_) | Waitable::Process(_) => true,
@@ -135,7 +138,7 @@ impl Waitable {
         }
     }
 
-    /// A thread does not wait for itself.
+    /// Rejects a thread that would wait for itself.
     fn check_not_self(&self) -> Win32Result<()> {
         match self {
             Waitable::Thread(thread) if thread.is_current() => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
@@ -144,12 +147,12 @@ impl Waitable {
     }
 }
 
-/// The time limit that a caller gives in milliseconds.
+/// Converts a timeout in milliseconds; `None` for INFINITE.
 pub fn timeout(milliseconds: u32) -> Option<Duration> {
     (milliseconds != INFINITE).then(|| Duration::from_millis(milliseconds.into()))
 }
 
-/// The index of the first object that is signalled within this time; `None` is no limit.
+/// Returns the index of the first object that is signalled within `timeout`; `None` waits forever.
 pub fn wait_for_any(objects: &[Waitable], timeout: Option<Duration>) -> Win32Result<Option<usize>> {
     objects.iter().try_for_each(Waitable::check_not_self)?;
     let deadline = timeout.map(|timeout| Instant::now() + timeout);
@@ -163,7 +166,7 @@ pub fn wait_for_any(objects: &[Waitable], timeout: Option<Duration>) -> Win32Res
     }
 }
 
-/// Whether all are signalled at the same time within this time. No signal is taken before all are there.
+/// Returns whether all objects are signalled at once within `timeout`. No signal is consumed until all are.
 fn wait_for_all(objects: &[Waitable], timeout: Option<Duration>) -> Win32Result<bool> {
     objects.iter().try_for_each(Waitable::check_not_self)?;
     let deadline = timeout.map(|timeout| Instant::now() + timeout);
@@ -187,7 +190,7 @@ fn wait_for_all(objects: &[Waitable], timeout: Option<Duration>) -> Win32Result<
     }
 }
 
-/// Which objects are signalled, after it has waited for one of them.
+/// Waits until any object is signalled, and returns which ones are.
 fn poll_signalled<'a>(
     objects: impl Iterator<Item = &'a Waitable>,
     timeout: Option<Duration>,
@@ -208,20 +211,20 @@ mod tests {
     use std::ptr::null;
 
     fn event(is_manual: bool, is_set: bool) -> HANDLE {
-        // SAFETY: null and numbers.
+        // SAFETY: both pointers are null.
         unsafe { quorate_CreateEventW(null(), is_manual.into(), is_set.into(), null()) }
     }
 
     fn wait(objects: &[HANDLE], for_all: bool, milliseconds: u32) -> u32 {
         let count = u32::try_from(objects.len()).expect("a few");
-        // SAFETY: so many handles.
+        // SAFETY: `count` is the length of the array.
         unsafe { quorate_WaitForMultipleObjects(count, objects.as_ptr(), for_all.into(), milliseconds) }
     }
 
     #[test]
     fn auto_reset_wakes_one_and_manual_reset_all() {
         let (one, all) = (event(false, true), event(true, true));
-        // SAFETY: handles.
+        // SAFETY: handles are never dereferenced.
         unsafe {
             let single = |object| quorate_WaitForSingleObject(object, 0);
             assert_eq!([single(one), single(one), single(all), single(all)], [0, 258, 0, 0]);
@@ -240,7 +243,7 @@ mod tests {
         let objects = [event(false, false), event(false, true), event(true, false)];
         assert_eq!(wait(&objects, false, INFINITE), 1);
         assert_eq!(wait(&objects, false, 1), 258);
-        // SAFETY: handles.
+        // SAFETY: handles are never dereferenced.
         unsafe { quorate_SetEvent(objects[0]) };
         assert_eq!(wait(&objects, true, 1), 258);
         assert_eq!(wait(&objects, false, 0), 0, "a wait for all took nothing");

@@ -1,4 +1,4 @@
-//! Building what is written for Windows, with the flags that pkg-config has for it.
+//! Compiles programs written for Windows, with the flags that pkg-config provides for them.
 
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ pub fn crate_path(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
 }
 
-/// `libclusapi-windows.a`, which is compiled once.
+/// The contents of `libclusapi-windows.a`, compiled once.
 static ARCHIVE: LazyLock<Vec<u8>> = LazyLock::new(|| {
     let folder = tempfile::tempdir().expect("a folder");
     let archive = folder.path().join("archive.a");
@@ -18,7 +18,7 @@ static ARCHIVE: LazyLock<Vec<u8>> = LazyLock::new(|| {
     std::fs::read(archive).expect("it was made")
 });
 
-/// A folder with both libraries.
+/// Creates a temporary directory with both libraries.
 pub fn library_dir() -> TempDir {
     let dir = tempfile::tempdir().expect("a folder");
     let test = std::env::current_exe().expect("a test is a program");
@@ -30,7 +30,7 @@ pub fn library_dir() -> TempDir {
     dir
 }
 
-/// Compiles and links `tests/c/<source>` without a warning.
+/// Compiles and links `tests/c/<source>`, with warnings as errors.
 pub fn compile_program(dir: &TempDir, source: &str, name: &str, language: &str, extra_flags: &[&str]) -> PathBuf {
     let (compiler, standard) = if language == "c" { ("gcc", "-std=c11") } else { ("g++", "-std=c++17") };
     let program = dir.path().join(name);

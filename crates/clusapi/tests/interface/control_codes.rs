@@ -1,17 +1,17 @@
-//! The tables of control codes are whole, and their page is made of them.
+//! Checks that the control code tables are complete, and generates `docs/control-codes.md` from them.
 
 use clusapi::control::code::{CODES, Code, Support};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::path::PathBuf;
 
-/// As the metadata has them.
+/// The declarations generated from the Windows metadata.
 const METADATA: &str = include_str!(concat!(env!("OUT_DIR"), "/sys.rs"));
-/// Constants of that prefix that are no codes of objects.
+/// Prefixes of CLUSCTL_ constants that are not control codes.
 const NON_CODE_PREFIXES: &[&str] =
     &["CLUSCTL_ACCESS_", "CLUSCTL_CONTROL_", "CLUSCTL_FUNCTION_", "CLUSCTL_GET_", "CLUSCTL_OBJECT_"];
 
-/// The codes of the metadata, by their names without the prefix.
+/// Returns the metadata's control codes, by name without the prefix.
 fn published() -> BTreeMap<&'static str, u32> {
     let lines = METADATA.split(';').filter_map(|line| line.trim().strip_prefix("pub const CLUSCTL_"));
     let read = |line: &'static str| {

@@ -1,4 +1,4 @@
-//! The C interface without a cluster: its headers, its tables, and programs that are built against it.
+//! Tests of the C interface that need no cluster: its headers, its tables, and programs built against it.
 
 mod compile;
 mod control_codes;

@@ -1,11 +1,12 @@
-//! What resource libraries and their host agree on (`resource-contract`) is what the metadata of Windows says, of which the headers are made.
+//! Checks that the ABI between resource libraries and their host (`resource-abi`) matches the Windows metadata from
+//! which the headers are generated.
 
 use clusapi::sys;
 use resource_abi::{STARTUP, STARTUP_EX, callbacks, exit, level, state, tables};
 use std::ffi::CStr;
 use std::mem::offset_of;
 
-/// The same size, and the same fields at the same places.
+/// Asserts that two structs have the same size and field offsets.
 macro_rules! same {
     ($($ours:ty = $theirs:ident { $($own:ident = $name:ident,)* })*) => {$(
         assert_eq!(size_of::<$ours>(), size_of::<sys::$theirs>(), "{}", stringify!($theirs));
@@ -56,7 +57,7 @@ fn constants_match_metadata() {
     assert_eq!(levels, [sys::LOG_INFORMATION, sys::LOG_WARNING, sys::LOG_ERROR, sys::LOG_SEVERE]);
     let exits = [sys::ResourceExitStateContinue, sys::ResourceExitStateTerminate].map(i32::cast_unsigned);
     assert_eq!([exit::CONTINUE, exit::TERMINATE], exits);
-    // SAFETY: texts that end in a zero.
+    // SAFETY: both constants are NUL-terminated.
     let names = [sys::STARTUP_ROUTINE, sys::STARTUP_EX_ROUTINE].map(|name| unsafe { CStr::from_ptr(name.cast()) });
     assert_eq!([STARTUP, STARTUP_EX], names);
 }

@@ -1,4 +1,4 @@
-//! The table of functions is whole, and its page is made of it.
+//! Checks that the function table is complete, and generates `docs/functions.md` from it.
 
 use clusapi::table::{AREAS, FUNCTIONS};
 use std::collections::BTreeSet;

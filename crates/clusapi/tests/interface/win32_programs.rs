@@ -1,5 +1,5 @@
-//! Programs that are written for Windows have texts of 16 bits, and the functions of Windows for them, for input, threads and processes: in C and in
-//! C++.
+//! Builds and runs Windows programs, as C and as C++, that use 16-bit strings and the Win32 functions for strings,
+//! input, threads and processes.
 
 use std::fs::File;
 use std::path::PathBuf;
@@ -13,12 +13,12 @@ fn run(command: &mut Command) -> Output {
     output
 }
 
-/// Builds `tests/c/<name>.c` in both languages, and compares what it prints. It reads `input`.
+/// Builds `tests/c/<name>.c` in both languages, runs it with `input` as stdin, and compares its output.
 fn check(name: &str, input: Option<PathBuf>) {
     let dir = library_dir();
     let expected = std::fs::read_to_string(crate_path(&format!("tests/c/{name}.txt"))).expect("it is there");
     for language in ["c", "c++"] {
-        // The checked functions of the C library are others, which must not be taken.
+        // With _FORTIFY_SOURCE, libc substitutes checked variants of its functions, which must not be picked up.
         for flags in [&["-O0"][..], &["-O2", "-D_FORTIFY_SOURCE=2"]] {
             let program = compile_program(&dir, &format!("{name}.c"), name, language, flags);
             let mut command = Command::new(program);

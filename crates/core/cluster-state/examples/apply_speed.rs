@@ -1,5 +1,5 @@
-//! How many registry commands a second one core applies, beside clusters of different sizes, and how long a large
-//! database takes to be derived again from its image.
+//! Benchmark of registry commands per second on one core, for several cluster sizes, and of the time to rebuild the
+//! state from the image of a large database.
 //!
 //!     cargo run --release -p cluster-state --example apply_speed
 
@@ -103,7 +103,7 @@ fn batch(number: u64) -> RegistryCommand {
     RegistryCommand::Batch { root: "App\\Data".into(), steps }
 }
 
-/// 64 MB of 64-byte values: what a restart has to do beside reading the bytes.
+/// Measures restoring 64 MB of 64-byte values: the work of a restart apart from reading the bytes.
 fn measure_large_restore() {
     let mut cluster = cluster(1_000);
     for key in 0..1_000u64 {

@@ -1,5 +1,5 @@
-//! What decisions cost in a large cluster: the death of one of 64 nodes with 8,000 groups of three resources on them, the
-//! memory of that state, and whether one small command costs more among 100,000 resources than among 1,000.
+//! Benchmark of decisions in a large cluster (64 nodes, 8,000 groups of three resources): failover time after a node
+//! dies, memory use of the state, and the cost of a small command with 1,000 and with 100,000 resources.
 //!
 //!     cargo run --release -p cluster-state --example decision_speed
 
@@ -13,14 +13,14 @@ use model::{ClusterTime, GroupId, Guid, NodeId, ResourceId, Value, WallTime};
 use state_fixture::{entry, joined};
 use std::time::Instant;
 
-/// The service's.
+/// The allocator that the service uses.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NODES: u32 = 64;
 const GROUPS: u32 = 8_000;
 const RESOURCES_PER_GROUP: u32 = 3;
-/// Repetitions of each measurement; the median counts.
+/// Repetitions of each measurement; the median is reported.
 const RUNS: usize = 9;
 
 struct Cluster {
@@ -29,7 +29,7 @@ struct Cluster {
 }
 
 impl Cluster {
-    /// `groups` groups of three resources each, spread over the nodes, nothing online.
+    /// Creates `groups` offline groups of three resources each, spread over the nodes.
     fn new(groups: u32) -> Cluster {
         let state = joined(NODES);
         let mut cluster = Cluster { index: state.index(), state };
@@ -68,7 +68,7 @@ impl Cluster {
         }
     }
 
-    /// Everything comes online: what a host is asked to start it reports to be online.
+    /// Brings the first `groups` groups online and reports every start as successful.
     fn bring_online(&mut self, groups: u32) {
         for number in 0..groups {
             self.apply(Command::Group(GroupCommand::Online { group: format!("group {number}"), node: None, flags: 0 }));
@@ -108,7 +108,8 @@ impl Cluster {
     }
 }
 
-/// Scattered as random ones are: what is made together does not lie together.
+/// Returns an id that is scattered like a random GUID, so that consecutively created objects are not adjacent in the
+/// maps.
 fn guid(kind: u8, number: u32) -> Guid {
     const ODD: u128 = 0x9E37_79B9_7F4A_7C15_F39C_C060_5CED_C835;
     Guid((u128::from(number) << 8 | u128::from(kind)).wrapping_mul(ODD).to_be_bytes())
@@ -136,7 +137,7 @@ fn main() {
 }
 
 impl Cluster {
-    /// What the group ran on its old owner is gone, dependents first.
+    /// Reports the group's resources as gone from the old owner, dependents first.
     fn release_group(&mut self, number: u32) {
         for nth in (0..RESOURCES_PER_GROUP).rev() {
             let resource = ResourceId(guid(2, number * RESOURCES_PER_GROUP + nth));
@@ -159,7 +160,7 @@ impl Cluster {
     }
 }
 
-/// Decides the death of node 1, each time from the same state.
+/// Measures applying the death of node 1, each run from the same state.
 fn measure_node_death(label: &str, cluster: &Cluster) {
     let node = NodeId(1);
     let groups = cluster.state.groups_owned_by(node).len();
@@ -215,7 +216,7 @@ fn measure_small_commands() {
     }
 }
 
-/// Of one of 300 groups.
+/// Builds a command that sets a property on one of 300 groups.
 fn set_property(number: u32, name: &str, value: u32) -> Command {
     let changes = vec![PropertyChange { name: name.into(), value: Some(Value::Dword(value)) }];
     let group = format!("group {}", number % 300);
@@ -242,13 +243,13 @@ fn measure(label: &str, cluster: &mut Cluster, count: u32, command: impl Fn(u32)
     println!("  {label:31} {median:>8.0} commands/s ({min:.0} to {max:.0})");
 }
 
-/// Median, least and most.
+/// Returns the median, minimum and maximum.
 fn median_min_max(mut values: Vec<f64>) -> (f64, f64, f64) {
     values.sort_by(f64::total_cmp);
     (values[values.len() / 2], values[0], values[values.len() - 1])
 }
 
-/// `VmRSS` of this process.
+/// Returns the `VmRSS` of this process in MB.
 fn resident_mb() -> f64 {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let line = status.lines().find(|line| line.starts_with("VmRSS:")).unwrap_or_default();

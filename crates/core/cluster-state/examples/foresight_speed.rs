@@ -1,5 +1,7 @@
-//! What it costs to look ahead in a large cluster: the loss of one of 64 nodes with 8,000 groups of three resources, which the service is to
-//! foresee within 50 ms, and that of each node in turn. And what commands lose that are applied meanwhile, on a machine with a processor for each.
+//! Benchmark of plans (dry runs) in a large cluster: 64 nodes, 8,000 groups of three resources.
+//!
+//! Measures planning the loss of one node, which must take at most 50 ms, and the loss of each node in turn. Also
+//! measures how much concurrent planning slows down commands; that needs one CPU for each of the two threads.
 //!
 //!     cargo run --release -p cluster-state --example foresight_speed
 
@@ -12,24 +14,24 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// The service's.
+/// The allocator that the service uses.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NODES: u32 = 64;
 const GROUPS: u32 = 8_000;
 const RESOURCES_PER_GROUP: u32 = 3;
-/// Repetitions of each measurement; the median counts.
+/// Repetitions of each measurement; the median is reported.
 const RUNS: usize = 9;
 const PLAN_TIME_MAX: Duration = Duration::from_millis(50);
-/// Changes of a property that are applied in one run.
+/// Number of property changes applied per run.
 const COMMANDS: u32 = 20_000;
-/// More than their time without a plan beside them, in percent.
+/// Maximum slowdown of commands while plans run concurrently, in percent.
 const SLOWDOWN_PERCENT_MAX: f64 = 10.0;
-/// When the others are certain that a silent node runs nothing.
+/// Time until the other nodes are certain that a silent node runs nothing.
 const DETECTION_MS: u64 = 1_450;
 
-/// Scattered as random ones are.
+/// Returns an id that is scattered like a random GUID.
 fn guid(kind: u8, number: u32) -> Guid {
     const ODD: u128 = 0x9E37_79B9_7F4A_7C15_F39C_C060_5CED_C835;
     Guid((u128::from(number) << 8 | u128::from(kind)).wrapping_mul(ODD).to_be_bytes())
@@ -51,7 +53,7 @@ fn create_group(state: &mut State, number: u32) {
     }
 }
 
-/// Everything online, as foresight says that it comes.
+/// Builds a cluster with every group online, by taking the final state of a plan.
 fn cluster() -> State {
     let mut state = joined(NODES);
     (0..GROUPS).for_each(|number| create_group(&mut state, number));
@@ -65,7 +67,7 @@ fn cluster() -> State {
     plan.state
 }
 
-/// Without the cluster's own groups.
+/// Counts the groups that the plan changes, excluding the core groups.
 fn changed_groups(plan: &DryRun) -> usize {
     plan.groups.iter().filter(|group| group.name.starts_with("group ")).count()
 }
@@ -81,7 +83,7 @@ fn median(mut run: impl FnMut()) -> Duration {
     times[RUNS / 2]
 }
 
-/// Of one change, on average.
+/// Returns the average time to apply one property change.
 fn command_time(state: &State) -> Duration {
     let mut state = state.clone();
     let run = || {
@@ -94,7 +96,7 @@ fn command_time(state: &State) -> Duration {
     median(run) / COMMANDS
 }
 
-/// As the service does it: on another thread, one plan after the other.
+/// Like `command_time`, while another thread runs `plan` in a loop, as the service would.
 fn command_time_while_planning(state: &State, plan: impl Fn() + Sync) -> Duration {
     let stop = AtomicBool::new(false);
     thread::scope(|scope| {

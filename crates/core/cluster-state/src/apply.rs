@@ -1,4 +1,5 @@
-//! Applying one entry: the frame that every handler works in.
+//! Applies one log entry: deduplicates it, runs its handler and reconciles the affected groups. [`Apply`] is the
+//! context that all handlers share.
 
 use crate::command::{Command, Entry, LogCommand};
 use crate::committed_batch::CommittedBatch;
@@ -13,37 +14,38 @@ use model::{
 };
 use std::collections::BTreeSet;
 
-/// One entry while it is being applied. Handlers check first and change afterwards: a refusal has changed nothing.
+/// Context for applying one entry. Handlers validate before they mutate, so a refusal changes nothing.
 pub struct Apply<'a> {
     pub state: &'a mut State,
-    /// Why a client asked for it, and who: every event of the entry carries it.
+    /// The reason and the requester of a client request, copied into every event that the entry records.
     pub(crate) reason: Option<Reason>,
     pub(crate) requester: Option<Requester>,
     pub(crate) request: Option<RequestId>,
     notifications: Vec<Notification>,
     touched: BTreeSet<ResourceId>,
-    /// Groups to be reconciled before the entry is done.
+    /// Groups to reconcile before the entry completes.
     pub(crate) dirty: BTreeSet<GroupId>,
-    /// What may have stood against queued moves has changed: they are tried again.
+    /// Set when something that may have blocked a queued move has changed, so that queued moves are retried.
     pub(crate) obstacles_changed: bool,
-    /// Nodes whose drain may be over.
+    /// Nodes whose drain may have finished.
     pub(crate) drains: BTreeSet<NodeId>,
-    /// Registry commands that were done together.
+    /// The registry batch that this entry committed.
     pub(crate) batch: Option<CommittedBatch>,
-    /// Resources that run with what was there before their properties were changed.
+    /// Resources that keep running with their old properties until they are restarted.
     pub(crate) to_restart: BTreeSet<ResourceId>,
-    /// How many events may still be recorded, and how many were not.
+    /// Number of events that may still be recorded, and number of events dropped over that limit.
     pub(crate) events_left: usize,
     pub(crate) events_dropped: usize,
 }
 
 impl State {
-    /// Applies the entry at `index` of the log. The only way in which a state changes.
+    /// Applies the log entry at `index`. This is the only way to change the state.
     pub fn apply(&mut self, index: u64, entry: &Entry) -> Outcome {
         debug_assert!(index > self.index, "entry {index} applied after {}", self.index);
         self.index = index;
         self.time = self.time.max(entry.time);
-        // A clock that was wrong is forgotten with the leader that had it. Programs of the first level keep the latest time forever.
+        // From level 2, wall time follows the current leader, so a wrong clock is corrected by the next one. At level 1
+        // it never goes back.
         let follows_leader = self.config.cluster.version >= Version::SECOND;
         self.wall = if follows_leader { entry.wall } else { self.wall.max(entry.wall) };
         self.runtime.local = LocalTime { wall: entry.wall, zone_offset_s: entry.zone_offset_s };
@@ -57,7 +59,7 @@ impl State {
         let reply = result.map(|result| result.map_err(|refusal| apply.state.with_suggestion(refusal, &entry.command)));
         apply.reconcile_dirty();
         apply.finish_deletions();
-        // A deleted group, or what it took, may be what another one waits for.
+        // Another group may have been waiting for a deleted group, or for the capacity that it used.
         apply.reconcile_dirty();
         let Apply { notifications, touched, batch, .. } = apply;
         if let (Some(request), Some(result)) = (entry.request, &reply) {
@@ -71,7 +73,7 @@ impl State {
 }
 
 impl State {
-    /// As this functional level keeps what is said: programs of the first one know words alone.
+    /// Converts a message to the form stored at the current functional level. Level 1 stores plain text only.
     pub(crate) fn stored_message(&self, message: Message) -> Message {
         if self.version() < Version::SECOND { message.to_plain_text() } else { message }
     }
@@ -96,7 +98,7 @@ impl<'a> Apply<'a> {
         }
     }
 
-    /// Everything is as it was in `state`, and nothing was handled yet.
+    /// Rolls back to `state` and discards everything that the entry has produced so far.
     pub(crate) fn roll_back(&mut self, state: State) {
         *self.state = state;
         self.notifications.clear();
@@ -135,8 +137,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Refuses ERROR_ACCESS_DENIED for a token that was revoked while its request was on the way (policies 20.5). Users of a node are left to its
-    /// service, which alone knows their groups.
+    /// Refuses with ERROR_ACCESS_DENIED if the token was revoked while its request was in flight (policies 20.5). Local
+    /// users are checked by their node's service, because only it knows their groups.
     fn check_token(&self) -> Result<(), Refused> {
         let requester = self.requester.as_ref().filter(|_| self.state.version() >= Version::THIRD);
         let account = requester.and_then(|requester| requester.account.parse::<Sid>().ok()?.account());
@@ -150,7 +152,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Refuses ERROR_REVISION_MISMATCH when something has happened since the plan was made.
+    /// Applies a planned command. Refuses with ERROR_REVISION_MISMATCH if an event was recorded since the plan was
+    /// made.
     fn apply_planned(&mut self, next_event: u64, command: &Command) -> Result<Reply, Refused> {
         if self.state.next_event != next_event {
             let refused = Refused::new(Win32Code::ERROR_REVISION_MISMATCH, message!(SomethingHappenedSince));
@@ -175,7 +178,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Leaves a cause: what happened, by which rule, and which candidates were refused and why.
+    /// Records an event: what happened, under which rule, and which nodes were rejected and why.
     pub(crate) fn record(
         &mut self,
         level: Level,
@@ -187,7 +190,7 @@ impl Apply<'_> {
         self.record_with_phases(level, subject, rule, text, refused, Vec::new());
     }
 
-    /// As [`Apply::record`], with the phases that led there.
+    /// Like [`Apply::record`], with the timings of the failover phases.
     pub(crate) fn record_with_phases(
         &mut self,
         level: Level,
@@ -219,7 +222,7 @@ impl Apply<'_> {
         self.notifications.push(notification);
     }
 
-    /// What the resource's node has to do may have changed.
+    /// Marks the resource so that its node's agent checks it for new work.
     pub(crate) fn touch(&mut self, resource: ResourceId) {
         self.touched.insert(resource);
     }

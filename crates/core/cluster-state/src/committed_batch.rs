@@ -1,20 +1,20 @@
-//! A batch of registry commands that was done, for programs that watch batches.
+//! A committed batch of registry commands, as reported to clients that watch for batches.
 
 pub use api::answer::BatchRecord;
 use model::fold::fold;
 use model::{Value, hive};
 
-/// What was done, in order. Conditions are left out.
+/// The changes of a batch, in order. Conditions are omitted.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct CommittedBatch {
     commands: Vec<(String, BatchChange)>,
 }
 
-/// What was done to a key.
+/// One change to a key.
 #[derive(Clone, PartialEq, Debug)]
 pub enum BatchChange {
     CreateKey,
-    /// With all below it; a key that was not there is told too.
+    /// Deletes the key and its subtree. Reported even if the key did not exist.
     DeleteKey,
     SetValue {
         name: String,
@@ -32,8 +32,8 @@ impl CommittedBatch {
         self.commands.push((key, change));
     }
 
-    /// What of it happened at a key and below it; empty when nothing did. Where a value follows whose key the records before
-    /// it do not name, one that names it is put in front.
+    /// Returns the changes at or below `root`, with paths relative to it; empty if there are none. A `CreateKey` record
+    /// is inserted before a value whose key the preceding records do not select.
     pub fn below(&self, root: &str) -> Vec<BatchRecord> {
         let mut records = Vec::new();
         let mut current = Some("");
@@ -44,7 +44,7 @@ impl CommittedBatch {
                     records.push(BatchRecord::CreateKey { path: path.into() });
                     current = Some(path);
                 }
-                // Of a key above the watched one too: with it went all that is watched.
+                // Deleting an ancestor counts too, because it deletes the whole watched subtree.
                 (BatchChange::DeleteKey, path) if path.is_some() || hive::below(root, key).is_some() => {
                     records.push(BatchRecord::DeleteKey { path: path.unwrap_or_default().into() });
                     current = None;

@@ -1,8 +1,8 @@
-//! Answered requests (policies 20): one that is asked again is answered again, and not done again.
+//! Request deduplication (policies 20): a retried request gets its cached reply and is not executed again.
 //!
-//! The newest keep their whole answers. From functional level 2 on, the requests of the last minutes keep in brief what became of
-//! them, in periods that are forgotten as a whole. That is longer than clients ask again by themselves; one that asks again later still says
-//! since when, and is refused.
+//! The newest requests keep their full replies. From functional level 2, the requests of the last few minutes also keep
+//! their result codes, in periods that expire as a whole. That outlasts the automatic retries of clients. A later retry
+//! carries its age and is refused.
 
 use crate::command::Entry;
 use crate::outcome::Reply;
@@ -10,34 +10,35 @@ use crate::state::{REPLIES_MAX, State};
 use imbl::{OrdMap, Vector};
 use model::{ClusterTime, Guid, Refused, RequestId, Version, Win32Code, message};
 
-/// Periods that are remembered, with the one that goes on.
+/// Number of retained periods, including the current one.
 const PERIODS_MAX: usize = 4;
-/// Three of them are seven times as long as a client asks again unless it is told otherwise (30 s).
+/// Length of a period. Three periods are seven times the default retry time of a client (30 s).
 const PERIOD_MS: u64 = 75_000;
 
-/// What became of the requests of the last minutes.
+/// Result codes of the requests of the last few minutes.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct RecentOutcomes {
-    /// Oldest first, none of them empty.
+    /// Retained periods, oldest first. None is empty.
     pub periods: Vector<Period>,
-    /// Of the requests that were answered before, some are forgotten.
+    /// Results of requests that completed before this time may have been dropped.
     pub forgotten_until: ClusterTime,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Period {
     pub since: ClusterTime,
-    /// By request id: 0 done, ERROR_IO_PENDING, ERROR_RESOURCE_PROPERTIES_STORED, else refused. Bytes, because this is most of what
-    /// the state of a busy cluster remembers.
+    /// Result code by request id: 0 (done), ERROR_IO_PENDING, ERROR_RESOURCE_PROPERTIES_STORED, or the code of a
+    /// refusal. Ids are stored as bytes to save space, because this map dominates the state of a busy cluster.
     pub outcomes: OrdMap<Guid, Win32Code>,
 }
 
-/// How many requests are remembered.
+/// Size limits of the deduplication cache.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DedupLimits {
-    /// With their whole answers.
+    /// Maximum number of requests that keep their full reply.
     pub full_replies: usize,
-    /// In one period: one that is full ends early, so that a flood of requests does not fill the memory.
+    /// Maximum number of results in one period. A full period ends early, so that a flood of requests cannot exhaust
+    /// memory.
     pub outcomes_per_period: usize,
 }
 
@@ -48,13 +49,15 @@ impl Default for DedupLimits {
 }
 
 impl State {
-    /// For a simulator whose runs are short. No part of an image: to be said again to every state that comes from one.
+    /// Overrides the limits, for the short runs of the simulator. They are not part of a snapshot: set them again after
+    /// each restore.
     #[doc(hidden)]
     pub fn set_dedup_limits(&mut self, limits: DedupLimits) {
         self.dedup_limits = limits;
     }
 
-    /// The answer to a request that was answered before, or was asked too long ago to know.
+    /// Returns the cached reply for a duplicate request, a refusal for a retry that is too old to look up, or `None`
+    /// for a new request.
     pub(crate) fn cached_reply(&self, entry: &Entry) -> Option<Result<Reply, Refused>> {
         let request = entry.request?;
         if let Some(reply) = self.replies.get(&request) {
@@ -90,7 +93,7 @@ impl State {
         let (now, capacity) = (self.time, self.dedup_limits.outcomes_per_period);
         let recent = &mut self.recent_outcomes;
         if recent.periods.is_empty() && !self.reply_order.is_empty() {
-            // Until now the cluster ran at a level that forgot them earlier.
+            // The cluster has just left level 1, which did not record result codes.
             recent.forgotten_until = now;
         }
         let is_open = |period: &Period| now.since_ms(period.since) < PERIOD_MS && period.outcomes.len() < capacity;

@@ -1,4 +1,4 @@
-//! From a command to what carries it out: `admin` what there is, `runtime` what runs.
+//! Routes each command to its handler: `admin` for the configuration, `runtime` for what runs.
 
 use crate::apply::Apply;
 use crate::command::{GroupCommand, MemberCommand, NodeCommand, ResourceCommand};

@@ -1,5 +1,5 @@
-//! Numbers that look like chance and are the same on every node: FNV-1a over the facts that they follow from, then the finishing steps of
-//! splitmix64, because FNV alone leaves the order of small numbers visible.
+//! A deterministic hash for pseudo-random choices that must be equal on every node: FNV-1a followed by the splitmix64
+//! finalizer, because FNV alone preserves too much of the order of small inputs.
 
 #[derive(Clone, Copy)]
 pub(crate) struct StableHash(u64);
@@ -13,7 +13,7 @@ impl StableHash {
         StableHash(bytes.iter().fold(self.0, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)))
     }
 
-    /// Without the finishing steps.
+    /// Returns the raw FNV-1a hash, without the finalizer.
     pub fn raw(self) -> u64 {
         self.0
     }

@@ -1,5 +1,5 @@
-//! Which changes of the configuration were made, by whom and why, and what was there before: so that each can be looked up and taken back
-//! (policies 29). From functional level 2 on.
+//! The history of configuration changes: who made each one, why, and the previous values, so that it can be inspected
+//! and undone (policies 29). Requires functional level 2.
 
 use crate::apply::Apply;
 use crate::command::Command;
@@ -11,22 +11,22 @@ use imbl::Vector;
 use model::{GroupId, Hive, Refused, ResourceId, Version};
 use std::sync::Arc;
 
-/// Changes that are kept, unless they are large.
+/// Maximum number of retained changes.
 pub const CHANGES_MAX: usize = 1_000;
-/// Bytes that all of them take together: the earliest are forgotten first.
+/// Maximum total size of the retained changes. The oldest are dropped first.
 const HISTORY_BYTES_MAX: usize = 16 << 20;
-/// Bytes of one change; a larger one is kept without its values.
+/// Maximum size of one change. A larger one is stored without its values.
 const CHANGE_BYTES_MAX: usize = 4 << 20;
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct History {
-    /// Oldest first, without gaps.
+    /// Retained changes, oldest first, without gaps.
     changes: Vector<Arc<Change>>,
     bytes: usize,
 }
 
 impl History {
-    /// As an image has them.
+    /// Restores the history from the changes in a snapshot.
     pub fn new(changes: Vector<Arc<Change>>) -> History {
         let bytes = changes.iter().map(|change| change.size()).sum();
         History { changes, bytes }
@@ -36,7 +36,7 @@ impl History {
         &self.changes
     }
 
-    /// The number of the latest change; 0 when there was none.
+    /// Returns the number of the latest change; 0 if there is none.
     pub fn latest(&self) -> u64 {
         self.changes.last().map_or(0, |change| change.number)
     }
@@ -62,7 +62,7 @@ impl State {
 }
 
 impl Apply<'_> {
-    /// Does what a client asks for, and keeps what that changed of the configuration.
+    /// Executes a client command and records its configuration changes in the history.
     pub(crate) fn apply_with_history(&mut self, command: &Command) -> Result<Reply, Refused> {
         if self.state.version() < Version::SECOND || !command.is_configuration() {
             return self.apply_client_command(command);
@@ -99,7 +99,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// As it will be when these groups, which are only waiting for their resources to stop, are deleted.
+    /// Returns the hive as it will be once these groups, which only wait for their resources to stop, are deleted.
     fn hive_without(&self, groups: &[GroupId]) -> Hive {
         let mut later = self.clone();
         let mut apply = Apply::new(&mut later);
@@ -107,7 +107,7 @@ impl State {
         later.hive
     }
 
-    /// The group that a resource is in.
+    /// Returns the name of a changed resource's group; empty for other objects and for deleted resources.
     fn group_of(&self, object: &ChangedObject) -> String {
         let PathKind::Object { class: keys::RESOURCES, key } = keys::classify_path(&object.path) else {
             return String::new();

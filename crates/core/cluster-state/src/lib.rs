@@ -1,18 +1,20 @@
-//! The replicated state machine of the cluster: every decision is taken in [`State::apply`], the same on every node.
+//! The replicated state machine of the cluster. Every decision is made in [`State::apply`], with the same result on
+//! every node.
 //!
-//! Three parts: the hive is the configuration; `config` holds typed objects derived from it in the same `apply` and never
-//! edited apart from it; `runtime` holds the facts of now (owners, epochs, states, timers).
+//! The state has three parts. The hive is the configuration. `config` holds typed objects that are derived from the
+//! hive in the same `apply` and never edited directly. `runtime` holds the current owners, epochs, states and timers.
 //!
-//! Never here: I/O, clocks, randomness, iteration in hash order. Time comes with the entry.
+//! Out of scope: I/O, clocks, randomness and iteration in hash order. Each log entry carries its own time.
 //!
-//! Every change of configuration is written to the hive first, through a draft (`admin::draft`); whole states come and go as
-//! a [`StateImage`].
+//! Every configuration change is first written to the hive through a draft (`admin::draft`). Snapshots are exported and
+//! imported as a [`StateImage`].
 //!
-//! Start reading at [`command`] (what can be asked), [`outcome`] (what apply gives back), then [`apply`]: one command is
-//! handled by `admin` (requests that change configuration) or `runtime` (requests and reports that change what runs), and then
-//! `runtime::reconcile` takes each touched group one step nearer to what is wanted of it.
+//! Start reading at [`command`] (the input), [`outcome`] (the output), then [`apply`]. A command is handled by `admin`
+//! (requests that change the configuration) or by `runtime` (requests and reports that change what runs). Then
+//! `runtime::reconcile` drives each affected group towards its desired state.
 //!
-//! What looks at a state and decides nothing: [`foresight`] (what would happen if), [`runtime::explain`] (why something is as it is).
+//! Read-only modules that make no decisions: [`view`] (queries), [`plan`] (dry runs) and [`runtime::explain`]
+//! (explanations).
 
 pub mod apply;
 pub mod command;

@@ -1,5 +1,7 @@
-//! The command that a refusal tells to try next, in the words of the `quorate` program: a test there parses every one that
-//! stands in the policy cases.
+//! Builds the `quorate` command that a refusal suggests as the next step. A test in the `quorate` crate parses every
+//! suggestion that occurs in the policy cases.
+//!
+//! Suggestions are cached with the reply and so are replicated: changing one needs a new functional level.
 
 use crate::command::{
     AffinityCommand, ClusterCommand, Command, FaultDomainCommand, GroupCommand, GroupSetCommand, LogCommand,
@@ -9,10 +11,10 @@ use crate::state::State;
 use api::keys::Object;
 use model::{Refused, ResourceId, ResourceState, Version, shell_word};
 
-/// A longer path is not repeated.
+/// Longest registry path that is quoted in a suggestion.
 const PATH_BYTES_MAX: usize = 200;
 
-/// `quorate group show 'Web Server'`.
+/// Formats a command such as `quorate group show 'Web Server'`.
 pub(crate) fn group_command(verb: &str, name: &str) -> String {
     format!("quorate group {verb} {}", shell_word(name))
 }
@@ -50,7 +52,7 @@ pub(crate) fn interface_command(verb: &str, name: &str) -> String {
 }
 
 impl State {
-    /// The object is in the configuration.
+    /// Formats a command for an object, which must exist in the configuration.
     pub(crate) fn object_command(&self, verb: &str, object: &Object) -> String {
         match object {
             Object::Cluster => format!("quorate cluster {verb}"),
@@ -66,27 +68,27 @@ impl State {
         }
     }
 
-    /// How a resource gets offline that has to be.
+    /// Suggests the command that gets a resource offline.
     pub(crate) fn suggest_offline(&self, id: ResourceId) -> String {
         let config = self.config.resource(id);
         let state = self.runtime.resources.get(&id).map_or(ResourceState::Offline, |resource| resource.state);
         match state {
-            // Programs of the first level always keep this one with the answer.
+            // Level 1 releases always store this suggestion with the reply.
             _ if self.version() < Version::SECOND => resource_command("offline", &config.name),
-            // It is on its way.
+            // The resource is already stopping.
             ResourceState::OfflinePending => resource_command("show", &config.name),
-            // A request about the group forgets what failed in it.
+            // Taking the group offline clears the failures in it.
             ResourceState::Failed => group_command("offline", &self.config.group(config.group).name),
             _ => resource_command("offline", &config.name),
         }
     }
 
-    /// The list in which the properties of an object stand with their values.
+    /// Suggests the command that lists an object's properties and their values.
     pub(crate) fn suggest_properties(&self, object: &Object, scope: PropertyScope) -> String {
         format!("{}{}", self.object_command("properties", object), private_flag(scope))
     }
 
-    /// A refusal that has nothing better to say points at what the command was about.
+    /// Adds a default suggestion, which shows the command's target, to a refusal that has none.
     pub(crate) fn with_suggestion(&self, refusal: Refused, command: &LogCommand) -> Refused {
         if !refusal.next.is_empty() {
             return refusal;
@@ -141,7 +143,7 @@ impl State {
         }
     }
 
-    /// The nearest key that is there.
+    /// Suggests listing the nearest existing ancestor of the key.
     fn suggest_db_list(&self, path: &str) -> String {
         let mut path = path;
         while path.len() > PATH_BYTES_MAX || self.hive.key(path).is_none() {
@@ -154,7 +156,7 @@ impl State {
     }
 }
 
-/// What shows the target of a command: its name, the verb, and whether it is about private properties.
+/// The parts of a command that shows a request's target: its name, the verb and the property scope.
 type ShowTarget<'a> = Option<(&'a str, &'static str, PropertyScope)>;
 
 fn show_command(view: ShowTarget<'_>, command: fn(&str, &str) -> String, fallback: &str) -> String {

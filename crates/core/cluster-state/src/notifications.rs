@@ -1,4 +1,4 @@
-//! Telling others: notifications with the V2 flags of WSFC, and the subject of an event.
+//! Builds change notifications with WSFC's V2 filter flags, and the subjects and object names used in events.
 
 use crate::apply::Apply;
 use crate::outcome::{Level, Notification, Subject};
@@ -47,7 +47,7 @@ pub(crate) mod group_set_flag {
     pub(crate) const DEPENDENTS: u64 = 0x80;
 }
 
-/// Flags of UPGRADE notifications: the three rounds of a raise of the functional level.
+/// Flags of UPGRADE notifications: the three phases of raising the functional level.
 pub(crate) mod upgrade_flag {
     pub(crate) const NODE_PREPARE: u64 = 0x1;
     pub(crate) const NODE_COMMIT: u64 = 0x2;
@@ -95,7 +95,7 @@ pub(crate) mod network_flag {
     pub(crate) const STATE: u64 = 0x8;
 }
 
-/// Flags of NETWORK_INTERFACE notifications: those of networks.
+/// Flags of NETWORK_INTERFACE notifications, which equal those of networks.
 pub(crate) use network_flag as interface_flag;
 
 /// Flags of SHARED_VOLUME notifications.
@@ -123,20 +123,20 @@ pub(crate) mod registry_flag {
     pub(crate) const VALUE: u64 = 0x8;
 }
 
-/// A DWORD as it stands in a notification's buffer.
+/// Encodes a DWORD for a notification buffer.
 pub(crate) fn dword_buffer(number: u32) -> Vec<u8> {
     number.to_le_bytes().to_vec()
 }
 
-/// A string in UTF-16 with its NUL.
+/// Encodes a string as NUL-terminated UTF-16.
 pub(crate) fn text_buffer(text: &str) -> Vec<u8> {
-    // Of text in ASCII, as ids are, this is the exact length.
+    // The capacity is exact for ASCII text, such as ids.
     let mut buffer = Vec::with_capacity(2 * (text.len() + 1));
     text.encode_utf16().chain([0]).for_each(|unit| buffer.extend_from_slice(&unit.to_le_bytes()));
     buffer
 }
 
-/// A MULTI_SZ of ids.
+/// Encodes a list of ids as a MULTI_SZ.
 pub(crate) fn list_buffer<T: ToString>(items: impl IntoIterator<Item = T>) -> Vec<u8> {
     let mut buffer: Vec<u8> = items.into_iter().flat_map(|item| text_buffer(&item.to_string())).collect();
     buffer.extend([0, 0]);
@@ -144,7 +144,8 @@ pub(crate) fn list_buffer<T: ToString>(items: impl IntoIterator<Item = T>) -> Ve
 }
 
 impl Apply<'_> {
-    /// About the cluster, or something new in it; `object_id`, `parent_id` and `name` as the flag asks for.
+    /// Emits a notification about the cluster or a new object in it. The flag determines the meaning of `object_id`,
+    /// `parent_id` and `name`.
     pub(crate) fn announce_cluster(
         &mut self,
         flag: u64,
@@ -164,13 +165,13 @@ impl Apply<'_> {
         });
     }
 
-    /// About a group that is in the configuration; the parent is its owner.
+    /// Emits a notification about an existing group. The parent is its owner.
     pub(crate) fn announce_group(&mut self, id: GroupId, flag: u64, buffer: Vec<u8>) {
         let (owner, name) = (self.state.owner_text(id), self.state.config.group(id).name.clone());
         self.announce_object(object_type::GROUP, id, owner, name, flag, buffer);
     }
 
-    /// About a resource that is in the configuration; the parent is its group.
+    /// Emits a notification about an existing resource. The parent is its group.
     pub(crate) fn announce_resource(&mut self, id: ResourceId, flag: u64, buffer: Vec<u8>) {
         let resource = self.state.config.resource(id);
         let notification = Notification {
@@ -185,7 +186,7 @@ impl Apply<'_> {
         self.notify(notification);
     }
 
-    /// About a resource type; only its name is told.
+    /// Emits a notification about a resource type, which is identified by name only.
     pub(crate) fn announce_type(&mut self, name: &str, flag: u64, buffer: Vec<u8>) {
         self.notify(Notification {
             object_type: object_type::RESOURCE_TYPE,
@@ -198,26 +199,26 @@ impl Apply<'_> {
         });
     }
 
-    /// About a node that is in the configuration.
+    /// Emits a notification about an existing node.
     pub(crate) fn announce_node(&mut self, id: NodeId, flag: u64, buffer: Vec<u8>) {
         let name = self.state.config.node(id).name.clone();
         self.announce_object(object_type::NODE, id, String::new(), name, flag, buffer);
     }
 
-    /// About a network that is in the configuration.
+    /// Emits a notification about an existing network.
     pub(crate) fn announce_network(&mut self, id: NetworkId, flag: u64, buffer: Vec<u8>) {
         let name = self.state.config.networks[&id].name.clone();
         self.announce_object(object_type::NETWORK, id, String::new(), name, flag, buffer);
     }
 
-    /// About a network interface that is in the configuration; the parent is its node.
+    /// Emits a notification about an existing network interface. The parent is its node.
     pub(crate) fn announce_interface(&mut self, id: NetInterfaceId, flag: u64, buffer: Vec<u8>) {
         let interface = &self.state.config.interfaces[&id];
         let (node, name) = (interface.node.to_string(), interface.name.clone());
         self.announce_object(object_type::NETWORK_INTERFACE, id, node, name, flag, buffer);
     }
 
-    /// About an object that has no type.
+    /// Emits a notification about an object that has no resource type name.
     pub(crate) fn announce_object(
         &mut self,
         object_type: u32,
@@ -231,13 +232,13 @@ impl Apply<'_> {
         self.notify(Notification { object_type, flag, object_id, parent_id, name, type_name, buffer });
     }
 
-    /// A fact of the configuration: `what` is said of the object, without its name at the start.
+    /// Records an event for a configuration change. `what` is the predicate; the object's name is prepended.
     pub(crate) fn record_change(&mut self, object: &Object, rule: &str, what: Message) {
         let text = message!(AboutObject { object: self.state.named(object), what });
         self.record(Level::Information, self.state.subject(object), rule, text, Vec::new());
     }
 
-    /// A rename, under the name by which its readers know the object.
+    /// Records a rename event. Its text uses the old name, which readers already know.
     pub(crate) fn record_rename(&mut self, object: &Object, old: &str) {
         let subject = self.state.subject(object);
         let before = NamedObject { name: old.into(), ..self.state.named(object) };
@@ -245,7 +246,7 @@ impl Apply<'_> {
         self.record(Level::Information, subject, "", text, Vec::new());
     }
 
-    /// About a key, by its path, or one of its values.
+    /// Emits a notification about the registry key at `path`, or about one of its values.
     pub(crate) fn announce_registry(&mut self, flag: u64, path: String, value_name: String) {
         self.notify(Notification {
             object_type: object_type::REGISTRY,
@@ -260,12 +261,12 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// The id of a group's owner as notifications write it; empty while the group has no runtime.
+    /// Returns the id of a group's owner as formatted in notifications; empty if the group has no runtime state.
     pub(crate) fn owner_text(&self, group: GroupId) -> String {
         self.runtime.groups.get(&group).map(|group| group.owner.to_string()).unwrap_or_default()
     }
 
-    /// An object as sentences have it.
+    /// Returns the kind, id and name of an object, for use in messages.
     pub(crate) fn named(&self, object: &Object) -> NamedObject {
         let id = match object {
             Object::Cluster | Object::ResourceType(_) | Object::AffinityRule(_) => ObjectId::Name,
@@ -280,7 +281,7 @@ impl State {
         NamedObject { kind: object.kind(), id, name: self.name_of(object) }
     }
 
-    /// What an event is about.
+    /// Returns the event subject for an object.
     pub(crate) fn subject(&self, object: &Object) -> Subject {
         let id = match object {
             Object::Cluster => self.config.cluster.instance.to_string(),
@@ -289,7 +290,7 @@ impl State {
         Subject { kind: object.kind(), id, name: self.name_of(object) }
     }
 
-    /// Its id when it is gone from the configuration.
+    /// Returns the object's name, or its id if it has been deleted.
     fn name_of(&self, object: &Object) -> String {
         let config = &self.config;
         let name = match object {

@@ -1,4 +1,4 @@
-//! What `apply` gives back: the reply to the caller, and what others need to hear.
+//! The output of `apply`: the reply to the caller, notifications, events, and the work for each node.
 
 use crate::committed_batch::CommittedBatch;
 use crate::runtime::Phase;
@@ -8,35 +8,35 @@ use model::{Attempt, Epoch, GroupId, Message, NodeId, Reason, Refusal, Requester
 /// The result of applying one entry.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Outcome {
-    /// `None` for entries without a request (reports, ticks).
+    /// The reply; `None` for entries without a request (reports and ticks).
     pub reply: Option<Result<Reply, Refusal>>,
     pub notifications: Vec<Notification>,
-    /// The batch of registry commands that was done.
+    /// The registry batch that the entry committed.
     pub batch: Option<CommittedBatch>,
-    /// Resources whose [`Assignment`] may have changed; each node's agent looks at its own.
+    /// Resources whose [`Assignment`] may have changed. Each node's agent checks its own.
     pub touched: Vec<ResourceId>,
 }
 
-/// A fact of the cluster's history: what happened, by which rule, to what, and why not otherwise. Kept in the state (the
-/// newest [`EVENTS_MAX`]), so every node tells the same story.
+/// An entry of the cluster's event log: what happened to which object, under which rule, and which alternatives were
+/// rejected. The newest [`EVENTS_MAX`] are part of the state, so all nodes report the same events.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Event {
-    /// From 1, without gaps.
+    /// Sequence number, from 1 and without gaps.
     pub sequence: u64,
     pub wall: WallTime,
     pub level: Level,
     pub subject: Subject,
-    /// The rule that decided, such as `policies 9.3`; empty for plain facts.
+    /// The rule behind the decision, such as `policies 9.3`; empty if the event is not a decision.
     pub rule: String,
-    /// One sentence in the user's words.
+    /// One sentence for the user.
     pub text: Message,
-    /// Candidates that were not taken, each with its reason.
+    /// Rejected candidate nodes, each with the reason.
     pub refused: Vec<(NodeId, Message)>,
-    /// How a group came to be online, in milliseconds after the first phase; empty in other events.
+    /// For a group that came online, the failover phases in milliseconds after the first one. Empty in other events.
     pub phases: Vec<(Phase, u32)>,
-    /// Why the request was made that led to it at once, in the requester's words.
+    /// The reason given with the request that directly caused the event.
     pub reason: Option<Reason>,
-    /// Who made that request.
+    /// The sender of that request.
     pub requester: Option<Requester>,
 }
 
@@ -52,36 +52,36 @@ pub enum Level {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Subject {
     pub kind: ObjectKind,
-    /// GUID, node number, or the name where the kind has no id.
+    /// A GUID, a node number, or the name for kinds that have no id.
     pub id: String,
     pub name: String,
 }
 
-/// What the state wants of a node for one resource that may be running there.
+/// What a node must do with one resource that may be running on it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Assignment {
     pub resource: ResourceId,
     pub group: GroupId,
-    /// Under which the attempt was started: another group's, if the resource has changed its group since.
+    /// The epoch under which the attempt was started. It is another group's if the resource has changed groups since.
     pub epoch: Epoch,
-    /// The present one of the group.
+    /// The group's current epoch.
     pub group_epoch: Epoch,
     pub attempt: Attempt,
     pub demand: Demand,
-    /// An unhealthy attempt is kept.
+    /// In maintenance mode, an unhealthy attempt keeps running.
     pub in_maintenance: bool,
-    /// Something of it may run when its resource host and all its processes have ended.
+    /// The resource may leave something running after its resource host and all of the host's processes have exited.
     pub starts_elsewhere: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Demand {
-    /// Start this attempt if it was never started, and keep it.
+    /// Start this attempt if it was never started, and keep it running.
     Run,
-    /// Leave it as it is, and do not start it any more.
+    /// Leave the attempt as it is, but do not start it.
     Wait,
-    /// Stop it in order.
+    /// Stop the attempt gracefully.
     Stop,
-    /// End it at once.
+    /// Kill the attempt immediately.
     Terminate,
 }

@@ -1,8 +1,8 @@
 //! The whole state as plain data, for snapshots.
 //!
-//! Making an image costs nothing and shares everything with the state, so that it can be written out while the state goes
-//! on. Typed objects and indexes are not in it: they are derived again from what is. An image may come from a damaged
-//! disk or a foreign program: [`State::from_image`] checks it and never panics.
+//! An image shares its memory with the state, so it is free to create and can be written out while the state keeps
+//! changing. Typed objects and indexes are derived again on load. An image may come from a damaged disk or another
+//! program, so [`State::from_image`] validates it and never panics.
 
 use crate::config::{Config, Corruption};
 use crate::dedup::{DedupLimits, RecentOutcomes};
@@ -20,20 +20,20 @@ use std::sync::Arc;
 pub struct StateImage {
     pub time: ClusterTime,
     pub wall: WallTime,
-    /// Index of the latest entry in it.
+    /// Index of the last applied entry.
     pub index: u64,
     pub hive: Hive,
-    /// Of this the objects and the lease lengths count; its indexes are derived again.
+    /// Runtime state. Its indexes are ignored and rebuilt on load.
     pub runtime: Runtime,
-    /// Oldest first, without gaps.
+    /// Retained events, oldest first, without gaps.
     pub events: Vector<Event>,
     pub next_event: u64,
-    /// Of the configuration, oldest first, without gaps. Empty at functional level 1.
+    /// Configuration history, oldest first, without gaps. Empty at functional level 1.
     pub changes: Vector<Arc<Change>>,
     pub replies: OrdMap<RequestId, Result<Reply, Refused>>,
-    /// The requests answered, oldest first.
+    /// Ids of the requests with a cached reply, oldest first.
     pub reply_order: Vector<RequestId>,
-    /// Empty at functional level 1.
+    /// Result codes of recent requests. Empty at functional level 1.
     pub recent_outcomes: RecentOutcomes,
 }
 
@@ -54,7 +54,7 @@ impl State {
         }
     }
 
-    /// Refuses an image whose parts do not belong together, in words.
+    /// Restores a state from an image. Returns a description of the damage if the image is inconsistent.
     pub fn from_image(image: StateImage) -> Result<State, Corruption> {
         let config = Config::derive_all(&image.hive)?;
         check_runtime(&config, &image.runtime)?;
@@ -83,7 +83,7 @@ impl State {
     }
 }
 
-/// Every object has its runtime part and none is left over; owners are nodes.
+/// Checks that configured objects and runtime objects match one to one, and that every owner is a node.
 fn check_runtime(config: &Config, runtime: &Runtime) -> Result<(), Corruption> {
     let same = config.nodes.keys().eq(runtime.nodes.keys())
         && config.groups.keys().eq(runtime.groups.keys())
@@ -92,8 +92,8 @@ fn check_runtime(config: &Config, runtime: &Runtime) -> Result<(), Corruption> {
     if !same {
         return Err(Corruption("The objects of the hive and those of the runtime are not the same".into()));
     }
-    // The target of a move may be gone: it may have been evicted while the group was being taken offline, and is looked at
-    // again before the group goes there.
+    // Move targets are not checked. A target may have been evicted while the group was going offline, and is validated
+    // again before the owner changes.
     match runtime.groups.iter().find(|(_, group)| !config.nodes.contains_key(&group.owner)) {
         None => Ok(()),
         Some((id, _)) => Err(Corruption(format!("The owner of {id:?} is not a node of the cluster"))),

@@ -1,4 +1,4 @@
-//! The whole replicated state. A clone costs nothing (structural sharing), which makes snapshots and hypothetical plans free.
+//! The whole replicated state. Structural sharing makes a clone nearly free, which snapshots and dry runs rely on.
 
 use crate::config::Config;
 use crate::dedup::{DedupLimits, RecentOutcomes};
@@ -10,40 +10,40 @@ use imbl::{OrdMap, Vector};
 use model::hive::Hive;
 use model::{ClusterTime, Refused, RequestId, WallTime};
 
-/// Requests whose whole answers are remembered, unless a simulator keeps fewer.
+/// Number of requests whose full replies are cached. The simulator may use fewer.
 pub const REPLIES_MAX: usize = 4_096;
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct State {
-    /// The configuration: everything an administrator set.
+    /// The configuration: everything that an administrator has set.
     pub(crate) hive: Hive,
     /// Typed objects derived from the hive; rebuilt from it when a snapshot is loaded.
     pub(crate) config: Config,
-    /// The facts of now.
+    /// Current owners, epochs, states and timers.
     pub(crate) runtime: Runtime,
-    /// The nodes as placement asks for them. Derived.
+    /// Node summaries for placement. Derived.
     pub(crate) roster: Roster,
-    /// Time of the latest entry applied; never goes back.
+    /// Time of the last applied entry. Never goes back.
     pub(crate) time: ClusterTime,
     pub(crate) wall: WallTime,
-    /// Index of the latest entry applied.
+    /// Index of the last applied entry.
     pub(crate) index: u64,
     /// The newest events, oldest first.
     pub(crate) events: Vector<Event>,
     pub(crate) next_event: u64,
-    /// The latest changes of the configuration. Empty at functional level 1.
+    /// The latest configuration changes. Empty at functional level 1.
     pub(crate) history: History,
-    /// Answered requests, and their order for forgetting.
+    /// Cached replies by request id, and the order in which they are evicted.
     pub(crate) replies: OrdMap<RequestId, Result<Reply, Refused>>,
     pub(crate) reply_order: Vector<RequestId>,
-    /// The same in brief, and of those before them.
+    /// Result codes of the same requests and of somewhat older ones.
     pub(crate) recent_outcomes: RecentOutcomes,
     pub(crate) dedup_limits: DedupLimits,
     pub(crate) injected_faults: InjectedFaults,
 }
 
 impl State {
-    /// Before the first entry: no cluster yet. `Form` makes one of it.
+    /// Returns the state before the first entry. `Form` turns it into a cluster.
     pub fn empty() -> State {
         let hive = Hive::new(WallTime::default());
         let config = Config::derive_all(&hive).unwrap_or_else(|damage| panic!("an empty hive is damaged: {damage}"));

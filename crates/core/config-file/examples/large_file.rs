@@ -1,5 +1,5 @@
-//! How long a file of 500 groups takes until the cluster has it, and how long it takes to see that nothing is left to do. Without the way to the
-//! cluster and its disks.
+//! Measures how long it takes to apply a file of 500 groups, and to find that applying it again changes nothing.
+//! Excludes network and disk time.
 //!
 //!     cargo run --release -p config-file --example large_file
 

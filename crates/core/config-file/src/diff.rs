@@ -1,4 +1,5 @@
-//! Changes in the words of a file: what became of which object.
+//! Compares configurations and describes the changes in the terms of the file format, for `quorate diff`, `apply` and
+//! `history`.
 
 use crate::properties::{ExpectedType, PropertySchema, ResolvedProperty, is_secret};
 use crate::relations;
@@ -15,10 +16,10 @@ use model::{Hive, Value, property};
 use serde_json::Value as Json;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Characters of a value that people are shown.
+/// Maximum number of characters of a value to display.
 const DISPLAY_CHARS_MAX: usize = 200;
 
-/// Values that follow from others, or that only programs ask for.
+/// Values that are omitted from diffs, because they are derived from others or only used by programs.
 pub(crate) const DERIVED_VALUES: &[(&str, &str)] = &[
     ("", keys::WITNESS_PLACES),
     ("", keys::WITNESS_LATENCY),
@@ -28,35 +29,36 @@ pub(crate) const DERIVED_VALUES: &[(&str, &str)] = &[
     (keys::GROUPS, "CCFEpochHigh"),
 ];
 
-/// An object that is changed, made or deleted.
+/// Description of an object that was changed, created or deleted.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ObjectDiff {
-    /// As `group`.
+    /// Kind of object, such as `group`.
     pub kind: &'static str,
     pub name: String,
-    /// Name of a resource's group, where that is known.
+    /// Name of a resource's group, if it is known.
     pub group: String,
     pub fate: Fate,
-    /// Of an object that is deleted none.
+    /// The changed values; empty for a deleted object.
     pub values: Vec<ValueDiff>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct ValueDiff {
     pub name: String,
-    /// `None`: there was nothing.
+    /// The previous value, or `None` if there was none.
     pub before: Option<DisplayedValue>,
     pub after: Option<DisplayedValue>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct DisplayedValue {
-    /// In one line, cut where it is long.
+    /// The value on one line, truncated if it is long.
     pub text: String,
     pub json: Json,
 }
 
-/// In what the configuration of two versions of the database differs, resources with their groups.
+/// Returns the objects whose configuration differs between two versions of the database, with the group filled in for
+/// resources.
 pub fn difference(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
     let mut objects = changed_objects(before, after);
     let groups = [after, before].map(|hive| (hive, groups_of_resources(hive)));
@@ -73,7 +75,7 @@ fn group_name(hive: &Hive, group_of: &BTreeMap<String, String>, resource: &str) 
     Some(name_of(keys::GROUPS, group))
 }
 
-/// Knows what the objects that changes are about are called.
+/// Converts recorded changes into descriptions that use names instead of ids.
 pub struct DiffFormatter<'a> {
     hive: &'a Hive,
     names: NameIndex,
@@ -84,7 +86,7 @@ impl<'a> DiffFormatter<'a> {
         DiffFormatter { hive, names: NameIndex::of(hive) }
     }
 
-    /// Objects that are no longer there, or not yet.
+    /// Adds the names of changed objects that are not in the hive, because they were deleted or are yet to be created.
     pub fn add_names(&mut self, objects: &[ChangedObject]) {
         for object in objects {
             let (class, key) = class_and_key(&object.path);
@@ -94,7 +96,7 @@ impl<'a> DiffFormatter<'a> {
         }
     }
 
-    /// What the object with this id is called; any other text itself.
+    /// Returns the name of the object with this id, or the argument itself if there is none.
     pub fn name<'t>(&'t self, name_or_id: &'t str) -> &'t str {
         let names = keys::CLASSES.iter().map(|class| self.names.name(class, name_or_id));
         names.into_iter().find(|name| *name != name_or_id).unwrap_or(name_or_id)
@@ -112,12 +114,12 @@ impl<'a> DiffFormatter<'a> {
             let (name, group) = (object.name.clone(), object.group.clone());
             (object, ObjectDiff { kind: kind_of(class).name(), name, group, fate: object.fate, values })
         });
-        // Where only values were changed of which nothing is said, nothing is said.
+        // Omit an object if all of its changed values are hidden.
         let is_visible = |(object, diff): &(&ChangedObject, ObjectDiff)| {
             diff.fate != Fate::Changed || !diff.values.is_empty() || object.values.is_empty()
         };
         let mut diff: Vec<(&ChangedObject, ObjectDiff)> = diff.filter(is_visible).collect();
-        // Ids are random, and mean nothing to a reader.
+        // Sort by name, because ids are random and mean nothing to the reader.
         diff.sort_by_cached_key(|(object, diff)| {
             let class = class_and_key(&object.path).0;
             (keys::CLASSES.iter().position(|schema| *schema == class), fold(&diff.group), fold(&diff.name))
@@ -140,7 +142,7 @@ impl<'a> DiffFormatter<'a> {
         let relation = relations::of_class(class).find(|relation| is_common && relation.value == name);
         let (field_name, before, after) = match relation {
             Some(relation) if class == keys::GROUPS && name == keys::CONTAINS => {
-                // Resources that are made or deleted say for themselves where.
+                // Created and deleted resources are listed separately, with their group.
                 let others = |value: &Option<Value>| match value {
                     Some(Value::MultiSz(ids)) => {
                         ids.iter().filter(|id| !created_or_deleted.contains(id.as_str())).cloned().collect()
@@ -199,7 +201,7 @@ impl<'a> DiffFormatter<'a> {
     }
 }
 
-/// Whether it makes no difference if a property has this value or none.
+/// Returns whether `value` is equivalent to leaving the property unset.
 pub(crate) fn is_default(hive: &Hive, object: &ChangedObject, changed: &ChangedValue, value: &Value) -> bool {
     let (class, type_name) = (class_and_key(&object.path).0, type_of(hive, object));
     let schema = PropertySchema::of_object(hive, class, &type_name);
@@ -217,7 +219,7 @@ fn resolve_property(schema: PropertySchema<'_>, class: &str, value: &ChangedValu
     }
 }
 
-/// The type of a resource; empty for others.
+/// Returns a resource's type name, or an empty string for other objects.
 fn type_of(hive: &Hive, object: &ChangedObject) -> String {
     if class_and_key(&object.path).0 != keys::RESOURCES {
         return String::new();

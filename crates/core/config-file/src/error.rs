@@ -1,19 +1,19 @@
-//! What is wrong with a file, and where.
+//! Errors in a configuration file, with their positions.
 
 use std::fmt;
 
-/// In a file, counted from 1.
+/// A position in a file. Lines and columns start at 1.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Position {
     pub line: usize,
     pub column: usize,
 }
 
-/// Why a file cannot be applied.
+/// Error that prevents a file from being applied.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ConfigFileError {
     pub position: Position,
-    /// A sentence without a stop.
+    /// One sentence, without a final period.
     pub message: String,
 }
 

@@ -1,4 +1,4 @@
-//! The configuration of a cluster as a file: what was set up, in the order of names, without ids and without what runs.
+//! Exports the configuration as a file, sorted by name and without ids or runtime state.
 
 use crate::file_format::{API_VERSION, SCOPE_CLUSTER, VERSION_FIELD};
 use crate::properties::PropertySchema;
@@ -18,7 +18,7 @@ const HEADER: [&str; 2] = [
     "Passwords and other secrets are not in this file: each cluster keeps its own.",
 ];
 
-/// The classes whose objects a file has at its top.
+/// The object classes at the top level of a file, with their section names.
 const CLASSES: [(&str, &str); 4] = [
     (keys::FAULT_DOMAINS, "faultDomains"),
     (keys::GROUPS, "groups"),
@@ -38,7 +38,7 @@ impl Exported {
     }
 }
 
-/// The objects of these names, groups with what is in them; without names the whole cluster.
+/// Exports the named objects, or the whole cluster if `names` is empty. Groups include their resources.
 pub fn export(hive: &Hive, names: &[String]) -> Result<Exported, Refusal> {
     let mut chosen: BTreeSet<String> = BTreeSet::new();
     for name in names {
@@ -61,7 +61,7 @@ pub fn export(hive: &Hive, names: &[String]) -> Result<Exported, Refusal> {
     Ok(Exported(file))
 }
 
-/// The paths of the objects of this name, or with this id.
+/// Returns the key paths of all objects with this name or id.
 fn find_objects(hive: &Hive, name: &str) -> Result<Vec<String>, Refusal> {
     let has_name = |class: &str, key: &Key| equals(&name_of(class, key), name) || equals(key.name(), name);
     let mut paths = Vec::new();
@@ -100,7 +100,7 @@ struct Exporter<'a> {
 
 impl Exporter<'_> {
     fn objects(&self, class: &str, mut keys: Vec<&Key>) -> Tree {
-        // Sites before racks, which may be in them.
+        // Sites come before the racks that they may contain.
         let kind = |key: &Key| if class == keys::FAULT_DOMAINS { number(key, keys::FAULT_DOMAIN_TYPE) } else { 0 };
         keys.sort_by_cached_key(|key| (kind(key), fold(&name_of(class, key))));
         let mut entries = Entries::default();
@@ -123,7 +123,7 @@ impl Exporter<'_> {
         if is_group {
             let members = list(key, keys::CONTAINS).iter();
             let members = members.filter_map(|id| self.hive.key(&join(keys::RESOURCES, id))).collect();
-            // Also an empty group says what it has.
+            // An empty group lists its resources too, so that pruning applies to them.
             entries.push("resources", self.objects(keys::RESOURCES, members));
         }
         entries

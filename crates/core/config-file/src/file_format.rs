@@ -1,4 +1,4 @@
-//! The form of a file: which keys there are, and what each means. The reader, the export and the schema have them from here.
+//! The file format: the valid keys and their descriptions, shared by the reader, the exporter and the JSON schema.
 
 use crate::error::{ConfigFileError, Position};
 use crate::properties::is_property;
@@ -10,10 +10,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub(crate) const API_VERSION: &str = "quorate/v1";
-/// `scope` of a file that has the whole cluster.
+/// Value of `scope` in a file that describes the whole cluster.
 pub(crate) const SCOPE_CLUSTER: &str = "cluster";
 
-/// A key of a mapping.
+/// Definition of one key of a mapping.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Field {
     pub(crate) name: &'static str,
@@ -21,21 +21,21 @@ pub(crate) struct Field {
     pub(crate) field_type: FieldType,
 }
 
-/// What stands behind a key.
+/// Type of the value of a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum FieldType {
     Text,
-    /// One of these texts.
+    /// One of these strings.
     OneOf(&'static [&'static str]),
     Bool,
     Names,
-    /// Names, each of which may also be a list of alternatives.
+    /// A list whose items are names, or lists of alternative names.
     Dependencies,
-    /// Objects by their names, with these keys.
+    /// A mapping from object names to mappings with these keys.
     Objects(ObjectKind, &'static [Field]),
-    /// Common properties, of resources also private ones, by their names.
+    /// Common properties by name. For resources, this includes the private properties of the type.
     Properties,
-    /// Any private properties, by their names.
+    /// Arbitrary private properties by name.
     PrivateProperties,
 }
 
@@ -118,14 +118,14 @@ const PRIVATE_PROPERTIES: Field = field(
     "private properties that the type does not know, or whose name a common one has",
 );
 
-/// By their numbers, from 1.
+/// Names of the affinity rule types, in the order of their numbers, starting at 1.
 pub(crate) const RULE_TYPES: &[&str] = &["same-fault-domain", "same-node", "different-fault-domain", "different-node"];
 
-/// The value of a key, where the file has it.
+/// The values of the keys that are present in one mapping.
 pub(crate) struct Fields<'a>(BTreeMap<&'static str, &'a Arc<Node>>);
 
 impl<'a> Fields<'a> {
-    /// `what` is what the mapping is about, in a sentence.
+    /// Reads a mapping, rejecting unknown and duplicate keys. `what` names the mapping in error messages.
     pub(crate) fn read(node: &'a Node, what: &str, known: &[Field]) -> Result<Fields<'a>, ConfigFileError> {
         let mut found = BTreeMap::new();
         for (key, value) in entries(node, what)? {
@@ -149,13 +149,13 @@ impl<'a> Fields<'a> {
         Ok(Fields(found))
     }
 
-    /// Also where it has no value.
+    /// Returns the key's value if the key is present, even if the value is null.
     pub(crate) fn get(&self, name: &'static str) -> Option<&'a Arc<Node>> {
         self.0.get(name).copied()
     }
 }
 
-/// Letter case, hyphens and underscores make no other key.
+/// Compares keys, ignoring case, hyphens and underscores.
 fn is_same_key(name: &str, written: &str) -> bool {
     let letters = |text: &str| -> String {
         text.chars().filter(|c| !matches!(c, '-' | '_')).flat_map(char::to_lowercase).collect()
@@ -163,7 +163,7 @@ fn is_same_key(name: &str, written: &str) -> bool {
     letters(name) == letters(written.trim())
 }
 
-/// No value at all is an empty mapping.
+/// Returns the entries of a mapping. Null counts as an empty mapping.
 pub(crate) fn entries<'a>(node: &'a Node, what: &str) -> Result<&'a [(Key, Arc<Node>)], ConfigFileError> {
     match &node.content {
         Content::Map(entries) => Ok(entries),
@@ -179,7 +179,7 @@ pub(crate) fn entries<'a>(node: &'a Node, what: &str) -> Result<&'a [(Key, Arc<N
     }
 }
 
-/// Objects or properties by their names, in which case does not count.
+/// Returns the entries of a mapping of objects or properties, rejecting names that are equal apart from case.
 pub(crate) fn named_entries<'a>(node: &'a Node, what: &str) -> Result<&'a [(Key, Arc<Node>)], ConfigFileError> {
     let entries = entries(node, what)?;
     let mut seen: BTreeMap<Folded, Position> = BTreeMap::new();
@@ -192,7 +192,7 @@ pub(crate) fn named_entries<'a>(node: &'a Node, what: &str) -> Result<&'a [(Key,
     Ok(entries)
 }
 
-/// A text, as it was written.
+/// Returns a scalar exactly as it was written.
 pub(crate) fn text<'a>(node: &'a Node, what: &str) -> Result<&'a str, ConfigFileError> {
     match &node.content {
         Content::Scalar { text, .. } if !node.is_null() => Ok(text),
@@ -200,7 +200,7 @@ pub(crate) fn text<'a>(node: &'a Node, what: &str) -> Result<&'a str, ConfigFile
     }
 }
 
-/// Texts with their positions; one text alone is a list of one, and no value an empty one.
+/// Returns a list of strings with their positions. A scalar counts as a list of one, and null as an empty list.
 pub(crate) fn list<'a>(node: &'a Node, what: &str) -> Result<Vec<(&'a str, Position)>, ConfigFileError> {
     match &node.content {
         _ if node.is_null() => Ok(Vec::new()),

@@ -1,4 +1,4 @@
-//! The form of a file as a JSON schema, from the tables that the reader has too, so that editors complete and check it.
+//! Generates a JSON schema from the same tables that the reader uses, so that editors can complete and validate files.
 
 use crate::file_format::{API_VERSION, FILE, Field, FieldType, VERSION_FIELD};
 use crate::properties::PropertySchema;
@@ -15,7 +15,7 @@ pub fn schema() -> Json {
     schema
 }
 
-/// A mapping with these keys; `kind` is what it describes.
+/// Returns the schema of a mapping with these keys that describes an object of this kind.
 fn object_schema(fields: &[Field], kind: ObjectKind) -> Json {
     let properties: Map<String, Json> =
         fields.iter().map(|field| (field.name.to_owned(), field_schema(field, kind))).collect();
@@ -30,7 +30,7 @@ fn field_schema(field: &Field, kind: ObjectKind) -> Json {
     let mut schema = match field.field_type {
         FieldType::Text if field.name == "type" && kind == ObjectKind::Resource => {
             let type_names: Vec<&str> = BUILT_IN_TYPES.iter().map(|of_type| of_type.name).collect();
-            // Also agents, and types of the cluster's own.
+            // Any string is valid too, for OCF agents and custom types.
             json!({ "anyOf": [{ "enum": type_names }, { "type": "string" }] })
         }
         FieldType::Text => json!({ "type": ["string", "number", "null"] }),
@@ -56,7 +56,7 @@ fn names_schema() -> Json {
     json!({ "type": ["array", "string", "null"], "items": { "type": ["string", "number"] } })
 }
 
-/// What resources of a type can have beside the common properties.
+/// Returns the conditional schema for the private properties of one resource type.
 fn resource_type_schema(of_type: &BuiltInType) -> Json {
     let writable = of_type.properties().filter(|row| row.access == property::Access::ReadWrite);
     let rows: Map<String, Json> = writable.map(property_schema).collect();

@@ -1,8 +1,10 @@
-//! The configuration of a cluster as a file: what people read, keep in version control and apply.
+//! The cluster configuration as a YAML file that people can read, keep in version control and apply.
 //!
-//! Everything here is a pure function of the cluster database. [`export`] writes a file, [`wanted`] says what a file makes of the database,
-//! [`difference`] and [`DiffFormatter`] tell that in words, and [`steps`] are the commands that lead there. [`undone`] takes a change back. The connection
-//! to a cluster is elsewhere, so that every program with one can use this.
+//! Everything here is a pure function of the cluster database. [`export()`] writes a file, [`desired_config`] computes
+//! the database that a file describes, [`difference`] and [`DiffFormatter`] describe the changes, and [`plan_steps`]
+//! returns the commands that make them. [`revert_change`] computes the database without an earlier change.
+//!
+//! Out of scope: connecting to a cluster, so that any program with a connection can use this crate.
 
 mod desired;
 mod diff;

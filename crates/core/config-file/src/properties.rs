@@ -1,6 +1,6 @@
-//! Properties as a file has them: which there are, of what type each is, and which are worth writing down.
+//! Properties in a file: which ones an object can have, their types, and which ones are exported.
 //!
-//! A name is looked for as `quorate resource set` does it: a common property first, then a private one of the type.
+//! Names are resolved as by `quorate resource set`: common properties first, then the private properties of the type.
 
 use crate::stored::kind_of;
 use api::command::PropertyScope;
@@ -14,31 +14,31 @@ use model::{Hive, ObjectKind, Value, near_name};
 use resource_types::BuiltInType;
 use resource_types::ocf::AgentName;
 
-/// Common properties that a file has in another form, or that follow from what else is in it.
+/// Common properties that a file represents in another form, or that are derived from its other contents.
 const NOT_IN_FILES: &[(ObjectKind, &[&str])] = &[
     (ObjectKind::Group, &["FaultDomain", "UpdateDomain", "CCFEpoch", "CCFEpochHigh"]),
     (ObjectKind::GroupSet, &["Name"]),
     (ObjectKind::AffinityRule, &["RuleType", "Enabled"]),
 ];
 
-/// While these are not set, others count than their defaults.
+/// Properties that inherit a value while they are unset, so that setting them to their default makes a difference.
 const INHERITED: &[&str] = &["PendingTimeout", "DeadlockTimeout"];
 
-/// Parts of the names of private properties that are secrets.
+/// Substrings that mark the name of a private property as a secret.
 const SECRET_NAME_PARTS: &[&str] =
     &["password", "passwd", "passphrase", "secret", "token", "privatekey", "primarykey", "accesskey", "apikey"];
 
-/// Of what type a value is, when the file does not say.
+/// The type of a value for which the file gives no explicit type.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ExpectedType {
     Row(&'static Property),
-    /// Agents take texts.
+    /// A string, which is what OCF agents take.
     Text,
-    /// Of the type that it has now, or else of the one that it looks like.
+    /// The type of the current value, or else the type that the scalar looks like.
     Any,
 }
 
-/// A property that an object can have.
+/// A property name, resolved to its scope and type.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct ResolvedProperty {
     pub(crate) scope: PropertyScope,
@@ -46,11 +46,11 @@ pub(crate) struct ResolvedProperty {
     pub(crate) expected: ExpectedType,
 }
 
-/// What an object can have for properties.
+/// The properties that one object can have.
 #[derive(Clone, Copy)]
 pub(crate) struct PropertySchema<'a> {
     kind: ObjectKind,
-    /// Of a resource.
+    /// The resource type, if the object is a resource.
     resource_type: Option<ResourceTypeInfo<'a>>,
 }
 
@@ -58,15 +58,15 @@ pub(crate) struct PropertySchema<'a> {
 struct ResourceTypeInfo<'a> {
     name: &'a str,
     implementation: Option<&'static BuiltInType>,
-    /// The type's own values, which its resources have while they have none.
+    /// The type's own private properties, which its resources inherit unless they override them.
     values: Option<&'a Key>,
 }
 
-/// A property that is set to something else than its default.
+/// A property with a non-default value.
 pub(crate) struct Setting<'a> {
     pub(crate) resolved: ResolvedProperty,
     pub(crate) value: &'a Value,
-    /// Only the section of private properties can have it.
+    /// Whether it can only be written under `privateProperties`.
     pub(crate) is_private: bool,
 }
 
@@ -75,7 +75,7 @@ impl<'a> PropertySchema<'a> {
         PropertySchema { kind, resource_type: None }
     }
 
-    /// `key` is that of the type, where the cluster has it.
+    /// Returns the schema of a resource. `key` is the key of its type, if the cluster has that type.
     pub(crate) fn of_resource(type_name: &'a str, key: Option<&'a Key>) -> PropertySchema<'a> {
         let implementation = resource_types::implementation(type_name);
         let values = key.and_then(|key| key.subkey(PARAMETERS));
@@ -85,7 +85,7 @@ impl<'a> PropertySchema<'a> {
         }
     }
 
-    /// `type_name` is that of a resource.
+    /// Returns the schema of an object of this class. `type_name` is used only for resources.
     pub(crate) fn of_object(hive: &'a Hive, class: &str, type_name: &'a str) -> PropertySchema<'a> {
         match kind_of(class) {
             ObjectKind::Resource => PropertySchema::of_resource(type_name, hive.key(&join(RESOURCE_TYPES, type_name))),
@@ -93,7 +93,7 @@ impl<'a> PropertySchema<'a> {
         }
     }
 
-    /// Those that can be written.
+    /// Returns the writable common properties that a file may set.
     pub(crate) fn common(&self) -> impl Iterator<Item = &'static Property> + use<> {
         let other =
             NOT_IN_FILES.iter().find(|(kind, _)| *kind == self.kind).map_or::<&[&str], _>(&[], |(_, names)| *names);
@@ -105,7 +105,7 @@ impl<'a> PropertySchema<'a> {
         self.resource_type?.implementation?.properties().find(|row| equals(row.name, name))
     }
 
-    /// A name of the section of properties; an error is the name that was probably meant, if there is one.
+    /// Resolves a name under `properties`. The error holds a similar name to suggest, if there is one.
     pub(crate) fn find(&self, name: &str) -> Result<ResolvedProperty, Option<&'static str>> {
         let found = |scope, name: &str, expected| Ok(ResolvedProperty { scope, name: name.into(), expected });
         if let Some(row) = self.common().find(|row| equals(row.name, name)) {
@@ -127,7 +127,7 @@ impl<'a> PropertySchema<'a> {
         }
     }
 
-    /// A name of the section of private properties.
+    /// Resolves a name under `privateProperties`.
     pub(crate) fn find_private(&self, name: &str) -> ResolvedProperty {
         let (name, expected) = match self.private_row(name) {
             Some(row) => (row.name, ExpectedType::Row(row)),
@@ -136,7 +136,7 @@ impl<'a> PropertySchema<'a> {
         ResolvedProperty { scope: PropertyScope::Private, name: name.into(), expected }
     }
 
-    /// Whether it counts as well while it is not set.
+    /// Returns whether `value` is equivalent to leaving the property unset.
     pub(crate) fn is_default(&self, resolved: &ResolvedProperty, value: &Value) -> bool {
         let ExpectedType::Row(row) = resolved.expected else { return false };
         let is_inherited = match resolved.scope {
@@ -149,7 +149,8 @@ impl<'a> PropertySchema<'a> {
         !is_inherited && property::default_value(row) == *value
     }
 
-    /// What a file has of the object with this key, in the order of names, and the names of secrets, which it does not have.
+    /// Returns the object's non-default settings, and the names of its secrets, which are never exported. Common
+    /// properties come first, and each scope is sorted by name.
     pub(crate) fn settings<'k>(&self, key: &'k Key) -> (Vec<Setting<'k>>, Vec<&'k str>) {
         let (mut settings, mut secrets) = (Vec::new(), Vec::new());
         for (name, value) in key.values() {
@@ -184,7 +185,7 @@ impl ResourceTypeInfo<'_> {
         AgentName::is_agent_type(self.name)
     }
 
-    /// Whether no other property means anything to it.
+    /// Returns whether the type's property table is complete, so that any other name is an error.
     fn has_fixed_properties(self) -> bool {
         self.implementation.is_some() && !self.is_agent()
     }
@@ -194,7 +195,7 @@ impl ResourceTypeInfo<'_> {
     }
 }
 
-/// Whether objects of some kind have a property of this name.
+/// Returns whether any kind of object has a writable property with this name.
 pub(crate) fn is_property(name: &str) -> bool {
     const KINDS: [ObjectKind; 4] =
         [ObjectKind::Group, ObjectKind::Resource, ObjectKind::GroupSet, ObjectKind::FaultDomain];
@@ -203,7 +204,7 @@ pub(crate) fn is_property(name: &str) -> bool {
     common.chain(private).any(|row| row.access == Access::ReadWrite && equals(row.name, name))
 }
 
-/// What the cluster has encrypted, and what is called so.
+/// Returns whether a property is a secret: its value is encrypted, or its name suggests one.
 pub(crate) fn is_secret(name: &str, value: &Value) -> bool {
     let letters: String = name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase()).collect();
     let is_sealed = matches!(value, Value::Sz(text) if sealed::from_text(text).is_some());
@@ -228,7 +229,7 @@ mod tests {
         assert_eq!(found(application, "commandline"), "Private CommandLine true");
         assert_eq!(found(application, "ComandLine"), "near Some(\"CommandLine\")");
         assert_eq!(found(application, "Colour"), "near None");
-        // What runs is asked for, and not configured.
+        // Whether a resource runs is requested by commands, not configured.
         assert_eq!(found(application, "PersistentState"), "near None");
         assert_eq!(found(PropertySchema::of_resource("Network Name", None), "Name"), "Private Name true");
         let agent = PropertySchema::of_resource("ocf:heartbeat:pgsql", None);

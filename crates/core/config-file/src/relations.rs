@@ -1,4 +1,4 @@
-//! What values of the cluster database are in a file that are no properties: types, members, owners, dependencies.
+//! Maps database values that are not properties to keys of the file: types, members, owners and dependencies.
 
 use crate::file_format::RULE_TYPES;
 use crate::stored::NameIndex;
@@ -8,30 +8,30 @@ use model::dependency::{parse, parse_all};
 use model::fold::fold;
 use model::{Value, group_type};
 
-/// CLUSTER_FAULT_DOMAIN by the words of a file.
+/// Values of CLUSTER_FAULT_DOMAIN and their names in a file.
 pub(crate) const DOMAIN_TYPES: &[(u32, &str)] = &[(1000, "site"), (2000, "rack"), (3000, "chassis")];
 
 pub(crate) struct Relation {
     pub(crate) class: &'static str,
     pub(crate) value: &'static str,
-    /// The key of a file.
+    /// Name of the key in a file.
     pub(crate) field: &'static str,
     encoding: Encoding,
 }
 
-/// Ids are of objects of the class.
+/// Encoding of a value in the database. A string argument names the class of the objects that the ids refer to.
 #[derive(Clone, Copy)]
 enum Encoding {
-    /// `None`: what it is without being told.
+    /// A number that is written as a name. The function returns `None` if the key should be omitted.
     Enum(fn(u32) -> Option<String>),
     Bool,
     Text,
     One(&'static str),
     Ordered(&'static str),
     Unordered(&'static str),
-    /// An expression that needs all.
+    /// A dependency expression that requires all providers.
     All(&'static str),
-    /// An expression that needs one of each set.
+    /// A dependency expression that requires one provider from each set.
     OneOfEach(&'static str),
 }
 
@@ -39,7 +39,7 @@ const fn relation(class: &'static str, value: &'static str, field: &'static str,
     Relation { class, value, field, encoding }
 }
 
-/// In the order of a file.
+/// All relations, in the order in which they appear in a file.
 const RELATIONS: &[Relation] = &[
     relation("", keys::QUORUM_RESOURCE, "witness", Encoding::One(keys::RESOURCES)),
     relation(keys::NODES, keys::FAULT_DOMAIN_ID, "faultDomain", Encoding::One(keys::FAULT_DOMAINS)),
@@ -66,7 +66,7 @@ pub(crate) fn of_class(class: &str) -> impl Iterator<Item = &'static Relation> {
 }
 
 impl Relation {
-    /// The objects that a value names: their class and their ids.
+    /// Returns the class and ids of the objects that `value` refers to.
     pub(crate) fn ids(&self, value: Option<&Value>) -> Option<(&'static str, Vec<String>)> {
         let (class, ids) = match (self.encoding, value?) {
             (Encoding::One(class), Value::Sz(id)) if !id.is_empty() => (class, vec![id.clone()]),
@@ -78,7 +78,7 @@ impl Relation {
         (!class.is_empty()).then_some((class, ids))
     }
 
-    /// An empty list where there is nothing to say.
+    /// Converts `value` to its form in a file. Returns an empty list if the key should be omitted.
     pub(crate) fn tree(&self, value: Option<&Value>, names: &NameIndex) -> Tree {
         let omitted = Tree::List(Vec::new());
         match (self.encoding, value) {
@@ -110,7 +110,7 @@ impl Relation {
     }
 }
 
-/// The names of objects, in the order of names.
+/// Returns the sorted names of these objects.
 fn sorted_names(names: &NameIndex, class: &str, ids: &[String]) -> Vec<String> {
     let mut found: Vec<String> = ids.iter().map(|id| names.name(class, id).to_owned()).collect();
     found.sort_by_cached_key(|name| fold(name));

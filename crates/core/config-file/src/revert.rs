@@ -1,7 +1,7 @@
-//! Taking a change back: the cluster database as it would be without it.
+//! Reverts a change, by computing the cluster database as it would be without it.
 //!
-//! What was built on the change since is not thrown away: the change is then refused, and the refusal names what was built when. What only adds to
-//! the same list, as a further resource in a group, stays.
+//! Later changes that build on it are never discarded: the revert is refused instead, and the refusal names the
+//! conflicting change. Later additions to the same list, such as another resource in a group, are preserved.
 
 use crate::diff::is_default;
 use crate::relations;
@@ -15,10 +15,11 @@ use model::name::shorten;
 use model::{Guid, Hive, Refusal, Value, WallTime, Win32Code};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Of no meaning here: nothing looks at the times of what is only wanted.
+/// Placeholder timestamp. Nothing reads the write times of a hive that is only a target.
 const NOW: WallTime = WallTime(0);
 
-/// `changes` are all that are known, in their order. What was deleted comes back with new ids: an id stands for one life of an object.
+/// Returns `current` with change `number` reverted. `changes` is the whole retained history, in order. Deleted objects
+/// are recreated with new ids, because ids are never reused.
 pub fn revert_change(
     current: &Hive,
     changes: &[Change],
@@ -52,7 +53,7 @@ pub fn revert_change(
     reverter.check_dependents(&change.objects)?;
     let deleted = change.objects.iter().filter(|object| object.fate == Fate::Deleted);
     let ids = deleted.map(|object| class_and_key(&object.path));
-    // Affinity rules and resource types have names for keys.
+    // Affinity rules and resource types are keyed by name.
     let ids = ids.filter(|(class, _)| ![keys::AFFINITY_RULES, keys::RESOURCE_TYPES].contains(class));
     let ids: Vec<String> = ids.map(|(_, key)| key.to_owned()).collect();
     Ok(renumbered(&reverter.hive, &ids, new_id))
@@ -62,7 +63,7 @@ struct Reverter<'a> {
     current: &'a Hive,
     names: NameIndex,
     hive: Hive,
-    /// The changes after the one that is taken back.
+    /// The changes after the one being reverted.
     later: &'a [Change],
     number: u64,
 }
@@ -71,7 +72,7 @@ impl Reverter<'_> {
     fn recreate(&mut self, object: &ChangedObject) -> Result<(), Refusal> {
         let (class, key) = class_and_key(&object.path);
         if let Some(existing_id) = self.names.id(class, &object.name) {
-            // An id has one life; the keys of rules and types are names.
+            // Ids are never reused, so the same id means the same object. Rules and types are keyed by name instead.
             let is_named = [keys::AFFINITY_RULES, keys::RESOURCE_TYPES].contains(&class);
             let how = if existing_id == key && !is_named { "is still being deleted" } else { "was made again" };
             let message = format!("Change {} cannot be taken back: {} {how}", self.number, describe_object(object));
@@ -122,7 +123,8 @@ impl Reverter<'_> {
         Ok(())
     }
 
-    /// What comes back may name only what is there. Members that are gone are just no longer among the others.
+    /// Checks that restored values refer only to existing objects. Members that no longer exist are dropped from their
+    /// lists.
     fn check_providers(&mut self, changed: &[ChangedObject]) -> Result<(), Refusal> {
         for object in changed.iter().filter(|object| object.fate != Fate::Made) {
             let (class, _) = class_and_key(&object.path);
@@ -136,7 +138,7 @@ impl Reverter<'_> {
                     Some(_) if relation.value == keys::CONTAINS => {
                         self.hive.set_value(&object.path, relation.value, Value::MultiSz(existing), NOW)?;
                     }
-                    // Owner lists are for the nodes that there are.
+                    // Owner lists may name nodes that no longer exist; those are ignored.
                     Some(_) if of == keys::NODES => {}
                     Some(id) => return Err(self.deleted_since(&join(of, id), id)),
                 }
@@ -145,7 +147,8 @@ impl Reverter<'_> {
         Ok(())
     }
 
-    /// Nothing that stays may name what goes, and no group that goes may have anything that stays.
+    /// Checks that no remaining object refers to a deleted one, and that no deleted group contains a remaining
+    /// resource.
     fn check_dependents(&self, changed: &[ChangedObject]) -> Result<(), Refusal> {
         let created = changed.iter().filter(|object| object.fate == Fate::Made);
         let gone: BTreeMap<&str, &ChangedObject> = created
@@ -156,7 +159,7 @@ impl Reverter<'_> {
             objects(&self.hive, keys::GROUPS).flat_map(|group| list(group, keys::CONTAINS)).collect();
         for object in gone.values().filter(|object| class_and_key(&object.path).0 == keys::GROUPS) {
             let members = self.current.key(&object.path).map_or(&[][..], |key| list(key, keys::CONTAINS));
-            // Those that have come from another group go back there.
+            // Resources that came from another group return to it.
             let resources =
                 members.iter().filter(|id| !in_remaining_groups.contains(id)).map(|id| join(keys::RESOURCES, id));
             if let Some(resource) = resources.into_iter().find(|path| self.hive.key(path).is_some()) {
@@ -194,7 +197,8 @@ impl Reverter<'_> {
         Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, message).next(next)
     }
 
-    /// `by`: the object that has something to do with it now, perhaps itself.
+    /// Returns the refusal for a later change that builds on `object`. `by` is the path of the dependent object, which
+    /// may be `object` itself.
     fn conflict(&self, object: &ChangedObject, value: &str, by: &str) -> Refusal {
         let latest = self
             .latest_change(by, value)
@@ -219,13 +223,14 @@ impl Reverter<'_> {
         Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next(next)
     }
 
-    /// Nothing was built on a property that was only set to its default.
+    /// Compares two values, treating a property that is set to its default as unset.
     fn is_same(&self, object: &ChangedObject, changed: &ChangedValue, a: Option<&Value>, b: Option<&Value>) -> bool {
         let is_non_default = |value: &&Value| !is_default(self.current, object, changed, value);
         a == b || a.filter(is_non_default) == b.filter(is_non_default)
     }
 
-    /// The latest later change of this value of an object; of any when it is empty.
+    /// Returns the number of the latest subsequent change to this value of an object, or to any of its values if
+    /// `value` is empty.
     fn latest_change(&self, path: &str, value: &str) -> Option<u64> {
         let touches_value = |other: &ChangedObject| {
             other.path == path && (value.is_empty() || other.values.iter().any(|changed| changed.name == value))
@@ -250,7 +255,7 @@ impl Reverter<'_> {
     }
 }
 
-/// The key that has the value.
+/// Returns the path of the key that holds the value.
 fn path_of(object: &ChangedObject, value: &ChangedValue) -> String {
     match value.scope {
         PropertyScope::Common => object.path.clone(),
@@ -262,7 +267,7 @@ fn is_members(value: &ChangedValue) -> bool {
     value.scope == PropertyScope::Common && value.name == keys::CONTAINS
 }
 
-/// The members that are there now without those that the change added, and with those that it took away.
+/// Returns the current members, minus those that the change added, plus those that it removed.
 fn revert_members(current: Option<&Value>, value: &ChangedValue) -> Vec<String> {
     let of = |value: Option<&Value>| match value {
         Some(Value::MultiSz(members)) => members.clone(),
@@ -276,7 +281,7 @@ fn revert_members(current: Option<&Value>, value: &ChangedValue) -> Vec<String> 
     members
 }
 
-/// In a sentence.
+/// Formats an object's kind and name for use within a sentence.
 fn describe_object(object: &ChangedObject) -> String {
     format!("the {} \"{}\"", kind_of(class_and_key(&object.path).0).name(), shorten(&object.name))
 }

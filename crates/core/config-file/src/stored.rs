@@ -1,4 +1,4 @@
-//! Reading what the cluster database has of objects.
+//! Accessors for the objects stored in the cluster database.
 
 use api::history::name_of;
 use api::keys::{self, PathKind};
@@ -10,7 +10,7 @@ use model::hive::Key;
 use model::{Hive, ObjectKind, near_name};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A list of texts; empty where there is none.
+/// Returns a multi-string value, or an empty list if it is missing.
 pub(crate) fn list<'a>(key: &'a Key, name: &str) -> &'a [String] {
     api::stored::list(key, name).unwrap_or_default()
 }
@@ -19,28 +19,28 @@ pub(crate) fn number(key: &Key, name: &str) -> u32 {
     api::stored::number(key, name).unwrap_or_default()
 }
 
-/// What a resource depends on: of each inner list one.
+/// Returns a resource's dependencies as OR sets, all of which must be satisfied.
 pub(crate) fn dependencies(key: &Key) -> Vec<Vec<String>> {
     parse(text(key, keys::DEPENDS_ON)).map(|expression| expression.sets().to_vec()).unwrap_or_default()
 }
 
-/// Whatever the order, and however often.
+/// Normalizes dependency sets for comparison, ignoring order and duplicates.
 pub(crate) fn normalize(sets: &[Vec<String>]) -> BTreeSet<BTreeSet<&str>> {
     let filled = sets.iter().filter(|set| !set.is_empty());
     filled.map(|set| set.iter().map(String::as_str).collect()).collect()
 }
 
-/// What a group or a group set depends on.
+/// Returns the groups or sets that a group or set depends on.
 pub(crate) fn providers(key: &Key) -> Vec<String> {
     parse_all(text(key, keys::DEPENDS_ON), "provider").unwrap_or_default()
 }
 
-/// The objects of a class, by their keys.
+/// Returns the keys of all objects of a class.
 pub(crate) fn objects<'a>(hive: &'a Hive, class: &str) -> impl Iterator<Item = &'a Key> + use<'a> {
     hive.key(class).into_iter().flat_map(Key::subkeys)
 }
 
-/// What the objects of a class are; the root is the cluster.
+/// Returns the kind of the objects of a class. The root stands for the cluster.
 pub(crate) fn kind_of(class: &str) -> ObjectKind {
     match class {
         keys::NODES => ObjectKind::Node,
@@ -56,7 +56,7 @@ pub(crate) fn kind_of(class: &str) -> ObjectKind {
     }
 }
 
-/// The class and the key of an object by its path; the root has neither.
+/// Splits an object's path into class and key name. Both are empty for the root.
 pub(crate) fn class_and_key(path: &str) -> (&'static str, &str) {
     match keys::classify_path(path) {
         PathKind::Object { class, key } => (class, key),
@@ -64,7 +64,7 @@ pub(crate) fn class_and_key(path: &str) -> (&'static str, &str) {
     }
 }
 
-/// Whether a value holds the name of an object of the class.
+/// Returns whether `name` is the value that holds the name of objects of this class.
 pub(crate) fn is_name(class: &str, name: &str) -> bool {
     let own = match class {
         "" => keys::CLUSTER_NAME,
@@ -74,17 +74,17 @@ pub(crate) fn is_name(class: &str, name: &str) -> bool {
     name == own
 }
 
-/// Whether it is one of the groups that every cluster has.
+/// Returns whether `id` is one of the core groups that every cluster has.
 pub(crate) fn is_core_group(hive: &Hive, id: &str) -> bool {
     [keys::CLUSTER_GROUP, keys::AVAILABLE_STORAGE].iter().any(|name| text(hive.root(), name) == id)
 }
 
-/// The group that lists each resource, by ids.
+/// Maps each resource id to the id of its group.
 pub(crate) fn groups_of_resources(hive: &Hive) -> BTreeMap<String, String> {
     group_of_resources(hive).into_iter().map(|(resource, group)| (resource.to_owned(), group.to_owned())).collect()
 }
 
-/// Which object has which name. Ids stand for the keys of objects.
+/// Two-way index between the names and ids of objects. The id is the name of the object's key.
 #[derive(Default)]
 pub(crate) struct NameIndex(BTreeMap<&'static str, ClassIndex>);
 
@@ -122,7 +122,7 @@ impl NameIndex {
         self.0.get(class)?.ids.get(&fold(name)).map(String::as_str)
     }
 
-    /// The id itself where there is no such object.
+    /// Returns an object's name, or `id` itself if there is no such object.
     pub(crate) fn name<'a>(&'a self, class: &str, id: &'a str) -> &'a str {
         self.0.get(class).and_then(|index| index.names.get(id)).map_or(id, String::as_str)
     }
@@ -131,7 +131,7 @@ impl NameIndex {
         near_name(name, self.all(class))
     }
 
-    /// In the order of their ids.
+    /// Returns the names of all objects of a class, sorted by id.
     pub(crate) fn all(&self, class: &str) -> impl Iterator<Item = &str> {
         self.0.get(class).into_iter().flat_map(|index| index.names.values()).map(String::as_str)
     }

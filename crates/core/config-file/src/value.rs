@@ -1,7 +1,8 @@
-//! Values of properties as a file has them.
+//! Converts property values to and from their form in a file.
 //!
-//! What a scalar means follows from the table of properties: `yes` is 1 of a switch and itself of a text, a number may have quotes, and a time its
-//! unit. Where no table knows the property, a value may name its type: `{binary: 01ff}`.
+//! The property table determines how a scalar is read: `yes` is 1 for a boolean but stays as it is for a string, a
+//! number may be quoted, and a duration may have a unit. If no table defines the property, the value can name its type:
+//! `{binary: 01ff}`.
 
 use crate::error::ConfigFileError;
 use crate::properties::ExpectedType;
@@ -11,7 +12,7 @@ use model::name::shorten;
 use model::property::{self, Property, Syntax, describe_range, parse_number, value_label};
 use model::{Value, from_hex, to_hex};
 
-/// By the names that a file gives them.
+/// The explicit type names that a file can use.
 const TYPES: &[(&str, Syntax)] = &[
     ("dword", Syntax::Dword),
     ("qword", Syntax::Qword),
@@ -21,7 +22,7 @@ const TYPES: &[(&str, Syntax)] = &[
     ("binary", Syntax::Binary),
 ];
 
-/// `present` is the value that the property has now. `None`: back to its default.
+/// Parses a property value. `current` is the property's current value. Returns `None` to reset it to its default.
 pub(crate) fn read(
     name: &str,
     expected: ExpectedType,
@@ -98,7 +99,7 @@ fn parse_as(name: &str, syntax: Syntax, row: Option<&Property>, node: &Node) -> 
         Syntax::ExpandSz => Value::ExpandSz(text.clone()),
         Syntax::Dword => Value::Dword(number(u32::MAX.into(), "32")? as u32),
         Syntax::Qword | Syntax::FileTime => Value::Qword(number(u64::MAX, "64")?),
-        // On the command line commas separate; in a file they would be a part of the one text.
+        // Commas separate items on the command line, but in a file they would silently become part of one string.
         Syntax::MultiSz if text.contains(',') => {
             return Err(error("a list, one text a line behind a hyphen; a comma does not separate here".into()));
         }
@@ -112,7 +113,7 @@ fn parse_as(name: &str, syntax: Syntax, row: Option<&Property>, node: &Node) -> 
     })
 }
 
-/// As [`read`] takes it, and what it means where a table has a word for it.
+/// Converts a value to the form that [`read`] parses. Also returns the table's label for a number, or an empty string.
 pub(crate) fn write(value: &Value, expected: ExpectedType) -> (Tree, String) {
     let row = match expected {
         ExpectedType::Row(row) if row.syntax.value_type_name() == value.type_name() => Some(row),

@@ -1,7 +1,7 @@
-//! What an export has, and how it is written as YAML and as JSON.
+//! The document tree of an export, and its serialization as YAML and JSON.
 //!
-//! The YAML is what people would write: a line for each thing, quotes only where they are needed. A text that another reader could take for
-//! something else (`yes`, `1.10`) has quotes.
+//! The YAML looks handwritten: one item per line, and quotes only where they are needed. Strings that another parser
+//! could read as something else (`yes`, `1.10`) are quoted.
 
 use serde_json::{Map, Value as Json};
 use std::fmt::Write;
@@ -12,7 +12,7 @@ const INDENTATION: usize = 2;
 pub(crate) enum Tree {
     Text(String),
     Number(u64),
-    /// All bits, in the form in which people know them.
+    /// `u32::MAX`, written in its familiar form 0xFFFFFFFF.
     AllBits,
     Bool(bool),
     List(Vec<Tree>),
@@ -22,7 +22,7 @@ pub(crate) enum Tree {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Entries {
     entries: Vec<Entry>,
-    /// Lines behind the entries, for people.
+    /// Comment lines that follow the entries.
     comments: Vec<String>,
 }
 
@@ -30,7 +30,7 @@ pub(crate) struct Entries {
 struct Entry {
     key: String,
     value: Tree,
-    /// Behind the value, for people.
+    /// Comment that follows the value.
     comment: String,
 }
 
@@ -43,7 +43,7 @@ impl Entries {
         self.entries.push(Entry { key: key.into(), value, comment: comment.into() });
     }
 
-    /// Where there is something in it.
+    /// Appends the entry unless its value is an empty list or mapping.
     pub(crate) fn push_non_empty(&mut self, key: &str, value: Tree) {
         let is_empty = match &value {
             Tree::List(items) => items.is_empty(),
@@ -65,7 +65,7 @@ impl Tree {
         Tree::List(texts.into_iter().map(|text| Tree::Text(text.to_string())).collect())
     }
 
-    /// As YAML has it in one line.
+    /// Renders the tree as a single line of YAML.
     pub(crate) fn to_inline_yaml(&self) -> String {
         inline(self, ScalarContext::Line)
     }
@@ -89,7 +89,7 @@ impl Tree {
     }
 }
 
-/// The document: `head` are lines of comment before it.
+/// Renders a YAML document, preceded by the comment lines in `header`.
 pub(crate) fn to_yaml(header: &[String], entries: &Entries) -> String {
     let mut text: String = header.iter().map(|line| format!("# {line}\n")).collect();
     write_entries(&mut text, entries, 0);
@@ -109,7 +109,7 @@ fn write_entries(text: &mut String, map: &Entries, depth: usize) {
     }
 }
 
-/// Behind a key, to the end of the line or lines.
+/// Writes the value that follows a key, including the final newline.
 fn write_value(text: &mut String, value: &Tree, depth: usize, comment: &str) {
     let comment = if comment.is_empty() { String::new() } else { format!("  # {}", single_line(comment)) };
     match value {
@@ -142,7 +142,7 @@ fn write_value(text: &mut String, value: &Tree, depth: usize, comment: &str) {
     }
 }
 
-/// What stands around a scalar: some characters mean something between brackets only.
+/// Context of a scalar. Some characters are special only inside flow collections.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ScalarContext {
     Line,
@@ -172,7 +172,7 @@ fn scalar(text: &str, context: ScalarContext) -> String {
     if is_plain(text, context) { text.to_owned() } else { quoted(text) }
 }
 
-/// Whether every reader of YAML takes the text for itself when it stands without quotes.
+/// Returns whether every YAML parser reads `text` as this same string when it is unquoted.
 fn is_plain(text: &str, context: ScalarContext) -> bool {
     const KEYWORDS: &[&str] = &["null", "true", "false", "yes", "no", "on", "off", "y", "n"];
     let starts_well = text.starts_with(|c: char| c.is_alphabetic() || c == '/' || c == '_');
@@ -183,7 +183,7 @@ fn is_plain(text: &str, context: ScalarContext) -> bool {
     starts_well && !is_keyword && !has_mark && !text.contains(needs_quotes)
 }
 
-/// Invisible blanks and marks, and what ends a line for some readers.
+/// Returns whether `c` is an invisible space or mark, or a line break to some parsers.
 fn is_special(c: char) -> bool {
     matches!(c, '\u{85}' | '\u{a0}' | '\u{feff}' | '\u{2000}'..='\u{200f}' | '\u{2028}'..='\u{202f}' | '\u{2066}'..='\u{2069}')
 }
@@ -206,7 +206,7 @@ fn quoted(text: &str) -> String {
     quoted
 }
 
-/// Whether the text is best read line by line, and comes back from that as it is.
+/// Returns whether `text` has several lines and round-trips as a block scalar.
 fn is_block(text: &str) -> bool {
     let lines = text.strip_suffix('\n').unwrap_or(text);
     let is_clean = |line: &str| !line.ends_with(' ') && !line.contains(|c: char| c.is_control() || is_special(c));

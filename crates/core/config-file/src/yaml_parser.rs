@@ -1,4 +1,5 @@
-//! YAML as a tree whose parts know where they stand. Scalars stay as they were written: what they mean depends on what they are for.
+//! Parses YAML into a tree that records source positions. Scalars are kept as written, because their type depends on
+//! where they are used.
 
 use crate::error::{ConfigFileError, Position};
 use model::fold::{Folded, fold};
@@ -6,24 +7,24 @@ use saphyr_parser::{Event, Marker, Parser, ScalarStyle, ScanError};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Mappings and lists in each other; a configuration has seven at most.
+/// Maximum nesting depth. A valid configuration needs at most seven levels.
 const DEPTH_MAX: usize = 32;
-/// Parts of a file, with those that an alias repeats: a few lines can stand for billions.
+/// Maximum number of nodes after expanding aliases. Without it, a few lines could expand to billions.
 const NODES_MAX: usize = 5_000_000;
-/// The key by which one mapping takes over the entries of others.
+/// The YAML merge key, which imports the entries of other mappings.
 const MERGE: &str = "<<";
 
 #[derive(Clone, Debug)]
 pub(crate) struct Node {
     pub(crate) position: Position,
     pub(crate) content: Content,
-    /// With everything in it.
+    /// Number of nodes in this subtree, with aliases expanded.
     node_count: usize,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) enum Content {
-    /// `is_plain`: without quotes, and not as a block.
+    /// A scalar. `is_plain` means that it is neither quoted nor a block.
     Scalar {
         text: String,
         is_plain: bool,
@@ -39,13 +40,13 @@ pub(crate) struct Key {
 }
 
 impl Node {
-    /// What stands for no value: nothing at all, `~` or `null`.
+    /// Returns whether the node is null: empty, `~` or `null`.
     pub(crate) fn is_null(&self) -> bool {
         matches!(&self.content, Content::Scalar { text, is_plain: true } if matches!(text.as_str(), "" | "~" | "null" | "Null" | "NULL"))
     }
 }
 
-/// The one document of a file; `None` when there is nothing in it.
+/// Parses the single document of a file. Returns `None` if it is empty.
 pub(crate) fn read(text: &str) -> Result<Option<Arc<Node>>, ConfigFileError> {
     let mut reader = Reader::default();
     for event in Parser::new_from_str(text) {
@@ -59,7 +60,7 @@ fn position(marker: &Marker) -> Position {
     Position { line: marker.line(), column: marker.col() + 1 }
 }
 
-/// What the parser finds, and what people most often have to mend then.
+/// Fragments of the parser's error messages, each with a hint about the most common cause.
 const HINTS: &[(&str, &str)] = &[
     (
         "mapping values are not allowed",
@@ -74,8 +75,8 @@ const HINTS: &[(&str, &str)] = &[
     ("character", "a text that begins with a special character needs quotes"),
 ];
 
-/// Invisible characters are by far the most common reason, and the hardest to find: a tab among the blanks at the start of a line, a no-break space,
-/// as text copied from a web page has it, and no space after a colon.
+/// Converts a syntax error. First looks for the most common causes, which are also the hardest to see: a tab in the
+/// indentation, a no-break space copied from a web page, and a missing space after a colon.
 fn syntax_error(text: &str, error: &ScanError) -> ConfigFileError {
     let found = position(error.marker());
     for line in [found.line, found.line.saturating_sub(1)] {
@@ -100,7 +101,7 @@ fn syntax_error(text: &str, error: &ScanError) -> ConfigFileError {
     ConfigFileError::new(found, format!("this is no YAML: {}{hint}", error.info()))
 }
 
-/// The key of a line like `type:site`.
+/// Returns the key of a line like `type:site`.
 fn key_without_space(line: &str) -> Option<&str> {
     let (key, rest) = line.trim().split_once(':')?;
     let is_key = !key.is_empty() && key.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
@@ -111,9 +112,9 @@ fn key_without_space(line: &str) -> Option<&str> {
 #[derive(Default)]
 struct Reader {
     document: Option<Arc<Node>>,
-    /// From the outermost to the innermost.
+    /// The unfinished collections, outermost first.
     open: Vec<OpenCollection>,
-    /// What aliases stand for.
+    /// The anchored nodes that aliases can refer to.
     anchors: BTreeMap<usize, Arc<Node>>,
 }
 
@@ -127,9 +128,9 @@ enum OpenContent {
     List(Vec<Arc<Node>>),
     Map {
         entries: Vec<(Key, Arc<Node>)>,
-        /// Whose value comes next, and whether it is [`MERGE`]; in quotes that is an ordinary key.
+        /// The key whose value comes next, and whether it is [`MERGE`]. A quoted `<<` is an ordinary key.
         key: Option<(Key, bool)>,
-        /// Mappings whose entries are taken over.
+        /// The mappings to merge into this one.
         merged: Vec<Arc<Node>>,
     },
 }
@@ -175,7 +176,7 @@ impl Reader {
         Ok(())
     }
 
-    /// An anchor of 0 is none.
+    /// Adds a finished node. An anchor of 0 means that it has none.
     fn add_node(&mut self, node: Node, anchor: usize) -> Result<(), ConfigFileError> {
         let (position, node) = (node.position, Arc::new(node));
         if anchor > 0 {
@@ -184,7 +185,7 @@ impl Reader {
         self.add_shared_node(node, position)
     }
 
-    /// Into what is open; `position` is that of the alias, where it is one.
+    /// Adds a node to the innermost open collection. For an alias, `position` is that of the alias.
     fn add_shared_node(&mut self, node: Arc<Node>, position: Position) -> Result<(), ConfigFileError> {
         match self.open.last_mut().map(|open| &mut open.content) {
             None => self.document = Some(node),
@@ -222,7 +223,7 @@ impl OpenCollection {
     }
 }
 
-/// Its own entries come first, and those of an earlier mapping before those of a later one.
+/// Merges mappings into `entries`. Its own entries take precedence, and earlier mappings win over later ones.
 fn with_merged(
     mut entries: Vec<(Key, Arc<Node>)>,
     merged: Vec<Arc<Node>>,
@@ -258,7 +259,7 @@ fn with_merged(
 mod tests {
     use super::*;
 
-    /// As a JSON that keeps the order.
+    /// Renders a node in a JSON-like form that preserves key order.
     fn render(node: &Node) -> String {
         match &node.content {
             Content::Scalar { text, is_plain: true } => text.clone(),

@@ -1,4 +1,4 @@
-//! Files against the state machine itself: what is applied is there, comes back from an export, and can be taken back.
+//! Tests against the real state machine: a file can be applied, exported again and reverted.
 
 use api::command::{Command, GroupCommand, PropertyChange, PropertyScope, Transaction};
 use api::history::Change;
@@ -19,7 +19,7 @@ impl Cluster {
         Cluster { state: joined(3), ids: 0 }
     }
 
-    /// Answers how many steps it took.
+    /// Applies a file and returns the number of commands that it took.
     fn apply(&mut self, text: &str, prune: bool) -> Result<usize, String> {
         let current = self.state.hive().clone();
         let file = desired_config(&current, text, prune, &mut new_ids(&mut self.ids))
@@ -27,7 +27,8 @@ impl Cluster {
         self.converge_to(&file.hive).map_err(|refusal| refusal.message)
     }
 
-    /// All or nothing, and then everything is as it was wanted.
+    /// Executes the planned commands as one transaction, and asserts that the cluster either matches `target` or is
+    /// unchanged.
     fn converge_to(&mut self, target: &Hive) -> Result<usize, Refusal> {
         let before = self.state.hive().clone();
         let planned = plan_steps(&before, target, NodeId(1), &mut new_ids(&mut self.ids));
@@ -141,7 +142,7 @@ fn prune_deletes_only_within_file_scope() {
     let mut cluster = Cluster::new();
     cluster.must_apply(FILE, false);
     let web = "apiVersion: quorate/v1\ngroups: {Web: {resources: {a: {type: Generic Application}}}}\n";
-    // Nothing is said of the rest, so it stays.
+    // Without pruning, whatever the file omits is retained.
     assert_eq!(cluster.apply(web, false), Ok(0));
     cluster.must_apply(web, true);
     let exported = cluster.export();
@@ -179,13 +180,13 @@ fn revert_names_conflicting_later_change() {
         cluster.revert(number).unwrap_or_else(|refusal| panic!("{number}: {refusal:?}"));
     }
     assert!(!cluster.export().contains("Web"), "{}", cluster.export());
-    // The last of these took the group away: taking that back makes it again.
+    // Change 6 deleted the group, so reverting it recreates the group.
     cluster.revert(6).expect("nothing was built on it");
     assert!(cluster.export().contains("Web:"));
     assert!(cluster.revert(100).expect_err("not there").message.contains("from 1 to 7"));
 }
 
-/// Such a change is not shown, so a user could not be told to take it back first.
+/// Such a change is hidden from the history, so the user could not be asked to revert it first.
 #[test]
 fn setting_a_default_does_not_block_revert() {
     let mut cluster = Cluster::new();
@@ -217,18 +218,19 @@ fn diff_is_sorted_by_name() {
     assert_eq!(diffs, ["a", "b", "c", "d", "e", "ra", "rb", "rc", "rd", "re"]);
 }
 
-/// Objects by numbers; a file names them so that what cannot be changed follows from the name.
+/// A generated configuration. Objects are numbered, and their immutable attributes follow from their names.
 #[derive(Clone, Debug)]
 struct GeneratedConfig {
     groups: Vec<Option<Group>>,
-    /// The group of each resource, and those before it on which it depends.
+    /// For each resource: its group, a bit mask of the earlier resources that it depends on, and whether any one of
+    /// them is enough.
     resources: Vec<(Option<usize>, u8, bool)>,
-    /// The set of each group.
+    /// The group set of each group.
     sets: Vec<Option<usize>>,
     has_order: bool,
     is_global: bool,
     rules: Vec<Option<(usize, u8, bool)>>,
-    /// Of each node.
+    /// The fault domain of each node.
     domains: Vec<Option<usize>>,
 }
 
@@ -236,7 +238,7 @@ struct GeneratedConfig {
 struct Group {
     priority: Option<u32>,
     description: String,
-    /// Groups before it.
+    /// Bit mask of the earlier groups that it depends on.
     after: u8,
 }
 
@@ -328,7 +330,7 @@ impl GeneratedConfig {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
-    /// What an empty cluster takes, every cluster takes, whatever it had before.
+    /// Any configuration that an empty cluster accepts can also be applied on top of any other.
     #[test]
     fn any_configuration_is_reachable_from_any_other(first in any_config(), second in any_config()) {
         let mut cluster = Cluster::new();
@@ -350,7 +352,7 @@ proptest! {
         let mut copy = Cluster::new();
         copy.must_apply(&exported, true);
         prop_assert_eq!(&copy.export(), &exported);
-        // Taking it back leads to what was there before.
+        // Reverting restores the previous configuration.
         if cluster.state.history().latest() > number {
             let reverted = cluster.revert(number + 1);
             prop_assert!(reverted.is_ok(), "{:?}", reverted);

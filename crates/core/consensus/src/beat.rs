@@ -1,5 +1,7 @@
-//! Heartbeats of the log that say nothing but that somebody is there, and their answers. Any of them may be lost, doubled or late, because the
-//! next one says the same: so a datagram can carry them where another one leaves anyway, and the ordered links rest while nothing is written.
+//! Compact form of the Raft heartbeats and heartbeat responses that only signal liveness.
+//!
+//! A beat may be lost, duplicated or delayed, because the next one says the same. It can therefore piggyback on a
+//! datagram that is being sent anyway, which keeps the ordered links idle while nothing is written.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +9,7 @@ use model::{BootTime, NodeId, VoterId};
 
 use crate::io::Message;
 
-/// A leader's heartbeat, or the answer to one, in short.
+/// A leader's heartbeat, or the response to one, in compact form.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Beat {
     pub from: VoterId,
@@ -15,16 +17,16 @@ pub struct Beat {
     pub term: u64,
     pub commit: u64,
     pub is_response: bool,
-    /// The sender's boot clock, so that one which somebody has recorded counts no second time. Set by who sends it.
+    /// The sender's boot clock, so that a replayed beat does not count twice. Set by the sender.
     pub sent: BootTime,
 }
 
-/// `Message::kind` of a heartbeat and of its answer (`convert`).
+/// `Message::kind` of a heartbeat and of a heartbeat response (see `convert`).
 const HEARTBEAT: u32 = 8;
 const HEARTBEAT_RESPONSE: u32 = 9;
 
 impl Beat {
-    /// `None` if the message says more than a beat can: it asks for a read index, for example.
+    /// Converts a message to a beat. Returns `None` if it carries more than a beat can, such as a read index request.
     pub fn from_message(message: &Message) -> Option<Beat> {
         let Message { kind, from, to, term, commit, .. } = *message;
         if kind != HEARTBEAT && kind != HEARTBEAT_RESPONSE {
@@ -43,28 +45,29 @@ impl From<Beat> for Message {
     }
 }
 
-/// To which nodes a datagram is enough. The others get each beat over the link as well: they may run an older program, may not know
-/// this node's key yet, or sit behind something that lets no datagram through.
+/// Tracks the nodes for which a datagram is sufficient. All others also get each beat over the link: they may run an
+/// older version, may not know this node's key yet, or may be behind something that blocks datagrams.
 #[derive(Default)]
 pub struct BeatTracker {
-    /// Beats sent to each of them since the last one came from there.
+    /// Per node, the number of beats sent since the last one was received from it.
     unanswered: BTreeMap<NodeId, u32>,
 }
 
 impl BeatTracker {
-    /// A beat leaves for this node as a datagram; whether that is enough. `most`: so many may be on their way without an answer.
+    /// Records a beat sent to `to` as a datagram, and returns whether the datagram is sufficient. At most
+    /// `max_unanswered` beats may be outstanding.
     pub fn record_sent(&mut self, to: NodeId, max_unanswered: u32) -> bool {
         let Some(unanswered) = self.unanswered.get_mut(&to) else { return false };
         *unanswered = unanswered.saturating_add(1);
         *unanswered <= max_unanswered
     }
 
-    /// Whether the last beat that left for this node was answered.
+    /// Returns whether the last beat sent to this node got a response.
     pub fn is_answered(&self, to: NodeId) -> bool {
         self.unanswered.get(&to) == Some(&0)
     }
 
-    /// A beat came from this node as a datagram.
+    /// Records a beat received from this node as a datagram.
     pub fn record_received(&mut self, from: NodeId) {
         self.unanswered.insert(from, 0);
     }

@@ -1,4 +1,5 @@
-//! One voter's side of the log.
+//! [`Consensus`], one voter's Raft state machine. `node` feeds it ticks, messages and proposals, and executes each
+//! [`Ready`] that it returns.
 
 use bytes::Bytes;
 use model::{VOTERS_MAX, VoterId};
@@ -20,36 +21,38 @@ use crate::restart::{FOUNDING, Restarted, restart};
 use crate::validation::{LocalState, validate};
 use crate::witness::ExtraVoterState;
 
-/// An offered snapshot that nobody took for this many longest election timeouts is let go.
+/// An offered snapshot is dropped after it has been unused for this many maximum election timeouts.
 const OFFER_TIMEOUTS: usize = 20;
-/// Reads of other nodes that wait for a new leader's first commit.
+/// Maximum number of reads from other nodes that wait for a new leader's first commit.
 const POSTPONED_READS_MAX: usize = 1024;
 
 /// See [`Consensus::skips_heartbeat`].
 const LEARNER_HEARTBEAT_DIVISOR: u64 = 5;
 const MANY_LEARNERS_HEARTBEAT_DIVISOR: u64 = 15;
 
-/// Times are in ticks; the caller decides how long a tick is.
+/// Raft settings of one voter. Times are in ticks; the caller decides how long a tick is.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Config {
     pub me: VoterId,
-    /// A follower that hears nothing campaigns after a time drawn from `[min, max)`. `min` is also the time after
-    /// which a leader without a quorum steps down. More than `heartbeat_ticks`.
+    /// A follower that receives nothing campaigns after a random timeout in `[min, max)`. `min` is also the time after
+    /// which a leader without a quorum steps down. Must exceed `heartbeat_ticks`.
     pub election_ticks_min: usize,
     pub election_ticks_max: usize,
     pub heartbeat_ticks: usize,
-    /// Decides every election timeout. Another one in each life of the node: it also tells the life's reads apart.
+    /// Seeds all election timeouts. Must differ on each start of the node, because it also distinguishes this start's
+    /// reads from earlier ones.
     pub seed: u64,
-    /// Bytes of entries in one append message (at least one entry goes).
+    /// Maximum bytes of entries in one append message. At least one entry is always sent.
     pub max_message_bytes: u64,
-    /// Append messages sent to one follower without an answer.
+    /// Maximum number of unacknowledged append messages per follower.
     pub max_inflight: usize,
-    /// The disk says that this voter has never voted. A founder with an empty log of which that is not known may have lost one: it gives
-    /// its vote only to who has no more, until a leader has sent it something.
+    /// Set if the disk proves that this voter has never voted. Without that proof, a founder with an empty log may have
+    /// lost its log: until a leader has sent it something, it votes only for candidates whose log is no longer than its
+    /// own.
     pub has_never_voted: bool,
 }
 
-/// What the engine may change on its own in any call.
+/// The state that any call into the engine may change.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct RoleState {
     term: u64,
@@ -63,21 +66,21 @@ pub struct Consensus {
     role_state: RoleState,
     election_timer: ElectionTimer,
     reads: PendingReads,
-    /// Reads that came before this leader's first commit, for which the engine has no answer yet.
+    /// Reads received before this leader's first commit, which the engine cannot serve yet.
     postponed_reads: Vec<eraftpb::Message>,
     outbox: Outbox,
-    /// Accepted since the last batch went to the engine: one append message for all of them.
+    /// Proposals accepted since the last batch went to the engine. They share one append message.
     proposals: Vec<Bytes>,
-    /// As in the latest batch that was given out.
+    /// The hard state as of the latest batch handed to the caller.
     issued_vote: Vote,
     term_persisted: u64,
-    /// The configuration and the index it holds from; the first is that of the oldest index that may be asked for.
+    /// Each configuration with the index from which it applies. The first covers the oldest index that can be queried.
     voters: Vec<(u64, Voters)>,
     install: Option<Snapshot>,
     founding_entry: Option<LogEntry>,
     offer_idle_ticks: usize,
     offer_idle_ticks_max: usize,
-    /// This voter takes part no more.
+    /// Once set, this voter no longer participates.
     loss: Option<LogLoss>,
     has_never_voted: bool,
     ticks: u64,
@@ -85,9 +88,12 @@ pub struct Consensus {
 }
 
 impl Consensus {
-    /// `initial_voters` count only where `stored` has no snapshot: they must be the same on every founding node, in every
-    /// start. A joining node gives none: it gets them with its first snapshot.
-    /// Entries up to `stored.vote.commit` come out in `committed` again, from the snapshot on.
+    /// Creates a voter from its stored state.
+    ///
+    /// `initial_voters` apply only if `stored` has no snapshot. They must be the same on every founding node and on
+    /// every start. A joining node passes none: it learns the voters from its first snapshot.
+    ///
+    /// Entries after the snapshot, up to `stored.vote.commit`, are delivered again in `committed`.
     pub fn new(config: Config, initial_voters: Voters, stored: Stored) -> Result<Consensus, ConsensusError> {
         let term_persisted = stored.vote.term;
         let founding = stored.snapshot.is_none() && initial_voters != Voters::default();
@@ -123,7 +129,8 @@ impl Consensus {
         Ok(consensus)
     }
 
-    /// Others have proved that this voter has lost what it acknowledged: from then on it hears and says nothing.
+    /// Returns the proof, if peers have given one, that this voter has lost entries it acknowledged. From then on it
+    /// ignores all messages and sends none.
     pub fn loss(&self) -> Option<LogLoss> {
         self.loss
     }
@@ -142,7 +149,7 @@ impl Consensus {
         if timed_out && !self.is_leader() && may_campaign() && !self.awaits_witness() {
             self.engine.raft.election_elapsed = 0;
             self.election_timer.randomize_timeout();
-            // Refused by the engine while a committed change of voters is not applied; the next timeout asks again.
+            // The engine refuses while a committed voter change is not yet applied; the next timeout retries.
             let _ = self.engine.campaign();
         }
         self.handle_role_change();
@@ -150,7 +157,7 @@ impl Consensus {
         self.tick_offer();
     }
 
-    /// A message from a peer. What makes no sense is dropped.
+    /// Handles a message from a peer. Invalid messages are dropped.
     pub fn step(&mut self, mut message: Message) {
         let local_state = self.local_state();
         let Some(kind) = validate(&mut message, &local_state) else { return };
@@ -171,7 +178,7 @@ impl Consensus {
             }
             return;
         }
-        // An error means that the engine had no use for it.
+        // An error only means that the engine ignored the message.
         let _ = self.engine.step(message);
         if kind == MessageType::MsgRequestPreVote
             && self.engine.raft.msgs.last().is_some_and(|response| !response.reject)
@@ -181,15 +188,16 @@ impl Consensus {
         self.handle_role_change();
     }
 
-    /// Appends to the log if this node leads. Accepted is not committed: the entry may still be lost with the leadership.
+    /// Appends to the log if this node is the leader. Accepted does not mean committed: the entry may still be lost
+    /// with the leadership.
     pub fn propose(&mut self, data: Bytes) -> Result<(), NotLeader> {
         self.check_can_propose()?;
         self.proposals.push(data);
         Ok(())
     }
 
-    /// Proposes one change. A leader hands over first if it is itself to be removed: a leader that is gone costs
-    /// an election.
+    /// Proposes one voter change. A leader that is to be removed must transfer its leadership first, because losing the
+    /// leader costs an election.
     pub fn propose_change(&mut self, change: VoterChange) -> Result<(), ChangeRefused> {
         self.check_can_propose().map_err(ChangeRefused::NotLeader)?;
         self.flush_proposals();
@@ -217,8 +225,10 @@ impl Consensus {
         Ok(())
     }
 
-    /// Asks for an index at which a linearizable read may be answered (Raft 6.4). `ticket` comes back exactly once, in
-    /// `Ready::reads` or `Ready::failed_reads`; any node may ask. Never the same ticket twice while it is out.
+    /// Requests an index at which a linearizable read may be served (Raft 6.4). Any node may call this.
+    ///
+    /// `ticket` comes back exactly once, in `Ready::reads` or `Ready::failed_reads`. Do not reuse a ticket while it is
+    /// pending.
     pub fn read(&mut self, ticket: u64) {
         if self.role_state.leader == 0 {
             self.reads.fail(ticket);
@@ -235,8 +245,9 @@ impl Consensus {
         }
     }
 
-    /// If this node leads: stop taking proposals until `to` has caught up and leads, or an election timeout has passed. Not while the
-    /// majority needs a vote that `to` cannot have (witness 9).
+    /// Transfers the leadership, if this node has it: proposals are refused until `to` has caught up and leads, or
+    /// until an election timeout has passed. Does nothing while the majority depends on a vote that `to` cannot get
+    /// (witness 9).
     pub fn transfer_leader(&mut self, to: VoterId) {
         if self.is_leader() && !self.depends_on_extra() {
             self.flush_proposals();
@@ -244,15 +255,17 @@ impl Consensus {
         }
     }
 
-    /// The connection to the leader broke: the leader is probably dead, campaign within a few ticks instead of an election
-    /// timeout. A false alarm does no harm: a pre-vote is not answered by a node that still hears the leader.
+    /// Campaigns within a few ticks instead of a full election timeout. Call this when the connection to the leader
+    /// breaks, because the leader is then probably dead. A false alarm is harmless: a node that still hears from the
+    /// leader does not respond to a pre-vote.
     pub fn hasten_election(&mut self) {
         let old_leader = VoterId::from_u64(self.role_state.leader);
         if self.role_state.role != StateRole::Follower || self.role_state.leader == 0 || !self.engine.raft.promotable()
         {
             return;
         }
-        // Forgetting the leader ends this node's own refusal to vote (Raft thesis 4.2.3). The vote of this term stays given.
+        // Forgetting the leader lifts this node's own refusal to vote (Raft thesis 4.2.3). A vote already cast in this
+        // term stands.
         self.engine.raft.become_follower(self.role_state.term, raft::INVALID_ID);
         self.handle_role_change();
         let me = self.me;
@@ -260,7 +273,7 @@ impl Consensus {
         self.election_timer.hasten(rank);
     }
 
-    /// What is to be done now. Call until it is empty.
+    /// Returns the work that the caller has to do now. Call until the result is empty.
     pub fn ready(&mut self) -> Ready {
         if self.loss.is_some() {
             return Ready::default();
@@ -287,20 +300,20 @@ impl Consensus {
         ready
     }
 
-    /// The batch `number`, and all before it, are on disk.
+    /// Reports that batch `number` and all earlier ones are on disk.
     pub fn persisted(&mut self, number: u64) {
         let Some(persisted) = self.outbox.persisted(number) else { return };
         self.engine.on_persist_ready(persisted.engine_number);
         self.term_persisted = persisted.term.unwrap_or(self.term_persisted);
         if let Some(snapshot) = persisted.snapshot {
-            // The caller installs it before anything else.
+            // The caller installs the snapshot before it does anything else.
             self.applied(snapshot.index);
             self.install = Some(snapshot);
         }
         self.handle_role_change();
     }
 
-    /// The caller has applied everything up to `index`.
+    /// Reports that the caller has applied everything up to `index`.
     pub fn applied(&mut self, index: u64) {
         let log = &self.engine.raft.raft_log;
         let index = index.min(log.committed).min(log.persisted);
@@ -309,8 +322,9 @@ impl Consensus {
         }
     }
 
-    /// The applied state, for followers that are too far behind for the log. Answers `snapshot_wanted`; may be offered
-    /// unasked. An older one than offered before is ignored. Let go when nobody took it for a while.
+    /// Offers the applied state to followers that are too far behind for the log, in response to `snapshot_wanted` or
+    /// unprompted. A snapshot older than the previous offer is ignored. The offer is dropped after it has been unused
+    /// for a while.
     pub fn offer_snapshot(&mut self, snapshot: Snapshot) {
         let valid = snapshot.index > 0 && crate::validation::are_valid_voters(&snapshot.voters);
         if valid && self.term_at(snapshot.index) == Some(snapshot.term) {
@@ -318,7 +332,8 @@ impl Consensus {
         }
     }
 
-    /// Forgets entries up to `upto_index`, which a snapshot on disk must cover. Keep some for slow followers.
+    /// Discards entries up to `upto_index`, which a snapshot on disk must cover. The caller should leave some for slow
+    /// followers.
     pub fn compact(&mut self, upto_index: u64) {
         let applied = self.engine.raft.raft_log.applied;
         self.engine.mut_store().compact(upto_index.min(applied));
@@ -327,7 +342,7 @@ impl Consensus {
         self.voters.drain(..oldest_needed);
     }
 
-    /// The connection to this peer broke, or a message to it was lost.
+    /// Reports that the connection to this peer broke, or that a message to it was lost.
     pub fn report_unreachable(&mut self, peer: VoterId) {
         self.extra.presence.mark_absent(peer.as_u64());
         let state = self.engine.raft.prs().get(peer.as_u64()).map(|progress| progress.state);
@@ -338,8 +353,8 @@ impl Consensus {
         }
     }
 
-    /// A message with a snapshot was handed over to (`ok`), or could not be brought to, this peer. Must be called once
-    /// for each such message, or the peer gets nothing more.
+    /// Reports whether a snapshot message was delivered to this peer. Must be called once for each such message, or the
+    /// peer receives nothing more.
     pub fn report_snapshot(&mut self, peer: VoterId, ok: bool) {
         let status = if ok { SnapshotStatus::Finish } else { SnapshotStatus::Failure };
         self.engine.report_snapshot(peer.as_u64(), status);
@@ -347,7 +362,7 @@ impl Consensus {
 
     pub fn status(&self) -> Status {
         let raft = &self.engine.raft;
-        // The only voter has elected itself before its vote is on disk.
+        // A sole voter elects itself before its vote is on disk.
         let is_leader = self.is_leader() && self.term_persisted == raft.term;
         let mut progress: Vec<(VoterId, u64)> = Vec::new();
         if is_leader {
@@ -374,19 +389,20 @@ impl Consensus {
         }
     }
 
-    /// The voters as of `index`, for a snapshot taken there; `None` if that is not known any more, or not yet.
+    /// Returns the voters as of `index`, for a snapshot taken there, or `None` if they are no longer or not yet known.
     pub fn voters_at(&self, index: u64) -> Option<Voters> {
         self.term_at(index)?;
         self.voters.iter().rfind(|(from, _)| *from <= index).map(|(_, voters)| voters.clone())
     }
 
-    /// The term of the entry at `index`, for a snapshot taken there; `None` if it was compacted or does not exist.
+    /// Returns the term of the entry at `index`, for a snapshot taken there, or `None` if it was compacted or does not
+    /// exist.
     pub fn term_at(&self, index: u64) -> Option<u64> {
-        // The engine says 0 for what it has not.
+        // The engine returns 0 for an entry that it does not have.
         self.engine.raft.raft_log.term(index).ok().filter(|term| *term > 0)
     }
 
-    /// Bytes of entries in memory after `index`: when to take a snapshot.
+    /// Returns the size of the in-memory entries after `index`, for deciding when to take a snapshot.
     pub fn entries_bytes_since(&self, index: u64) -> u64 {
         self.engine.store().bytes_since(index)
     }
@@ -406,7 +422,8 @@ impl Consensus {
         voters
     }
 
-    /// A candidate's whole log is on disk: it may become leader with the next message, and the engine takes that for granted.
+    /// A candidate's whole log must be on disk: the next message may make it the leader, and the engine assumes that it
+    /// is.
     fn may_campaign(&self) -> bool {
         let log = &self.engine.raft.raft_log;
         self.outbox.is_idle() && self.engine.snap().is_none() && log.persisted == log.last_index()
@@ -433,7 +450,8 @@ impl Consensus {
         Err(NotLeader { leader: self.leader().filter(|leader| *leader != self.me) })
     }
 
-    /// Before anything that may end the leadership under which the proposals were taken.
+    /// Passes the queued proposals to the engine. Must run before anything that may end the leadership under which they
+    /// were accepted.
     fn flush_proposals(&mut self) {
         if self.proposals.is_empty() {
             return;
@@ -451,7 +469,7 @@ impl Consensus {
         self.engine.raft.step(message).expect("a leader takes what was checked before");
     }
 
-    /// After each call of the engine: what follows from another term, role or leader.
+    /// Reacts to a change of term, role or leader. Must run after each call into the engine.
     pub(crate) fn handle_role_change(&mut self) {
         let raft = &self.engine.raft;
         let now = RoleState { term: raft.term, role: raft.state, leader: raft.leader_id };
@@ -480,7 +498,8 @@ impl Consensus {
         }
     }
 
-    /// One batch of the engine: entries into the window, what has to be written into `ready`, messages into the outbox.
+    /// Processes one batch of the engine: entries go into the window, pending writes into `ready`, and messages into
+    /// the outbox.
     fn process_batch(&mut self, ready: &mut Ready) {
         let is_leader = self.is_leader();
         let mut batch = self.engine.ready();
@@ -515,8 +534,9 @@ impl Consensus {
         }
     }
 
-    /// Who does not vote misses no leader: of the heartbeats that carry nothing, he hears one in [`LEARNER_HEARTBEAT_DIVISOR`], and where there are many of them,
-    /// one in [`MANY_LEARNERS_HEARTBEAT_DIVISOR`].
+    /// Returns whether this heartbeat can be skipped. A learner never campaigns, so it gets only one in
+    /// [`LEARNER_HEARTBEAT_DIVISOR`] of the heartbeats that carry nothing, or one in
+    /// [`MANY_LEARNERS_HEARTBEAT_DIVISOR`] if there are many learners.
     fn skips_heartbeat(&self, message: &eraftpb::Message) -> bool {
         let is_plain = message.get_msg_type() == MessageType::MsgHeartbeat && message.context.is_empty();
         let beat = self.ticks / self.engine.raft.heartbeat_timeout() as u64;
@@ -526,8 +546,11 @@ impl Consensus {
         is_plain && !beat.is_multiple_of(divisor) && learners.contains(&VoterId::from_u64(message.to))
     }
 
-    /// A commit index alone is not worth a write: it goes with the next batch, and is learned again after a restart. But who forgot that others
-    /// vote too would wait for one that is lost.
+    /// Starts a disk batch if there is anything to persist.
+    ///
+    /// A new commit index alone is not worth a write: it goes with the next batch, and is learned again after a
+    /// restart. A committed voter change is the exception, because a node that restarted without knowing the added
+    /// voters could wait for a voter that is lost.
     fn start_batch(
         &mut self,
         engine_number: u64,
@@ -554,13 +577,13 @@ impl Consensus {
         })
     }
 
-    /// What the caller gets of a committed entry; a change of voters takes effect here.
+    /// Converts a committed entry for the caller. A voter change takes effect here.
     fn commit(&mut self, entry: eraftpb::Entry) -> LogEntry {
         let mut entry = convert::entry_from_engine(entry);
         if entry.kind == EntryKind::Voters {
             let change = convert::decode_change(&std::mem::take(&mut entry.data));
             let change = change.expect("no change of voters came into the log unread");
-            // Every node has the same voters here, and so the same refusal of a change that makes no sense.
+            // All nodes have the same voters at this point, so they all reject an invalid change alike.
             if let Ok(voters) = self.engine.apply_conf_change(&convert::change_to_engine(change)) {
                 self.voters.push((entry.index, convert::voters_from_engine(&voters)));
                 self.update_extra_voter();

@@ -1,5 +1,5 @@
-//! Between our types and the engine's, field by field. The engine's own wire format is never written or read: `proto`
-//! has ours, and so a peer's bytes never reach the engine's parser.
+//! Field-by-field conversions between our types and the engine's. The engine's own wire format is never written or
+//! read: `peer-proto` defines ours, so a peer's bytes never reach the engine's parser.
 
 use bytes::Bytes;
 use model::VoterId;
@@ -8,8 +8,8 @@ use raft::prelude::{ConfChangeSingle, ConfChangeType, ConfChangeV2, EntryType, M
 
 use crate::io::{EntryKind, LogEntry, Message, Snapshot, Vote, VoterChange, Voters};
 
-/// `Message::kind`. The numbers go over the wire: never renumber, never reuse. What is not in the table is for one
-/// node's inside, or not used by us, and is not accepted from a peer.
+/// Values of `Message::kind`. They go over the wire: never renumber or reuse one. Types that are not listed are local
+/// to a node or unused, and are not accepted from a peer.
 const KINDS: [(u32, MessageType); 12] = [
     (1, MessageType::MsgAppend),
     (2, MessageType::MsgAppendResponse),
@@ -34,12 +34,13 @@ fn kind_from_engine(kind: MessageType) -> u32 {
     found.unwrap_or_else(|| panic!("the engine sends a {kind:?}, which it must not")).0
 }
 
-/// Answers a heartbeat, or asks for a read: it does not say that anything was written.
+/// Returns whether the message is a heartbeat response or a read index request, neither of which claims that anything
+/// was written.
 pub(crate) fn promises_nothing(kind: u32) -> bool {
     matches!(kind_to_engine(kind), Some(MessageType::MsgHeartbeatResponse | MessageType::MsgReadIndex))
 }
 
-/// `kind` is the already checked meaning of `message.kind`.
+/// Converts a message for the engine. `kind` is the already validated type of `message.kind`.
 pub(crate) fn message_to_engine(kind: MessageType, message: Message) -> eraftpb::Message {
     let mut engine = eraftpb::Message::default();
     engine.set_msg_type(kind);
@@ -83,8 +84,8 @@ pub(crate) fn message_from_engine(mut engine: eraftpb::Message) -> Message {
     }
 }
 
-/// A change of voters travels in the engine's `context`, in our encoding; its `data` stays empty, which the engine reads as
-/// "a change", all that it wants to know before the change is applied.
+/// Converts an entry for the engine. A voter change travels in the engine's `context`, in our encoding. Its `data`
+/// stays empty, which the engine reads as "some change"; it needs to know no more until the change is applied.
 pub(crate) fn entry_to_engine(entry: LogEntry) -> eraftpb::Entry {
     let mut engine = eraftpb::Entry { index: entry.index, term: entry.term, ..Default::default() };
     match entry.kind {
@@ -130,7 +131,7 @@ pub(crate) fn voters_to_engine(voters: &Voters) -> eraftpb::ConfState {
     engine
 }
 
-/// In order of id, whatever the engine's order.
+/// Converts the engine's configuration, sorting each list by id.
 pub(crate) fn voters_from_engine(engine: &eraftpb::ConfState) -> Voters {
     let ids = |numbers: &[u64]| {
         let mut ids: Vec<VoterId> = numbers.iter().map(|number| VoterId::from_u64(*number)).collect();
@@ -152,7 +153,8 @@ pub(crate) fn vote_from_engine(engine: &eraftpb::HardState) -> Vote {
     Vote { term: engine.term, voted_for: engine.vote, commit: engine.commit }
 }
 
-/// One byte for what, eight for whom (big-endian): the `data` of an entry of kind `Voters`, on disk and on the wire.
+/// Encodes a change as the `data` of a `Voters` entry, on disk and on the wire: one byte for the kind of change, then
+/// the voter id in eight bytes (big-endian).
 pub(crate) fn encode_change(change: VoterChange) -> Bytes {
     let (tag, voter) = match change {
         VoterChange::AddLearner(id) => (1u8, id),

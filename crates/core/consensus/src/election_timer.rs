@@ -1,12 +1,12 @@
-//! When a node that hears no leader campaigns.
+//! The election timer: decides when a node without a leader campaigns.
 //!
-//! The engine draws its timeouts from a random source that no seed reaches. It is therefore set up to never time out by itself
-//! (`NEVER`), and this clock, which the seed decides, tells it to campaign.
+//! The engine's own timeouts come from a random source that cannot be seeded. The engine is therefore configured never
+//! to time out (`NEVER`), and this seeded timer tells it when to campaign.
 
-/// The engine's range of election timeouts: one value, which no tick reaches.
+/// Election timeout range for the engine: a single value that the tick count never reaches.
 pub(crate) const NEVER: std::ops::Range<usize> = usize::MAX - 1..usize::MAX;
 
-/// SplitMix64 (Steele, Lea, Flood 2014): enough to spread timeouts, and the same on every machine.
+/// SplitMix64 (Steele, Lea, Flood 2014): good enough to spread timeouts, and identical on every machine.
 struct Random(u64);
 
 impl Random {
@@ -24,14 +24,14 @@ pub(crate) struct ElectionTimer {
     min_ticks: usize,
     max_ticks: usize,
     retry_ticks: usize,
-    /// Campaign when this many ticks have passed since the leader was heard, or since the last campaign.
+    /// Ticks after the last message from the leader, or after the last campaign, at which this node campaigns.
     timeout_ticks: usize,
-    /// For how long the leader's connection is taken for broken.
+    /// Remaining ticks during which the connection to the leader is considered broken.
     hastened_ticks: usize,
 }
 
 impl ElectionTimer {
-    /// `min_ticks < max_ticks`; `retry_ticks` is about one exchange of messages.
+    /// Requires `min_ticks < max_ticks`. `retry_ticks` is about one round trip.
     pub(crate) fn new(min_ticks: usize, max_ticks: usize, retry_ticks: usize, seed: u64) -> ElectionTimer {
         let mut timer = ElectionTimer {
             random: Random(seed),
@@ -53,13 +53,13 @@ impl ElectionTimer {
         self.hastened_ticks = self.hastened_ticks.saturating_sub(1);
     }
 
-    /// A leader was heard, or somebody campaigns in a new term: nothing to hasten any more.
+    /// Returns to normal timeouts, because a leader is known or a new term has started.
     pub(crate) fn reset(&mut self) {
         self.hastened_ticks = 0;
         self.randomize_timeout();
     }
 
-    /// For the next campaign.
+    /// Picks a random timeout for the next campaign.
     pub(crate) fn randomize_timeout(&mut self) {
         self.timeout_ticks = if self.hastened_ticks > 0 {
             self.retry_ticks + self.random.below(self.retry_ticks)
@@ -68,7 +68,7 @@ impl ElectionTimer {
         };
     }
 
-    /// In a hurry, and this node just said yes to another's pre-vote: leave it the time to win.
+    /// Postpones a hastened campaign after this node granted another node's pre-vote, to give that node time to win.
     pub(crate) fn defer_to_candidate(&mut self, elapsed_ticks: usize) {
         if self.hastened_ticks > 0 {
             self.randomize_timeout();
@@ -76,8 +76,9 @@ impl ElectionTimer {
         }
     }
 
-    /// `rank`: this node's place among those that may be in the same hurry. The first asks at once; the others leave
-    /// it time to win, because two candidates at the same moment would cost a whole election timeout.
+    /// Shortens the timeout because the leader is probably dead. `rank` is this node's position among the nodes that
+    /// may be doing the same. The first campaigns at once; the others give it time to win, because two simultaneous
+    /// candidates would cost a whole election timeout.
     pub(crate) fn hasten(&mut self, rank: usize) {
         self.hastened_ticks = self.max_ticks;
         self.timeout_ticks = (1 + 3 * rank + self.random.below(2)).min(self.min_ticks);

@@ -1,15 +1,15 @@
-//! What this crate refuses, one enum per question asked.
+//! Error types of this crate, one per operation.
 
 use std::fmt;
 
 use model::VoterId;
 
-/// The node cannot start on what it was given.
+/// Error from starting a voter with an invalid configuration or stored log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ConsensusError {
-    /// The settings contradict each other; the text names the one.
+    /// The settings are inconsistent; the text says which.
     Config(String),
-    /// What was read from disk is no log: a gap, a commit index beyond the end, a change that cannot be read.
+    /// The stored log is invalid: it has a gap, a commit index beyond its end, or an unreadable voter change.
     Stored(String),
 }
 
@@ -24,7 +24,7 @@ impl fmt::Display for ConsensusError {
 
 impl std::error::Error for ConsensusError {}
 
-/// Only the leader takes proposals; ask `leader` if there is one.
+/// Error from proposing on a node that is not the leader. Retry on `leader` if there is one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NotLeader {
     pub leader: Option<VoterId>,
@@ -41,17 +41,17 @@ impl fmt::Display for NotLeader {
 
 impl std::error::Error for NotLeader {}
 
-/// A change of the voters was not proposed.
+/// Reason why a voter change was not proposed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ChangeRefused {
     NotLeader(NotLeader),
-    /// Another change, or an entry of an earlier term that may be one, is not yet applied. Ask again later.
+    /// Another change, or an entry of an earlier term that may be one, is not yet applied. Retry later.
     Pending,
-    /// The configuration is already so.
+    /// The configuration already matches the change.
     NothingToChange,
-    /// Nobody would be left to vote.
+    /// No voter would be left.
     LastVoter,
-    /// The leader itself: it hands over first.
+    /// The change would remove the leader's own vote. It must transfer its leadership first.
     Leading,
 }
 

@@ -1,14 +1,14 @@
-//! What goes in and comes out of the replicated log.
+//! Input and output types of the replicated log.
 //!
-//! The contract of the caller is in the types: a message that must wait for the disk is not handed out before
-//! `Consensus::persisted` was called for its batch (Raft 5.2, 5.3: persist before answering).
+//! The types enforce the caller's contract: a message that must wait for the disk is not handed out until
+//! `Consensus::persisted` has been called for its batch (Raft 5.2, 5.3: persist before responding).
 
 pub use crate::witness::record::{LogEnd, Record, Vote as WitnessVote};
 
 use bytes::Bytes;
 use model::VoterId;
 
-/// One entry of the log. Empty `data` is a leader's first entry of its term or a change of voters: nothing to apply.
+/// A log entry. Empty `data` marks a leader's first entry of its term or a voter change; there is nothing to apply.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LogEntry {
     pub index: u64,
@@ -21,7 +21,7 @@ pub struct LogEntry {
 pub enum EntryKind {
     #[default]
     Command,
-    /// `data` is the change in this crate's encoding.
+    /// A voter change; `data` holds it in this crate's encoding.
     Voters,
 }
 
@@ -29,12 +29,12 @@ pub enum EntryKind {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Vote {
     pub term: u64,
-    /// The voter that got this node's vote in `term`, 0 for none.
+    /// The voter that this node voted for in `term`, or 0 for none.
     pub voted_for: u64,
     pub commit: u64,
 }
 
-/// The configuration of the log. One change at a time; `outgoing` is not empty only inside a joint change.
+/// The Raft configuration. It changes one voter at a time; `outgoing` is non-empty only during a joint change.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Voters {
     pub voters: Vec<VoterId>,
@@ -43,7 +43,7 @@ pub struct Voters {
 }
 
 impl Voters {
-    /// Those with a vote that are nodes.
+    /// Returns the voters that are nodes, leaving out a witness or second vote.
     pub fn nodes(&self) -> impl Iterator<Item = VoterId> + '_ {
         self.voters.iter().copied().filter(|voter| !voter.is_extra())
     }
@@ -58,46 +58,47 @@ pub struct Snapshot {
     pub data: Bytes,
 }
 
-/// A batch that must be on disk, as a whole and in order of `number`, before `persisted(number)` is called.
+/// A batch that must be on disk, completely and in order of `number`, before `persisted(number)` is called.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Persist {
-    /// From 1, without gaps.
+    /// Batch number, starting at 1 and without gaps.
     pub number: u64,
     pub vote: Option<Vote>,
-    /// Replace everything by this, first.
+    /// Snapshot that replaces the whole log. Written first.
     pub snapshot: Option<Snapshot>,
-    /// Entries to append; entries already stored from the first one's index on are removed (Raft 5.3).
+    /// Entries to append. Stored entries at or after the first one's index are removed (Raft 5.3).
     pub entries: Vec<LogEntry>,
 }
 
-/// What was found on disk at start.
+/// The state read from disk at startup.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Stored {
     pub vote: Vote,
-    /// `None` on a node that never took one; then `voters` of the configuration file apply.
+    /// `None` if the node has never had a snapshot; the `voters` of the configuration file then apply.
     pub snapshot: Option<Snapshot>,
-    /// Contiguous, the first one directly after the snapshot, or before its index. Without a snapshot the first is 2:
-    /// index 1 stands for the founding voters, is the same on all founding nodes, and is never stored or sent.
+    /// Contiguous entries that start directly after the snapshot or overlap it. Without a snapshot the first index is
+    /// 2: index 1 represents the founding voters, is identical on all founding nodes, and is never stored or sent.
     pub entries: Vec<LogEntry>,
 }
 
-/// What the caller has to do now.
+/// Work that the caller has to do now.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Ready {
-    /// May be sent at once, in this order per receiver.
+    /// Messages that may be sent immediately, in this order per receiver.
     pub messages: Vec<Message>,
     pub persist: Option<Persist>,
-    /// The state machine is to be replaced by this; comes before `committed`. Already durable.
+    /// Snapshot that replaces the state machine, before `committed` is applied. It is already durable.
     pub install: Option<Snapshot>,
-    /// To be applied, in order. Voter changes are in here with empty `data`, so that no index is missing.
+    /// Entries to apply, in order. Voter changes are included with empty `data`, so that no index is missing.
     pub committed: Vec<LogEntry>,
-    /// Reads that may be answered once `index` is applied (Raft 6.4): (ticket, index).
+    /// Reads, as (ticket, index), that may be served once the index is applied (Raft 6.4).
     pub reads: Vec<(u64, u64)>,
-    /// Reads that have to be asked again: there is no leader.
+    /// Reads that must be retried: there is no leader, the leader changed, or the request timed out.
     pub failed_reads: Vec<u64>,
-    /// A follower is so far behind that it needs a snapshot: answer with `offer_snapshot`.
+    /// Set if a follower is so far behind that it needs a snapshot. Respond with `offer_snapshot`.
     pub snapshot_wanted: bool,
-    /// To be done at the places of witnesses, and each answered by `handle_witness_response`. One at a time for each witness.
+    /// Calls to execute on witness stores. Report each result to `handle_witness_response`. At most one call per
+    /// witness is in flight.
     pub witness: Vec<WitnessCall>,
 }
 
@@ -109,63 +110,65 @@ pub struct WitnessCall {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WitnessRequest {
-    /// Check that the place refuses a second write of one version, read the record, and have all other live nodes read it too.
+    /// Check that the store rejects a second write of the same version, read the record, and have all other live nodes
+    /// read it too.
     Find,
     /// Write the first version of the record.
     Create(Record),
-    /// Read the record, as it is after this was asked.
+    /// Read the record. The result must not be older than this request.
     Read,
-    /// Write this version of the record, if there is none of that number yet, and the one before is still `before`: an older copy of the
-    /// place may have been put back meanwhile.
+    /// Write this version of the record, provided that it does not exist yet and the previous version still equals
+    /// `before`: an older copy of the store may have been restored in the meantime.
     Replace { version: u64, before: Record, record: Record },
-    /// Note that the log is committed up to here: a free vote is then read as free after this entry (witness 8).
+    /// Record that the log is committed up to here. A free vote is then read as free after this entry (witness 8).
     Advance(LogEnd),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WitnessResponse {
-    /// The latest version. After `Replace`: somebody else was first.
+    /// The latest version. As a response to `Replace`, it means that another node wrote first.
     Found {
         version: u64,
         record: Record,
     },
     Written,
-    /// After `Find`: the place works, and has no record of this witness.
+    /// Response to `Find`: the store works but has no record of this witness.
     Missing,
-    /// Whether anything was written is not known, or there is no record that can be read.
+    /// The call failed: either the outcome of a write is unknown, or there is no readable record.
     NoAnswer,
 }
 
-/// What the voter that is no node is to this one.
+/// Status of the extra voter (a witness or second vote) as seen by this voter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ExtraVoterStatus {
     pub vote: ExtraVote,
-    /// It has not answered for long: a majority cannot be built on it.
+    /// Set if it has not responded for a long time, so that a majority cannot rely on it.
     pub is_unreachable: bool,
-    /// It has answered the latest question.
+    /// Set if it responded to the latest request.
     pub has_responded: bool,
-    /// A witness that does not vote yet, and how far that is.
+    /// A witness that does not vote yet, and the progress of its introduction.
     pub introduced: Option<(VoterId, IntroductionStatus)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum IntroductionStatus {
     Pending,
-    /// Its place was found, or made.
+    /// Its record was found or created.
     Found,
-    /// There has been no answer for long, or its record is lost.
+    /// It has not responded for a long time, or its record is lost.
     Unreachable,
 }
 
-/// Its vote, in the hand of a leader. `was_free`: nobody had it before, so no lease of an earlier leader rests on it.
+/// A leader's hold on the extra voter's vote. `was_free` means that no node held the vote before, so no lease of an
+/// earlier leader depends on it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ExtraVote {
-    /// It has not got it.
+    /// The leader does not hold the vote.
     #[default]
     None,
-    /// It has it and does without: enough others are there.
+    /// The leader holds the vote but does not use it, because enough other nodes follow.
     Spare { was_free: bool },
-    /// It counts.
+    /// The leader holds the vote and counts it.
     InUse { was_free: bool },
 }
 
@@ -175,10 +178,10 @@ impl Ready {
     }
 }
 
-/// A message between voters, in our own form; `proto` puts it on the wire.
+/// A Raft message between voters, in our own representation; `peer-proto` puts it on the wire.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Message {
-    /// The type of the message; the numbers are in `convert`.
+    /// The message type; the numbers are defined in `convert`.
     pub kind: u32,
     pub to: u64,
     pub from: u64,
@@ -197,22 +200,24 @@ pub struct Message {
 }
 
 impl Message {
-    /// Brings entries or says which there are: it must not overtake another one of these, and any other message may.
+    /// Returns whether this is an append message, which carries entries or announces which exist. Appends must not
+    /// overtake each other; any other message may.
     pub fn is_append(&self) -> bool {
         self.kind == 1
     }
 
-    /// Answers one that appends.
+    /// Returns whether this is a response to an append message.
     pub fn is_append_response(&self) -> bool {
         self.kind == 2
     }
 }
 
-/// One change of the configuration; at most one is under way.
+/// A single configuration change. At most one is in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum VoterChange {
     AddLearner(VoterId),
-    /// Add, or promote a learner. It must have a log by then: a voter without one takes it for lost.
+    /// Adds a voter or promotes a learner. The node must already have a log: a voter without one concludes that it has
+    /// lost it.
     AddVoter(VoterId),
     Remove(VoterId),
 }
@@ -226,19 +231,19 @@ pub enum Role {
     Leader,
 }
 
-/// Where the log stands on this node.
+/// Raft status of this node.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Status {
     pub role: Role,
-    /// Highest term that is on disk: what this node has promised.
+    /// Highest persisted term, and so the one that this node has promised.
     pub term: u64,
     pub leader: Option<VoterId>,
     pub last_index: u64,
     pub commit_index: u64,
-    /// This node leads and an entry of its own term is committed.
+    /// Set if this node is the leader and has committed an entry of its own term.
     pub own_term_committed: bool,
     pub voters: Voters,
-    /// For a leader: per other node, the index it is known to have.
+    /// On a leader, the highest index that each other node is known to have.
     pub progress: Vec<(VoterId, u64)>,
     pub extra: ExtraVoterStatus,
 }

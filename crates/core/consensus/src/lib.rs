@@ -1,10 +1,16 @@
-//! The replicated log: our narrow, sans-I/O interface over the Raft engine. Tick, step, propose in; persist, send, apply out.
+//! The replicated log: a narrow sans-I/O interface over the Raft engine. Inputs are ticks, messages and proposals;
+//! outputs are batches to persist, messages to send and entries to apply.
 //!
-//! Never here: files, sockets, clocks, what an entry means. The engine's own types never leave this crate.
+//! Out of scope: files, sockets, clocks and the meaning of entries. The engine's own types never leave this crate.
 //!
-//! Start reading at [`io`] (the contract), then [`Consensus::ready`]. Inside: `admit` decides what of a peer the engine may
-//! see, `loss` when a peer proves that this log is not what it was, `outbox` holds messages until the disk has what they promise,
-//! `election` is the clock that makes a run repeatable, `beat` what needs no link, `witness` the voter that has no process.
+//! Start reading at [`io`] (the contract), then [`Consensus::ready`]. Internal modules:
+//!
+//! - `validation` filters peer messages before the engine sees them.
+//! - `log_loss` detects when a peer's message proves that this log has lost entries.
+//! - `outbox` holds messages back until what they promise is on disk.
+//! - `election_timer` makes elections deterministic.
+//! - `beat` has the heartbeats that need no ordered link.
+//! - `witness` implements the voters that have no process.
 
 mod beat;
 mod consensus;

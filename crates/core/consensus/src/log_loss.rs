@@ -1,5 +1,6 @@
-//! Proof from others that this voter's log is not all that it has acknowledged: its disk was emptied, or an older copy was put in its
-//! place. Such a voter would elect a leader without what it has forgotten (Raft 5.2), so it takes part no more.
+//! Detects from peer messages that this voter's log lacks entries it has acknowledged, because its disk was wiped or
+//! restored from an older copy. Such a voter could elect a leader that lacks those entries (Raft 5.2), so it stops
+//! participating.
 
 use std::fmt;
 
@@ -9,20 +10,21 @@ use raft::prelude::MessageType;
 use crate::io::Message;
 use crate::validation::LocalState;
 
-/// What others know, and this log does not.
+/// Evidence from another node that this log is incomplete or outdated.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LogLoss {
-    /// The leader has had this voter's word for entries up to `had`, and the log ends with `has`.
+    /// This voter acknowledged entries up to `acknowledged` to the leader, but its log ends at `last_index`.
     Behind { leader: VoterId, acknowledged: u64, last_index: u64 },
-    /// There is no log at all, and somebody counts this node among the voters, which it becomes only with a log.
+    /// The log is empty, yet another node counts this one as a voter, and a node only becomes a voter once it has a
+    /// log.
     Forgotten { by: VoterId },
-    /// This node is the only voter of its log, which does not know a member of the cluster.
+    /// This node is the only voter in its log, and the log does not know a member of the cluster.
     Outdated { member: VoterId },
-    /// Quorum was forced, and the cluster goes on without this node.
+    /// Quorum was forced, and the cluster continues without this node.
     LeftBehind { by: VoterId },
 }
 
-/// Half a sentence about the log.
+/// Formats the loss as a clause about the log, for use in a longer sentence.
 impl fmt::Display for LogLoss {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -44,20 +46,20 @@ impl fmt::Display for LogLoss {
     }
 }
 
-/// What an admitted message proves.
+/// Returns the loss that a validated message proves, if any.
 pub(crate) fn detect(kind: MessageType, message: &Message, local: &LocalState) -> Option<LogLoss> {
     let from = VoterId::from_u64(message.from);
     let lists_me_as_voter =
         || message.snapshot.as_ref().is_some_and(|it| it.voters.voters.contains(&VoterId::from_u64(local.me)));
     match kind {
-        // It names no more than what this voter has acknowledged.
+        // A heartbeat's commit index never exceeds what this voter has acknowledged.
         MessageType::MsgHeartbeat if message.commit > local.last_index => {
             Some(LogLoss::Behind { leader: from, acknowledged: message.commit, last_index: local.last_index })
         }
         MessageType::MsgRequestVote | MessageType::MsgRequestPreVote if local.last_index == 0 => {
             Some(LogLoss::Forgotten { by: from })
         }
-        // A new node gets its first one as a learner.
+        // A new node receives its first snapshot as a learner.
         MessageType::MsgSnapshot if local.last_index == 0 && lists_me_as_voter() => {
             Some(LogLoss::Forgotten { by: from })
         }

@@ -1,7 +1,8 @@
-//! The part of the log that is in memory: what the engine reads when it sends to followers and hands out commits.
+//! The in-memory part of the log, from which the engine reads entries to send to followers and to hand out as
+//! committed.
 //!
-//! It says nothing about the disk: the engine puts an entry here when it asks for it to be written, and counts it only
-//! when it is told that it was.
+//! An entry here is not necessarily on disk: it is added when the engine requests its write, and the engine counts it
+//! only once the write is confirmed.
 
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -10,27 +11,27 @@ use model::VoterId;
 use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use raft::{GetEntriesContext, RaftState, StorageError};
 
-/// About what an entry costs beside its data, in memory and in a message.
+/// Approximate size of an entry apart from its data, in memory and in a message.
 const ENTRY_OVERHEAD_BYTES: u64 = 32;
 
 struct WindowEntry {
     entry: Entry,
-    /// Of all entries ever held before this one: the difference of two gives the bytes between them.
+    /// Total size of all entries ever held before this one. The difference between two gives the bytes between them.
     bytes_before: u64,
 }
 
 pub(crate) struct LogWindow {
-    /// What the engine starts from; not kept up to date.
+    /// The engine's initial state; not kept up to date.
     start: RaftState,
-    /// The entry before the first held one: compacted, but its term is still compared (Raft 5.3).
+    /// The entry before the first one in the window. It is compacted, but its term is still compared (Raft 5.3).
     base_index: u64,
     base_term: u64,
     items: VecDeque<WindowEntry>,
     bytes_end: u64,
     offered: Option<Snapshot>,
-    /// The engine asked for a snapshot and there was none to give.
+    /// Set if the engine requested a snapshot and none was available.
     snapshot_wanted: Cell<bool>,
-    /// The offered snapshot was given out since the last look.
+    /// Set if the snapshot was offered or handed out since the last check.
     offer_used: Cell<bool>,
 }
 
@@ -71,7 +72,7 @@ impl LogWindow {
         self.item_at(index).map(|item| item.entry.term)
     }
 
-    /// Entries from the first one's index on are replaced (Raft 5.3).
+    /// Appends entries, replacing any at or after the first one's index (Raft 5.3).
     pub(crate) fn append(&mut self, entries: &[Entry]) {
         let Some(first) = entries.first() else { return };
         assert!(
@@ -89,7 +90,7 @@ impl LogWindow {
         }
     }
 
-    /// Forgets everything: the log now begins after a snapshot.
+    /// Discards everything; the log now starts after a snapshot.
     pub(crate) fn restart_at(&mut self, index: u64, term: u64) {
         self.items.clear();
         self.base_index = index;
@@ -122,7 +123,7 @@ impl LogWindow {
         self.offered.is_some()
     }
 
-    /// The copy of the whole state is not kept longer than somebody needs it.
+    /// Drops the offered snapshot, so that this copy of the whole state is not kept longer than needed.
     pub(crate) fn drop_offer(&mut self) {
         self.offered = None;
     }
@@ -164,7 +165,7 @@ impl raft::Storage for LogWindow {
         let mut bytes = 0u64;
         for item in self.items.range(range) {
             bytes = bytes.saturating_add(entry_bytes(&item.entry));
-            // One entry goes however large it is.
+            // Always return at least one entry, however large.
             if bytes > limit && !entries.is_empty() {
                 break;
             }
@@ -189,7 +190,8 @@ impl raft::Storage for LogWindow {
         Ok(self.last_held_index())
     }
 
-    /// Only a snapshot that the log continues, and that knows the receiver: it would refuse any other, and ask again.
+    /// Returns the offered snapshot only if the log continues from it and it lists the receiver. The receiver would
+    /// reject any other and request one again.
     fn snapshot(&self, request_index: u64, to: u64) -> raft::Result<Snapshot> {
         let is_usable = |snapshot: &&Snapshot| {
             let metadata = snapshot.get_metadata();
@@ -203,7 +205,7 @@ impl raft::Storage for LogWindow {
                 Ok(snapshot.clone())
             }
             None => {
-                // A witness needs none.
+                // An extra voter needs no snapshot.
                 self.snapshot_wanted.set(self.snapshot_wanted.get() || !VoterId::from_u64(to).is_extra());
                 Err(StorageError::SnapshotTemporarilyUnavailable.into())
             }

@@ -1,4 +1,5 @@
-//! Batches on their way to disk, and the messages that wait for them (Raft 5.2, 5.3: persist before answering).
+//! Tracks the batches that are being written to disk and holds back the messages that depend on them (Raft 5.2, 5.3:
+//! persist before responding).
 
 use std::collections::VecDeque;
 
@@ -7,15 +8,15 @@ use crate::io::{Message, Snapshot};
 struct InFlight {
     /// `Persist::number`.
     number: u64,
-    /// The engine's number of the latest of its batches that this one stands for.
+    /// The number of the latest engine batch that this one covers.
     engine_number: u64,
-    /// The term, if the batch has a new term or vote in it.
+    /// The term, if the batch contains a new term or vote.
     vote_term: Option<u64>,
     snapshot: Option<Snapshot>,
     messages: Vec<Message>,
 }
 
-/// What became true with a batch on disk.
+/// The state that became durable with one or more batches.
 #[derive(Default)]
 pub(crate) struct Persisted {
     pub(crate) engine_number: u64,
@@ -23,12 +24,13 @@ pub(crate) struct Persisted {
     pub(crate) snapshot: Option<Snapshot>,
 }
 
-/// How long a message waits.
+/// The writes that a message has to wait for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Wait {
-    /// Acknowledges what is in flight.
+    /// All batches in flight, because the message acknowledges them.
     ForAll,
-    /// Promises nothing but its term: an append by the leader (Raft thesis 10.2.1), an answer to a heartbeat.
+    /// Only a pending term or vote, because the message promises nothing else: a leader's append (Raft thesis 10.2.1)
+    /// or a heartbeat response.
     ForVote,
 }
 
@@ -44,7 +46,7 @@ impl Outbox {
         self.in_flight.is_empty()
     }
 
-    /// A new batch; returns its number.
+    /// Registers a new batch and returns its number.
     pub(crate) fn start(&mut self, engine_number: u64, vote_term: Option<u64>, snapshot: Option<Snapshot>) -> u64 {
         self.last_number += 1;
         let number = self.last_number;
@@ -52,7 +54,8 @@ impl Outbox {
         number
     }
 
-    /// A batch of the engine with nothing to write in it: done when those before it are. False: it is done now.
+    /// Attaches an engine batch with nothing to write to the last batch in flight, so that they complete together.
+    /// Returns false if none is in flight, in which case it is already complete.
     pub(crate) fn attach_empty_batch(&mut self, engine_number: u64) -> bool {
         let Some(last) = self.in_flight.back_mut() else { return false };
         last.engine_number = engine_number;

@@ -1,18 +1,18 @@
-//! Questions for a read index (Raft 6.4) that are out, so that each comes back: answered, or as failed.
+//! Tracks pending read index requests (Raft 6.4), so that each one either completes or is reported as failed.
 
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use model::VoterId;
 
-/// What the engine carries to the leader and back. Node, life and ticket: an answer to an earlier life's question, late by
-/// a restart, must not answer this one's.
+/// Size of the context that the engine carries to the leader and back: node, nonce and ticket. The nonce differs on
+/// each start, so that a late response to a request from before a restart cannot complete a new one.
 const CONTEXT_BYTES: usize = 24;
 
 pub(crate) struct PendingReads {
     me: u64,
     nonce: u64,
-    /// Ticket to the tick it was asked at.
+    /// Maps each pending ticket to the tick at which it was requested.
     pending: BTreeMap<u64, u64>,
     failed: Vec<u64>,
     now: u64,
@@ -38,7 +38,8 @@ impl PendingReads {
         context.into()
     }
 
-    /// The ticket that is answered by this, if it is one of this life that is still waited for.
+    /// Completes the read that `context` identifies. Returns its ticket if it belongs to this start and is still
+    /// pending.
     pub(crate) fn complete(&mut self, context: &[u8]) -> Option<u64> {
         let mut parts = context.chunks_exact(8).map(|part| part.iter().fold(0, |n, byte| n << 8 | u64::from(*byte)));
         if !Self::is_context(context) || parts.next() != Some(self.me) || parts.next() != Some(self.nonce) {

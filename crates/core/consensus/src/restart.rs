@@ -1,4 +1,4 @@
-//! From what was on disk to a running engine.
+//! Validates the stored state and builds a running engine from it.
 
 use raft::{RawNode, ReadOnlyOption};
 
@@ -10,12 +10,15 @@ use crate::io::{EntryKind, Stored, Vote, VoterChange, Voters};
 use crate::log_window::LogWindow;
 use crate::validation::{are_contiguous, are_valid_voters};
 
-/// Index and term of the entry that stands for the founding voters. The log of a founding node begins after it, as if it was
-/// compacted: so a node that joins later, which has it not, can only begin with a snapshot, and with that gets the voters
-/// right. From an empty list it would replay the changes to a wrong one, up to being its only voter.
+/// Index and term of the entry that represents the founding voters.
+///
+/// A founding node's log starts after this entry, as if it had been compacted. A node that joins later lacks it and so
+/// has to start from a snapshot, which gives it the correct voters. Replaying the changes onto an empty list would give
+/// it a wrong configuration, possibly with itself as the only voter.
 pub(crate) const FOUNDING: (u64, u64) = (1, 1);
 
-/// Bytes of committed entries in one `Ready`: bounds the work of one round of the caller's loop after a restart.
+/// Maximum bytes of committed entries in one `Ready`. Bounds the work per iteration of the caller's loop after a
+/// restart.
 const COMMITTED_BYTES_MAX: u64 = 4 << 20;
 
 pub(crate) struct Restarted {
@@ -39,7 +42,7 @@ pub(crate) fn restart(config: &Config, initial: Voters, stored: Stored) -> Resul
     let vote = Vote {
         term: stored.vote.term.max(start.1),
         voted_for: stored.vote.voted_for,
-        // It is written with the next batch only, a snapshot may have come in between.
+        // The commit index is only written with the next batch, so a snapshot may be ahead of it.
         commit: sole_voter_commit(config, &voters, &stored, stored.vote.commit.max(start.0)),
     };
     check_vote(&vote, &window)?;
@@ -50,8 +53,8 @@ pub(crate) fn restart(config: &Config, initial: Voters, stored: Stored) -> Resul
     Ok(Restarted { engine, vote, voters_index: start.0, voters })
 }
 
-/// What the only voter has on its disk is committed, up to the change that gives it company. So it knows all of its cluster before it
-/// leads.
+/// Extends `commit` for a sole voter: everything on its disk is committed, up to the change that adds another voter. It
+/// therefore knows its whole cluster before it leads.
 fn sole_voter_commit(config: &Config, voters: &Voters, stored: &Stored, commit: u64) -> u64 {
     let start = stored.snapshot.as_ref().map_or(0, |snapshot| snapshot.index);
     let mut voters = voters.voters.clone();
@@ -119,7 +122,7 @@ fn build_window(stored: &Stored, start: (u64, u64)) -> Result<LogWindow, Consens
     let base = if first.index == start.0 + 1 {
         start
     } else {
-        // The term before the first entry is not known any more; the window begins after it.
+        // The term of the entry before the first is no longer known, so the window starts after the first.
         (first.index, first.term)
     };
     let mut window = LogWindow::new(base.0, base.1);

@@ -1,7 +1,7 @@
-//! Which messages of a peer the engine may see.
+//! Validates peer messages before they reach the Raft engine.
 //!
-//! The engine trusts its peers: an index beyond the log, a gap between entries or a term of 0 would stop it with a
-//! panic. Everything that it would take for granted is checked here first. What fails is dropped, like a lost message.
+//! The engine trusts its peers: an index beyond the log, a gap between entries or a term of 0 would make it panic.
+//! Everything it assumes is checked here first. An invalid message is dropped as if it had been lost.
 
 use model::VoterId;
 use raft::prelude::MessageType;
@@ -10,25 +10,25 @@ use crate::convert;
 use crate::io::{EntryKind, LogEntry, Message, Snapshot, Voters};
 use crate::read_index::PendingReads;
 
-/// Above all indexes and terms that a cluster reaches; the engine adds 1 to them.
+/// Upper limit for indexes and terms. No cluster reaches it, and the engine can add 1 without overflow.
 const NUMBER_MAX: u64 = u64::MAX / 2;
-/// The engine's own contexts are names of 20 bytes at most, ours are read tickets.
+/// Maximum size of a message context. The engine's own contexts are names of at most 20 bytes; ours are read tickets.
 const CONTEXT_BYTES_MAX: usize = 64;
 
-/// What is known on this side.
+/// The local Raft state that a message is validated against.
 pub(crate) struct LocalState {
     pub(crate) me: u64,
     pub(crate) term: u64,
     pub(crate) leader: u64,
     pub(crate) is_leader: bool,
     pub(crate) last_index: u64,
-    /// This voter may have lost a log.
+    /// Set if this voter may have lost its log.
     pub(crate) withholds_vote: bool,
-    /// All of the log is on disk, so that this node may campaign.
+    /// Set if the whole log is on disk, so that this node may campaign.
     pub(crate) may_campaign: bool,
 }
 
-/// The message's type if the engine may have it. Clears what is never used.
+/// Returns the message's type if it is safe to pass to the engine. Clears the fields that are never used.
 pub(crate) fn validate(message: &mut Message, local: &LocalState) -> Option<MessageType> {
     let kind = convert::kind_to_engine(message.kind)?;
     message.request_snapshot = 0;
@@ -41,7 +41,7 @@ pub(crate) fn validate(message: &mut Message, local: &LocalState) -> Option<Mess
         [message.term, message.log_term, message.index, message.commit, message.commit_term, message.reject_hint];
     let plausible = numbers.iter().all(|number| *number <= NUMBER_MAX)
         && message.context.len() <= CONTEXT_BYTES_MAX
-        // The engine takes term 0 for a message to itself.
+        // The engine treats a message with term 0 as a local one.
         && (message.term > 0) == (kind != MessageType::MsgReadIndex);
     (addressed && plausible && is_valid_for_kind(kind, message, local)).then_some(kind)
 }
@@ -49,9 +49,9 @@ pub(crate) fn validate(message: &mut Message, local: &LocalState) -> Option<Mess
 fn is_valid_for_kind(kind: MessageType, message: &Message, local: &LocalState) -> bool {
     match kind {
         MessageType::MsgAppend => is_valid_append(message),
-        // Of this term or a later one, an index beyond the log says that the log was lost (`loss`).
+        // In the current term or a later one, an index beyond the log proves that the log was lost (`log_loss`).
         MessageType::MsgHeartbeat => message.term >= local.term || message.commit <= local.last_index,
-        // Of an earlier term they are dropped by the engine, before it looks at the indexes.
+        // The engine drops responses from an earlier term before it looks at their indexes.
         MessageType::MsgAppendResponse => {
             message.term != local.term || message.index <= local.last_index && message.reject_hint <= local.last_index
         }
@@ -70,9 +70,9 @@ fn is_valid_for_kind(kind: MessageType, message: &Message, local: &LocalState) -
     }
 }
 
-/// The entries follow `index` without a gap, and their terms never fall (Raft 5.3).
+/// Checks that the entries follow `index` without a gap and that their terms never decrease (Raft 5.3).
 fn is_valid_append(message: &Message) -> bool {
-    // Only the empty log has a term of 0, and nothing follows it but a snapshot: entry 1 is never sent.
+    // Only the empty log has term 0, and only a snapshot can follow it: entry 1 is never sent.
     let empty = message.index == 0;
     if (message.log_term == 0) != empty || message.log_term > message.term || empty && !message.entries.is_empty() {
         return false;
@@ -81,7 +81,8 @@ fn is_valid_append(message: &Message) -> bool {
         && message.entries.last().is_none_or(|entry| entry.term <= message.term)
 }
 
-/// Also the check of what was read from disk.
+/// Checks that the entries follow `index` and `term` without a gap and that their voter changes decode. Also used for
+/// entries read from disk.
 pub(crate) fn are_contiguous(mut index: u64, mut term: u64, entries: &[LogEntry]) -> bool {
     entries.iter().all(|entry| {
         let follows = entry.index == index + 1 && entry.term >= term.max(1);
@@ -96,7 +97,8 @@ fn is_valid_snapshot(snapshot: &Snapshot, term: u64) -> bool {
         && are_valid_voters(&snapshot.voters)
 }
 
-/// Somebody votes, nobody is in twice, no joint change: we make none.
+/// Checks that there is at least one voter, that no id is 0 or listed twice, and that there is no joint change (we
+/// never make one).
 pub(crate) fn are_valid_voters(voters: &Voters) -> bool {
     let mut all: Vec<VoterId> = voters.voters.iter().chain(&voters.learners).copied().collect();
     let count = all.len();

@@ -1,7 +1,8 @@
-//! The leader's side, per incarnation that the applied state calls active: Granting, then Removing (leases, "States").
+//! The leader's state for each incarnation that is active in the applied state: Granting, then Removing (leases,
+//! "States").
 //!
-//! Never here: rounds. The caller grants only what a completed round covers, and removes only when a round begun after
-//! [`Grantor::due`] was completed.
+//! Out of scope: rounds. The caller grants only what a completed round covers, and removes only after a round that
+//! started after [`Grantor::due`] has completed.
 
 use crate::members::Members;
 use crate::renewals::Renewals;
@@ -11,22 +12,23 @@ use std::collections::BTreeMap;
 
 struct Entry {
     incarnation: Incarnation,
-    /// No grant of this leadership that the incarnation may hold was begun later (leases 4).
+    /// No grant of this leadership that the incarnation may hold started later than this (leases 4).
     bound: BootTime,
-    /// When the longest lease granted in this leadership is over, margin and release time included: a shorter L makes it no sooner.
+    /// End of the longest lease granted in this leadership, including margin and release time. Reducing L does not move
+    /// it earlier.
     covered_until: BootTime,
-    /// When half of the lease that was granted last is over, whatever L is by then.
+    /// Midpoint of the lease that was granted last, regardless of later changes to L.
     lease_midpoint: BootTime,
-    /// When `NodeDown` was last proposed; set is the state Removing.
+    /// Time of the last `NodeDown` proposal. `Some` represents the Removing state.
     removing: Option<BootTime>,
 }
 
 pub(crate) struct Grantor {
     entries: BTreeMap<NodeId, Entry>,
-    /// Per node, the incarnation whose removal was proposed last. It stays in Removing even if it joins again: another copy
-    /// of the proposal may be on its way.
+    /// Per node, the incarnation whose removal was proposed last. It stays in Removing even if it joins again, because
+    /// another copy of the proposal may still be in flight.
     removed: BTreeMap<NodeId, Incarnation>,
-    /// Unknown while the leader is Fresh.
+    /// The inherited bound (leases 5). Unknown while the leader is Fresh.
     inherited: Option<BootTime>,
 }
 
@@ -37,8 +39,9 @@ impl Grantor {
         grantor
     }
 
-    /// An incarnation that becomes active during this leadership starts with a bound of now, which is safe because it is
-    /// late; the inherited one may lie so far back that it would be removed before its first renewal.
+    /// Updates the active incarnations. One that becomes active during this leadership starts with a bound of `now`,
+    /// which is safe because it errs on the late side. The inherited bound may be so old that the incarnation would be
+    /// removed before its first renewal.
     pub(crate) fn handle_members(&mut self, now: BootTime, members: &Members) {
         self.entries.retain(|node, entry| members.is_active(*node, entry.incarnation));
         for (node, incarnation) in members.active() {
@@ -57,13 +60,14 @@ impl Grantor {
         self.inherited.is_some()
     }
 
-    /// The incarnation of a node that may be granted a lease; one in Removing only under a test-only fault.
+    /// Returns the node's incarnation if it may be granted a lease. One in Removing qualifies only with
+    /// `allow_removing`, a test-only fault.
     pub(crate) fn grantable(&self, node: NodeId, allow_removing: bool) -> Option<Incarnation> {
         let entry = self.entries.get(&node)?;
         (allow_removing || entry.removing.is_none()).then_some(entry.incarnation)
     }
 
-    /// A renewal that arrived then is answered.
+    /// Records a grant for a renewal that arrived at `arrived`.
     pub(crate) fn record_grant(&mut self, node: NodeId, arrived: BootTime, lease_ms: u64) {
         if let Some(entry) = self.entries.get_mut(&node) {
             entry.bound = entry.bound.max(arrived);
@@ -72,12 +76,13 @@ impl Grantor {
         }
     }
 
-    /// The lease that this leadership granted it runs for more than half of its length still.
+    /// Returns whether more than half of the lease that this leadership granted to the node remains.
     pub(crate) fn has_over_half_lease_left(&self, now: BootTime, node: NodeId) -> bool {
         self.entries.get(&node).is_some_and(|entry| entry.lease_midpoint > now)
     }
 
-    /// Per incarnation in Granting, the instant after which it holds nothing any more (leases 6). Empty while Fresh.
+    /// Returns, for each incarnation in Granting, the instant after which it holds nothing (leases 6). Empty while the
+    /// leader is Fresh.
     pub(crate) fn due(
         &self,
         members: &Members,
@@ -99,7 +104,7 @@ impl Grantor {
         granting.map(due).collect()
     }
 
-    /// The incarnation gets no grant from here on, while this leadership lasts.
+    /// Moves the incarnation to Removing: it gets no further grant during this leadership.
     pub(crate) fn remove(&mut self, now: BootTime, node: NodeId) {
         if let Some(entry) = self.entries.get_mut(&node) {
             entry.removing = Some(now);
@@ -107,7 +112,7 @@ impl Grantor {
         }
     }
 
-    /// Removals whose proposal is to be repeated now.
+    /// Takes the removals whose proposal must be repeated now.
     pub(crate) fn take_repeats(&mut self, now: BootTime) -> Vec<(NodeId, Incarnation)> {
         let mut repeats = Vec::new();
         for (node, entry) in &mut self.entries {
@@ -124,15 +129,15 @@ impl Grantor {
     }
 }
 
-/// How long a removal waits.
+/// The time that a removal waits for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum RemovalWait {
     Full,
-    /// Test-only fault: the lease may still run.
+    /// Test-only fault: waits half a lease, so the lease may still be running.
     HalfLease,
-    /// Test-only fault: the longer lease of an incarnation that hands over is forgotten.
+    /// Test-only fault: ignores the longer lease of an incarnation that is handing over.
     ClusterLease,
-    /// Test-only fault: the node counts as near.
+    /// Test-only fault: treats a distant node as a near one.
     NearLease,
 }
 
@@ -140,7 +145,7 @@ impl Entry {
     fn due(&self, node: NodeId, inherited: BootTime, members: &Members, wait: RemovalWait) -> BootTime {
         let bound = self.bound.max(inherited);
         match wait {
-            // What this leader granted is known; what others may have, is not.
+            // This leader knows its own grants exactly; for those of earlier leaders it must assume the longest lease.
             RemovalWait::Full => {
                 let inherited_due = removal_due(inherited, members.longest_lease_ms_of(node));
                 removal_due(self.bound, members.lease_ms_of(node)).max(inherited_due).max(self.covered_until)
@@ -151,7 +156,8 @@ impl Entry {
         }
     }
 
-    /// Leases 17: the holder's own word, instead of what the state and this leader would have to wait for.
+    /// Leases 17: uses the remaining time that the holder announced, instead of the wait that the state and this
+    /// leader's own grants would require.
     fn due_after_hand_over(
         &self,
         inherited: BootTime,

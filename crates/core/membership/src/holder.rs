@@ -1,7 +1,7 @@
-//! The node's own side of the lease: NoLease (or Inherited, where another program held one), then Held, then Ended, which has no
-//! exit (leases, "States").
+//! The node's own side of the lease: NoLease (or Inherited, if a previous program held one), then Held, then Ended,
+//! which is final (leases, "States").
 //!
-//! Never here: who grants. A grant is judged only by what this incarnation itself sent.
+//! Out of scope: who grants. A grant is validated only against what this incarnation itself sent.
 
 use crate::machine::Config;
 use crate::message::{Grant, Heartbeat, LeaseLeft};
@@ -12,20 +12,22 @@ use crate::timing::{
 use model::{BootTime, Incarnation};
 use std::collections::VecDeque;
 
-/// Heartbeats remembered. At the shortest delay and the longest lease that the properties allow, 120 of them fall within
-/// one lease, and unanswered ones come at most four times as often; a grant for an older one would be over anyway.
+/// Number of sent heartbeats to remember. With the shortest delay and the longest lease that the properties allow, one
+/// lease spans 120 of them, and unanswered ones are sent at most four times as often. A grant for an older one would
+/// have expired anyway.
 const SENT_HISTORY_MAX: usize = 512;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum State {
     NoLease,
-    /// A program before this one held a lease, and the host goes on until then; this one holds nothing yet (leases 15).
+    /// The previous program held a lease, and the host keeps running until `until`. This program holds nothing yet
+    /// (leases 15).
     Inherited {
         until: BootTime,
     },
     Held {
         until: BootTime,
-        /// Start nothing before this is applied (leases 7). Never goes back.
+        /// Nothing may start until this index is applied (leases 7). Never decreases.
         index: u64,
     },
     Ended,
@@ -34,38 +36,38 @@ enum State {
 struct SentHeartbeat {
     number: u64,
     at: BootTime,
-    /// What this heartbeat said: no lease from it, or from an earlier one, runs longer (leases 17).
+    /// The limit that this heartbeat announced: no lease from it, or from an earlier one, may run past it (leases 17).
     latest_end: BootTime,
 }
 
 pub(crate) struct Holder {
     incarnation: Incarnation,
     state: State,
-    /// The newest heartbeats, the oldest first.
+    /// The most recent heartbeats, oldest first.
     sent: VecDeque<SentHeartbeat>,
-    /// The latest end that the host was told: it may run what it runs until then.
+    /// The latest lease end sent to the host, which may keep its resources running until then.
     host_until: BootTime,
-    /// The host was asked to take an earlier one, and this is the latest that it was told since.
+    /// Set while the host has been asked to adopt an earlier end: the latest end sent to it since that request.
     until_since_cut: Option<BootTime>,
-    /// The lease from the newest grant alone.
+    /// End of the lease from the newest grant alone.
     newest_until: BootTime,
     last_number: u64,
-    /// The highest number that was answered.
+    /// The highest heartbeat number that got a grant.
     granted_number: u64,
-    /// How long a lease the grant for it gave: the leader's state may have another L than this node's.
+    /// Length of the lease from that grant. The leader's state may have a different L than this node's.
     granted_ms: Option<u64>,
-    /// Its commit index, and when that heartbeat was sent.
+    /// Commit index of that grant, and the time at which its heartbeat was sent.
     confirmed: Option<(u64, BootTime)>,
     next_heartbeat: BootTime,
-    /// The last renewal went by way of a voter, or with those that did (leases 26).
+    /// Set if the last renewal was relayed by a voter, or batched with relayed ones (leases 26).
     is_relayed: bool,
-    /// The applied state called this incarnation active.
+    /// Set once the applied state has shown this incarnation as active.
     seen_active: bool,
-    /// Test-only fault: the lease counts from the grant's arrival.
+    /// Test-only fault: the lease is counted from the arrival of the grant.
     lease_from_receipt: bool,
-    /// Test-only fault: a long lease that still runs is not told after a hand-over.
+    /// Test-only fault: a long lease that is still running is not announced after a hand-over.
     forget_long_lease: bool,
-    /// Test-only fault: grants up to this number are taken, and counted from their arrival.
+    /// Test-only fault: grants up to this number are accepted and counted from their arrival.
     accept_unsent_up_to: Option<u64>,
 }
 
@@ -96,12 +98,12 @@ impl Holder {
         self.last_number
     }
 
-    /// Somebody leads who answers.
+    /// Returns whether the last heartbeat got a grant, which shows that a leader is responding.
     pub(crate) fn is_last_granted(&self) -> bool {
         self.granted_number == self.last_number
     }
 
-    /// The last renewal went by way of a voter.
+    /// Returns whether the last renewal was relayed by a voter.
     pub(crate) fn is_relayed(&self) -> bool {
         self.is_relayed
     }
@@ -125,8 +127,8 @@ impl Holder {
         self.state == State::Ended
     }
 
-    /// True exactly once: the lease's end has come. Asked before anything else is handled, so that a grant that waited in
-    /// the socket while this node stood still cannot bring the incarnation back.
+    /// Returns true exactly once, when the lease expires. Must be called before any other input is handled, so that a
+    /// grant that waited in the socket while this node was stalled cannot revive the incarnation.
     pub(crate) fn handle_time(&mut self, now: BootTime) -> bool {
         match self.state {
             State::Held { until, .. } | State::Inherited { until } if now >= until => {
@@ -137,7 +139,8 @@ impl Holder {
         }
     }
 
-    /// True exactly once: the applied state called this incarnation active and no longer does.
+    /// Returns true exactly once, when the applied state no longer shows this incarnation as active after it did
+    /// before.
     pub(crate) fn handle_active(&mut self, now: BootTime, active: bool) -> bool {
         if active && !self.seen_active {
             self.seen_active = true;
@@ -150,7 +153,7 @@ impl Holder {
         removed
     }
 
-    /// A heartbeat as soon as may be: somebody is there who could answer it.
+    /// Schedules a heartbeat as early as allowed, because a leader may now be able to grant it.
     pub(crate) fn send_soon(&mut self, now: BootTime) {
         let earliest = match self.sent.back() {
             Some(sent) => sent.at.plus_ms(HEARTBEAT_SPACING_MS).max(now),
@@ -159,8 +162,10 @@ impl Holder {
         self.next_heartbeat = self.next_heartbeat.min(earliest);
     }
 
-    /// The heartbeat that is due, if one is. `now` is its sending time, from which its lease will run (leases 1). `handed_over`: the
-    /// number of a hand-over that is over, and the longest lease that may be granted since. `is_relayed`: by way of a voter.
+    /// Returns the heartbeat that is due, if any. `now` is its send time, from which its lease will run (leases 1).
+    ///
+    /// `handed_over` is the number of a completed hand-over and the longest lease that may be granted since.
+    /// `is_relayed` is set if the heartbeat goes through a voter.
     pub(crate) fn take_heartbeat(
         &mut self,
         now: BootTime,
@@ -169,7 +174,7 @@ impl Holder {
         handed_over: Option<(u32, u64)>,
         is_relayed: bool,
     ) -> Option<Heartbeat> {
-        // An ended incarnation asks for nothing: only its silence lets the leader's bound pass.
+        // An ended incarnation sends no renewals: only its silence lets the leader's bound expire.
         if self.has_ended() || now < self.next_heartbeat {
             return None;
         }
@@ -192,14 +197,14 @@ impl Holder {
 
     fn interval_ms(&self, delay_ms: u64) -> u64 {
         match self.state {
-            // It waits for the others.
+            // A relayed renewal waits to be batched with the others.
             State::Held { .. } if self.is_relayed => relay_timeout_ms(renewal_delay_ms(delay_ms, self.granted_ms)),
             State::Held { .. } => renewal_delay_ms(delay_ms, self.granted_ms) / RENEWAL_RETRY_DIVISOR,
             State::NoLease | State::Inherited { .. } | State::Ended => delay_ms,
         }
     }
 
-    /// The lease as it stands now, if the grant changed it.
+    /// Applies a grant. Returns the new lease if it changed.
     pub(crate) fn handle_grant(&mut self, now: BootTime, grant: &Grant, delay_ms: u64) -> Option<(BootTime, u64)> {
         if self.has_ended() || grant.incarnation != self.incarnation {
             return None;
@@ -209,7 +214,7 @@ impl Holder {
         } else {
             let position = self.sent.binary_search_by_key(&grant.number, |sent| sent.number).ok()?;
             let sent = self.sent.get(position).filter(|sent| sent.at == grant.sent)?;
-            // A grant may be late, and of a time when it was longer.
+            // A late grant may date from a time when the lease was longer, so cap it at the limits announced since.
             let announced_end = self.sent.range(position..).map(|later| later.latest_end).min()?;
             (sent.number, sent.at, announced_end)
         };
@@ -220,7 +225,7 @@ impl Holder {
         }
         if number > self.granted_number {
             self.granted_number = number;
-            // Not what the leader's state says, where this lease is cut short.
+            // Use the effective length, which is less than the leader's if this lease was capped.
             self.granted_ms = Some(granted_until.since_ns(counted_from) / 1_000_000);
             self.newest_until = granted_until;
             self.confirmed = Some((grant.commit_index, sent));
@@ -239,8 +244,8 @@ impl Holder {
         })
     }
 
-    /// After a hand-over: the lease without what is left of the long one, once the host has to be asked to follow. `lease_ms`: the longest
-    /// that may be granted since.
+    /// Shortens the lease after a hand-over by dropping the rest of the long lease. Returns the new lease if the host
+    /// must now be asked to adopt it. `lease_ms` is the longest lease that may be granted since the hand-over.
     pub(crate) fn cut(&mut self, now: BootTime, lease_ms: u64) -> Option<(BootTime, u64)> {
         let State::Held { index, .. } = self.state else { return None };
         let until = self.newest_until;
@@ -253,20 +258,22 @@ impl Holder {
         Some((until, index))
     }
 
-    /// The host has taken that end. It may have overlooked a later one that was told meanwhile: the lease is given back to be told again.
+    /// Records that the host has adopted `until`. It may have missed a later end that was sent in the meantime, so the
+    /// current lease is returned to be sent again.
     pub(crate) fn handle_cut(&mut self, until: BootTime) -> Option<(BootTime, u64)> {
         self.host_until = until.max(self.until_since_cut.take()?);
         self.lease()
     }
 
-    /// The newest heartbeat was answered: the next is due a whole delay after it, and well before the lease's end.
+    /// Reschedules after the newest heartbeat got a grant: the next is due a full delay after it, and well before the
+    /// lease ends.
     fn schedule_next_renewal(&mut self, now: BootTime, granted_sent: BootTime, delay_ms: u64) {
         if self.granted_number != self.last_number {
             return;
         }
         let delay_ms = renewal_delay_ms(delay_ms, self.granted_ms);
         self.next_heartbeat = match self.is_relayed {
-            // All are answered together, and so renew together.
+            // All nodes get their grants together, and so they renew together.
             true => now.plus_ms(renewal_after_grant_ms(delay_ms)),
             false => self.next_heartbeat.max(granted_sent.plus_ms(delay_ms)),
         };

@@ -1,88 +1,89 @@
-//! What the machine is told, and the order in which it must be told (leases, "What the shell must do").
+//! Inputs of the lease machine, and the order in which the shell must deliver them (leases, "Duties of the shell").
 
 use crate::message::Message;
 use model::{BootTime, Incarnation, NodeId, VoterId};
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum Input {
-    /// The wake-up that [`crate::output::Output`] or `next_wake` asked for, or any other moment.
+    /// The wake-up that `next_wake` requested. May also be delivered at any other time.
     Wake,
     Received {
         from: NodeId,
         message: Message,
     },
-    /// The host ends what it runs at this instant, unless it is told of a later one (leases 17).
+    /// The host confirms that it stops its resources at this instant, unless it is sent a later one (leases 17).
     LeaseCut {
         until: BootTime,
     },
-    /// From the replicated log, before any message of that term leaves the node, and after the `Members` of everything
-    /// that is applied: a leader that calls itself settled must know every removal in its log.
+    /// An update from the replicated log. Must be delivered before any message of that term leaves the node, and after
+    /// the `Members` for everything applied so far: a Settled leader must know every removal in its log.
     Consensus(ConsensusView),
-    /// From the applied state, after each change of it, before a `Consensus` that tells of the same or a later index.
+    /// An update from the applied state. Must be delivered after each change, and before a `Consensus` that reports the
+    /// same or a later index.
     Members(MembersView),
 }
 
-/// What the replicated log says of this node.
+/// This node's status in the replicated log.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ConsensusView {
-    /// Highest term on disk.
+    /// Highest persisted term.
     pub term: u64,
     pub leading: bool,
-    /// Who leads, as far as that is known.
+    /// The current leader, if known.
     pub leader: Option<NodeId>,
-    /// An entry of `term` proposed by this leader has been applied.
+    /// Set once an entry that this leader proposed in `term` has been applied.
     pub own_term_applied: bool,
-    /// At least the index of the last [`MembersView`] handed in.
+    /// At least the index of the last [`MembersView`] delivered.
     pub commit_index: u64,
-    /// The voters of the log's own configuration as applied, this node included if it votes. Handed in before anything of
-    /// the next change of voters leaves the node (leases 11).
+    /// The voters in the applied Raft configuration, including this node if it votes. Must be delivered before any part
+    /// of the next voter change leaves the node (leases 11).
     pub voters: Vec<NodeId>,
-    /// One more voter, to which nothing is sent.
+    /// The witness or second vote, if any. No messages are sent to it.
     pub extra: Option<ExtraVoter>,
-    /// Of a leader: who does not keep up with the log, in order (leases 18).
+    /// On a leader, the nodes that do not keep up with the log, in order (leases 18).
     pub behind: Vec<NodeId>,
 }
 
-/// A voter that is no node, and its part in rounds (witness 5).
+/// A voter that is not a node, and its role in rounds (witness 5).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ExtraVoter {
     pub voter: VoterId,
-    /// While this leader has its vote: it answers every round at once.
+    /// Set while this leader has its vote. It then acknowledges every round immediately.
     pub ack: Option<ExtraVoterAck>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ExtraVoterAck {
-    /// No lease of a lower term that rests on it was begun later.
+    /// A witness. No lease of a lower term that depends on it started later than this.
     Witness(BootTime),
-    /// It is this node's second vote, and says what this node says.
+    /// This node's second vote, which acknowledges whatever this node acknowledges.
     SecondVote,
 }
 
-/// What the applied state says of the members.
+/// Members and lease settings according to the applied state.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct MembersView {
-    /// In order of node id.
+    /// Sorted by node id.
     pub members: Vec<Member>,
-    /// SameSubnetDelay: how often a heartbeat is sent.
+    /// SameSubnetDelay: the heartbeat interval.
     pub delay_ms: u64,
-    /// L: delay times threshold, between nodes that are near each other.
+    /// L: delay times threshold, for nodes that are near each other.
     pub lease_ms: u64,
     /// Members that are far from this node, and the longer L that it grants them (leases 22).
     pub distant: Vec<(NodeId, u64)>,
-    /// L*: the longest lease of any leader that may still be running.
+    /// L*: the longest lease from any leader that may still be running.
     pub longest_lease_ms: u64,
-    /// Members whose L or L* is another than the others', because their service hands over (leases 12).
+    /// Members with their own L or L* because of a hand-over (leases 12).
     pub own_leases: Vec<OwnLease>,
-    /// They are many: voters bring the renewals to the leader (leases 26).
+    /// Set if there are so many members that voters relay the renewals to the leader (leases 26).
     pub uses_relays: bool,
 }
 
-/// L and L* of one member's active incarnation; below the cluster's they mean nothing.
+/// L and L* of one member's active incarnation. Values below the cluster's have no effect.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct OwnLease {
     pub node: NodeId,
-    /// Counts the hand-overs of the incarnation.
+    /// Sequence number of the incarnation's hand-over.
     pub hand_over: u32,
     pub lease_ms: u64,
     pub longest_lease_ms: u64,

@@ -1,7 +1,7 @@
-//! What a leader does, from its election to its fall: rounds, grants and removals put together (leases 3 to 6, 9).
+//! The leader's logic for one term: combines rounds, grants and removals (leases 3 to 6, 9).
 //!
-//! Fresh until an entry of its own term is applied and the inherited bound is known, then Settled. A new term is a new
-//! leadership: nothing is carried over.
+//! A leader is Fresh until an entry of its own term is applied and the inherited bound is known, and then Settled. Each
+//! term is a new leadership; nothing carries over.
 
 use crate::grantor::{Grantor, RemovalWait};
 use crate::input::ConsensusView;
@@ -20,34 +20,34 @@ pub(crate) struct Leadership {
     term: u64,
     rounds: Rounds,
     grantor: Grantor,
-    /// Nobody is due for removal before: what is due moves to later only, unless the members change. So a message of one node costs nothing for the
-    /// others.
+    /// No removal is due before this time. Due times only move later unless the members change, so a message from one
+    /// node does not require checking all the others.
     none_due_before: BootTime,
 }
 
-/// What a leader knows beside its own leadership.
+/// State outside of the leadership that its decisions depend on.
 pub(crate) struct LeaderContext<'a> {
     pub me: NodeId,
     pub view: &'a ConsensusView,
     pub members: &'a Members,
-    /// When this node last saw the voters change.
+    /// Time at which this node last saw the voters change.
     pub voters_changed: BootTime,
     pub faults: &'a InjectedFaults,
 }
 
 impl LeaderContext<'_> {
-    /// All whose answers count.
+    /// Returns all voters whose acknowledgements count, including the extra voter.
     fn voters(&self) -> Vec<NodeId> {
         self.view.voters.iter().copied().chain(self.view.extra.map(|_| EXTRA)).collect()
     }
 
-    /// Leases 18: it is answered no more, and what it asks does not count as being there.
+    /// Leases 18: a node that is behind gets no grants, and its renewals do not count as signs of life.
     fn is_behind(&self, node: NodeId) -> bool {
         self.view.behind.contains(&node) && !self.faults.grant_to_lagging_node
     }
 }
 
-/// What a leader wants done. Messages to the node itself are handled in memory.
+/// An action that the leader requests. Messages to the node itself are handled in memory.
 pub(crate) enum Action {
     Send(NodeId, Message, PathPolicy),
     ProposeDown { node: NodeId, incarnation: Incarnation, restarted: bool },
@@ -63,22 +63,24 @@ impl Leadership {
         self.term
     }
 
-    /// The round begun last: a renewal that arrives now waits for a later one.
+    /// Returns the number of the last round started. A renewal that arrives now must wait for a later one.
     pub(crate) fn last_round(&self) -> u64 {
         self.rounds.number()
     }
 
-    /// What comes now is hardly anything but renewals, and those wait for the next round.
+    /// Returns whether the leader is Settled with no round in flight. Nearly all incoming messages are then renewals,
+    /// which wait for the next round anyway.
     pub(crate) fn is_idle(&self) -> bool {
         self.grantor.is_settled() && !self.rounds.is_in_flight()
     }
 
-    /// When the latest round that a quorum answered began.
+    /// Returns the start time of the latest round that a quorum acknowledged.
     pub(crate) fn quorum_confirmed(&self) -> Option<BootTime> {
         self.rounds.completed_started_at()
     }
 
-    /// Voters that do not answer rounds. Empty without a witness or second vote, because then no vote could replace them.
+    /// Returns the voters that do not acknowledge rounds. Empty without a witness or second vote, because then no vote
+    /// could replace them.
     pub(crate) fn unresponsive(&self, now: BootTime, context: &LeaderContext<'_>) -> Vec<NodeId> {
         let timeout_ms = unresponsive_after_ms(context.members.lease_ms());
         let voters = context.view.voters.iter().copied().filter(|_| context.view.extra.is_some());
@@ -96,8 +98,8 @@ impl Leadership {
         }
     }
 
-    /// Everything that can be done now. To be called again until it returns nothing, because a round that the leader
-    /// alone completes can be used at once. `may_ask`: a round may begin.
+    /// Returns all actions that are possible now. Call again until the result is empty, because a round that the leader
+    /// completes alone can be used immediately. A round is sent only if `may_send_round` is set.
     pub(crate) fn advance(
         &mut self,
         now: BootTime,
@@ -123,8 +125,8 @@ impl Leadership {
         actions
     }
 
-    /// Leases 5: the voters are counted only now, when everything before this term is applied, and a change of voters that
-    /// this node saw counts like an acknowledgement (leases C2).
+    /// Becomes Settled if possible. Leases 5: the voters are counted only once everything before this term is applied,
+    /// and a voter change that this node saw counts as an acknowledgement (leases C2).
     fn settle(&mut self, context: &LeaderContext<'_>, voters: &[NodeId]) {
         if self.grantor.is_settled() || !context.view.own_term_applied {
             return;
@@ -135,7 +137,7 @@ impl Leadership {
         self.grantor.settle(if context.faults.skip_inherited_bound { BootTime(0) } else { inherited });
     }
 
-    /// The renewal of this node that waits, and that the next round lets be answered.
+    /// Returns the pending renewal of `node`, if the next round would allow it to be granted.
     fn pending_renewal(
         &self,
         now: BootTime,
@@ -196,7 +198,7 @@ impl Leadership {
             self.none_due_before = dues.iter().map(|(_, _, due)| *due).min().unwrap_or(self.none_due_before);
         }
         for (node, incarnation, due) in dues {
-            // Who asks is not silent.
+            // A node with a pending renewal is not silent.
             let has_renewal = self.pending_renewal(now, node, context, renewals).is_some();
             if !has_renewal && self.rounds.completed_started_at().is_some_and(|started_at| started_at > due) {
                 self.grantor.remove(now, node);
@@ -210,7 +212,7 @@ impl Leadership {
         }));
     }
 
-    /// Per incarnation, after which instant it can be removed; empty while none is due.
+    /// Returns, for each incarnation, the instant after which it can be removed. Empty while no removal can be due.
     fn due(
         &self,
         now: BootTime,
@@ -229,9 +231,10 @@ impl Leadership {
         self.grantor.due(context.members, renewals, wait)
     }
 
-    /// A renewal, a removal that is due or the inherited bound waits for a round that has not begun: how long after the last one it begins.
+    /// If a renewal, a due removal or the inherited bound is waiting for a round that has not started, returns how long
+    /// after the previous round it should start.
     fn next_round_spacing_ms(&self, now: BootTime, context: &LeaderContext<'_>, renewals: &Renewals) -> Option<u64> {
-        // More voters than there were when the first round was answered.
+        // There may be more voters now than when the first round was acknowledged.
         let bound_is_missing = !self.grantor.is_settled() && self.rounds.inherited_bound(&context.voters()).is_none();
         let last_started_at = self.rounds.last_started_at();
         let mut dues = self.due(now, context, renewals).into_iter().map(|(_, _, due)| due);
@@ -244,7 +247,7 @@ impl Leadership {
         };
         let delay_ms = context.members.delay_ms();
         let spacing = |(node, renewal): (NodeId, Renewal)| {
-            // Who asks the leader itself has missed an answer, and holds less than was granted.
+            // A node that contacts the leader directly has missed a grant, so it holds less than was granted.
             let is_batched = context.members.uses_relays() && (renewal.relay.is_some() || node == context.me);
             match self.grantor.has_over_half_lease_left(now, node) {
                 true if is_batched => relayed_round_spacing_ms(delay_ms),
@@ -277,7 +280,7 @@ impl Leadership {
         releases: &PendingReleases,
     ) -> Option<BootTime> {
         let round = self.rounds.next_wake(self.next_round_spacing_ms(now, context, renewals));
-        // A removal whose instant has passed waits for a round, which is counted above.
+        // A removal that is already due waits for a round, which is covered above.
         let dues = self.due(now, context, renewals).into_iter().map(|(_, _, due)| due).chain([self.none_due_before]);
         let removal = dues.map(|due| due.plus_ns(1)).filter(|due| *due > now).min();
         [round, removal, self.grantor.next_repeat(), releases.next_wake(context.members)].into_iter().flatten().min()

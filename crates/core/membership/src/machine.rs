@@ -1,4 +1,5 @@
-//! The machine: one for each life of a node's service. It puts the sides of the protocol together and decides nothing itself.
+//! The lease machine, of which the service creates one per start. It connects the sides of the protocol and makes no
+//! decisions itself.
 
 use crate::holder::Holder;
 use crate::input::{ConsensusView, Input, MembersView};
@@ -17,16 +18,17 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug)]
 pub struct Config {
     pub me: NodeId,
-    /// Drawn at random by this start of the service.
+    /// Chosen at random when the service starts.
     pub incarnation: Incarnation,
-    /// The boot clock, read *after* this process got the lock on the node's store: an earlier life can have acknowledged
-    /// nothing later (leases C2).
+    /// The boot clock, read *after* this process acquired the lock on the node's store, so that no earlier incarnation
+    /// can have acknowledged anything later (leases C2).
     pub started: BootTime,
-    /// The number of the last heartbeat that this incarnation sent under another program: 0 for a new one. What it sent is not known
-    /// any more, so no grant for it is taken (leases 15).
+    /// Number of the last heartbeat that this incarnation sent under a previous program; 0 for a new incarnation. The
+    /// send times of those heartbeats are no longer known, so grants for them are ignored (leases 15).
     pub sent_before: u64,
-    /// Until when the host of this incarnation may run what it runs, as another program left it; `None` for a new one. If no grant
-    /// comes before, the host has let go, and this life is over as if the lease had been held (leases 15).
+    /// End of the lease that a previous program left with this incarnation's host; `None` for a new incarnation. If no
+    /// grant arrives before then, the host has released everything, and the incarnation ends as if it had held the
+    /// lease (leases 15).
     pub lease_before: Option<BootTime>,
     #[doc(hidden)]
     pub faults: InjectedFaults,
@@ -38,45 +40,47 @@ impl Config {
     }
 }
 
-/// Rules to break, one at a time, so that a test can prove that its checks would see it. Never set by the service.
+/// Deliberate rule violations, enabled one at a time so that a test can prove that its checks would detect them. Never
+/// set by the service.
 #[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct InjectedFaults {
-    /// A voter answers a leader although it knows a later term (against leases 2).
+    /// A voter acknowledges a round although it knows a later term (violates leases 2).
     pub acknowledge_lower_terms: bool,
-    /// Answers a renewal without asking the voters (against leases 3).
+    /// Grants a renewal without a round (violates leases 3).
     pub grant_without_round: bool,
-    /// Grants to an incarnation whose `NodeDown` was proposed (against leases 3, 6).
+    /// Grants to an incarnation whose `NodeDown` was proposed (violates leases 3, 6).
     pub grant_while_removing: bool,
-    /// Removes a node as if it had not renewed its lease since it joined, or since the leader was elected (against leases 4).
+    /// Removes a node as if it had not renewed its lease since it joined, or since the leader was elected (violates
+    /// leases 4).
     pub forget_renewals: bool,
-    /// Takes no account of what earlier leaders may have granted (against leases 5).
+    /// Ignores what earlier leaders may have granted (violates leases 5).
     pub skip_inherited_bound: bool,
-    /// Takes a bound from voters that may share none with the quorum of an earlier leader (against leases 5).
+    /// Takes the bound from voters that may not overlap with the quorum of an earlier leader (violates leases 5).
     pub ignore_voter_changes: bool,
-    /// Proposes `NodeDown` half a lease after the bound (against leases 6).
+    /// Proposes `NodeDown` half a lease after the bound (violates leases 6).
     pub remove_before_lease_end: bool,
-    /// Counts the lease from the arrival of the grant (against leases 1).
+    /// Counts the lease from the arrival of the grant (violates leases 1).
     pub lease_from_receipt: bool,
-    /// Removes an incarnation that hands over as if it had the cluster's L (against leases 12).
+    /// Removes an incarnation that is handing over as if it had the cluster's L (violates leases 12).
     pub ignore_own_leases: bool,
-    /// Takes a grant for what its predecessor sent, at a time that it does not know (against leases 15).
+    /// Accepts a grant for a heartbeat that its predecessor sent at an unknown time (violates leases 15).
     pub accept_predecessors_grant: bool,
-    /// Says after a hand-over that no long lease runs, though one does (against leases 17).
+    /// Announces after a hand-over that no long lease is running, although one is (violates leases 17).
     pub forget_long_lease: bool,
-    /// Renews the lease of who does not keep up with the log (against leases 18).
+    /// Renews the lease of a node that does not keep up with the log (violates leases 18).
     pub grant_to_lagging_node: bool,
-    /// Removes a node that is far away as if it had the lease of one that is near (against leases 22).
+    /// Removes a distant node as if it had the lease of a near one (violates leases 22).
     pub forget_distance: bool,
-    /// A voter answers the renewals that it is to bring to the leader (against leases 26).
+    /// A voter grants the renewals that it should relay to the leader (violates leases 26).
     pub grant_relayed_renewals: bool,
 }
 
 /// See [`Machine::batch_delay_ms`].
 const BATCH_DELAY_DIVISOR: u64 = 10;
-/// Leases of a shorter SameSubnetDelay may still be held.
+/// Upper limit for the batch delay, because leases from a shorter SameSubnetDelay may still be held.
 const BATCH_DELAY_MS_MAX: u64 = 25;
-/// With many members, whose renewals wait for the common round anyway.
+/// The values for clusters that use relays, where renewals wait for the common round anyway.
 const RELAYED_BATCH_DELAY_DIVISOR: u64 = 5;
 const RELAYED_BATCH_DELAY_MS_MAX: u64 = 50;
 
@@ -86,10 +90,10 @@ const BROADCAST_EVERY: u64 = 8;
 pub struct Machine {
     me: NodeId,
     faults: InjectedFaults,
-    /// The latest `now`; time never goes back in here.
+    /// The latest `now`; time never goes backwards inside the machine.
     now: BootTime,
     view: ConsensusView,
-    /// When the voters in `view` last changed (leases C2).
+    /// Time at which the voters in `view` last changed (leases C2).
     voters_changed: BootTime,
     members: Members,
     holder: Holder,
@@ -98,16 +102,16 @@ pub struct Machine {
     releases: PendingReleases,
     leadership: Option<Leadership>,
     relay: Relay,
-    /// Renewals of this node that went by way of a voter and were not answered.
+    /// Number of this node's relayed renewals that got no grant.
     relay_misses: u64,
-    /// What the last input led to waits for the next `Wake`.
+    /// Set if the relaying and the rounds that the last input triggered are deferred to the next `Wake`.
     is_batching: bool,
-    /// The highest term of which a round was heard.
+    /// The highest term from which a round was received.
     highest_round_term: u64,
-    /// Whose grant was the last one to be taken.
+    /// Sender of the last accepted grant.
     granted_by: Option<NodeId>,
     contacts: BTreeMap<NodeId, BootTime>,
-    /// As in the last [`Output::Unresponsive`].
+    /// The voters reported in the last [`Output::Unresponsive`].
     unresponsive: Vec<NodeId>,
 }
 
@@ -135,14 +139,16 @@ impl Machine {
         }
     }
 
-    /// Takes one input and appends what is to be done. `now` is the boot clock read *after* the input arrived (leases 4).
+    /// Handles one input and appends the resulting outputs. `now` is the boot clock, read *after* the input arrived
+    /// (leases 4).
     pub fn handle(&mut self, now: BootTime, input: Input, outputs: &mut Vec<Output>) {
         self.now = self.now.max(now);
-        // First, so that nothing that waited in a socket is used after the lease's end.
+        // Check this first, so that nothing that waited in a socket is used after the lease has ended.
         if self.holder.handle_time(self.now) {
             outputs.push(Output::LeaseEnded);
         }
-        // More may have come with it, and what follows is to serve all (leases 26).
+        // More messages may have arrived with this one, and one round or relayed datagram should serve them all (leases
+        // 26).
         self.is_batching = self.members.uses_relays() && matches!(input, Input::Received { .. });
         match input {
             Input::Wake => {}
@@ -163,12 +169,13 @@ impl Machine {
         self.report_unresponsive(outputs);
     }
 
-    /// How long what arrives may wait, so that much of it is looked at together: the leader of a large cluster hears some hundred renewals each second.
+    /// Returns how long the shell may leave incoming messages unread in order to handle them in a batch. The leader of
+    /// a large cluster receives a few hundred renewals per second.
     pub fn batch_delay_ms(&self) -> u64 {
         let is_idle = self.has_non_voters() && self.leadership.as_ref().is_some_and(Leadership::is_idle);
         let delay_ms = self.members.delay_ms();
         match self.members.uses_relays() {
-            // What comes now leaves with the rest.
+            // Renewals that arrive now are forwarded with the pending batch.
             true if self.relay.next_wake().is_some() => relay_batch_ms(delay_ms),
             true if is_idle => (delay_ms / RELAYED_BATCH_DELAY_DIVISOR).min(RELAYED_BATCH_DELAY_MS_MAX),
             false if is_idle => (delay_ms / BATCH_DELAY_DIVISOR).min(BATCH_DELAY_MS_MAX),
@@ -176,7 +183,8 @@ impl Machine {
         }
     }
 
-    /// When `handle` wants to be called again if nothing arrives before: later than the last `now`, or the end of time.
+    /// Returns when `handle` must be called again if nothing arrives earlier. The result is later than the last `now`,
+    /// or the maximum time.
     pub fn next_wake(&self) -> BootTime {
         let leading = self.leadership.as_ref().and_then(|leadership| {
             leadership.next_wake(self.now, &self.leader_context(), &self.renewals, &self.releases)
@@ -186,35 +194,35 @@ impl Machine {
         if self.is_batching { next.max(self.now.plus_ns(1)) } else { next }
     }
 
-    /// Until when this node holds its lease, and the index that must be applied before anything is started (leases 7). The
-    /// instant may have passed: compare it with the clock.
+    /// Returns the end of this node's lease, and the index that must be applied before anything is started (leases 7).
+    /// The end may already have passed: compare it with the clock.
     pub fn lease(&self) -> Option<(BootTime, u64)> {
         self.holder.lease()
     }
 
-    /// The commit index that came with the newest grant, and until when it is no older than one lease of the cluster's.
+    /// Returns the commit index from the newest grant, and the time until which it is at most one cluster lease old.
     pub fn confirmed_index(&self) -> Option<(u64, BootTime)> {
         let (index, sent) = self.holder.confirmed()?;
         Some((index, sent.plus_ms(self.members.lease_ms())))
     }
 
-    /// The number of the last heartbeat that was sent: to be handed over (leases 14).
+    /// Returns the number of the last heartbeat sent, for passing on in a hand-over (leases 14).
     pub fn last_sent(&self) -> u64 {
         self.holder.last_number()
     }
 
-    /// Per peer, when it was last heard, whatever it said.
+    /// Returns the time of the last message of any kind from each peer.
     pub fn contacts(&self) -> &BTreeMap<NodeId, BootTime> {
         &self.contacts
     }
 
-    /// While this node leads: when the latest round that a quorum answered began. A leader for which that is long ago grants
-    /// nothing; it had better hand the leadership over before everybody's lease ends with its own.
+    /// On a leader, returns the start time of the latest round that a quorum acknowledged. If that is long ago, the
+    /// leader is granting nothing, and should transfer its leadership before all leases expire together with its own.
     pub fn quorum_confirmed(&self) -> Option<BootTime> {
         self.leadership.as_ref().and_then(Leadership::quorum_confirmed)
     }
 
-    /// The voters that the machine was told of last (leases 11).
+    /// Returns the voters most recently delivered to the machine (leases 11).
     pub fn voters(&self) -> &[NodeId] {
         &self.view.voters
     }
@@ -266,7 +274,7 @@ impl Machine {
         self.forget_unknown_nodes();
     }
 
-    /// Keeps what is remembered as small as the cluster is.
+    /// Drops the state of unknown nodes, so that memory is bounded by the size of the cluster.
     fn forget_unknown_nodes(&mut self) {
         let known: BTreeSet<NodeId> = self.members.nodes().chain(self.view.voters.iter().copied()).collect();
         self.contacts.retain(|node, _| known.contains(node));
@@ -331,7 +339,7 @@ impl Machine {
         self.renewals.handle_heartbeat(self.now, node, heartbeat, after_round, relay);
     }
 
-    /// Leases 26: from a node, to be brought to the leader, or to the leader from a voter.
+    /// Handles renewals that a node sent to this voter for relaying, or that a voter relayed to the leader (leases 26).
     fn handle_renewals(&mut self, from: NodeId, renewals: Vec<(NodeId, Heartbeat)>, outputs: &mut Vec<Output>) {
         for (node, renewal) in renewals {
             if !self.is_peer(node) || node != from && !self.view.voters.contains(&from) {
@@ -345,7 +353,7 @@ impl Machine {
         }
     }
 
-    /// Who leads has it already.
+    /// Queues a renewal for relaying, unless this node is the leader and so already has it.
     fn queue_for_relay(&mut self, node: NodeId, renewal: Heartbeat, outputs: &mut Vec<Output>) {
         if self.view.leading {
             return;
@@ -361,7 +369,7 @@ impl Machine {
 
     fn forward_renewals(&mut self, outputs: &mut Vec<Output>) {
         for renewals in self.relay.take_due(self.now) {
-            // Who is not answered asks again.
+            // Without a known leader the batch is dropped; a node that gets no grant retries.
             if let Some(to) = self.view.leader.filter(|leader| *leader != self.me) {
                 outputs.push(Output::Send { to, message: Message::Renewals(renewals), over: PathPolicy::One });
             }
@@ -400,14 +408,14 @@ impl Machine {
         }
         self.relay_misses += u64::from(is_missed);
         for to in self.heartbeat_recipients(leader, heartbeat.number) {
-            // Who does not vote is heard by this voter over all of them, and so it knows one that works.
+            // A non-voter sends to this voter over all networks, so this voter knows one that works.
             let one_path_suffices = Some(to) == leader || !self.view.voters.contains(&to);
             let over = if one_path_suffices { PathPolicy::One } else { PathPolicy::All };
             outputs.push(Output::Send { to, message: Message::Heartbeat(heartbeat), over });
         }
     }
 
-    /// The voter by way of which this node renews, where members are many.
+    /// Returns the voter through which this node renews, if the cluster uses relays.
     fn relay_node(&self) -> Option<NodeId> {
         let leader = self.view.leader.filter(|_| self.members.uses_relays())?;
         Some(relay_for(self.me, &self.view.voters, leader, self.relay_misses))
@@ -421,14 +429,17 @@ impl Machine {
         outputs.push(Output::Send { to: relay, message, over: PathPolicy::One });
     }
 
-    /// Not all members vote.
+    /// Returns whether some members do not vote.
     fn has_non_voters(&self) -> bool {
         let voters = &self.view.voters;
         !voters.is_empty() && self.members.nodes().any(|node| !voters.contains(&node))
     }
 
-    /// Every voter, any of which may lead next; of a voter also every other member, active or Down, that it may know who is there. Where not all
-    /// vote, what a node says and hears does not grow with their number: while `leader` answers, the others hear one heartbeat in [`BROADCAST_EVERY`].
+    /// Returns the recipients of a heartbeat: every voter, because any of them may lead next. A voter also sends to
+    /// every other member, active or Down, so that they know who is alive.
+    ///
+    /// If not all members vote, a node's traffic must not grow with their number: while `leader` responds, the others
+    /// get only one heartbeat in [`BROADCAST_EVERY`].
     fn heartbeat_recipients(&self, leader: Option<NodeId>, number: u64) -> Vec<NodeId> {
         let (voters, has_non_voters) = (&self.view.voters, self.has_non_voters());
         let others = |node: &NodeId| *node != self.me;
@@ -479,7 +490,7 @@ impl Machine {
         }
     }
 
-    /// What this node says to itself never leaves it.
+    /// Sends a message. One addressed to this node is handled in memory.
     fn send(&mut self, to: NodeId, message: Message, over: PathPolicy, outputs: &mut Vec<Output>) {
         if to == self.me {
             self.handle_message(to, message, outputs);

@@ -1,4 +1,4 @@
-//! The applied state's view of the members, in a form that answers the machine's questions.
+//! The members and lease lengths from the applied state, clamped to valid ranges and indexed for the machine's lookups.
 
 use crate::input::{MembersView, OwnLease};
 use crate::timing::{DEFAULT_DELAY_MS, MAX_DELAY_MS, MAX_LEASE_MS, MIN_DELAY_MS};
@@ -10,17 +10,17 @@ pub(crate) struct Members {
     delay_ms: u64,
     lease_ms: u64,
     longest_lease_ms: u64,
-    /// L of those that are far from this node.
+    /// L of each member that is far from this node.
     distant: BTreeMap<NodeId, u64>,
-    /// L and L* where they are not the cluster's.
+    /// L and L* of each member for which they differ from the cluster's.
     own: BTreeMap<NodeId, (u64, u64)>,
-    /// The number of the last hand-over of each of them that is over.
+    /// For each of those members, the number of its last hand-over, if that has completed.
     handed_over: BTreeMap<NodeId, u32>,
     uses_relays: bool,
 }
 
 impl Members {
-    /// Before the applied state is known: nobody is a member, and nothing can be granted.
+    /// Returns the value to use before the applied state is known: there are no members, and nothing can be granted.
     pub(crate) fn unknown() -> Members {
         let (active, distant) = (BTreeMap::new(), BTreeMap::new());
         let (own, handed_over) = (BTreeMap::new(), BTreeMap::new());
@@ -53,7 +53,7 @@ impl Members {
         }
     }
 
-    /// Voters bring the renewals to the leader (leases 26).
+    /// Returns whether voters relay the renewals to the leader (leases 26).
     pub(crate) fn uses_relays(&self) -> bool {
         self.uses_relays
     }
@@ -66,12 +66,12 @@ impl Members {
         self.active.get(&node) == Some(&Some(incarnation))
     }
 
-    /// All members, active or Down, in order.
+    /// Returns all members, active or Down, in order.
     pub(crate) fn nodes(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.active.keys().copied()
     }
 
-    /// Every incarnation that is Up or Paused, in order of node.
+    /// Returns every incarnation that is Up or Paused, in node order.
     pub(crate) fn active(&self) -> impl Iterator<Item = (NodeId, Incarnation)> + '_ {
         self.active.iter().filter_map(|(node, active)| active.map(|incarnation| (*node, incarnation)))
     }
@@ -80,33 +80,35 @@ impl Members {
         self.delay_ms
     }
 
-    /// L; 0 while unknown.
+    /// Returns L, or 0 while it is unknown.
     pub(crate) fn lease_ms(&self) -> u64 {
         self.lease_ms
     }
 
-    /// L for this node's active incarnation: the cluster's, or a longer one because it hands over (leases 12) or is far away (leases 22).
+    /// Returns L for the active incarnation of `node`: the cluster's, or a longer one if it is handing over (leases 12)
+    /// or far away (leases 22).
     pub(crate) fn lease_ms_of(&self, node: NodeId) -> u64 {
         let usual = self.distant.get(&node).copied().unwrap_or(self.lease_ms);
         self.own.get(&node).map_or(usual, |(own, _)| usual.max(*own))
     }
 
-    /// L* for this node's active incarnation, never less than its L.
+    /// Returns L* for the active incarnation of `node`, which is never less than its L.
     pub(crate) fn longest_lease_ms_of(&self, node: NodeId) -> u64 {
         self.own.get(&node).map_or(self.longest_lease_ms, |(_, longest)| *longest)
     }
 
-    /// The hand-over of this node's active incarnation after which it is granted the cluster's L again (leases 17).
+    /// Returns the number of the completed hand-over after which the active incarnation of `node` is granted the
+    /// cluster's L again (leases 17).
     pub(crate) fn handed_over(&self, node: NodeId) -> Option<u32> {
         self.handed_over.get(&node).copied()
     }
 
-    /// Whether any active incarnation has handed over.
+    /// Returns whether any active incarnation has completed a hand-over.
     pub(crate) fn any_handed_over(&self) -> bool {
         !self.handed_over.is_empty()
     }
 
-    /// The cluster's L*, which some incarnation may exceed.
+    /// Returns the cluster's L*, which individual incarnations may exceed.
     pub(crate) fn longest_lease_ms(&self) -> u64 {
         self.longest_lease_ms
     }

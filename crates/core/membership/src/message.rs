@@ -1,8 +1,8 @@
-//! What nodes say to each other over UDP. Any of it may be lost, doubled, late or reordered.
+//! Lease protocol messages, which nodes exchange over UDP. Any of them may be lost, duplicated, delayed or reordered.
 
 use model::{BootTime, Incarnation, NodeId, Released};
 
-/// Renewals or grants in one datagram.
+/// Maximum number of renewals or grants in one datagram.
 pub const RELAY_BATCH_MAX: usize = 12;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -11,42 +11,43 @@ pub enum Message {
     Round(Round),
     RoundAck(RoundAck),
     Grant(Grant),
-    /// Its signature was checked by the shell before the machine sees it.
+    /// The shell verifies the signature before the machine sees this message.
     Released(Released),
-    /// For the leader, by way of a voter, which brings many at once (leases 26).
+    /// Renewals for the leader, relayed in batches by a voter (leases 26).
     Renewals(Vec<(NodeId, Heartbeat)>),
-    /// The answers, to be handed on.
+    /// Grants for relayed renewals, which the voter forwards.
     Grants(Vec<(NodeId, Grant)>),
 }
 
-/// "I am here", and the request to renew the sender's lease.
+/// A sign of life and a request to renew the sender's lease.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Heartbeat {
     pub incarnation: Incarnation,
-    /// Counts this incarnation's heartbeats, from 1.
+    /// Sequence number within this incarnation, starting at 1.
     pub number: u64,
     /// The sender's boot clock, read before sending.
     pub sent: BootTime,
-    /// The highest term the sender has on disk.
+    /// The sender's highest persisted term.
     pub term: u64,
-    /// Said after a hand-over, as long as the state remembers it.
+    /// Present after a hand-over, for as long as the state remembers it.
     pub left: Option<LeaseLeft>,
 }
 
-/// How long any lease of an incarnation can still run, from this heartbeat or an earlier one, after it has handed over (leases 17).
+/// After a hand-over, the maximum remaining time of any lease that the incarnation gets from this heartbeat or an
+/// earlier one (leases 17).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LeaseLeft {
-    /// Which hand-over is over.
+    /// Number of the completed hand-over.
     pub hand_over: u32,
-    /// Counted from the heartbeat's sending.
+    /// Remaining time, counted from when the heartbeat was sent.
     pub ms: u64,
 }
 
-/// The leader asks whether its term is still the latest.
+/// The leader's request to confirm that its term is still the latest.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Round {
     pub term: u64,
-    /// Counts this leadership's rounds, from 1.
+    /// Sequence number within this leadership, starting at 1.
     pub number: u64,
 }
 
@@ -58,12 +59,12 @@ pub struct RoundAck {
     pub lower_ack_age_ns: u64,
 }
 
-/// A renewal answered.
+/// The leader's response to a renewal.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Grant {
     pub term: u64,
     pub incarnation: Incarnation,
-    /// Of the heartbeat that is answered.
+    /// Number of the heartbeat being granted.
     pub number: u64,
     /// Echo of that heartbeat's `sent`.
     pub sent: BootTime,

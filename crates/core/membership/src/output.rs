@@ -1,15 +1,15 @@
-//! What the machine wants done.
+//! Outputs of the lease machine, which the shell executes.
 
 use crate::message::Message;
 use model::{BootTime, Incarnation, NodeId, Released};
 
-/// Over which of the networks that two nodes share a message goes.
+/// Selects which of the networks that two nodes share a message is sent over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PathPolicy {
-    /// One that works: a node that misses the answer says it again, over all.
+    /// One network that is known to work. A node that gets no response repeats its message over all of them.
     One,
     All,
-    /// It is an answer: as its question came.
+    /// For a response: one network or all, matching how the request arrived.
     SameAsRequest,
 }
 
@@ -20,30 +20,33 @@ pub enum Output {
         message: Message,
         over: PathPolicy,
     },
-    /// This node's lease: held until `until` on its own boot clock; start nothing before `index` is applied (leases 7).
+    /// This node holds its lease until `until` on its own boot clock. Nothing may start before `index` is applied
+    /// (leases 7).
     Lease {
         until: BootTime,
         index: u64,
     },
-    /// The long lease of a hand-over is not needed any more: ask the host to take this end instead of the later one that it has.
-    /// What became of that is told by [`crate::input::Input::LeaseCut`] (leases 17).
+    /// The long lease of a hand-over is no longer needed: ask the host to adopt this end instead of its later one.
+    /// Report the result with [`crate::input::Input::LeaseCut`] (leases 17).
     CutLease {
         until: BootTime,
     },
-    /// This incarnation is over (state Ended), because its lease ended or because the applied state no longer calls it
-    /// active; the shell ends everything and starts again. Given once.
+    /// This incarnation has ended (state Ended), because its lease expired or the applied state no longer shows it as
+    /// active. The shell stops everything and restarts. Emitted once.
     LeaseEnded,
-    /// Propose `NodeDown` (leases 6), only as the leader of `term`: in a later term, even of the same node, another leader
-    /// may have granted in between, and the proof by waiting is worth nothing. Repeated until the applied state shows it.
+    /// Propose `NodeDown` (leases 6), but only as the leader of `term`. In a later term, even one led by the same node,
+    /// another leader may have granted a lease in between, and the wait would prove nothing. Repeated until the applied
+    /// state shows the removal.
     ProposeDown {
         term: u64,
         node: NodeId,
         incarnation: Incarnation,
-        /// A newer incarnation of the same node is being heard.
+        /// Set if heartbeats are arriving from a newer incarnation of the same node.
         restarted: bool,
     },
-    /// Propose `Released` (leases 9), as the leader of whatever term: it stays true. Repeated until the applied state shows it.
+    /// Propose `Released` (leases 9), as the leader of any term, because it stays true. Repeated until the applied
+    /// state shows it.
     ProposeReleased(Released),
-    /// The voters that do not answer this leader's rounds, whenever they change (witness 1).
+    /// The voters that do not acknowledge this leader's rounds. Emitted whenever the list changes (witness 1).
     Unresponsive(Vec<NodeId>),
 }

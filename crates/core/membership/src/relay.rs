@@ -1,15 +1,16 @@
-//! Where members are many, voters bring renewals to the leader, and its grants back: many in one datagram (leases 26).
+//! Relaying in clusters with many members: voters forward renewals to the leader and its grants back, many per datagram
+//! (leases 26).
 
 use crate::message::{Heartbeat, RELAY_BATCH_MAX};
 use crate::timing::relay_batch_ms;
 use model::{BootTime, NodeId};
 use std::collections::BTreeMap;
 
-/// What a voter has gathered for the leader.
+/// Renewals that a voter has collected for the leader.
 #[derive(Default)]
 pub(crate) struct Relay {
     batch: BTreeMap<NodeId, Heartbeat>,
-    /// Of the first of them.
+    /// Deadline for forwarding, set by the first renewal of the batch.
     due: BootTime,
 }
 
@@ -21,7 +22,7 @@ impl Relay {
         self.batch.insert(node, renewal);
     }
 
-    /// What has to leave now, each piece for a datagram of its own.
+    /// Takes the renewals that must be forwarded now, in chunks of one datagram each.
     pub(crate) fn take_due(&mut self, now: BootTime) -> Vec<Vec<(NodeId, Heartbeat)>> {
         if self.batch.is_empty() || now < self.due {
             return Vec::new();
@@ -35,8 +36,9 @@ impl Relay {
     }
 }
 
-/// The voter by way of which a node renews: not the leader, and each voter for as many as any other. A voter brings its own renewals. `misses`: how
-/// often nobody has answered, because another one may be better.
+/// Returns the voter through which a node renews. A voter relays its own renewals; other nodes are spread evenly over
+/// the voters except the leader. `misses` counts relayed renewals that got no grant; each one selects another voter,
+/// which may work better.
 pub(crate) fn relay_for(me: NodeId, voters: &[NodeId], leader: NodeId, misses: u64) -> NodeId {
     if voters.contains(&me) {
         return me;

@@ -1,18 +1,19 @@
-//! The last words of resource hosts (leases 9), kept until the applied state has taken them in.
+//! Stores the Released messages of resource hosts (leases 9) until the applied state reflects them.
 //!
-//! Everybody remembers them, so that the next leader can propose what it heard as a follower. A last word needs
-//! neither a lease's end nor an inherited bound behind it: it is a fact about the past that no later message can undo, and
-//! `apply` ignores it unless node and incarnation still match. So a leader proposes it from its first moment on.
+//! Every node stores them, so that the next leader can propose what it received as a follower. Released needs neither
+//! an expired lease nor an inherited bound: it is a fact about the past that no later message can undo, and `apply`
+//! ignores it unless node and incarnation still match. So a leader proposes it as soon as it is elected.
 
 use crate::members::Members;
 use crate::timing::PROPOSAL_REPEAT_MS;
 use model::{BootTime, Incarnation, NodeId, Released};
 use std::collections::BTreeMap;
 
-/// Per node; a host speaks once per incarnation, so more than this is noise.
+/// Maximum number of messages per node. A host releases once per incarnation, so more than this is noise.
 const PER_NODE_MAX: usize = 4;
 
-/// A word about an incarnation that this node's state does not call active is kept this long: the state may lag behind.
+/// Retention time for a message about an incarnation that this node's state does not show as active. The state may lag
+/// behind.
 const RETENTION_MS: u64 = 60_000;
 
 struct PendingRelease {
@@ -61,7 +62,7 @@ impl PendingReleases {
         });
     }
 
-    /// A new leadership proposes everything again.
+    /// Marks all messages as not proposed, so that a new leadership proposes them again.
     pub(crate) fn handle_new_leadership(&mut self) {
         for entry in self.entries.values_mut() {
             entry.proposed_at = None;
@@ -72,7 +73,7 @@ impl PendingReleases {
         entry.proposed_at.map_or(BootTime(0), |at| at.plus_ms(PROPOSAL_REPEAT_MS))
     }
 
-    /// What the leader has to propose now.
+    /// Returns the messages that the leader must propose now.
     pub(crate) fn take_due(&mut self, now: BootTime, members: &Members) -> Vec<Released> {
         let mut due = Vec::new();
         for ((node, incarnation), entry) in &mut self.entries {

@@ -1,23 +1,23 @@
-//! The newest heartbeat of each incarnation that is heard, kept until it is answered.
+//! Stores the newest heartbeat received from each incarnation, and whether it has been granted.
 //!
-//! A follower keeps them too: it answers none, but when it is elected it can answer the last one of each node at once,
+//! A follower stores them too. It grants none, but once elected it can grant each node's last renewal immediately
 //! instead of waiting for the next.
 
 use crate::message::Heartbeat;
 use model::{BootTime, Incarnation, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Incarnations remembered per node: the active one, the next one, and late datagrams of earlier ones.
+/// Maximum number of incarnations per node: the active one, the next one, and late datagrams from earlier ones.
 const INCARNATIONS_PER_NODE_MAX: usize = 4;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Renewal {
     pub heartbeat: Heartbeat,
-    /// Not before the heartbeat was sent, on any clock.
+    /// Arrival time, which on any clock is not before the heartbeat was sent.
     pub arrived: BootTime,
-    /// The round begun last when it arrived: only a later one may serve it (leases 3).
+    /// The last round started before it arrived. Only a later round may serve it (leases 3).
     pub after_round: u64,
-    /// Who has brought it, and takes the answer (leases 26).
+    /// The node that relayed it, to which the grant is sent (leases 26).
     pub relay: Option<NodeId>,
     pub is_granted: bool,
 }
@@ -25,12 +25,12 @@ pub(crate) struct Renewal {
 #[derive(Default)]
 pub(crate) struct Renewals {
     received: BTreeMap<NodeId, Vec<Renewal>>,
-    /// Nodes with a renewal that is not answered: of many nodes few wait at a time.
+    /// Nodes with an unanswered renewal. Even in a large cluster only a few wait at a time.
     unanswered: BTreeSet<NodeId>,
 }
 
 impl Renewals {
-    /// Takes the heartbeat unless it is doubled or overtaken.
+    /// Stores the heartbeat unless it is a duplicate or older than the stored one.
     pub(crate) fn handle_heartbeat(
         &mut self,
         now: BootTime,
@@ -62,14 +62,16 @@ impl Renewals {
         self.received.get(&node)?.iter().find(|renewal| renewal.heartbeat.incarnation == incarnation)
     }
 
-    /// The newest heartbeat that says how long a lease can still run after this hand-over (leases 17), and when it arrived.
+    /// Returns the arrival time of the newest heartbeat and the remaining lease time that it announces, if that refers
+    /// to this hand-over (leases 17).
     pub(crate) fn lease_left(&self, node: NodeId, incarnation: Incarnation, hand_over: u32) -> Option<(BootTime, u64)> {
         let renewal = self.get(node, incarnation)?;
         let left = renewal.heartbeat.left.filter(|left| left.hand_over == hand_over)?;
         Some((renewal.arrived, left.ms))
     }
 
-    /// The renewal that waits for an answer which would still be of use: a lease from it would not be over already.
+    /// Returns the unanswered renewal, if a grant would still be useful: the resulting lease would not have expired
+    /// already.
     pub(crate) fn pending(
         &self,
         now: BootTime,
@@ -80,7 +82,7 @@ impl Renewals {
         self.get(node, incarnation).filter(|renewal| !renewal.is_granted && renewal.arrived.plus_ms(lease_ms) > now)
     }
 
-    /// In order.
+    /// Returns the nodes with an unanswered renewal, in order.
     pub(crate) fn unanswered(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.unanswered.iter().copied()
     }
@@ -95,14 +97,15 @@ impl Renewals {
         }
     }
 
-    /// A new leadership counts its rounds from 1: each of them begins after all that was heard before it.
+    /// Resets the round numbers. A new leadership counts its rounds from 1, and each of them starts after everything
+    /// received so far.
     pub(crate) fn handle_new_leadership(&mut self) {
         for renewal in self.received.values_mut().flatten() {
             renewal.after_round = 0;
         }
     }
 
-    /// Another incarnation of the node was heard later than this one.
+    /// Returns whether a heartbeat from another incarnation of the node arrived later than this one's.
     pub(crate) fn is_superseded(&self, node: NodeId, incarnation: Incarnation) -> bool {
         let last = self.get(node, incarnation).map(|renewal| renewal.arrived);
         self.received

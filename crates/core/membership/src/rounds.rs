@@ -1,8 +1,8 @@
-//! Rounds: the leader asks every voter "do you still know no later term than mine?" (leases 2, 3, 5).
+//! Rounds, in which the leader asks every voter to confirm that it knows no later term (leases 2, 3, 5).
 //!
-//! [`Promise`] is the side of the voter, [`Rounds`] that of the leader. An answer to round `n` is good for every earlier
-//! round of the same term too, because what it says held later than they began; so a round that got lost is overtaken by
-//! the next number, and whatever waited for it is served by that.
+//! [`Promise`] is the voter's side and [`Rounds`] the leader's. An acknowledgement of round `n` also counts for every
+//! earlier round of the same term, because its statement was still true after they had started. A lost round is
+//! therefore superseded by the next number, which serves everything that was waiting for it.
 
 use crate::input::ExtraVoterAck;
 use crate::message::{Round, RoundAck};
@@ -10,14 +10,14 @@ use crate::timing::{ROUND_RESEND_MS, ROUND_SUPERSEDE_MS, UNRESPONSIVE_SENDS};
 use model::{BootTime, NodeId};
 use std::collections::{BTreeMap, VecDeque};
 
-/// What a voter has acknowledged. A later life of the same node knows nothing of it, and need not: it never acknowledges a
-/// term below the one on its disk, and says the time of its start instead of the last acknowledgement (leases C2).
+/// A voter's record of its acknowledgements. It is lost on a restart, which is safe: the node never acknowledges a term
+/// below the one on its disk, and reports its start time in place of the last acknowledgement (leases C2).
 pub(crate) struct Promise {
-    /// The highest term of which a round was acknowledged.
+    /// The highest term in which a round was acknowledged.
     term: u64,
-    /// The last acknowledgement, or this life's start.
+    /// Time of the last acknowledgement, or this program's start time.
     last_ack_at: BootTime,
-    /// The last acknowledgement of a term below `term`, or this life's start.
+    /// Time of the last acknowledgement of a term below `term`, or this program's start time.
     lower_ack_at: BootTime,
 }
 
@@ -26,8 +26,8 @@ impl Promise {
         Promise { term: 0, last_ack_at: started, lower_ack_at: started }
     }
 
-    /// The answer, if this voter may give one: only for its own persisted term, and never for one below another that it
-    /// answered (leases 2).
+    /// Returns the acknowledgement if this voter may give one: only for its own persisted term, and never for a term
+    /// below one that it has acknowledged (leases 2).
     pub(crate) fn acknowledge(&mut self, now: BootTime, own_term: u64, round: Round) -> Option<RoundAck> {
         if round.term != own_term || round.term < self.term {
             return None;
@@ -41,38 +41,39 @@ impl Promise {
     }
 }
 
-/// The voter that is no node, among those that are counted.
+/// Placeholder id under which the extra voter is counted.
 pub(crate) const EXTRA: NodeId = NodeId(0);
 
-/// What the leader's rounds want done.
+/// The leader's next action for its rounds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum RoundStep {
-    /// A new number, to every voter.
+    /// Send a new round number to every voter.
     Start,
-    /// The same number, to those who have not answered.
+    /// Resend the same number to the voters that have not acknowledged it.
     Resend,
 }
 
-/// The rounds of one leadership, that is of one term.
+/// The rounds of one leadership, and so of one term.
 pub(crate) struct Rounds {
     term: u64,
-    /// Of the round begun last; 0 before the first.
+    /// Number of the last round started; 0 before the first.
     number: u64,
-    /// The highest number that a quorum has answered, and when that round began.
+    /// The highest round that a quorum has acknowledged, and its start time.
     completed: u64,
     completed_started_at: BootTime,
-    /// Rounds begun and not completed, the oldest first.
+    /// Rounds that have started but not completed, oldest first.
     pending: VecDeque<(u64, BootTime)>,
     last_sent: BootTime,
-    /// Per node, the highest number it answered in this term.
+    /// Per node, the highest round that it acknowledged in this term.
     acked: BTreeMap<NodeId, u64>,
-    /// Per node, the last acknowledgement of a lower term, on this node's clock.
+    /// Per node, the time of its last acknowledgement of a lower term, on this node's clock.
     lower_ack_times: BTreeMap<NodeId, BootTime>,
-    /// Per node, since when and how often it was asked without an answer.
+    /// Per node, the time of the first unacknowledged send and the number of such sends.
     unacked: BTreeMap<NodeId, (BootTime, u32)>,
 }
 
-/// Beyond this the oldest rounds are forgotten; at one new number per 100 ms this is six seconds without a quorum.
+/// Maximum number of pending rounds; older ones are forgotten. At one new round per 100 ms, this is six seconds without
+/// a quorum.
 const PENDING_ROUNDS_MAX: usize = 64;
 
 impl Rounds {
@@ -90,7 +91,7 @@ impl Rounds {
         }
     }
 
-    /// The number of the round begun last: what arrives now is served by a higher one.
+    /// Returns the number of the last round started. A renewal that arrives now needs a higher one.
     pub(crate) fn number(&self) -> u64 {
         self.number
     }
@@ -99,12 +100,12 @@ impl Rounds {
         self.completed
     }
 
-    /// When the latest completed round began.
+    /// Returns the start time of the latest completed round.
     pub(crate) fn completed_started_at(&self) -> Option<BootTime> {
         (self.completed > 0).then_some(self.completed_started_at)
     }
 
-    /// When the latest round began.
+    /// Returns the start time of the latest round.
     pub(crate) fn last_started_at(&self) -> Option<BootTime> {
         self.pending.back().map(|(_, at)| *at).or(self.completed_started_at())
     }
@@ -113,8 +114,8 @@ impl Rounds {
         self.number > self.completed
     }
 
-    /// When the next step is due. `wanted`: something waits for a round that has not begun, which begins so many milliseconds after the last one at
-    /// the earliest.
+    /// Returns the next step and when it is due. `min_spacing_ms` is set if something is waiting for a round that has
+    /// not started; that round starts at least this long after the previous one.
     fn next_step(&self, min_spacing_ms: Option<u64>) -> Option<(BootTime, RoundStep)> {
         let Some(started_at) = self.last_started_at() else {
             return Some((BootTime(0), RoundStep::Start));
@@ -129,7 +130,7 @@ impl Rounds {
 
     pub(crate) fn plan(&self, now: BootTime, min_spacing_ms: Option<u64>) -> Option<RoundStep> {
         let (_, step) = self.next_step(min_spacing_ms).filter(|(due, _)| *due <= now)?;
-        // After a long wait both are due, and a new round makes sending the old one again pointless.
+        // After a long pause both are due, and a new round makes resending the old one pointless.
         let is_superseded =
             self.last_started_at().is_none_or(|started_at| started_at.plus_ms(ROUND_SUPERSEDE_MS) <= now);
         Some(if is_superseded { RoundStep::Start } else { step })
@@ -139,7 +140,7 @@ impl Rounds {
         self.next_step(min_spacing_ms).map(|(due, _)| due)
     }
 
-    /// The round to send now.
+    /// Executes `step` and returns the round to send now.
     pub(crate) fn execute(&mut self, now: BootTime, step: RoundStep) -> Round {
         self.last_sent = now;
         if step == RoundStep::Start {
@@ -161,13 +162,14 @@ impl Rounds {
         *sends = sends.saturating_add(1);
     }
 
-    /// The node has left several rounds unanswered for `timeout_ms`. One round alone may be unanswered because the leader itself was paused.
+    /// Returns whether the node has left several sends unacknowledged for `timeout_ms`. A single one may be
+    /// unacknowledged only because the leader itself was paused.
     pub(crate) fn is_unresponsive(&self, now: BootTime, node: NodeId, timeout_ms: u64) -> bool {
         let unacked = self.unacked.get(&node);
         unacked.is_some_and(|(since, sends)| *sends >= UNRESPONSIVE_SENDS && now >= since.plus_ms(timeout_ms))
     }
 
-    /// Notes an answer. The caller has checked the sender to be a voter.
+    /// Records an acknowledgement. The caller has checked that the sender is a voter.
     pub(crate) fn handle_ack(&mut self, now: BootTime, from: NodeId, ack: RoundAck) {
         if ack.term != self.term || ack.number == 0 || ack.number > self.number {
             return;
@@ -175,7 +177,8 @@ impl Rounds {
         self.unacked.remove(&from);
         let acked = self.acked.entry(from).or_insert(0);
         *acked = (*acked).max(ack.number);
-        // A voter that acknowledged this term acknowledges no lower one any more, so that its earliest statement stays true.
+        // A voter that acknowledged this term never acknowledges a lower one again, so its earliest statement stays
+        // true.
         let lower_ack_at = now.minus_ns(ack.lower_ack_age_ns);
         self.lower_ack_times
             .entry(from)
@@ -183,7 +186,8 @@ impl Rounds {
             .or_insert(lower_ack_at);
     }
 
-    /// The leader has the vote of the one that is no node: it answers whatever has begun. As a voter's, its statement stays true in this term.
+    /// Records the extra voter's acknowledgement while the leader has its vote: it acknowledges every round started so
+    /// far. As with any voter, its statement stays true for this term.
     pub(crate) fn handle_extra_ack(&mut self, me: NodeId, ack: ExtraVoterAck) {
         let (number, lower_ack_at) = match ack {
             ExtraVoterAck::Witness(lower_ack_at) => (Some(self.number), Some(lower_ack_at)),
@@ -195,7 +199,7 @@ impl Rounds {
         }
     }
 
-    /// Counts the answers under these voters.
+    /// Counts the acknowledgements of these voters and completes the rounds that have a quorum.
     pub(crate) fn count(&mut self, voters: &[NodeId]) {
         let mut numbers: Vec<u64> = voters.iter().map(|voter| self.acked.get(voter).copied().unwrap_or(0)).collect();
         numbers.sort_unstable_by(|a, b| b.cmp(a));
@@ -211,7 +215,8 @@ impl Rounds {
         }
     }
 
-    /// The latest moment, over the best quorum that answered, at which a round of a lower term was acknowledged (leases 5).
+    /// Returns the inherited bound: the latest acknowledgement of a lower term within a quorum, using the responding
+    /// quorum for which that is earliest (leases 5).
     pub(crate) fn inherited_bound(&self, voters: &[NodeId]) -> Option<BootTime> {
         let mut times: Vec<BootTime> =
             voters.iter().filter_map(|voter| self.lower_ack_times.get(voter).copied()).collect();
@@ -220,7 +225,7 @@ impl Rounds {
     }
 }
 
-/// A majority. Of no voters at all it is one, which nobody can reach.
+/// Returns the size of a majority. With no voters it is one, which can never be reached.
 fn quorum(voters: usize) -> usize {
     voters / 2 + 1
 }

@@ -1,4 +1,4 @@
-//! The lengths of time of the lease rules, in one place.
+//! Heartbeat defaults and all other durations of the lease rules.
 
 use model::BootTime;
 
@@ -6,86 +6,89 @@ use model::BootTime;
 const RELEASE_MS_MIN: u64 = 50;
 const RELEASE_MS_MAX: u64 = 200;
 
-/// No lease is longer than this, whatever a message or a setting says: ten minutes, well above the longest that the
+/// Upper limit for any lease, whatever a message or a setting says: ten minutes, well above the longest that the
 /// properties allow (2,000 ms x 120).
 pub const MAX_LEASE_MS: u64 = 600_000;
 
-/// A round without a quorum's answer is sent again, under the same number, to those who have not answered.
+/// Interval at which a round without a quorum is resent, under the same number, to the voters that have not
+/// acknowledged it.
 pub(crate) const ROUND_RESEND_MS: u64 = 25;
 
-/// After this long a round is overtaken by the next number. Late answers to the old one still count.
+/// Time after which a round is superseded by the next number. Late acknowledgements of the old one still count.
 pub(crate) const ROUND_SUPERSEDE_MS: u64 = 100;
 
-/// A voter is unresponsive when it has not answered so many sends of rounds, and [`unresponsive_after_ms`] have passed.
+/// A voter is unresponsive once this many sends of rounds are unacknowledged and [`unresponsive_after_ms`] has passed.
 pub(crate) const UNRESPONSIVE_SENDS: u32 = 4;
 
-/// Early enough for a witness to replace the voter before the leader gives up its leadership, which it does after half a lease.
+/// Returns the timeout after which a voter counts as unresponsive. It is short enough for a witness to replace the
+/// voter before the leader gives up its leadership, which happens after half a lease.
 pub(crate) fn unresponsive_after_ms(lease_ms: u64) -> u64 {
     lease_ms / 5
 }
 
-/// The least time between the beginnings of two rounds.
+/// Minimum time between the starts of two rounds.
 pub(crate) const ROUND_SPACING_MS: u64 = 10;
 
-/// The same where nothing waits but renewals of leases that still run for long: the renewals of many nodes share a round. Half of the time
-/// after which a renewal without an answer is repeated.
+/// Returns the round spacing to use if only renewals of leases with plenty of time left are waiting, so that many nodes
+/// share a round. It is half the interval at which an unanswered renewal is repeated.
 pub(crate) fn shared_round_spacing_ms(delay_ms: u64) -> u64 {
     (delay_ms / RENEWAL_RETRY_DIVISOR / 2).max(ROUND_SPACING_MS)
 }
 
-/// The same with many members, where all renewals come together (leases 26).
+/// Returns the round spacing to use with relays, where all renewals arrive together (leases 26).
 pub(crate) fn relayed_round_spacing_ms(delay_ms: u64) -> u64 {
     delay_ms
 }
 
-/// With many members: how long after the answer the next renewal is sent. The rest of the delay is for its way, so that it is there when the next
-/// round begins.
+/// With relays, returns the time from a grant to the next renewal. The rest of the delay is left for transit, so that
+/// the renewal arrives before the next round starts.
 pub(crate) fn renewal_after_grant_ms(delay_ms: u64) -> u64 {
     delay_ms * 4 / 5
 }
 
-/// And how long it waits for that answer, before it asks every voter itself.
+/// Returns how long a node waits for the grant of a relayed renewal before it contacts every voter directly.
 pub(crate) fn relay_timeout_ms(delay_ms: u64) -> u64 {
     delay_ms * 3 / 5
 }
 
-/// How long a voter gathers renewals before it brings them.
+/// Returns how long a voter collects renewals before it forwards them.
 pub(crate) fn relay_batch_ms(delay_ms: u64) -> u64 {
     delay_ms / 25
 }
 
-/// A proposal is repeated until the applied state shows it: the log may have dropped it.
+/// Interval at which a proposal is repeated until the applied state shows it, because the log may have dropped it.
 pub(crate) const PROPOSAL_REPEAT_MS: u64 = 100;
 
-/// The least time between two heartbeats of one node, however often there is a reason for one at once.
+/// Minimum time between two heartbeats of one node, however often an immediate one is triggered.
 pub(crate) const HEARTBEAT_SPACING_MS: u64 = 10;
 
-/// An unanswered renewal of a held lease is repeated after this part of the delay, so that single losses never add up to a
-/// lost lease.
+/// An unanswered renewal of a held lease is repeated after the delay divided by this, so that isolated packet losses
+/// never add up to a lost lease.
 pub(crate) const RENEWAL_RETRY_DIVISOR: u64 = 4;
 
-/// SameSubnetDelay before the applied state is known, and its sane range.
+/// SameSubnetDelay until the applied state is known, and its valid range.
 pub(crate) const DEFAULT_DELAY_MS: u64 = 250;
 pub(crate) const MIN_DELAY_MS: u64 = 20;
 pub(crate) const MAX_DELAY_MS: u64 = 60_000;
 
-/// The least SameSubnetThreshold: a lease outlasts the sending of this many renewals.
+/// The minimum SameSubnetThreshold: a lease spans at least this many renewals.
 const RENEWALS_PER_LEASE: u64 = 3;
 
-/// How long after an answered renewal the next one is sent, where the newest grant gave a lease of `granted_ms`. The leader and this
-/// node may be on two sides of a change of SameSubnetDelay: a node that waited for a whole new delay under an old lease, or for an old
-/// one under a new lease, would see it end.
+/// Returns the time from a granted renewal to the next one, given that the newest grant was for `granted_ms`.
+///
+/// The leader and this node may be on different sides of a change of SameSubnetDelay. A node that waited a full new
+/// delay under an old lease, or an old delay under a new lease, would let its lease expire.
 pub(crate) fn renewal_delay_ms(delay_ms: u64, granted_ms: Option<u64>) -> u64 {
     granted_ms.map_or(delay_ms, |granted_ms| delay_ms.min(granted_ms / RENEWALS_PER_LEASE).max(MIN_DELAY_MS))
 }
 
-/// For clocks that run at different rates: any two may differ by a quarter (leases C3).
+/// Returns the margin for clocks that run at different rates: any two may differ by a quarter (leases C3).
 pub fn margin_ms(longest_lease_ms: u64) -> u64 {
     longest_lease_ms / 4
 }
 
-/// From a lease's end until everything the host ran has been killed and reaped (leases, "Words"). Who asks for a short lease gets
-/// a short time for that.
+/// Returns the release time: from the end of a lease until everything that the host ran has been killed and reaped
+/// (leases, "Terms"). A short lease gets a short release time.
 pub const fn release_ms(longest_lease_ms: u64) -> u64 {
     let share = longest_lease_ms / 4;
     if share < RELEASE_MS_MIN {
@@ -97,7 +100,8 @@ pub const fn release_ms(longest_lease_ms: u64) -> u64 {
     }
 }
 
-/// The instant after which an incarnation with this bound holds nothing and has let go of everything (leases 6).
+/// Returns the instant after which an incarnation with this bound holds no lease and has released everything (leases
+/// 6).
 pub fn removal_due(bound: BootTime, longest_lease_ms: u64) -> BootTime {
     bound.plus_ms(longest_lease_ms).plus_ms(margin_ms(longest_lease_ms)).plus_ms(release_ms(longest_lease_ms))
 }

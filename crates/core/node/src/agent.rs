@@ -1,5 +1,5 @@
-//! The agent: compares what the state wants of this node with what its resource host was told and has said, and acts on the
-//! difference. Level-triggered: it may look at any resource at any time, and looking twice does nothing twice.
+//! The agent reconciles this node's resource host with the replicated state: it sends commands to the host and proposes
+//! the host's reports. It is level-triggered and idempotent, so any resource may be reconciled at any time.
 
 use crate::host::{HostCommand, HostEvent};
 use crate::injected_faults::InjectedFaults;
@@ -11,9 +11,10 @@ use model::{Attempt, BootTime, Epoch, GroupId, Incarnation, NodeId, ResourceId};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Reports that the state does not show yet are sent again after this.
+/// Interval for resending reports that have not been applied yet.
 const RESEND_MS: u64 = 200;
-/// When the files of as many bytes are in one entry of the log, the rest waits for the next one: a message between nodes has a limit.
+/// Once an entry carries this many bytes of files, further reports wait for the next entry, because messages between
+/// nodes have a size limit.
 const ENTRY_FILE_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 pub(crate) struct Agent {
@@ -22,38 +23,38 @@ pub(crate) struct Agent {
     lease: Option<(BootTime, u64)>,
     host_ready: bool,
     attempts: BTreeMap<ResourceId, KnownAttempt>,
-    /// Resources to look at as soon as starting is allowed, each since when.
+    /// Resources whose start is not allowed yet, with the time at which each was deferred.
     deferred: BTreeMap<ResourceId, BootTime>,
     unconfirmed: BTreeSet<ResourceId>,
-    /// Those of them with a report that was never sent.
+    /// Subset of `unconfirmed` with a report that has never been sent.
     unsent: BTreeSet<ResourceId>,
     resend_at: Option<BootTime>,
-    /// Their host died, and the next one has yet to end what of them runs elsewhere.
+    /// Resources whose host died and that run processes outside the host. The next host still has to stop those.
     external_leftovers: BTreeSet<ResourceId>,
     stopping: bool,
-    /// Starts nothing for the moment: the service hands over (leases 14).
+    /// Starts are suspended during a hand-over (leases 14).
     paused: bool,
     faults: InjectedFaults,
 }
 
-/// The latest attempt of a resource that this node has had to do with.
+/// The latest attempt of a resource that this node has handled.
 struct KnownAttempt {
     attempt: Attempt,
     epoch: Epoch,
-    /// Whose the host takes it for; `None`: another program has told it.
+    /// The group that the host associates with the attempt. `None` if the attempt was inherited in a hand-over.
     group: Option<GroupId>,
     starts_elsewhere: bool,
-    /// What the host was told last; `None`: it was never told to start it, and never will be.
+    /// The last demand sent to the host. `None` if the attempt was never started and never will be.
     last_demand: Option<Demand>,
-    /// The host was told to keep it even when its health checks fail.
+    /// The host was instructed to ignore failing health checks.
     in_maintenance: bool,
-    /// Nothing of it is left.
+    /// Nothing of the attempt is running any more.
     gone: bool,
-    /// When this node learned of it, and when its host was told to start it.
+    /// When this node learned of the attempt. `started_at` is when it sent the start command.
     seen_at: BootTime,
     started_at: BootTime,
     sequence: u64,
-    /// Said by the host and not yet shown by the state, oldest first.
+    /// Reports from the host that have not been applied yet, oldest first.
     reports: Vec<ResourceReport>,
 }
 
@@ -80,14 +81,15 @@ impl Agent {
         self.faults = faults;
     }
 
-    /// The host is letting go of everything for good: its last word counts, not what single resources say on the way.
+    /// Stops starting and reporting. The host is releasing everything, and its release message supersedes the reports
+    /// of individual resources.
     pub(crate) fn stop(&mut self) {
         self.stopping = true;
         self.unconfirmed.clear();
         self.unsent.clear();
     }
 
-    /// Goes on where another program stopped, with the same host (leases 15). It holds no lease yet.
+    /// Creates an agent that takes over a running host after a hand-over (leases 15). It holds no lease yet.
     pub(crate) fn from_inherited(me: NodeId, incarnation: Incarnation, attempts: Vec<InheritedAttempt>) -> Agent {
         let mut agent = Agent::new(me, incarnation);
         agent.host_ready = true;
@@ -112,7 +114,7 @@ impl Agent {
                 attempt,
                 epoch,
                 group: None,
-                // Known with the group.
+                // Set together with `group`.
                 starts_elsewhere: false,
                 last_demand,
                 in_maintenance,
@@ -127,7 +129,7 @@ impl Agent {
         agent
     }
 
-    /// Everything that [`Agent::from_inherited`] needs.
+    /// Exports the attempts for [`Agent::from_inherited`].
     pub(crate) fn exported(&self) -> Vec<InheritedAttempt> {
         let attempts = self.attempts.iter();
         let exported = attempts.map(|(resource, known)| InheritedAttempt {
@@ -157,7 +159,7 @@ impl Agent {
         self.lease.map(|(until, _)| until)
     }
 
-    /// The state shows everything that the host said.
+    /// Returns true if all reports of the host have been applied.
     pub(crate) fn is_confirmed(&self) -> bool {
         self.unconfirmed.is_empty()
     }
@@ -182,7 +184,7 @@ impl Agent {
         }
     }
 
-    /// Looks at `resources` and, where it was not possible to start before, at those left over.
+    /// Reconciles `resources`, and the deferred resources if starting is allowed now.
     pub(crate) fn reconcile(
         &mut self,
         state: &State,
@@ -200,16 +202,17 @@ impl Agent {
                 self.deferred.remove(&resource);
             }
         }
-        // Of what begins together, groups of higher priority are told first (policies 8.17).
+        // Among simultaneous starts, groups with higher priority go first (policies 8.17).
         commands[first_new..].sort_by_cached_key(|command| match command {
             HostCommand::Start(spec) => Reverse(state.start_priority(spec.group)),
             HostCommand::Stop { .. } | HostCommand::Terminate { .. } => Reverse(u32::MAX),
-            // After the start of the attempt.
+            // These must follow the start of their attempt.
             HostCommand::Maintain { .. } | HostCommand::ChangeGroup { .. } => Reverse(0),
         });
     }
 
-    /// Looks at everything the state wants of this node, and at everything it knows: after a snapshot.
+    /// Reconciles every resource that is assigned to this node, and forgets deleted ones. Used after a snapshot or a
+    /// hand-over.
     pub(crate) fn reconcile_all(&mut self, state: &State, now: BootTime, commands: &mut Vec<HostCommand>) {
         let known: Vec<ResourceId> = self.attempts.keys().copied().collect();
         known.into_iter().for_each(|resource| self.forget_deleted(state, resource));
@@ -217,7 +220,7 @@ impl Agent {
         self.reconcile(state, now, &wanted, commands);
     }
 
-    /// leases 7: a lease that is held, the index of its grant applied, and a host to start it.
+    /// Starting requires a valid lease, the index of its grant applied, and a ready host (leases 7).
     fn may_start(&self, state: &State, now: BootTime) -> bool {
         !self.stopping
             && !self.paused
@@ -240,11 +243,12 @@ impl Agent {
         }
         let known = self.attempts.get(&resource).map(|known| known.attempt);
         if known.is_some_and(|attempt| attempt > wanted.attempt) {
-            return; // An older state than one already acted on cannot be seen; kept as a guard.
+            return; // Defensive: the state never goes back to an older attempt.
         }
         match (known == Some(wanted.attempt), wanted.demand) {
             (false, Demand::Run) => self.start(state, now, &wanted, commands),
-            // It was to be stopped before this node began with it: nothing of it exists, and it must not be started later.
+            // The attempt was stopped before this node started it. Nothing is running, and it must not be started
+            // later.
             (false, Demand::Wait | Demand::Stop | Demand::Terminate) => self.never_start(&wanted),
             (true, Demand::Run) => self.sync_group(&wanted, commands),
             (true, Demand::Wait) => {}
@@ -253,7 +257,7 @@ impl Agent {
         self.sync_maintenance(&wanted, commands);
     }
 
-    /// An attempt begins with health checks that count.
+    /// Sends changes of maintenance mode to the host. Every attempt starts outside maintenance mode.
     fn sync_maintenance(&mut self, wanted: &Assignment, commands: &mut Vec<HostCommand>) {
         let Some(known) = self.attempts.get_mut(&wanted.resource) else { return };
         let runs = known.attempt == wanted.attempt && known.last_demand == Some(Demand::Run) && !known.gone;
@@ -264,7 +268,7 @@ impl Agent {
         }
     }
 
-    /// A resource is deleted only when nothing of it is left, so nobody asks about its attempts any more.
+    /// Forgets a deleted resource. Resources are only deleted once fully stopped, so their attempts no longer matter.
     fn forget_deleted(&mut self, state: &State, resource: ResourceId) {
         if state.last_report(resource).is_none() && self.attempts.get(&resource).is_some_and(|known| known.gone) {
             self.attempts.remove(&resource);
@@ -283,7 +287,7 @@ impl Agent {
         commands.push(HostCommand::Start(Box::new(spec)));
     }
 
-    /// The host's last word has to list the group that the resource is in now (leases 9).
+    /// Notifies the host of a change of group, because its release message must list the current group (leases 9).
     fn sync_group(&mut self, wanted: &Assignment, commands: &mut Vec<HostCommand>) {
         let Some(known) = self.attempts.get_mut(&wanted.resource) else { return };
         let runs = known.last_demand == Some(Demand::Run) && !known.gone;
@@ -338,7 +342,7 @@ impl Agent {
 
     fn queue_report(&mut self, report: ResourceReport) {
         let Some(known) = self.attempts.get_mut(&report.resource) else { return };
-        // When nothing of it is left, there is nothing more to say: a host that died may still be heard.
+        // Ignore reports after the attempt is gone: messages from a dead host may still arrive.
         let late = known.gone || report.sequence <= known.sequence;
         if self.stopping || known.attempt != report.attempt || late {
             return;
@@ -351,7 +355,7 @@ impl Agent {
         known.reports.push(report);
     }
 
-    /// A report of the agent's own about an attempt that no host speaks for.
+    /// Creates a report for an attempt on which no host can report.
     fn synthesize_report(&mut self, resource: ResourceId, status: ReportStatus, message: &str) {
         let Some(known) = self.attempts.get(&resource) else { return };
         let report = ResourceReport {
@@ -368,8 +372,8 @@ impl Agent {
         self.queue_report(report);
     }
 
-    /// The guard has ended what the host ran: each attempt's fate is known, and none is started again. What a resource has others run is
-    /// ended by the next host, before that is ready.
+    /// Handles the death of the host. Its guard has killed all processes, so the attempts have failed and are never
+    /// started again. Processes that run outside the host are stopped by the next host before it reports ready.
     fn handle_host_died(&mut self) {
         self.host_ready = false;
         let running = self.attempts.iter().filter(|(_, known)| !known.gone);
@@ -388,8 +392,9 @@ impl Agent {
         }
     }
 
-    /// Reports the state does not show: new ones at once, with all of their resource, which count in order; the others again
-    /// after a while, so that a slow log is not filled with repetitions when many resources report.
+    /// Returns the reports to propose now. A new report is sent at once, together with the earlier ones of its
+    /// resource, because they apply in order. Others are resent only after a delay, so that many reporting resources do
+    /// not flood a slow log.
     pub(crate) fn due_reports(&mut self, state: &State, now: BootTime) -> Vec<ResourceReport> {
         let is_resend = self.resend_at.is_some_and(|at| now >= at);
         if !is_resend && self.unsent.is_empty() {
@@ -418,16 +423,16 @@ impl Agent {
         reports
     }
 
-    /// What is left of a resource's reports when those are dropped that the state shows.
+    /// Drops the reports of `resource` that have been applied, and returns the rest.
     fn unconfirmed_reports(&mut self, state: &State, now: BootTime, resource: ResourceId) -> Vec<ResourceReport> {
         let Some(known) = self.attempts.get_mut(&resource) else { return Vec::new() };
         match state.last_report(resource) {
             Some((attempt, sequence)) if attempt == known.attempt => {
                 known.reports.retain(|report| report.sequence > sequence);
             }
-            // This node's state is older than the attempt: it has still to catch up.
+            // This node's state is older than the attempt and still has to catch up.
             Some((attempt, _)) if attempt < known.attempt => {}
-            // The resource is gone or has moved on: nobody waits for these.
+            // The resource was deleted or has a newer attempt, so these reports are obsolete.
             _ => known.reports.clear(),
         }
         let age = |at: BootTime| u32::try_from(now.since_ns(at) / 1_000_000).unwrap_or(u32::MAX);

@@ -1,4 +1,4 @@
-//! What the shell has to do for the node's core; [`Effects::perform`] has the order.
+//! Outputs of the node's core, which the shell executes. [`Effects::execute`] defines their order.
 
 use crate::host::HostCommand;
 use crate::input::Ticket;
@@ -18,36 +18,36 @@ pub struct Effects {
     pub consensus_view: Option<ConsensusView>,
     pub send: Vec<Message>,
     pub persist: Vec<Persist>,
-    /// Then `Input::Witness` for each, whatever happens.
+    /// Calls to the witness. The shell must respond to each with `Input::Witness`, even if it fails.
     pub witness: Vec<WitnessCall>,
-    /// The state has changed.
+    /// The new state, if it has changed.
     pub published: Option<State>,
     pub responses: Vec<(Ticket, ClientResponse)>,
-    /// Proposals of this node's agent for the leader, where that is another node.
+    /// Proposals to forward to the leader, if that is another node.
     pub forward: Vec<LogCommand>,
     pub host: Vec<HostCommand>,
     pub notifications: Vec<Notification>,
-    /// With the index of each.
+    /// Committed registry batches, each with its log index.
     pub batches: Vec<(u64, CommittedBatch)>,
-    /// A snapshot took the place of entries: what they did is told to nobody.
+    /// A snapshot replaced some entries, so their notifications are missing.
     pub missed_notifications: bool,
-    /// At most one is under way.
+    /// A snapshot to save. At most one is in progress.
     pub snapshot: Option<SnapshotTask>,
-    /// At most one is worth the trouble: the latest.
+    /// A state to checksum. Only the latest request matters.
     pub comparison: Option<ComparisonTask>,
-    /// This incarnation is over.
+    /// Set if this incarnation has to end.
     pub ended: Option<EndCause>,
 }
 
-/// The answer to a ticket.
+/// Response to the client request or read that a ticket identifies.
 #[derive(Clone, PartialEq, Debug)]
 pub enum ClientResponse {
     Applied(Result<Reply, Refusal>),
     /// The read may be served from the published state.
     Readable,
-    /// This node does not lead; ask `leader` if it is known.
+    /// This node is not the leader. Contains the leader, if known.
     NotLeader(Option<NodeId>),
-    /// The outcome is unknown: ask again with the same request id.
+    /// The outcome is unknown. Retry with the same request id.
     Retry,
 }
 
@@ -60,30 +60,31 @@ pub struct SnapshotTask {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum EndCause {
-    /// The lease ended (leases, state Ended).
+    /// The lease expired (state Ended in the lease rules).
     LeaseEnded,
     /// The cluster removed this incarnation.
     Removed,
     /// The node is no longer part of the cluster.
     Evicted,
-    /// The resource host let go for good, and only a new incarnation gets a new one (leases 8).
+    /// The resource host has released everything, and only a new incarnation gets a new host (leases 8).
     HostFinished,
-    /// The cluster has gone to a functional level that this program cannot run (policies 18).
+    /// The cluster was raised to a functional level that this program does not support (policies 18).
     UnknownLevel,
-    /// Its state is not that of the other nodes (policies 23).
+    /// This node's state differs from that of the other nodes (policies 23).
     StateDiffers,
-    /// The log is not what this node had acknowledged: it may not take part any more, and what it runs may run elsewhere.
+    /// The log lacks data that this node had acknowledged. The node must not participate any more, and its groups may
+    /// be running elsewhere.
     LogLost(LogLoss),
 }
 
 impl EndCause {
-    /// The node was running, and lost its lease: its next start is a recovery (policies 7.15).
+    /// Returns true if a running node lost its lease, which makes its next start a recovery (policies 7.15).
     pub fn is_lost_lease(self) -> bool {
         matches!(self, EndCause::LeaseEnded | EndCause::HostFinished | EndCause::Removed)
     }
 }
 
-/// Half a sentence about this incarnation.
+/// Formats the cause as a clause, to be embedded in a message about this incarnation.
 impl std::fmt::Display for EndCause {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {

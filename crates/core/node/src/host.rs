@@ -1,4 +1,4 @@
-//! What passes between the agent and the resource host of its node.
+//! Commands and events between the agent and the resource host of its node.
 
 use cluster_state::command::{LogCommand, MemberCommand, ResourceReport};
 use model::{Attempt, Epoch, GroupId, Released, ResourceId};
@@ -15,13 +15,13 @@ pub enum HostCommand {
         resource: ResourceId,
         attempt: Attempt,
     },
-    /// The attempt is kept even when its health checks fail, until it is told that they count again.
+    /// Switches maintenance mode, in which the attempt keeps running even if its health checks fail.
     Maintain {
         resource: ResourceId,
         attempt: Attempt,
         on: bool,
     },
-    /// The attempt goes on in another group, which has this epoch.
+    /// The attempt continues in another group, which has this epoch.
     ChangeGroup {
         resource: ResourceId,
         attempt: Attempt,
@@ -32,14 +32,14 @@ pub enum HostCommand {
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum HostEvent {
-    /// A host runs and takes commands; nothing of an earlier one is left.
+    /// The host accepts commands, and nothing of an earlier host is still running.
     Ready,
     Report(ResourceReport),
-    /// The host died by itself while the service lives; its guard has ended everything it ran.
+    /// The host died while the service is running. Its guard has killed everything that it ran.
     Died,
 }
 
-/// The command that makes a host's last word part of the log.
+/// Converts a host's release message into a log command.
 pub fn released_command(released: Released) -> LogCommand {
     let Released { node, incarnation, cause, groups } = released;
     LogCommand::Member(MemberCommand::Released { node, incarnation, cause, groups })

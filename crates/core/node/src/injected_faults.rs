@@ -1,15 +1,16 @@
-//! Rules to break, so that the simulator can prove that it would see it. Never set by the service.
+//! Switches that break rules on purpose, so that the simulator can prove that it detects the violation. The service
+//! never sets them.
 
 use consensus::InjectedWitnessFault;
 
 #[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct InjectedFaults {
-    /// The agent starts before it has applied the index of its latest grant (against leases 7).
+    /// The agent starts resources before it has applied the index of its latest grant (violates leases 7).
     pub start_before_grant_index: bool,
-    /// A quarantined node stays out although no other node is up (against policies 13.9).
+    /// A node stays in quarantine although no other node is up (violates policies 13.9).
     pub keep_quarantine: bool,
     pub witness: InjectedWitnessFault,
-    /// Of the state machine.
+    /// Faults to inject into the state machine.
     pub policies: cluster_state::InjectedFaults,
 }

@@ -1,57 +1,58 @@
-//! What the node's core is told.
+//! Inputs of the node's core.
 
 use crate::host::HostEvent;
 use cluster_state::command::LogCommand;
 use consensus::io::{Message, Snapshot, WitnessResponse};
 use model::{BootTime, Incarnation, NodeId, Released, Request, VoterId, WallTime};
 
-/// The moment of an input, from the two clocks of this machine and its time zone.
+/// The time of an input: the readings of this machine's two clocks, and its time zone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Now {
     pub boot: BootTime,
     pub wall: WallTime,
-    /// Local time less UTC, in seconds, as this machine's time zone has it at `wall`.
+    /// Offset of local time from UTC at `wall`, in seconds.
     pub zone_offset_s: i32,
 }
 
-/// Names a waiting request or read of the shell's.
+/// Identifies a pending request or read. Chosen by the shell.
 pub type Ticket = u64;
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum Input {
-    /// One consensus tick has passed (a twentieth of the lease length).
+    /// A consensus tick, which occurs every twentieth of the lease length.
     Tick,
     Message(Message),
-    /// This voter has opened a link to this node: it takes itself for a member of the same cluster.
+    /// A voter that considers itself a member of the same cluster has opened a link to this node.
     PeerConnected {
         by: VoterId,
         is_member: bool,
     },
-    /// A node says that the cluster knows this one by another key.
+    /// A peer reports that the cluster knows this node by another key.
     KeyMismatch {
         by: NodeId,
     },
-    /// A node of this cluster says, and has proved its key, that quorum was forced and this one was left behind.
+    /// An authenticated node of this cluster reports that quorum was forced without this node.
     LeftBehind {
         by: NodeId,
     },
-    /// Every other node was called once, and has answered or not.
+    /// This node has tried once to connect to every other node, successfully or not.
     PeersContacted,
     /// The batch with this number is on disk.
     Persisted(u64),
-    /// A client's request, to be proposed if this node leads; answered through [`crate::Effects::responses`].
+    /// A client's request, which is proposed if this node is the leader. The response comes through
+    /// [`crate::Effects::responses`].
     Request {
         ticket: Ticket,
         request: Request,
         command: LogCommand,
     },
-    /// A proposal of a node's agent, its own or forwarded: nobody waits, it is sent again until the state shows it.
+    /// A proposal from an agent, local or forwarded. It has no response: the sender repeats it until it is applied.
     Proposal(LogCommand),
-    /// A linearizable read: answered when the published state is recent enough (Raft 6.4).
+    /// A linearizable read. The response comes once the published state is recent enough (Raft 6.4).
     Read {
         ticket: Ticket,
     },
-    /// The connection to this node broke, as it does when its process dies.
+    /// The connection to that node broke, for example because its process died.
     LinkDown(NodeId),
     Host(HostEvent),
     /// This node's lease (leases 7).
@@ -59,49 +60,49 @@ pub enum Input {
         until: BootTime,
         index: u64,
     },
-    /// This incarnation's lease has ended: it is over.
+    /// The lease has expired, which ends this incarnation.
     LeaseEnded,
-    /// The lease machine asks for the removal of a silent incarnation (leases 6), as the leader of this term.
+    /// The lease machine, as leader of `term`, requests the removal of a silent incarnation (leases 6).
     ProposeDown {
-        /// How long the node was not heard.
+        /// Time since the node was last seen.
         silent_ms: u32,
         term: u64,
         node: NodeId,
         incarnation: Incarnation,
         restarted: bool,
     },
-    /// A host's verified last word (leases 9).
+    /// A host's release message, with a verified signature (leases 9).
     ProposeReleased(Released),
-    /// The voters that do not answer this leader's rounds, although they may follow its log (witness 1).
+    /// Voters that do not acknowledge this leader's rounds, although they may still replicate its log (witness 1).
     Unresponsive(Vec<NodeId>),
-    /// The task of [`crate::Effects::snapshot`] is done and on disk.
+    /// The snapshot requested by [`crate::Effects::snapshot`] is on disk.
     SnapshotTaken(Snapshot),
-    /// What a [`crate::ComparisonTask`] came to.
+    /// Result of a [`crate::ComparisonTask`].
     ChecksumComputed {
         index: u64,
         parts: Vec<u32>,
     },
-    /// A snapshot sent to this node arrived, or did not.
+    /// Outcome of sending a snapshot to the node `to`.
     SnapshotSent {
         to: NodeId,
         arrived: bool,
     },
-    /// The service is about to stop: its host lets go of everything in order. From now on this agent starts nothing and
-    /// reports nothing, and this node hands over its leadership, so that stopping needs no election.
+    /// The service is shutting down, and its host is stopping all resources in order. From now on the agent starts and
+    /// reports nothing. The node transfers its leadership, so that the shutdown needs no election.
     Stopping,
-    /// The service is to become another program: wait for leases of this length and for what has to be over first (leases 12 to
-    /// 14), as [`crate::Node::hand_over_step`] shows.
+    /// Starts a hand-over, with leases of this length (leases 12 to 14). [`crate::Node::hand_over_step`] shows the
+    /// progress.
     HandOver {
         lease_ms: u64,
     },
-    /// It could not, or its end was taken note of: this one goes on.
+    /// The program could not be replaced, or the shell acknowledges a cancelled hand-over. This program continues.
     HandOverFailed,
-    /// What became of [`crate::Effects::witness`].
+    /// Response to a call in [`crate::Effects::witness`].
     Witness {
         witness: VoterId,
         response: WitnessResponse,
     },
-    /// Hand leadership to this node.
+    /// Transfers leadership to the node `to`.
     TransferLeadership {
         to: NodeId,
     },

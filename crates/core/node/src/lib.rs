@@ -1,9 +1,10 @@
-//! One node's core as a sans-I/O machine: the replicated log, the replicated state and the agent that makes this node do what
-//! the state wants of it. `(now, input) -> effects`; a [`Shell`] performs the effects: the service for real, the simulator in one thread.
+//! The core of one node as a sans-I/O state machine, `(now, input) -> effects`. It combines the replicated log, the
+//! replicated state, and the agent that drives the resource host towards that state. A [`Shell`] executes the effects:
+//! the service in production, the simulator in tests.
 //!
-//! Never here: sockets, files, clocks, threads, decisions about groups (those are `cluster-state`'s). The lease machine
-//! (`membership`) runs beside it, on its own thread; the two talk through [`Input::Lease`] and [`Effects::members`] and
-//! [`Effects::consensus_view`].
+//! Out of scope: sockets, files, clocks, threads, and decisions about groups (see `cluster-state`). The lease machine
+//! (`membership`) runs on its own thread and communicates with the core through [`Input::Lease`], [`Effects::members`]
+//! and [`Effects::consensus_view`].
 //!
 //! Start reading at [`input`] and [`effects`], then [`Node::handle`] and [`Node::effects`].
 

@@ -1,4 +1,4 @@
-//! What the lease machine is told of the log and of the state, and only when it changed.
+//! Builds the lease machine's views of the log and of the members, and emits them only when they change.
 
 use cluster_state::State;
 use consensus::io::{Role, Status};
@@ -9,12 +9,12 @@ use model::{NodeId, VOTERS_MAX, Version};
 pub(crate) struct MembershipLink {
     consensus: ConsensusView,
     members: MembersView,
-    /// Of the state that `members` was made of: most looks are at the same one again.
+    /// Index of the state from which `members` was built. Most calls see the same state again.
     members_index: Option<u64>,
 }
 
 impl MembershipLink {
-    /// The view of the log, if it differs from the last one given.
+    /// Returns the view of the log if it has changed since the last call.
     pub(crate) fn consensus(
         &mut self,
         status: &Status,
@@ -60,7 +60,7 @@ impl MembershipLink {
             lease_ms: facts.lease_ms,
             distant: state.distant_members(me),
             longest_lease_ms: facts.longest_lease_ms,
-            // Programs of the first level do not know how.
+            // Programs of functional level 1 do not support relayed renewals.
             uses_relays: state.config().nodes.len() > VOTERS_MAX && state.version() >= Version::SECOND,
         };
         (view != self.members).then(|| {

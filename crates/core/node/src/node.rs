@@ -1,4 +1,4 @@
-//! The node's core itself: inputs in, effects out.
+//! [`Node`], the state machine at the core of a node: it handles inputs and produces effects.
 
 mod proposals;
 
@@ -30,26 +30,26 @@ use model::{BootTime, Incarnation, NodeId, Request, ResourceId, VersionRange, Vo
 pub struct Config {
     pub me: VoterId,
     pub incarnation: Incarnation,
-    /// Verifies this incarnation's `Released`.
+    /// Public key that verifies this incarnation's release message.
     pub release_key: Bytes,
     pub version: String,
-    /// The versions of the rules that this program can run.
+    /// The range of cluster versions that this program supports.
     pub versions: VersionRange,
     pub pid: u32,
-    /// If the cluster starts with this node, nothing of it is brought online (policies 8.8).
+    /// If this node starts the cluster, no group is brought online (policies 8.8).
     pub ignore_persistent_state: bool,
-    /// The previous life ended because it lost its lease (policies 7.15).
+    /// The previous incarnation ended because it lost its lease (policies 7.15).
     pub lost_lease: bool,
-    /// What the first leader of a cluster without a state proposes; `None` on a node that joins an existing cluster.
+    /// The command that the first leader proposes to form the cluster. `None` on a node that joins an existing cluster.
     pub form: Option<Form>,
-    /// The incarnation was begun by another program (leases 15).
+    /// Set if this program continues an incarnation after a hand-over (leases 15).
     pub inherited: Option<InheritedState>,
-    /// How long a node listens for others before it leads, at the most (`alone`).
+    /// Longest time that the node waits for its peers before it campaigns (see `quorum::stale_log_guard`).
     pub peer_wait_ms: u64,
     pub consensus: consensus::Config,
 }
 
-/// The node cannot start or go on: its disk, or an entry it does not understand.
+/// Error that keeps the node from starting or continuing: its stored data is unusable, or it cannot decode an entry.
 #[derive(Debug)]
 pub enum NodeError {
     Consensus(ConsensusError),
@@ -98,10 +98,10 @@ pub struct Node {
     votes: VoterPlanner,
     witness: WitnessLink,
     witness_latency: WitnessLatency,
-    /// Agent's proposals to be made or forwarded.
+    /// Commands waiting to be proposed or forwarded.
     pub(crate) proposals: Vec<LogCommand>,
     responses: Vec<(Ticket, ClientResponse)>,
-    /// This incarnation has been a member: from now on the state must go on saying so.
+    /// This incarnation has been a member. It ends as soon as the state no longer lists it.
     pub(crate) was_member: bool,
     has_proposed_form: bool,
     join_retry_at: BootTime,
@@ -111,7 +111,7 @@ pub struct Node {
 }
 
 impl Node {
-    /// Starts from what was found on disk. `founders`: the voters of a cluster that is being formed.
+    /// Creates a node from the data on its disk.
     pub fn new(config: Config, stored: Stored) -> Result<Node, NodeError> {
         let founders = config.form.as_ref().map(founding_voters).unwrap_or_default();
         let mut snapshots = SnapshotSchedule::default();
@@ -178,26 +178,27 @@ impl Node {
         self.agent.inject_faults(faults);
     }
 
-    /// How many answered requests the state remembers: for a simulator in which retries are to come late.
+    /// Sets how many responses the state retains. The simulator lowers the limit to test late retries.
     #[doc(hidden)]
     pub fn set_response_retention(&mut self, retention: DedupLimits) {
         self.response_retention = retention;
         self.state.set_dedup_limits(retention);
     }
 
-    /// Snapshots after so many entries, of which the log keeps the last `trailing`: for a simulator whose runs are short.
+    /// Takes a snapshot every `entries` entries and retains the last `trailing` of them in the log. For short simulator
+    /// runs.
     #[doc(hidden)]
     pub fn set_snapshot_interval(&mut self, entries: u64, trailing: u64) {
         self.snapshots.set_interval(entries, trailing);
     }
 
-    /// How often this node, when it leads, has the states compared: for a simulator whose runs are short.
+    /// Sets how often this node, as leader, requests a comparison of states. For short simulator runs.
     #[doc(hidden)]
     pub fn set_comparison_interval(&mut self, interval_ms: u64) {
         self.comparison_timer.set_interval(interval_ms);
     }
 
-    /// Whether this node listens at another address than the cluster knows.
+    /// Sets whether this node listens on a different address than the one that the cluster has for it.
     pub fn set_address_mismatch(&mut self, has_address_mismatch: bool) {
         self.consensus.set_address_mismatch(has_address_mismatch);
     }
@@ -218,17 +219,18 @@ impl Node {
         self.status.leader.map(|leader| leader.node)
     }
 
-    /// This node goes, and those that stay are no majority without it yet (policies 14).
+    /// Returns true if this node must delay its shutdown, because the remaining nodes are not yet a majority without it
+    /// (policies 14).
     pub fn is_needed_for_quorum(&self) -> bool {
         is_needed_for_quorum(self.me, &self.state.electorate(), &self.status)
     }
 
-    /// The applied state calls this incarnation Up or Paused.
+    /// Returns true if this incarnation is Up or Paused in the applied state.
     pub fn is_member(&self) -> bool {
         self.state.active_incarnation(self.me.node) == Some(self.incarnation)
     }
 
-    /// Takes an input. Several may be taken before [`Node::effects`] is called once.
+    /// Handles one input. Several inputs may be handled before one call of [`Node::effects`].
     pub fn handle(&mut self, now: Now, input: Input) {
         match input {
             Input::Tick if self.must_wait_for_peers(now.boot) => {}
@@ -250,7 +252,7 @@ impl Node {
             Input::Lease { until, index } => self.agent.set_lease(until, index),
             Input::LeaseEnded => self.ended = Some(EndCause::LeaseEnded),
             Input::ProposeDown { silent_ms, term, node, incarnation, restarted } => {
-                // What a leader of an earlier term concluded is not this one's to propose.
+                // Drop removals that were decided in an earlier term.
                 if self.is_leader() && self.status.term == term {
                     let cause = if restarted { DownCause::Restarted } else { DownCause::LeaseExpired };
                     self.propose(
@@ -278,7 +280,7 @@ impl Node {
                 }
             }
             Input::Stopping => {
-                // A successor would know nothing of it, and go on.
+                // A successor would not know about the shutdown and would keep running.
                 self.cancel_hand_over();
                 self.agent.stop();
                 self.transfer_leadership(now.boot);
@@ -297,7 +299,7 @@ impl Node {
         }
     }
 
-    /// Everything the inputs so far have led to.
+    /// Returns the effects of all inputs handled so far.
     pub fn effects(&mut self, now: Now) -> Effects {
         let mut effects = Effects::default();
         self.drive(now);
@@ -311,7 +313,7 @@ impl Node {
         if !reports.is_empty() {
             let reports = Reports { node: self.me.node, incarnation: self.incarnation, reports };
             self.propose_or_forward(now, LogCommand::Reports(reports), &mut effects);
-            // What this leads to does not wait for the next input.
+            // Process the proposal now instead of waiting for the next input.
             self.drain_ready(now, &mut effects);
         }
         if self.state.is_formed() {
@@ -327,7 +329,7 @@ impl Node {
         effects
     }
 
-    /// Takes from the log all that it has for this node, follows its role, and lets the agent look at what was touched.
+    /// Drains the outputs of consensus, handles changes of role, and reconciles the resources that the entries touched.
     fn drain_ready(&mut self, now: Now, effects: &mut Effects) {
         let mut touched = Vec::new();
         loop {
@@ -349,7 +351,7 @@ impl Node {
         let id = request.id;
         if let Err(refused) = self.state.check_command_supported(&command) {
             self.responses.push((ticket, ClientResponse::Applied(Err(refused.into()))));
-        // Before its first entry a cluster has no types and no groups, and each request would be refused for that.
+        // An unformed cluster has no types or groups yet and would refuse every request.
         } else if self.state.is_formed() && self.propose(now, Some(request), command) {
             self.requests.register(id, ticket);
         } else {
@@ -409,14 +411,14 @@ impl Node {
         });
         let outcome = self.state.apply(entry.index, &decoded);
         if self.state.check_runnable(self.versions).is_err() {
-            // The entry has raised the level: what comes after it is not for this program to decide.
+            // The entry raised the functional level, so this program must not apply any later entry.
             self.ended = Some(EndCause::UnknownLevel);
         }
-        // One that reads its old log again has nothing to say about it.
+        // A node that is replaying its old log does not take part in past comparisons.
         if decoded.command == LogCommand::Member(MemberCommand::Compare) && self.is_member() {
             effects.comparison = Some(ComparisonTask { state: self.state.clone(), index: entry.index });
         }
-        // After each entry: a node that was behind may see its join and its removal in one round.
+        // Check after each entry: a lagging node may apply its join and its removal in one batch.
         self.was_member |= self.is_member();
         effects.notifications.extend(outcome.notifications);
         effects.batches.extend(outcome.batch.map(|batch| (entry.index, batch)));
@@ -427,7 +429,8 @@ impl Node {
     }
 
     fn install_snapshot(&mut self, now: Now, snapshot: &Snapshot, effects: &mut Effects) {
-        // The shell has checked it on its way in (`check_snapshot`), so it can be decoded now; if not, the state of this node is unknown.
+        // The shell validated the snapshot on arrival (`check_snapshot`). If decoding fails anyway, this node's state
+        // is unknown.
         self.state = decode_state(snapshot, self.versions).unwrap_or_else(|error| panic!("{error}"));
         self.state.inject_faults(self.faults.policies);
         self.state.set_dedup_limits(self.response_retention);
@@ -440,7 +443,7 @@ impl Node {
         effects.missed_notifications = true;
     }
 
-    /// Follows what the log says of this node's role.
+    /// Refreshes the Raft status and handles changes of role.
     fn observe_status(&mut self, now: Now) {
         let status = self.consensus.status();
         let was_leader = self.is_leader();
@@ -454,7 +457,7 @@ impl Node {
             self.clock.stop();
         }
         if !is_leader {
-            // Also those of a leadership that began and ended since the last look.
+            // This includes requests from a leadership that began and ended since the last call.
             self.requests.fail_all(&mut self.responses);
         }
         self.status = status;
@@ -475,7 +478,7 @@ impl Node {
         }
         let active = self.state.active_incarnation(self.me.node);
         if active == Some(self.incarnation) {
-            self.was_member = true; // Also after a snapshot.
+            self.was_member = true; // The join may have arrived in a snapshot.
             if self.state.has_diverged(self.me.node) {
                 self.ended = Some(EndCause::StateDiffers);
             }
@@ -503,7 +506,7 @@ impl Node {
         voters.iter().chain(learners).chain(outgoing).find(|voter| voter.node == node).copied()
     }
 
-    /// Who would lead with the least delay: of the voters whose service is there, the one that has most of the log.
+    /// Returns the voter that could take over fastest: the one with the longest log among those that are up.
     pub(crate) fn best_next_leader(&self) -> Option<VoterId> {
         let is_up = |voter: &VoterId| self.state.active_incarnation(voter.node).is_some();
         let is_candidate =

@@ -26,7 +26,8 @@ impl PendingRequests {
         }
     }
 
-    /// This node leads no longer: whether the entries survive is not known here.
+    /// Fails all pending requests with `Retry` after a loss of leadership. This node cannot know whether their entries
+    /// survive.
     pub(crate) fn fail_all(&mut self, responses: &mut Vec<(Ticket, ClientResponse)>) {
         for ticket in std::mem::take(&mut self.waiting).into_values().flatten() {
             responses.push((ticket, ClientResponse::Retry));
@@ -34,15 +35,15 @@ impl PendingRequests {
     }
 }
 
-/// Reads go in rounds: all that came while one round was under way share the next one, so the cost of the quorum check
-/// does not grow with the number of clients.
+/// Pending linearizable reads. All reads that arrive during one round share the next round, so the cost of the quorum
+/// check does not grow with the number of clients.
 #[derive(Default)]
 pub(crate) struct PendingReads {
     next_round: u64,
-    /// Waiting for the next round.
+    /// Reads that wait for the next round.
     queued: Vec<Ticket>,
     in_flight: Option<(u64, Vec<Ticket>)>,
-    /// Confirmed at an index that is not applied yet.
+    /// Reads whose read index is confirmed but not applied yet.
     confirmed: Vec<(u64, Vec<Ticket>)>,
 }
 
@@ -51,7 +52,7 @@ impl PendingReads {
         self.queued.push(ticket);
     }
 
-    /// The number of a round to be asked for, if one is due.
+    /// Starts a round and returns its number, if reads are queued and no round is in flight.
     pub(crate) fn start_round(&mut self) -> Option<u64> {
         if self.in_flight.is_some() || self.queued.is_empty() {
             return None;
@@ -74,7 +75,7 @@ impl PendingReads {
         }
     }
 
-    /// Answers what `applied` has reached.
+    /// Responds to the reads whose index is at most `applied`.
     pub(crate) fn release(&mut self, applied: u64, responses: &mut Vec<(Ticket, ClientResponse)>) {
         self.confirmed.retain_mut(|(index, tickets)| {
             if *index > applied {
@@ -117,7 +118,7 @@ mod tests {
         reads.confirm(first, 10);
         let second = reads.start_round().expect("somebody came later");
         assert_ne!(first, second);
-        // A confirmation of an earlier round says nothing of one that began later.
+        // A confirmation of an earlier round does not confirm a later one.
         reads.confirm(first, 12);
         reads.release(9, &mut responses);
         assert_eq!(responses, [], "the state is older than the read");

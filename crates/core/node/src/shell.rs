@@ -1,4 +1,5 @@
-//! What performs the effects of a node's core, and in which order: the service does it in the world, the simulator in its own.
+//! The [`Shell`] trait, which executes the effects of a node's core, and the order of execution. The service and the
+//! simulator implement it.
 
 use crate::effects::{ClientResponse, Effects, EndCause, SnapshotTask};
 use crate::host::HostCommand;
@@ -12,17 +13,18 @@ use consensus::io::{Message, Persist, WitnessCall};
 use membership::input::{ConsensusView, MembersView};
 
 pub trait Shell {
-    /// The lease machine learns of the members before the view.
+    /// Updates the lease machine. It must receive `members` before `view`.
     fn update_lease_machine(&mut self, members: Option<MembersView>, view: Option<ConsensusView>);
     fn send(&mut self, message: Message);
-    /// Writes in order, each as a whole; then `Input::Persisted`. There is at least one.
+    /// Writes the batches in order, each atomically, then responds with `Input::Persisted`. `batches` is never empty.
     fn persist(&mut self, batches: Vec<Persist>);
-    /// At its place, beside everything else; then `Input::Witness`, also when the place does not answer.
+    /// Calls the witness asynchronously, then responds with `Input::Witness`, even if the witness is unreachable.
     fn call_witness(&mut self, call: WitnessCall);
-    /// `None`: the state is the same, but something else that readers see may have changed.
+    /// Publishes the state to readers. `None` means that the state is unchanged, but other published data may have
+    /// changed.
     fn publish(&mut self, state: Option<State>);
     fn respond(&mut self, ticket: Ticket, response: ClientResponse);
-    /// To the leader, who is another node.
+    /// Forwards a proposal to the leader, which is another node.
     fn forward(&mut self, command: LogCommand);
     fn command_host(&mut self, command: HostCommand);
     /// See [`Effects::notifications`], [`Effects::batches`] and [`Effects::missed_notifications`].
@@ -32,18 +34,21 @@ pub trait Shell {
         batches: Vec<(u64, CommittedBatch)>,
         missed_notifications: bool,
     );
-    /// Encodes and saves; then `Input::SnapshotTaken`.
+    /// Encodes and saves the snapshot, then responds with `Input::SnapshotTaken`.
     fn save_snapshot(&mut self, task: SnapshotTask);
-    /// Then `Input::ChecksumComputed`.
+    /// Checksums the state, then responds with `Input::ChecksumComputed`.
     fn compute_checksum(&mut self, task: ComparisonTask);
-    /// Lets go of everything and starts again.
+    /// Ends this incarnation and releases all of its resources.
     fn end(&mut self, cause: EndCause);
 }
 
 impl Effects {
-    /// The order matters three times. The lease machine is told first: a leader that calls itself settled must know every removal in its
-    /// log, and a promise of a term must hold before a message of that term leaves (leases, "What the shell must do"). Nobody is answered
-    /// before the state that the answer speaks of can be read. And this life ends last, when all that it owes has been given out.
+    /// Executes the effects. The order matters in three places:
+    ///
+    /// - The lease machine is updated first. A leader that considers itself settled must know every removal in its log,
+    ///   and the promise for a term must hold before a message of that term is sent (leases, "What the shell must do").
+    /// - The state is published before any response that refers to it.
+    /// - The incarnation ends last, after all other effects have been emitted.
     pub fn execute(self, shell: &mut impl Shell) {
         shell.update_lease_machine(self.members, self.consensus_view);
         self.send.into_iter().for_each(|message| shell.send(message));

@@ -1,29 +1,30 @@
-//! The lengths of time of a node's service, in one place.
+//! Timing constants of a node: tick length, Raft election and heartbeat intervals, and the shutdown timeout.
 
 use model::VoterId;
 
-/// A tick is this share of the lease length, so that an election is over well before a healthy node's lease is (0002 leases).
+/// Ticks per lease length, chosen so that an election ends well before a healthy node's lease expires (decision 0002).
 const TICKS_PER_LEASE: u64 = 20;
 const TICK_MS_MIN: u64 = 10;
 const TICK_MS_MAX: u64 = 100;
-/// Before the state says otherwise: a twentieth of the default lease length.
+/// Tick length until the state is known: a twentieth of the default lease length.
 pub const INITIAL_TICK_MS: u64 = 50;
 
 const ELECTION_TICKS_MIN: usize = 6;
 const ELECTION_TICKS_MAX: usize = 10;
-/// Between two heartbeats of a leader.
+/// Interval between the Raft heartbeats of a leader.
 pub const HEARTBEAT_TICKS: usize = 2;
 const APPEND_BYTES_MAX: u64 = 1 << 20;
 const APPENDS_IN_FLIGHT: usize = 256;
 
-/// How long a stopping service waits for its resources to stop and for the cluster to take its groups.
+/// Time that a stopping service waits for its resources to stop and for the cluster to take over its groups.
 pub const STOP_TIMEOUT_MS: u64 = 10_000;
 
 pub fn tick_ms(lease_ms: u64) -> u64 {
     (lease_ms / TICKS_PER_LEASE).clamp(TICK_MS_MIN, TICK_MS_MAX)
 }
 
-/// `seed` differs for each life of each node: two nodes must not campaign in step.
+/// Returns the Raft configuration. `seed` must differ for each incarnation of each node, so that nodes do not campaign
+/// in lockstep.
 pub fn consensus_config(me: VoterId, seed: u64, has_never_voted: bool) -> consensus::Config {
     consensus::Config {
         me,

@@ -1,4 +1,4 @@
-//! Three nodes' cores: when a leader takes one in, and from when on they answer.
+//! Tests with three node cores: when the leader admits a node, and when the cluster starts to serve requests.
 
 use bytes::Bytes;
 use cluster_state::command::{Command, Form, GroupCommand, NewNode};
@@ -40,9 +40,9 @@ fn node(number: u32) -> Node {
 
 struct Fixture {
     now: Now,
-    /// The first one leads: nobody else's time passes.
+    /// Only the first node gets ticks, so it becomes the leader.
     nodes: Vec<Node>,
-    /// What the last one has not written.
+    /// Batches that the last node has not written yet.
     unwritten: Vec<Persist>,
     last_disk_works: bool,
     responses: Vec<ClientResponse>,
@@ -92,7 +92,7 @@ impl Fixture {
     }
 }
 
-/// Leases 19: its disk writes nothing, and everything else of it is well.
+/// Leases 19: the node's disk hangs, but it is otherwise healthy.
 #[test]
 fn lagging_node_is_not_admitted() {
     let mut fixture = Fixture::new();
@@ -110,7 +110,7 @@ fn lagging_node_is_not_admitted() {
     assert!(fixture.is_up(3));
 }
 
-/// Otherwise it would be told that there is no such group or type.
+/// Otherwise the request would be refused because the group or type does not exist yet.
 #[test]
 fn early_requests_succeed_once_the_cluster_is_formed() {
     let mut fixture = Fixture::new();
@@ -123,7 +123,7 @@ fn early_requests_succeed_once_the_cluster_is_formed() {
     let mut responded = [false; 2];
     for ticket in 1.. {
         assert!(ticket < 1_000, "nobody was answered");
-        // As a service does, which asks again.
+        // Retry, as the service does.
         let (request, command) = (RequestId(7).into(), Command::Group(create.clone()).into());
         fixture.nodes[0].handle(fixture.now, Input::Request { ticket: 2 * ticket, request, command });
         fixture.nodes[0].handle(fixture.now, Input::Read { ticket: 2 * ticket + 1 });

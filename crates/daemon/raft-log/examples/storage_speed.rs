@@ -1,4 +1,5 @@
-//! Durable writes per second: the log beside a bare pwrite and fdatasync of the same bytes, and the time of a start.
+//! Measures durable writes per second of the log against a bare pwrite and fdatasync of the same bytes, and the startup
+//! time.
 //!
 //! `cargo run --release -p raft-log --example storage_speed -- DIR` (an empty directory on the disk to measure)
 
@@ -16,10 +17,10 @@ const VOTER: VoterId = VoterId { node: NodeId(1), storage: 1 };
 const ENTRY_BYTES: usize = 128;
 const TIME: Duration = Duration::from_secs(6);
 
-/// What it is called, and one write of it, given its number.
+/// A label, and a function that performs the write with the given number.
 type WriteMethod = (&'static str, Box<dyn FnMut(u64)>);
 
-/// In turn, so that what else the disk has to do hits all alike.
+/// Runs the methods in turn, so that other disk activity affects them all equally.
 fn measure(entries: usize, mut methods: [WriteMethod; 3]) {
     let mut times = [const { Vec::new() }; 3];
     let start = Instant::now();
@@ -50,7 +51,7 @@ fn batch(number: u64, first: u64, count: usize) -> Persist {
     Persist { number, vote: None, snapshot: None, entries: (first..first + count as u64).map(entry).collect() }
 }
 
-/// Overwritten from the start again and again, if it has its length already.
+/// Returns a bare writer. If `length` is not 0, the file is preallocated and overwritten cyclically.
 fn bare(path: &Path, bytes: usize, length: u64) -> Box<dyn FnMut(u64)> {
     let file = std::fs::File::create(path).expect("the directory can be written");
     file.write_all_at(&vec![0; length as usize], 0).expect("the disk has space");

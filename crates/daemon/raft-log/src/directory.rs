@@ -1,6 +1,7 @@
-//! The few things that the log asks of a file system, so that it also runs on a simulated one (`simulated`).
+//! The few file system operations that the log needs, as traits, so that it also runs on a simulated disk
+//! (`simulated`).
 //!
-//! What a method has done is on disk only after the `sync` of the file or of the directory (fsync(2), notes).
+//! A change is durable only after a `sync` of the file or the directory (fsync(2), notes).
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read};
@@ -13,16 +14,16 @@ use crate::error::StorageError;
 pub(crate) trait Directory: Clone {
     type File: RandomAccessFile;
 
-    /// As it is shown to the user.
+    /// Returns the path of a file, for display to the user.
     fn path_of(&self, name: &str) -> String;
-    /// In order.
+    /// Returns the file names, sorted.
     fn list(&self) -> Result<Vec<String>, StorageError>;
     fn open(&self, name: &str) -> Result<Self::File, StorageError>;
-    /// New or emptied.
+    /// Creates a file, or truncates an existing one.
     fn create(&self, name: &str) -> Result<Self::File, StorageError>;
     fn rename(&self, from: &str, to: &str) -> Result<(), StorageError>;
     fn remove(&self, name: &str) -> Result<(), StorageError>;
-    /// Creations, renames and removals are on disk.
+    /// Makes creations, renames and removals durable.
     fn sync(&self) -> Result<(), StorageError>;
 }
 
@@ -30,18 +31,18 @@ pub(crate) trait RandomAccessFile {
     fn read_all(&self) -> Result<Vec<u8>, StorageError>;
     fn write_at(&self, bytes: &[u8], offset: u64) -> Result<(), StorageError>;
     fn set_len(&self, length: u64) -> Result<(), StorageError>;
-    /// The contents and the length are on disk.
+    /// Makes the contents and the length durable.
     fn sync(&self) -> Result<(), StorageError>;
 }
 
-/// The file that is locked.
+/// Name of the lock file.
 const LOCK: &str = "lock";
 
-/// A directory of the system. The log's own is locked against a second process for as long as a clone lives.
+/// A real directory. The log's own directory is locked against other processes for as long as any clone exists.
 #[derive(Clone)]
 pub(crate) struct DiskDirectory {
     path: PathBuf,
-    /// flock(2); the kernel lets go of it when the process ends, however it ends.
+    /// The file locked with flock(2). The kernel releases the lock however the process exits.
     lock: Option<Arc<File>>,
 }
 
@@ -58,8 +59,8 @@ impl DiskDirectory {
         DiskDirectory::locked(path, lock)
     }
 
-    /// With the lock that a predecessor in this very process took: it is on the open file, and goes on as long as that is open
-    /// anywhere. A file that is not this directory's lock is refused.
+    /// Opens the directory with the lock that a predecessor in this same process acquired. The lock belongs to the open
+    /// file and lasts while that is open anywhere. A file that is not this directory's lock file is refused.
     pub(crate) fn open_with_lock(path: PathBuf, lock: File) -> Result<DiskDirectory, StorageError> {
         let same = || -> io::Result<bool> {
             let (ours, on_disk) = (lock.metadata()?, std::fs::metadata(path.join(LOCK))?);
@@ -74,7 +75,7 @@ impl DiskDirectory {
         }
     }
 
-    /// One that others write to as well: the folder of the settings.
+    /// Returns an unlocked directory that others also write to, such as the settings directory.
     pub(crate) fn shared(path: PathBuf) -> DiskDirectory {
         DiskDirectory { path, lock: None }
     }
@@ -106,7 +107,7 @@ impl DiskDirectory {
     }
 }
 
-/// A new directory is found again after a loss of power only if its parent was synced.
+/// Creates a directory and its parents. A new directory survives a power loss only if its parent was synced.
 fn create_durably(path: &Path) -> io::Result<()> {
     if path.is_dir() {
         return Ok(());

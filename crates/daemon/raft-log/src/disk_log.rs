@@ -1,4 +1,4 @@
-//! The log in a directory of the system.
+//! The log in a real directory.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -14,14 +14,16 @@ use crate::recovery;
 use crate::second_mark::{SecondMarkFile, SecondMarkState};
 use crate::{LogStore, SnapshotStore, snapshot_file};
 
-/// 4 MiB: a crowd of small files neither, and what a snapshot makes needless is soon free.
+/// Segments of 4 MiB: large enough to avoid many small files, and small enough that space is freed soon after a
+/// snapshot.
 const SIZES: Sizes = Sizes { segment_bytes: 4 << 20, trailing_entries: 1_000 };
 
-/// A second mark outside of the log's directory (`second_mark`): beside the settings, so that settings without their log are noticed.
+/// A second mark outside the log's directory (`second_mark`). It is stored next to the settings, so that settings
+/// without their log are detected.
 #[derive(Clone, Debug)]
 pub struct SecondMark {
     pub path: PathBuf,
-    /// Drawn at random; becomes the number of a log that has none.
+    /// A random number, which is assigned to the log if it has none yet.
     pub fresh_number: u64,
 }
 
@@ -33,22 +35,23 @@ impl SecondMark {
     }
 }
 
-/// Writes beside settings that were just made that their voter has no log yet.
+/// Writes the second mark for newly created settings, recording that their voter has no log yet.
 pub fn init_second_mark(mark: &Path, cluster: Guid, voter: VoterId) -> Result<(), StorageError> {
     SecondMark { path: mark.to_owned(), fresh_number: 0 }.file_for(Identity { cluster, voter }).init()
 }
 
-/// Writes to the log in this directory that it is not all that its voter acknowledged, as others have proved: it is not loaded again.
+/// Marks the log in this directory as lost, after other nodes have proved that it lacks entries its voter acknowledged.
+/// It will not be loaded again.
 pub fn mark_lost(path: &Path, reason: &str) -> Result<(), StorageError> {
     recovery::mark_lost(&DiskDirectory::shared(path.to_owned()), reason)
 }
 
-/// Whether [`condemn`] was called for it.
+/// Returns whether [`mark_lost`] was called for this directory.
 pub fn is_marked_lost(path: &Path) -> bool {
     recovery::is_marked_lost(path)
 }
 
-/// An opened, locked directory.
+/// An open, locked log directory.
 pub struct DiskLog {
     directory: DiskDirectory,
     identity: Identity,
@@ -56,14 +59,14 @@ pub struct DiskLog {
 }
 
 impl DiskLog {
-    /// Makes the directory if it is not there. Fails if another process has it.
+    /// Opens the directory, creating it if necessary. Fails if another process has locked it.
     pub fn open(path: &Path, cluster: Guid, voter: VoterId) -> Result<DiskLog, StorageError> {
         let directory = DiskDirectory::open(path.to_owned())?;
         Ok(DiskLog { directory, identity: Identity { cluster, voter }, second_mark: None })
     }
 
-    /// As [`DiskLog::open`], unless the mark says that there must be a log and there is none: then nothing is made, because the disk may
-    /// only not be mounted.
+    /// Like [`DiskLog::open`], but fails if the mark says that there must be a log and there is none. Nothing is
+    /// created in that case, because the disk may merely be unmounted.
     pub fn open_marked(path: &Path, cluster: Guid, voter: VoterId, mark: SecondMark) -> Result<DiskLog, StorageError> {
         let identity = Identity { cluster, voter };
         if let (state @ SecondMarkState::Log { .. }, false) = (mark.file_for(identity).read(), path.exists()) {
@@ -72,24 +75,24 @@ impl DiskLog {
         Ok(DiskLog::open(path, cluster, voter)?.with_mark(mark))
     }
 
-    /// Has this mark checked and kept.
+    /// Makes the log check and maintain this mark.
     pub fn with_mark(self, mark: SecondMark) -> DiskLog {
         DiskLog { second_mark: Some(mark), ..self }
     }
 
-    /// As [`DiskLog::open`], with the lock that [`DiskLog::lock`] gave, inherited from a predecessor in this process, which writes
-    /// nothing any more.
+    /// Like [`DiskLog::open`], but with the lock from [`DiskLog::lock`], inherited from a predecessor in this process
+    /// that has stopped writing.
     pub fn open_with_lock(path: &Path, cluster: Guid, voter: VoterId, lock: File) -> Result<DiskLog, StorageError> {
         let directory = DiskDirectory::open_with_lock(path.to_owned(), lock)?;
         Ok(DiskLog { directory, identity: Identity { cluster, voter }, second_mark: None })
     }
 
-    /// The locked file: as long as it is open anywhere, no other process opens this log.
+    /// Returns the lock file. While it is open anywhere, no other process can open this log.
     pub fn lock(&self) -> std::io::Result<File> {
         self.directory.lock()
     }
 
-    /// Reads and checks everything. The two halves may go to two threads.
+    /// Reads and verifies everything. The two writers that it returns may be used on different threads.
     pub fn load(self) -> Result<(DiskLogWriter, DiskSnapshots, Stored), StorageError> {
         let mark = self.second_mark.map(|mark| mark.file_for(self.identity));
         let (journal, stored) = recovery::recover(self.directory.clone(), self.identity, SIZES, mark)?;
@@ -105,7 +108,8 @@ pub struct DiskLogWriter {
 }
 
 impl DiskLogWriter {
-    /// This voter has never written anything, as the second mark proves ([`announce`]). Any other empty log may stand for one that was lost.
+    /// Returns whether the second mark proves that this voter has never written anything ([`init_second_mark`]). Any
+    /// other empty log may have replaced a lost one.
     pub fn is_pristine(&self) -> bool {
         self.journal.is_pristine
     }

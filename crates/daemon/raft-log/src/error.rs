@@ -1,23 +1,23 @@
-//! Why the log cannot be used.
+//! Errors that make the log unusable.
 
 use std::fmt;
 use std::io;
 
 #[derive(Debug)]
 pub enum StorageError {
-    /// The system refused: disk full, no permission, a device that fails.
+    /// A system call failed, for example because of a full disk, missing permissions or a failing device.
     Io { path: String, operation: &'static str, source: io::Error },
-    /// Something acknowledged is not there as it was written.
+    /// Acknowledged data is missing or differs from what was written.
     Damaged { path: String, detail: String },
-    /// What this voter acknowledged is not there: the directory was emptied or replaced, or an older copy was put in its place.
+    /// The log that this voter acknowledged is gone: the directory was wiped, replaced, or restored from an older copy.
     Lost { path: String, detail: String },
     /// The directory belongs to another cluster or voter.
     Foreign { path: String, found: String, expected: String },
-    /// Written by a newer version.
+    /// The log was written by a newer version.
     Version { path: String, found: u32 },
-    /// Another process has it open.
+    /// Another process has the log open.
     InUse { path: String },
-    /// An earlier write failed; nothing can be said about the disk until the next start.
+    /// An earlier write failed; the state of the disk is unknown until the next start.
     Stopped,
 }
 
@@ -52,7 +52,8 @@ impl std::error::Error for StorageError {
 }
 
 impl StorageError {
-    /// The node has lost what it acknowledged. It must not vote again under its old number, only as a new voter.
+    /// Returns whether the node has lost acknowledged data. It must then never vote under its old id again, only as a
+    /// new voter.
     pub fn is_loss(&self) -> bool {
         matches!(self, StorageError::Damaged { .. } | StorageError::Lost { .. })
     }

@@ -1,4 +1,4 @@
-//! Whose log this is, and in which format: a small text file that is written once.
+//! The identity file: a small text file, written once, that records the owner and the format of the log.
 
 use model::{Guid, VoterId};
 
@@ -9,7 +9,7 @@ pub(crate) const NAME: &str = "identity";
 const NEW_NAME: &str = "identity.new";
 const FORMAT: u32 = 1;
 
-/// The log of one voter of one cluster.
+/// Identifies the log of one voter of one cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Identity {
     pub(crate) cluster: Guid,
@@ -21,12 +21,12 @@ impl Identity {
         with_checksum(format!("quorate log\nformat {format}\n{}", self.owner_lines()))
     }
 
-    /// A line for each.
+    /// Returns the cluster, node and storage number, one per line.
     pub(crate) fn owner_lines(&self) -> String {
         format!("cluster {}\nnode {}\nstorage {}\n", self.cluster, self.voter.node, self.voter.storage)
     }
 
-    /// What every checksum starts from: a file of another log has none that fits.
+    /// Returns the initial value of every checksum, so that files from another log fail verification.
     pub(crate) fn checksum_seed(&self) -> u32 {
         crc32fast::hash(self.text(FORMAT).as_bytes())
     }
@@ -35,7 +35,7 @@ impl Identity {
         format!("node {} (storage {}) of cluster {}", self.voter.node, self.voter.storage, self.cluster)
     }
 
-    /// The last step of making a new log: with it the directory counts as one.
+    /// Writes the identity file. This is the last step of creating a log: from then on the directory counts as one.
     pub(crate) fn write(&self, directory: &impl Directory) -> Result<(), StorageError> {
         let file = directory.create(NEW_NAME)?;
         file.write_at(self.text(FORMAT).as_bytes(), 0)?;
@@ -65,13 +65,13 @@ impl Identity {
 
 const CHECKSUM: &str = "checksum ";
 
-/// The lines, and one more with their checksum.
+/// Appends a line with the checksum of `lines`.
 pub(crate) fn with_checksum(lines: String) -> String {
     let checksum = crc32fast::hash(lines.as_bytes());
     format!("{lines}{CHECKSUM}{checksum:08x}\n")
 }
 
-/// The lines, if their checksum is right.
+/// Returns the lines without the checksum line, if the checksum matches.
 pub(crate) fn without_checksum(text: &str) -> Option<&str> {
     let lines = &text[..text.rfind(CHECKSUM)?];
     (with_checksum(lines.to_owned()) == text).then_some(lines)

@@ -1,9 +1,12 @@
-//! Writing: records at the end of the last segment, a new segment when it is full, old ones removed once a snapshot covers
-//! them.
+//! The journal writer: appends records to the last segment, starts a new segment when it is full, and removes old ones
+//! once a snapshot covers them.
 //!
-//! The order is everything here. A record is acknowledged after its file was synced, and its file's name after its directory was. A
-//! snapshot is on disk before a record names it. A segment is removed after the record that makes it needless was
-//! acknowledged, and after the mark says that it may be missing.
+//! Correctness depends on this ordering:
+//!
+//! - A record is acknowledged only after its file was synced, and a file name only after its directory was.
+//! - A snapshot is on disk before a record refers to it.
+//! - A segment is removed only after the record that makes it obsolete was acknowledged, and after the mark says that
+//!   it may be missing.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex};
@@ -25,7 +28,7 @@ pub(crate) fn segment_name(first: u64) -> String {
     format!("{PREFIX}{first:016x}")
 }
 
-/// The first sequence of the segment with this name.
+/// Parses the first sequence number from a segment's file name.
 pub(crate) fn parse_segment_name(name: &str) -> Option<u64> {
     let first = u64::from_str_radix(name.strip_prefix(PREFIX)?, 16).ok()?;
     (segment_name(first) == name).then_some(first)
@@ -33,19 +36,19 @@ pub(crate) fn parse_segment_name(name: &str) -> Option<u64> {
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Sizes {
-    /// A segment is filled with zeros up to this before it is used: a sync then has no new length to write.
+    /// Size to which a segment is filled with zeros before use, so that a sync has no new length to write.
     pub(crate) segment_bytes: u64,
-    /// Entries kept behind this node's own snapshot, for followers that are a little behind.
+    /// Number of entries retained before this node's own snapshot, for followers that are slightly behind.
     pub(crate) trailing_entries: u64,
 }
 
 pub(crate) struct Segment {
     pub(crate) first: u64,
-    /// The highest index of an entry in it that may still be needed.
+    /// The highest index of an entry in this segment that may still be needed.
     pub(crate) last_index: u64,
 }
 
-/// Where snapshots that were saved by another thread wait for the next write.
+/// Snapshots saved by another thread, which wait for the next write to record them.
 pub(crate) type SavedSnapshots = Arc<Mutex<Vec<SnapshotRef>>>;
 
 pub(crate) struct Journal<D: Directory> {
@@ -53,26 +56,26 @@ pub(crate) struct Journal<D: Directory> {
     pub(crate) checksum_seed: u32,
     pub(crate) sizes: Sizes,
     pub(crate) mark: MarkFile<D::File>,
-    /// `None` where there is no place for it.
+    /// `None` if there is no second mark or it cannot be written.
     pub(crate) second_mark: Option<SecondMarkFile<D>>,
-    /// What holds now: the next segment begins with it.
+    /// The current vote and snapshot, with which the next segment starts.
     pub(crate) base: Base,
-    /// In order; the last one is written to.
+    /// All segments in order; writes go to the last.
     pub(crate) segments: VecDeque<Segment>,
     pub(crate) file: Option<D::File>,
     pub(crate) position: u64,
     pub(crate) next_sequence: u64,
     pub(crate) saved_snapshots: SavedSnapshots,
-    /// Snapshots that nothing names any more once the present write is acknowledged.
+    /// Snapshots that are no longer referenced once the current write is acknowledged.
     pub(crate) obsolete_snapshots: Vec<SnapshotRef>,
     pub(crate) buffer: Vec<u8>,
     pub(crate) stopped: bool,
-    /// Nothing was ever written to the log of this voter, as the second mark proves.
+    /// Set if the second mark proves that nothing was ever written to this voter's log.
     pub(crate) is_pristine: bool,
 }
 
 impl<D: Directory> Journal<D> {
-    /// Writes without waiting for the disk; `sync` acknowledges.
+    /// Writes the batches without waiting for the disk. They are acknowledged by `sync`.
     pub(crate) fn append(&mut self, batches: &[Persist]) -> Result<(), StorageError> {
         self.stop_on_error(|journal| journal.append_all(batches))
     }
@@ -81,7 +84,8 @@ impl<D: Directory> Journal<D> {
         self.stop_on_error(Self::acknowledge)
     }
 
-    /// After an error it is not known what is on the disk (fsync(2): a second try may succeed and prove nothing).
+    /// Runs `operation` unless an earlier one failed. After an error the contents of the disk are unknown (fsync(2): a
+    /// retry may succeed and prove nothing).
     fn stop_on_error(
         &mut self,
         operation: impl FnOnce(&mut Self) -> Result<(), StorageError>,
@@ -132,7 +136,7 @@ impl<D: Directory> Journal<D> {
     fn encode_saved_snapshots(&mut self) {
         let saved = std::mem::take(&mut *self.saved_snapshots.lock().expect("no thread dies with the lock"));
         for saved in saved {
-            // Or the leader's snapshot was faster.
+            // A newer snapshot from the leader may have been recorded first.
             if self.base.snapshot.is_none_or(|current| current.index < saved.index) {
                 self.set_snapshot(saved);
                 self.encode_record(Body::Saved(saved));
@@ -155,7 +159,7 @@ impl<D: Directory> Journal<D> {
     fn start_segment(&mut self) -> Result<(), StorageError> {
         let first = self.next_sequence;
         if let Some(full) = &self.file {
-            // Only the last segment may have a torn end.
+            // Only the last segment may have a torn tail.
             full.sync()?;
         }
         let file = self.directory.create(&segment_name(first))?;
@@ -165,7 +169,7 @@ impl<D: Directory> Journal<D> {
             file.write_at(&ZEROS[..length as usize], offset)?;
             offset += length;
         }
-        // With its length, which later syncs then need not write.
+        // This also syncs the length, so that later syncs need not write it.
         file.sync()?;
         self.directory.sync()?;
         self.segments.push_back(Segment { first, last_index: 0 });
@@ -186,7 +190,7 @@ impl<D: Directory> Journal<D> {
         self.remove_obsolete()
     }
 
-    /// Left where it is when it cannot be written: a mark behind the log does no harm.
+    /// Updates the second mark. If that fails, the mark is left as it is: a mark that lags behind the log is harmless.
     fn write_second_mark(&mut self) {
         let Some(mark) = &self.second_mark else { return };
         if let Err(error) = mark.write(self.next_sequence - 1) {

@@ -1,18 +1,19 @@
-//! The durable log: what a voter promised, on its disk. Batches of entries and votes go into a journal, states into snapshot
-//! files; at start all of it is read once, checked, and handed over.
+//! Durable storage for the Raft log. Batches of entries and votes go into a journal, and states into snapshot files. At
+//! startup everything is read once, verified and returned.
 //!
-//! Never here: what an entry means, and any repair. What was acknowledged is there at the next start, or the node does not
-//! start: an unacknowledged torn end is cut off without a word, everything else that is not as it was written stops the node with
-//! a `StorageError`, and nothing on the disk is touched. So does a directory that was emptied, or has an older copy of the log:
-//! a second mark, beside the node's settings, knows better (`second_mark`).
+//! Out of scope: the meaning of entries, and any repair. Either everything acknowledged is present at the next start,
+//! or the node does not start. An unacknowledged torn tail is truncated without an error. Any other difference from
+//! what was written stops the node with a `StorageError` and leaves the disk untouched. So does a directory that was
+//! wiped or holds an older copy of the log, which a second mark next to the node's settings detects (`second_mark`).
 //!
-//! Why a journal of our own: the log in use is in memory (`consensus`), so the disk only ever appends, and is read once at
-//! start. A store with tables and an index has nothing to do here. Measured with fjall 3.1: the speed is the same, both wait
-//! for fdatasync; but of 400 bits flipped one at a time in the middle of an acknowledged journal, 29 made it cut off all that
-//! followed, on the disk and without a word, and 24 were not noticed. `examples/storage_speed` compares with a bare write.
+//! Why a custom journal: the active log is in memory (`consensus`), so the disk is only appended to, and read once at
+//! startup. A store with tables and an index adds nothing. Measured against fjall 3.1, the speed is the same, because
+//! both wait for fdatasync. But of 400 single-bit flips in the middle of an acknowledged journal, 29 made fjall
+//! silently truncate everything after them on disk, and 24 went unnoticed. `examples/storage_speed` compares the
+//! journal with a bare write.
 //!
-//! Start reading at [`LogStore`], then `journal` (writing) and `recovery` (what is checked at start); `record` has the format.
-//! [`MemoryLog`] runs the same code on a simulated disk that loses what was not synced.
+//! Start reading at [`LogStore`], then `journal` (writing) and `recovery` (the checks at startup); `record` defines the
+//! format. [`MemoryLog`] runs the same code on a simulated disk that loses unsynced data.
 
 mod directory;
 mod disk_log;
@@ -33,16 +34,16 @@ pub use disk_log::{DiskLog, DiskLogWriter, DiskSnapshots, SecondMark, init_secon
 pub use error::StorageError;
 pub use memory_log::{DiskImage, MemoryLog};
 
-/// The journal's side, for the thread that writes.
+/// Write access to the journal, for the log writer thread.
 pub trait LogStore {
-    /// All batches are on disk when this returns, with one sync for all of them (two when one brings a snapshot, or a new
-    /// file is begun). After an error nothing is known about the disk: the node must stop.
+    /// Writes the batches durably, with one sync for all of them (two if one contains a snapshot or a new file is
+    /// started). After an error the state of the disk is unknown, and the node must stop.
     fn write(&mut self, batches: &[Persist]) -> Result<(), StorageError>;
 }
 
-/// The snapshots' side, for another thread: a large one holds up no batch.
+/// Write access to snapshots, for a separate thread, so that a large snapshot delays no batch.
 pub trait SnapshotStore {
-    /// The snapshot is on disk when this returns, and will be what the node starts from; the journal before it is
-    /// freed with a later write. Some entries before it are kept for followers that are a little behind.
+    /// Writes the snapshot durably. It becomes the node's starting point with a later journal write, which also frees
+    /// the journal before it. Some earlier entries are retained for followers that are slightly behind.
     fn save_snapshot(&mut self, snapshot: &Snapshot) -> Result<(), StorageError>;
 }

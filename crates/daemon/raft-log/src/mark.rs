@@ -1,24 +1,25 @@
-//! How far the journal was acknowledged, in a file of its own: if the journal's end goes missing, this tells it from an
-//! end that was never acknowledged.
+//! The mark file, which records how far the journal was acknowledged. It distinguishes a lost journal tail from one
+//! that was never acknowledged.
 //!
-//! Overwritten after each sync of the journal and left to the kernel to flush: after a kill it is exact; after a loss of power it may
-//! be some seconds behind, and the stamps in the journal's records (`record`) are the only witness for those.
+//! It is overwritten after each sync of the journal, and left for the kernel to flush. After a kill it is exact. After
+//! a power loss it may be a few seconds behind, and the `acknowledged` fields of the journal's records (`record`) are
+//! the only evidence for that period.
 
 use crate::directory::{Directory, RandomAccessFile};
 use crate::error::StorageError;
 
 pub(crate) const NAME: &str = "mark";
 const MAGIC: u32 = 0x6b72_6d51;
-/// Two slots in turn, in different sectors.
+/// Distance between the two slots, which are written alternately and lie in different sectors.
 const SLOT_SPACING: u64 = 4096;
 const SLOT_BYTES: usize = 40;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Mark {
     generation: u64,
-    /// Every record up to this sequence is on disk.
+    /// Every record up to this sequence number is on disk.
     pub(crate) acknowledged: u64,
-    /// The sequence that the oldest segment of the journal begins with.
+    /// The first sequence number of the journal's oldest segment.
     pub(crate) oldest: u64,
 }
 
@@ -54,10 +55,10 @@ impl<F: RandomAccessFile> MarkFile<F> {
         let slot = |number: u64| {
             let start = (number * SLOT_SPACING) as usize;
             let slot = decode(contents.get(start..start + SLOT_BYTES)?, checksum_seed)?;
-            // Each turn has its place.
+            // Even generations belong in the first slot, odd ones in the second.
             (slot.generation % 2 == number).then_some(slot)
         };
-        // A slot lies within one sector, which a disk writes as a whole or not: both have to be good.
+        // A slot lies within one sector, which a disk writes atomically, so both slots must be valid.
         match (slot(0), slot(1)) {
             (Some(even), Some(odd)) => {
                 let mark = if even.generation > odd.generation { even } else { odd };
@@ -72,7 +73,7 @@ impl<F: RandomAccessFile> MarkFile<F> {
         self.file.write_at(&encode(&self.mark, self.checksum_seed), self.mark.generation % 2 * SLOT_SPACING)
     }
 
-    /// Both slots again, and on disk: what was read may have been in the kernel's memory only.
+    /// Rewrites and syncs both slots, because what was read may have existed only in the page cache.
     pub(crate) fn rewrite(&mut self, acknowledged: u64) -> Result<(), StorageError> {
         self.write(acknowledged, self.mark.oldest)?;
         self.write(acknowledged, self.mark.oldest)?;

@@ -1,7 +1,8 @@
-//! The log on a simulated disk: the same code as on a real one, above a directory in memory.
+//! The log on a simulated disk: the same code as for a real disk, on top of an in-memory directory.
 //!
-//! Its owner decides when a write reaches the disk ([`MemoryLog::begin_write`], [`MemoryLog::complete_writes`]) and
-//! what is left when the power fails, and what is done to the disk behind the node's back: [`MemoryLog::wipe`], [`MemoryLog::restore`].
+//! The owner decides when a write reaches the disk ([`MemoryLog::begin_write`], [`MemoryLog::complete_writes`]), what
+//! survives a power loss, and what happens to the disk without the node's knowledge ([`MemoryLog::wipe`],
+//! [`MemoryLog::restore`]).
 
 use consensus::io::{Persist, Snapshot, Stored};
 use model::{Guid, VoterId};
@@ -13,10 +14,10 @@ use crate::second_mark::SecondMarkFile;
 use crate::simulated::SimulatedDirectory;
 use crate::{LogStore, SnapshotStore, recovery, snapshot_file};
 
-/// Small, so that a short run sees many segments begun and removed.
+/// Small sizes, so that even a short run creates and removes many segments.
 const SIZES: Sizes = Sizes { segment_bytes: 16 << 10, trailing_entries: 50 };
 
-/// Beside the simulated settings.
+/// Name of the second mark in the simulated settings directory.
 const MARK: &str = "node.mark";
 
 /// A copy of the log's directory.
@@ -24,9 +25,9 @@ pub struct DiskImage(SimulatedDirectory);
 
 pub struct MemoryLog {
     directory: SimulatedDirectory,
-    /// Where the node's settings would be: only the second mark.
+    /// The node's settings directory, which holds only the second mark.
     settings: SimulatedDirectory,
-    /// Each log has another number.
+    /// Number for the next new log; each log gets a different one.
     fresh_number: u64,
     identity: Identity,
     journal: Option<Journal<SimulatedDirectory>>,
@@ -34,7 +35,7 @@ pub struct MemoryLog {
 }
 
 impl MemoryLog {
-    /// An empty disk, and settings that were just made.
+    /// Creates an empty disk with newly created settings.
     pub fn new(cluster: Guid, voter: VoterId) -> MemoryLog {
         let log = MemoryLog {
             directory: SimulatedDirectory::default(),
@@ -52,45 +53,48 @@ impl MemoryLog {
         SecondMarkFile::new(self.settings.clone(), MARK, self.identity, self.fresh_number)
     }
 
-    /// The log's directory is emptied, or its disk not mounted. The node must be down, here and below.
+    /// Simulates a wiped log directory or an unmounted disk. The node must be down, as for the methods below.
     pub fn wipe(&mut self) {
         self.restore(&DiskImage(SimulatedDirectory::default()));
     }
 
-    /// A copy as a backup makes it, also while the node runs.
+    /// Copies the log's directory as a backup would. May also be called while the node runs.
     pub fn image(&self) -> DiskImage {
         DiskImage(self.directory.synced_copy())
     }
 
-    /// The log's directory goes back to this copy. The settings stay.
+    /// Restores the log's directory from this copy. The settings are unchanged.
     pub fn restore(&mut self, image: &DiskImage) {
         self.journal = None;
         self.directory = image.0.copy();
         self.fresh_number += 1;
     }
 
-    /// The folder of the settings is of a time before there were marks, or was restored: the node cannot know by itself what it lost.
+    /// Removes the second mark, as if the settings directory predated marks or had been restored. The node then cannot
+    /// detect a loss by itself.
     pub fn lose_mark(&mut self) {
         self.settings = SimulatedDirectory::default();
     }
 
-    /// Others have proved that the log is not all that its voter acknowledged: it is not loaded again.
+    /// Marks the log as lost, after other nodes have proved that it lacks entries its voter acknowledged. It will not
+    /// be loaded again.
     pub fn mark_lost(&mut self, reason: &str) -> Result<(), StorageError> {
         recovery::mark_lost(&self.directory, reason)
     }
 
-    /// Nothing was written before the last `load`, as the second mark proves.
+    /// Returns whether the second mark proves that nothing was written before the last `load`.
     pub fn is_pristine(&self) -> bool {
         self.journal.as_ref().is_some_and(|journal| journal.is_pristine)
     }
 
-    /// The next sync fails, as Linux has it: what was written stays readable, counts as synced from then on, and is not on the disk.
+    /// Makes the next sync fail as it does on Linux: the written data stays readable and counts as synced from then on,
+    /// but is not on the disk.
     pub fn fail_next_sync(&mut self) {
         self.directory.fail_next_sync();
     }
 
-    /// A life begins: call first, and after each crash. Without `lose_power` before it, this is the start after a kill: the
-    /// kernel has everything that was written.
+    /// Simulates a start of the service. Call this first and after each crash. Without a preceding `lose_power`, it is
+    /// a start after a kill: the kernel still has everything that was written.
     pub fn load(&mut self) -> Result<Stored, StorageError> {
         let (journal, stored) = recovery::recover(self.directory.clone(), self.identity, SIZES, Some(self.mark()))?;
         self.journal = Some(journal);
@@ -98,20 +102,21 @@ impl MemoryLog {
         Ok(stored)
     }
 
-    /// Written, but not yet on disk. Batches may be begun while others are under way.
+    /// Writes the batches without making them durable. May be called while other batches are in flight.
     pub fn begin_write(&mut self, batches: &[Persist]) -> Result<(), StorageError> {
         self.journal()?.append(batches)?;
         self.last_number = batches.last().map_or(self.last_number, |batch| batch.number);
         Ok(())
     }
 
-    /// Everything begun is on disk; gives the number of the last batch, 0 if there was none in this life.
+    /// Makes all started writes durable. Returns the number of the last batch, or 0 if there was none since `load`.
     pub fn complete_writes(&mut self) -> Result<u64, StorageError> {
         self.journal()?.sync()?;
         Ok(self.last_number)
     }
 
-    /// The power fails: of what was not completed, nothing, all or torn parts are left. `below(n)` draws from 0 to n - 1.
+    /// Simulates a power loss: each incomplete write is lost, kept or torn. `below(n)` returns a random number from 0
+    /// to n - 1.
     pub fn lose_power(&mut self, below: &mut dyn FnMut(u64) -> u64) {
         self.journal = None;
         self.directory.lose_power(below);

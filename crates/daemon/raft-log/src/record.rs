@@ -1,15 +1,15 @@
-//! The form of a record in the journal, and of what is in it. Numbers are little-endian; a change of any of this is a new
-//! format (`identity`).
+//! On-disk format of journal records. Numbers are little-endian. Any change here requires a new format version
+//! (`identity`).
 //!
 //! ```text
 //!  0 magic       4   4 kind        4
-//!  8 length      4  12 checksum    4   of all but itself, from the seal of this log on
-//! 16 sequence    8  24 acknowledged 8  what was on disk when this was written
-//! 32 body, filled up with zeros to a multiple of 8
+//!  8 length      4  12 checksum    4   of everything else, starting from this log's checksum seed
+//! 16 sequence    8  24 acknowledged 8  last record on disk when this one was written
+//! 32 body, padded with zeros to a multiple of 8
 //! ```
 //!
-//! Records are numbered without a gap through all segments. `acknowledged` is the witness against a torn end: a good record
-//! after a bad one, which knows the bad one as acknowledged, proves damage.
+//! Sequence numbers are contiguous across all segments. `acknowledged` distinguishes damage from a torn tail: a valid
+//! record that follows an invalid one and lists it as acknowledged proves damage.
 
 use bytes::Bytes;
 use consensus::io::{EntryKind, LogEntry, Vote};
@@ -18,7 +18,7 @@ pub(crate) const HEADER_BYTES: usize = 32;
 const MAGIC: u32 = 0x6365_7251;
 const ALIGNMENT: usize = 8;
 
-/// Which snapshot file belongs to the log.
+/// Reference to the snapshot file that belongs to the log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct SnapshotRef {
     pub(crate) index: u64,
@@ -26,7 +26,7 @@ pub(crate) struct SnapshotRef {
     pub(crate) checksum: u32,
 }
 
-/// What holds where a segment begins: with it the segments before can be dropped.
+/// The vote and snapshot at the start of a segment, which allow earlier segments to be dropped.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Base {
     pub(crate) vote: Vote,
@@ -37,7 +37,7 @@ pub(crate) struct Base {
 pub(crate) enum Body {
     /// The first record of each segment.
     Base(Base),
-    /// A `Persist`; its snapshot is in a file of its own.
+    /// A `Persist`. Its snapshot is stored in a separate file.
     Batch { vote: Option<Vote>, snapshot: Option<SnapshotRef>, entries: Vec<LogEntry> },
     /// This node took a snapshot of its own state.
     Saved(SnapshotRef),
@@ -83,7 +83,8 @@ pub(crate) fn encode(buffer: &mut Vec<u8>, checksum_seed: u32, record: &Record) 
     buffer[start + 12..start + 16].copy_from_slice(&checksum.to_le_bytes());
 }
 
-/// The record at the start of `bytes` and how many of them it takes; `None` if there is no good one.
+/// Decodes the record at the start of `bytes` and returns it with its encoded size, or `None` if there is no valid
+/// record.
 pub(crate) fn decode(bytes: &[u8], checksum_seed: u32) -> Option<(Record, usize)> {
     let mut header = Reader(bytes.get(..HEADER_BYTES)?);
     let (magic, kind) = (header.u32()?, header.u32()?);
@@ -98,7 +99,7 @@ pub(crate) fn decode(bytes: &[u8], checksum_seed: u32) -> Option<(Record, usize)
     Some((Record { sequence, acknowledged, body }, size))
 }
 
-/// Any good record in `bytes`, wherever it begins.
+/// Finds all valid records in `bytes`, at any offset.
 pub(crate) fn find(bytes: &[u8], checksum_seed: u32) -> impl Iterator<Item = Record> + '_ {
     let starts = (0..bytes.len()).filter(move |offset| bytes[*offset..].starts_with(&MAGIC.to_le_bytes()));
     starts.filter_map(move |offset| decode(&bytes[offset..], checksum_seed).map(|(record, _)| record))
@@ -165,7 +166,7 @@ fn put_entries(buffer: &mut Vec<u8>, entries: &[LogEntry]) {
     }
 }
 
-/// Takes from the front; `None` when there is too little, or something else.
+/// Cursor over encoded bytes. Each method returns `None` if the input is too short or invalid.
 pub(crate) struct Reader<'a>(pub(crate) &'a [u8]);
 
 impl<'a> Reader<'a> {

@@ -1,7 +1,7 @@
-//! Reading at start: everything is read and checked before anything is changed.
+//! Recovery at startup. Everything is read and verified before anything is changed.
 //!
-//! The one thing that is forgiven is a torn end: records at the end of the last segment that were never acknowledged. What is
-//! bad counts as acknowledged, and so as damage, if the mark says so, or if a good record after it says so.
+//! The only tolerated defect is a torn tail: records at the end of the last segment that were never acknowledged. An
+//! invalid record counts as acknowledged, and therefore as damage, if the mark or a later valid record says so.
 
 use std::collections::VecDeque;
 use std::path::Path;
@@ -17,25 +17,26 @@ use crate::record::{self, Base, Body, Record};
 use crate::second_mark::{SecondMarkFile, SecondMarkState, find_log_number};
 use crate::snapshot_file;
 
-/// Everything that the journal said, up to some record.
+/// State accumulated from the journal records replayed so far.
 #[derive(Default)]
 struct Replay {
     base: Base,
     entries: Vec<LogEntry>,
     segments: VecDeque<Segment>,
     next_sequence: u64,
-    /// In the last segment.
+    /// End of the valid records in the last segment.
     position: u64,
-    /// What is to be cut off behind `position`.
+    /// Set if there is a torn tail after `position`, which must be truncated.
     torn: bool,
-    /// Where the records begin, in the last segment, that are not known to be on disk.
+    /// Offset in the last segment of the first record that is not known to be on disk.
     unsynced_from: usize,
 }
 
-/// The file in which [`condemn`] says why.
+/// Name of the file in which [`mark_lost`] stores its reason.
 const LOST: &str = "lost";
 
-/// The node has learned from others that this log is not all that it acknowledged: it is not loaded again.
+/// Marks the log as lost, after other nodes have proved that it lacks entries this node acknowledged. It will not be
+/// loaded again.
 pub(crate) fn mark_lost(directory: &impl Directory, reason: &str) -> Result<(), StorageError> {
     let file = directory.create(LOST)?;
     file.write_at(reason.as_bytes(), 0)?;
@@ -81,7 +82,7 @@ pub(crate) fn recover<D: Directory>(
         None => None,
     };
     check_entries(&directory, &replay)?;
-    // Everything is good: from here on the disk is changed.
+    // All checks have passed; only from here on is the disk modified.
     remove_stale_files(&directory, &replay)?;
     let (file, position) = prepare_tail(&directory, &replay)?;
     mark.rewrite(replay.next_sequence - 1)?;
@@ -109,7 +110,7 @@ pub(crate) fn recover<D: Directory>(
     Ok((journal, Stored { vote: replay.base.vote, snapshot, entries }))
 }
 
-/// Without a place for it the node goes on as it did before there were two.
+/// Starts maintaining the second mark. If it cannot be written, the node continues without it.
 fn start_second_mark<D: Directory>(
     mark: Option<SecondMarkFile<D>>,
     mark_state: &SecondMarkState,
@@ -129,7 +130,7 @@ fn start_second_mark<D: Directory>(
     }
 }
 
-/// A directory without an identity is a new one, or one whose making was interrupted.
+/// Checks that a directory without an identity holds no log data. It must be new, or its creation was interrupted.
 fn check_empty(directory: &impl Directory, names: &[String]) -> Result<(), StorageError> {
     let foreign = names.iter().find(|name| parse_segment_name(name).is_some() || snapshot_file::is_snapshot_name(name));
     match foreign {
@@ -192,14 +193,14 @@ impl Replay {
         }
         let rest = &contents[offset..];
         let missing = self.next_sequence;
-        // Zeros are the end, unless more was acknowledged.
+        // Zeros mark the end, unless later records were acknowledged.
         let torn = rest.iter().any(|byte| *byte != 0);
         let proof = || record::find(rest, checksum_seed).any(|record| record.acknowledged >= missing);
         if last && missing <= mark.acknowledged || torn && (!last || proof()) {
             return damaged(offset, &format!("record {missing} was acknowledged and is not there as it was written"));
         }
         if offset == 0 && last {
-            // The power failed when it was just begun: the one before is still the last.
+            // The power failed just after this segment was created, so the previous one is still the last.
             return Ok(());
         }
         self.torn = torn;
@@ -208,7 +209,7 @@ impl Replay {
         Ok(())
     }
 
-    /// False: no writer of ours would have written this here.
+    /// Applies a record. Returns false if our writer would never have written it at this position.
     fn apply(&mut self, record: Record, segment: &mut Segment, first: bool) -> bool {
         self.next_sequence = record.sequence + 1;
         match record.body {
@@ -235,7 +236,7 @@ impl Replay {
         }
     }
 
-    /// Entries from the first new one's index on are replaced (Raft 5.3).
+    /// Appends entries, replacing any at or after the first one's index (Raft 5.3). Returns false if there is a gap.
     fn append(&mut self, entries: Vec<LogEntry>) -> bool {
         let Some(next) = entries.first().map(|entry| entry.index) else { return true };
         let first_index = self.entries.first().map_or(next, |entry| entry.index);
@@ -252,7 +253,7 @@ impl Replay {
     }
 }
 
-/// The entries and the snapshot together are the whole log.
+/// Checks that there is no gap between the snapshot and the entries.
 fn check_entries(directory: &impl Directory, replay: &Replay) -> Result<(), StorageError> {
     let first = replay.entries.first().map(|entry| entry.index);
     match (&replay.base.snapshot, first) {
@@ -264,7 +265,8 @@ fn check_entries(directory: &impl Directory, replay: &Replay) -> Result<(), Stor
     }
 }
 
-/// Where to write on. Removes a torn end from the disk, and a segment without a record, before anything new comes.
+/// Returns the file and offset at which writing continues. Before anything new is written, truncates a torn tail and
+/// makes the removal of an empty segment durable.
 fn prepare_tail<D: Directory>(directory: &D, replay: &Replay) -> Result<(Option<D::File>, u64), StorageError> {
     let Some(last) = replay.segments.back() else {
         directory.sync()?;
@@ -276,8 +278,8 @@ fn prepare_tail<D: Directory>(directory: &D, replay: &Replay) -> Result<(Option<
         tracing::info!(file = name, at = replay.position, "cut off a torn end that was never acknowledged");
         file.set_len(replay.position)?;
     }
-    // What was read may be in the kernel's memory only, left there by a life that was killed before it synced. From now on it counts.
-    // If a sync had failed, the kernel would take it for written, and sync nothing: so it is written again.
+    // These records may exist only in the page cache, left by a process that was killed before it synced, but from now
+    // on they count. After a failed sync the kernel considers them written and would sync nothing, so write them again.
     let unsynced = &file.read_all()?[replay.unsynced_from..replay.position as usize];
     file.write_at(unsynced, replay.unsynced_from as u64)?;
     file.sync()?;
@@ -285,7 +287,7 @@ fn prepare_tail<D: Directory>(directory: &D, replay: &Replay) -> Result<(Option<
     Ok((Some(file), replay.position))
 }
 
-/// Finishes what a crash interrupted: files that nothing names.
+/// Removes unreferenced files, finishing the cleanup that a crash interrupted.
 fn remove_stale_files(directory: &impl Directory, replay: &Replay) -> Result<(), StorageError> {
     let referenced = replay.base.snapshot.as_ref().map(snapshot_file::name_of);
     for name in directory.list()? {

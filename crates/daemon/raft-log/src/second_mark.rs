@@ -1,8 +1,9 @@
-//! The second mark, beside the node's settings: which log the node had, and how far that was acknowledged.
+//! The second mark, stored next to the node's settings. It records which log the node had and how far that log was
+//! acknowledged.
 //!
-//! The mark in the log's own directory (`mark`) is lost with it, or goes back with it to the day of an old copy. This one stays, so
-//! the node notices at its next start. Written in the same moment and left to the kernel to flush likewise; so it is never ahead of the
-//! log, and after a loss of power it may be some seconds behind.
+//! The mark in the log's own directory (`mark`) is lost or rolled back together with the log. This one survives, so the
+//! node detects the loss at its next start. It is written at the same time and likewise left for the kernel to flush,
+//! so it is never ahead of the log, and after a power loss it may be a few seconds behind.
 
 use crate::directory::{Directory, RandomAccessFile};
 use crate::error::StorageError;
@@ -10,21 +11,22 @@ use crate::identity::{self, Identity};
 
 const NEW_SUFFIX: &str = ".new";
 const FORMAT: u32 = 1;
-/// In the log's directory, an empty file whose name ends with the number that this log drew: no two logs of a voter have the same one.
+/// Prefix of an empty file in the log's directory whose name ends with the log's random number. No two logs of a voter
+/// have the same number.
 const NUMBER_PREFIX: &str = "number-";
 
-/// What the mark says of the log.
+/// The second mark's information about the log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum SecondMarkState {
-    /// There is no mark for this voter: its settings are older than marks, or the folder of the settings was restored.
+    /// There is no mark for this voter: its settings predate marks, or the settings directory was restored.
     Missing,
-    /// The settings were just made, and there was no log yet.
+    /// The settings were newly created, and there was no log yet.
     NoLogYet,
     Log {
         number: u64,
         acknowledged: u64,
     },
-    /// There is one, and it cannot be read.
+    /// A mark exists but cannot be read.
     Unreadable(String),
 }
 
@@ -32,7 +34,7 @@ pub(crate) struct SecondMarkFile<D: Directory> {
     directory: D,
     name: String,
     identity: Identity,
-    /// For a log that has no number yet.
+    /// Number to assign to a log that has none yet.
     fresh_number: u64,
     open_file: Option<(D::File, u64)>,
 }
@@ -68,7 +70,7 @@ impl<D: Directory> SecondMarkFile<D> {
             None => {
                 SecondMarkState::Unreadable(format!("{} does not read as a mark", self.directory.path_of(&self.name)))
             }
-            // Of the node that this machine was before: its settings were replaced.
+            // The mark belongs to the node that this machine was before its settings were replaced.
             Some((number, acknowledged)) if self.text(number, acknowledged).as_bytes() != contents => {
                 SecondMarkState::Missing
             }
@@ -77,7 +79,7 @@ impl<D: Directory> SecondMarkFile<D> {
         }
     }
 
-    /// Always of the same length, and within one sector.
+    /// Formats the mark. The text always has the same length and fits in one sector.
     fn text(&self, number: u64, acknowledged: u64) -> String {
         let owner = self.identity.owner_lines();
         identity::with_checksum(format!(
@@ -85,12 +87,12 @@ impl<D: Directory> SecondMarkFile<D> {
         ))
     }
 
-    /// Says, on disk, that there is no log yet.
+    /// Durably records that there is no log yet.
     pub(crate) fn init(&self) -> Result<(), StorageError> {
         self.replace(0, 0).map(drop)
     }
 
-    /// Says, on disk, that this log was acknowledged so far. Gives the log a number if it has none.
+    /// Durably records that this log is acknowledged up to `acknowledged`. Assigns the log a number if it has none.
     pub(crate) fn start(&mut self, log: &D, acknowledged: u64) -> Result<(), StorageError> {
         let number = match find_log_number(&log.list()?) {
             Some(number) => number,
@@ -127,7 +129,7 @@ pub(crate) fn find_log_number(names: &[String]) -> Option<u64> {
 }
 
 impl SecondMarkState {
-    /// There is no log: may one be begun?
+    /// Checks whether a new log may be created where there is none.
     pub(crate) fn check_new(&self, path: &str) -> Result<(), StorageError> {
         match self {
             SecondMarkState::Missing | SecondMarkState::NoLogYet => Ok(()),
@@ -138,7 +140,7 @@ impl SecondMarkState {
         }
     }
 
-    /// Is this log, which goes on with record `next`, the one that the node had?
+    /// Checks that this log, whose next record would be `next`, is the one that the node had.
     pub(crate) fn check(&self, path: &str, number: Option<u64>, next: u64) -> Result<(), StorageError> {
         let SecondMarkState::Log { number: expected, acknowledged } = self else { return Ok(()) };
         if number != Some(*expected) {

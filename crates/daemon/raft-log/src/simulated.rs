@@ -1,5 +1,6 @@
-//! A directory in memory that forgets, when its power fails, what was not synced: some of the 512-byte sectors of each write,
-//! and the end of the list of names made, renamed and removed. A sync can fail, too, and what it was for is then forgotten (fsync(2)).
+//! An in-memory directory that loses unsynced data on a power loss: some of the 512-byte sectors of each write, and the
+//! most recent creations, renames and removals. A sync can also fail, and the data that it covered then never reaches
+//! the disk (fsync(2)).
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -37,7 +38,7 @@ struct Contents {
     unsynced: Vec<Change>,
 }
 
-/// `None` removes the name.
+/// A change to a directory entry: the name and its file, or `None` to remove the name.
 type NameChange = (String, Option<u64>);
 
 #[derive(Default)]
@@ -76,7 +77,7 @@ impl SimulatedDirectory {
         self.disk.lock().expect("no thread dies with the lock")
     }
 
-    /// The power fails. `below(n)` draws from 0 to n - 1.
+    /// Simulates a power loss. `below(n)` returns a random number from 0 to n - 1.
     pub(crate) fn lose_power(&self, below: &mut dyn FnMut(u64) -> u64) {
         let mut disk = self.disk();
         let kept = below(disk.unsynced_names.len() as u64 + 1) as usize;
@@ -86,7 +87,7 @@ impl SimulatedDirectory {
         disk.names.clone_from(&names);
         disk.durable_names = names;
         for contents in disk.files.values_mut() {
-            // Mostly a power failure hits one write; often nothing of it, or all, is there.
+            // A power loss usually hits a single write, and often all or none of it survives.
             for change in std::mem::take(&mut contents.unsynced) {
                 let outcome = below(4);
                 surviving_parts(&change, outcome, below).iter().for_each(|change| change.apply(&mut contents.durable));
@@ -111,7 +112,7 @@ impl SimulatedDirectory {
         self.disk().next_sync_fails = true;
     }
 
-    /// An independent copy, with everything on disk that was readable.
+    /// Returns an independent copy in which everything readable is also durable.
     pub(crate) fn synced_copy(&self) -> SimulatedDirectory {
         let copy = self.copy();
         let mut disk = copy.disk();
@@ -125,7 +126,7 @@ impl SimulatedDirectory {
         copy
     }
 
-    /// An independent copy.
+    /// Returns an independent copy.
     pub(crate) fn copy(&self) -> SimulatedDirectory {
         let disk = self.disk();
         let copy = Disk {
@@ -148,7 +149,7 @@ fn surviving_parts(change: &Change, outcome: u64, below: &mut dyn FnMut(u64) -> 
             let mut kept = Vec::new();
             let mut from = 0;
             while from < bytes.len() {
-                // To the next boundary of a sector.
+                // Up to the next sector boundary.
                 let to = bytes.len().min(from + SECTOR_BYTES - (at + from) % SECTOR_BYTES);
                 if below(2) == 0 {
                     kept.push(Change::Write { at: at + from, bytes: bytes[from..to].to_vec() });

@@ -1,5 +1,5 @@
-//! A snapshot is a file of its own. It counts from the moment the journal names it (`record::SnapshotRef`); the checksum in
-//! that record is the one over the whole file.
+//! Snapshot files. A snapshot takes effect once a journal record refers to it (`record::SnapshotRef`). The checksum in
+//! that record covers the whole file.
 
 use bytes::Bytes;
 use consensus::io::{Snapshot, Voters};
@@ -12,7 +12,7 @@ use crate::record::{Reader, SnapshotRef};
 
 const MAGIC: u32 = 0x706e_5351;
 const PREFIX: &str = "snapshot-";
-/// Not yet complete.
+/// Suffix of a file that is still being written.
 const NEW_SUFFIX: &str = ".new";
 
 pub(crate) fn name_of(snapshot: &SnapshotRef) -> String {
@@ -23,7 +23,7 @@ pub(crate) fn is_snapshot_name(name: &str) -> bool {
     name.starts_with(PREFIX)
 }
 
-/// On disk when this returns, under its final name.
+/// Writes the snapshot durably, under its final name.
 pub(crate) fn write(
     directory: &impl Directory,
     checksum_seed: u32,
@@ -101,7 +101,7 @@ fn checksum(header: &[u8], data: &[u8], checksum_seed: u32) -> u32 {
     hasher.finalize()
 }
 
-/// Writes a snapshot of this node's own state and leaves it for the journal to name.
+/// Writes a snapshot of this node's own state and queues it for the journal to record.
 pub(crate) fn save(
     directory: &impl Directory,
     checksum_seed: u32,

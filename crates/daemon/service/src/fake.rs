@@ -1,5 +1,5 @@
-//! A service without a node, for tests of what clients see: it serves a cluster that was made, of any size. What is asked for is played as a plan
-//! plays it, so everything succeeds, and at once.
+//! A fake service without a node, for tests of what clients see. It serves a prepared cluster state of any size.
+//! Commands are simulated as in a plan, so every resource operation succeeds immediately.
 
 use crate::api::{ClientApi, Router};
 use crate::heartbeat::Contacts;
@@ -39,14 +39,14 @@ use transport::{Links, LinksConfig, PeerService};
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
-/// As many as a real cluster has.
+/// Number of voters, as in a real large cluster.
 const VOTERS: u32 = 7;
 const ME: VoterId = VoterId { node: NodeId(1), storage: 1 };
-/// CLUSTER_OBJECT_TYPE.
+/// Values of CLUSTER_OBJECT_TYPE.
 const CLUSTER: u32 = 1;
 const GROUP: u32 = 2;
 
-/// It ends with this.
+/// A running fake service, which stops when dropped.
 pub struct FakeService {
     pub socket: PathBuf,
     cluster: Arc<FakeCluster>,
@@ -60,7 +60,7 @@ struct FakeCluster {
 }
 
 impl FakeService {
-    /// Serves the cluster as its node n1 does, with its files in `dir`, and the page at some port of 127.0.0.1.
+    /// Serves the cluster as its node n1 would, with its files in `dir` and the web page on a free port of 127.0.0.1.
     pub fn serve(state: State, dir: &Path, page: Page) -> Result<FakeService, Failure> {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
         let (events, inbox) = EventSender::channel();
@@ -109,7 +109,7 @@ impl FakeService {
         Ok(FakeService { socket, cluster, _runtime: runtime })
     }
 
-    /// The machines of these nodes fail in the same moment.
+    /// Simulates the simultaneous failure of these nodes' machines.
     pub fn fail_nodes(&self, nodes: &[&str]) -> Result<(), Refusal> {
         let noticed_ms = failure_detection_ms(&self.cluster.latest.get().state);
         let nodes = nodes.iter().map(|node| (*node).to_owned()).collect();
@@ -162,7 +162,7 @@ impl FakeCluster {
     }
 
     fn simulate(&self, step: PlanStep) -> Result<Reply, Refusal> {
-        // Two steps at once would begin with the same state.
+        // Serialize steps: two concurrent ones would start from the same state.
         let publisher = self.publisher.lock().unwrap_or_else(PoisonError::into_inner);
         let before = self.latest.get();
         let plan = before.state.dry_run(&[step], wall_time())?;
@@ -179,7 +179,7 @@ impl FakeCluster {
         };
         let groups = plan.groups.iter().map(|group| notify(GROUP, group.id.to_string()));
         let all = groups.chain([notify(CLUSTER, String::new())]);
-        // There may be no listener.
+        // There may be no subscriber.
         drop(self.notifications.send(
             all.map(|notification| IndexedUpdate { index, update: WatchUpdate::Notification(notification) }).collect(),
         ));

@@ -1,11 +1,13 @@
-//! The daemon: one event loop feeds the node's core and performs its effects.
+//! The Quorate daemon: one event loop feeds inputs to the node's core and executes the effects that it emits.
 //!
-//! Threads: the event loop (this one decides nothing, it only carries), the lease machine's ([`heartbeat`]), two for the disk
-//! ([`disk`]), one that reads the resource host ([`host`]), and the asynchronous runtime for gRPC ([`api`], [`peers`], [`peer_handler`]).
+//! Threads: the event loop (which makes no decisions itself), the lease machine ([`heartbeat`]), two disk writers
+//! ([`runtime::log_writer`]), one that waits for the resource host to exit ([`host`]), and the async runtime for gRPC
+//! ([`api`], [`peers`], [`server`]).
 //!
-//! A service without a cluster waits in [`setup`] until it is made a node.
+//! An unconfigured service waits in [`lifecycle::setup`] until its machine becomes a node.
 //!
-//! Never here: decisions. Start reading at [`settings`], [`event`], then [`event_loop`] and [`performing`].
+//! Out of scope: decisions. Start reading at [`settings`] and [`runtime::event`], then [`event_loop`] and its `effects`
+//! module.
 
 mod access;
 mod alerts;

@@ -1,5 +1,6 @@
-//! What one service is told at its start: `node.toml` in its folder, written by the service itself when it is made a node
-//! ([`crate::lifecycle::setup`]), or by `quorate node add --settings` or `quorate dev`. Everything else is in the cluster database.
+//! A service's local settings file, `node.toml`. It is written by the service itself when it becomes a node
+//! ([`crate::lifecycle::setup`]), or by `quorate node add --settings` or `quorate dev`. All other configuration is in
+//! the cluster database.
 
 use model::NodeKeys;
 use serde::{Deserialize, Serialize};
@@ -8,36 +9,36 @@ use std::io::{ErrorKind, Write};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
-/// Where metrics are served by default.
+/// Default address for metrics, health checks and the web page.
 const DEFAULT_WEB_LISTEN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 3345);
 
-/// The file of one node.
+/// Contents of a node's settings file.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
     pub node_id: u32,
     pub node_name: String,
-    /// Generation of this node's storage, from 1: counts the disks it has had.
+    /// Generation of this node's storage, starting at 1: the number of disks it has had.
     pub storage: u32,
-    /// The log, snapshots and the resource host's remains are kept below it.
+    /// Directory for the log, the snapshots and the resource host's records of leftovers.
     pub state_dir: PathBuf,
     /// Unix socket of the client API.
     pub socket: PathBuf,
-    /// Node-to-node service over TCP, and heartbeats over UDP with the same number.
+    /// Address of the node-to-node service (TCP) and of heartbeats (UDP, same port).
     pub peer_listen: SocketAddr,
     /// Client API over TCP; none by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_listen: Option<SocketAddr>,
-    /// Clients of other machines are served in the clear, and so only with this.
+    /// Allows `client_listen` to be a non-loopback address, although that traffic is unencrypted.
     #[serde(default)]
     pub allow_beyond_loopback: bool,
-    /// Metrics and health over HTTP; on this machine alone by default. Programs of the first release do not know the word.
+    /// Address for metrics and health over HTTP; loopback by default. The first release does not know this key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub web_listen: Option<WebListen>,
     pub cluster: ClusterSettings,
 }
 
-/// An address, or an empty text for none.
+/// A listen address, or an empty string for none.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct WebListen(pub Option<SocketAddr>);
@@ -62,7 +63,7 @@ impl From<WebListen> for String {
     }
 }
 
-/// The same on every founding node. A node that joins an existing cluster has `founding = false`.
+/// Cluster settings, identical on every founding node. A node that joins an existing cluster has `founding = false`.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ClusterSettings {
@@ -86,7 +87,7 @@ pub struct NodeAddress {
     pub storage: u32,
     /// `host:port` of its node-to-node service.
     pub address: String,
-    /// Its public keys, where the cluster has them. Programs of the first release do not know the word.
+    /// The node's public keys, if the cluster has them. The first release does not know this key.
     #[serde(default, skip_serializing_if = "Option::is_none", with = "keys_as_text")]
     pub keys: Option<NodeKeys>,
 }
@@ -112,7 +113,7 @@ mod keys_as_text {
     }
 }
 
-/// The file could not be used.
+/// Error from reading or parsing the settings file.
 #[derive(Debug)]
 pub enum SettingsError {
     Read(PathBuf, std::io::Error),
@@ -137,7 +138,7 @@ impl Settings {
         toml::from_str(&text).map_err(|error| SettingsError::Parse(path.into(), error.to_string()))
     }
 
-    /// `None` when there is no such file: the machine is not configured yet.
+    /// Loads the settings, or returns `None` if the file does not exist because the machine is not configured yet.
     pub fn load_if_present(path: &Path) -> Result<Option<Settings>, SettingsError> {
         match Settings::load(path) {
             Ok(settings) => Ok(Some(settings)),
@@ -150,7 +151,7 @@ impl Settings {
         self.web_listen.map_or(Some(DEFAULT_WEB_LISTEN), |listen| listen.0)
     }
 
-    /// Whole and on disk, or not at all.
+    /// Writes the settings atomically and durably.
     pub fn save(&self, path: &Path) -> std::io::Result<()> {
         let directory = path.parent().filter(|directory| *directory != Path::new("")).unwrap_or(Path::new("."));
         std::fs::create_dir_all(directory)?;

@@ -1,5 +1,5 @@
-//! Version 1.3, with a certificate on both sides. A certificate says nothing but its key; whose that is, each side knows beforehand. So none is
-//! issued, none expires, and no clock can cut a node off.
+//! Self-signed certificates and rustls configurations for mutual TLS 1.3. A certificate only carries a key, whose owner
+//! each side knows in advance. So nothing is issued, nothing expires, and a wrong clock cannot cut a node off.
 
 use model::PublicKey;
 use rcgen::{CertificateParams, DistinguishedName, DnType, KeyPair, PKCS_ED25519};
@@ -17,12 +17,12 @@ use rustls::{
 };
 use std::sync::{Arc, LazyLock};
 
-/// What stands before the 32 bytes of an Ed25519 key: of a private one in PKCS #8, and of a public one (RFC 8410 7 and 4).
+/// DER prefixes of a 32-byte Ed25519 key: private (PKCS #8) and public (RFC 8410 7 and 4).
 const PRIVATE_KEY_PREFIX: [u8; 16] = [0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20];
 const PUBLIC_KEY_PREFIX: [u8; 12] = [0x30, 0x2a, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 3, 0x21, 0];
 const ALPN_HTTP2: &[u8] = b"h2";
 
-/// A certificate and the key to it.
+/// A certificate and its private key.
 pub struct Credentials {
     certificate: CertificateDer<'static>,
     key: PrivatePkcs8KeyDer<'static>,
@@ -30,7 +30,8 @@ pub struct Credentials {
 }
 
 impl Credentials {
-    /// `seed` is the Ed25519 key; `name` is for users who look at the certificate with other tools.
+    /// Creates a self-signed certificate from an Ed25519 `seed`. `name` is only for people who inspect it with other
+    /// tools.
     pub fn new(seed: &[u8; 32], name: &str) -> Credentials {
         let key = PrivatePkcs8KeyDer::from([&PRIVATE_KEY_PREFIX[..], seed].concat());
         let pair = KeyPair::from_pkcs8_der_and_sign_algo(&key, &PKCS_ED25519).expect("any 32 bytes are a key");
@@ -42,24 +43,25 @@ impl Credentials {
         Credentials { certificate, key, signing }
     }
 
-    /// The public half.
+    /// Returns the public key.
     pub fn signing_key(&self) -> PublicKey {
         self.signing
     }
 
-    /// Takes every certificate whose key the caller has: what it may do is decided with each call.
+    /// Returns a server configuration that accepts any client that proves possession of its key. Authorization happens
+    /// per call.
     pub fn server(&self) -> Arc<ServerConfig> {
         let config = ServerConfig::builder_with_provider(provider()).with_protocol_versions(&[&TLS13]);
         let config = config.expect("ring has TLS 1.3").with_client_cert_verifier(Arc::new(AnyKeyVerifier));
         let mut config = config.with_single_cert(vec![self.certificate.clone()], self.key()).expect("the key fits");
         config.alpn_protocols = vec![ALPN_HTTP2.to_vec()];
-        // Each connection proves its key again.
+        // Disable session resumption, so that each connection proves its key.
         config.session_storage = Arc::new(NoServerSessionStorage {});
         config.send_tls13_tickets = 0;
         Arc::new(config)
     }
 
-    /// For a peer that has this key, or, while none is known, any.
+    /// Returns a client configuration that accepts only the `expected` server key, or any key if it is `None`.
     pub(crate) fn client(&self, expected: Option<PublicKey>) -> Arc<ClientConfig> {
         let config = ClientConfig::builder_with_provider(provider()).with_protocol_versions(&[&TLS13]);
         let config = config.expect("ring has TLS 1.3").dangerous();
@@ -77,43 +79,43 @@ impl Credentials {
     }
 }
 
-/// The library that encrypts everything else here. It has no key exchange that a quantum computer could not undo.
+/// Returns the `ring` provider, which the rest of the project uses too. It has no post-quantum key exchange.
 #[expect(deprecated, reason = "what has one needs tools of C to be built")]
 fn provider() -> Arc<CryptoProvider> {
     static PROVIDER: LazyLock<Arc<CryptoProvider>> = LazyLock::new(|| Arc::new(ring::default_provider()));
     PROVIDER.clone()
 }
 
-/// The Ed25519 key of a certificate.
+/// Returns the Ed25519 public key of a certificate.
 pub(crate) fn key_of(certificate: &CertificateDer<'_>) -> Result<PublicKey, Error> {
     let key = ParsedCertificate::try_from(certificate)?.subject_public_key_info();
     let key = key.strip_prefix(&PUBLIC_KEY_PREFIX[..]).and_then(|key| key.try_into().ok());
     key.ok_or(Error::InvalidCertificate(CertificateError::BadEncoding))
 }
 
-/// The key of a certificate as it is sent (DER). `None` for what is none, and for a key of another kind than Ed25519.
+/// Returns the public key of a DER certificate; `None` if the certificate is malformed or its key is not Ed25519.
 pub fn key_of_certificate(certificate: &[u8]) -> Option<PublicKey> {
     key_of(&CertificateDer::from(certificate)).ok()
 }
 
-/// As [`key_of_certificate`], of one in PEM.
+/// Like [`key_of_certificate`], for a certificate in PEM.
 pub fn key_of_pem(certificate: &[u8]) -> Option<PublicKey> {
     key_of_certificate(&CertificateDer::from_pem_slice(certificate).ok()?)
 }
 
-/// An Ed25519 key in PEM (PKCS #8), as `openssl genpkey` does.
+/// Parses an Ed25519 private key in PEM (PKCS #8), as written by `openssl genpkey`.
 pub fn seed_of_pem(key: &[u8]) -> Option<[u8; 32]> {
     let key = PrivatePkcs8KeyDer::from_pem_slice(key).ok()?;
     key.secret_pkcs8_der().strip_prefix(&PRIVATE_KEY_PREFIX[..])?.try_into().ok()
 }
 
-/// Whether a handshake failed because the peer is not the node that was meant.
+/// Returns true if a handshake failed because the peer does not have the expected key.
 pub fn is_key_mismatch(error: &std::io::Error) -> bool {
     let error = error.get_ref().and_then(|error| error.downcast_ref::<Error>());
     matches!(error, Some(Error::General(_)))
 }
 
-/// What both sides ask of a signature: that the other one has the private key, in TLS 1.3.
+/// Signature checks shared by both verifiers: the peer must prove possession of its private key, in TLS 1.3.
 macro_rules! signature_checks {
     () => {
         fn verify_tls12_signature(

@@ -1,7 +1,7 @@
-//! TLS where both sides are known by their keys: nodes among each other, and clients on other machines. There is no certificate authority; whose a
-//! key is, is known from the cluster's state (docs/decisions/0014-links.md).
+//! Mutual TLS with pinned keys, between nodes and for clients on other machines. There is no certificate authority: the
+//! cluster state says who owns a key (docs/decisions/0014-links.md).
 //!
-//! Never here: who may do what.
+//! Out of scope: authorization.
 
 mod credentials;
 mod stream;

@@ -1,4 +1,4 @@
-//! A connection in the clear or in TLS.
+//! A TCP connection that is either plaintext or TLS, and the handshakes that set it up.
 
 use crate::credentials::{Credentials, key_of};
 use model::PublicKey;
@@ -14,11 +14,11 @@ use tokio::net::TcpStream;
 use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream, client};
 use tonic::transport::server::Connected;
 
-/// First byte of a TLS record that opens a connection (RFC 8446 5.1). HTTP/2 in the clear begins with a `P`.
+/// First byte of a TLS handshake record (RFC 8446 5.1). Plaintext HTTP/2 starts with `P`.
 const HANDSHAKE_RECORD: u8 = 22;
-/// TLS wants a name, and no certificate here has one that counts.
+/// Placeholder server name: rustls requires one, but names are never verified here.
 const SERVER_NAME: &str = "node.quorate.invalid";
-/// rustls asks for 4 KiB at a time, which would be five system calls for each full record.
+/// Size of the read buffer. rustls reads 4 KiB at a time, which would take five system calls per full record.
 const READ_BYTES: usize = 64 * 1024;
 
 pub enum MaybeTls {
@@ -26,18 +26,18 @@ pub enum MaybeTls {
     Encrypted(Box<TlsStream<BufReader<TcpStream>>>),
 }
 
-/// How to connect to the other side.
+/// Selects plaintext or TLS for an outgoing connection.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TlsMode {
     Clear,
-    /// With the key that it is to have. `None`: it is not known yet.
+    /// TLS with the key that the peer must have; `None` if it is not known yet.
     Encrypted(Option<PublicKey>),
 }
 
-/// What is known of the other side.
+/// The authenticated key and the address of the peer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TlsPeerInfo {
-    /// That it has proved; `None` in the clear.
+    /// The key that the peer has proved; `None` on a plaintext connection.
     pub key: Option<PublicKey>,
     pub from: Option<IpAddr>,
 }
@@ -48,7 +48,7 @@ pub async fn open(stream: TcpStream, mode: TlsMode, credentials: &Credentials) -
     Ok(MaybeTls::Encrypted(Box::new(stream.into())))
 }
 
-/// To the machine that has this key, or, while none is known, to any.
+/// Performs the client handshake. Accepts only the `expected` key, or any key if it is `None`.
 pub async fn connect<S: AsyncRead + AsyncWrite + Unpin>(
     stream: S,
     expected: Option<PublicKey>,
@@ -58,7 +58,8 @@ pub async fn connect<S: AsyncRead + AsyncWrite + Unpin>(
     TlsConnector::from(credentials.client(expected)).connect(name, stream).await
 }
 
-/// As the other side begins, which has sent something already.
+/// Detects TLS or plaintext from the first byte, which must have arrived already, and performs the server handshake if
+/// needed.
 pub async fn accept(stream: TcpStream, config: Arc<ServerConfig>) -> Result<MaybeTls> {
     let mut first = [0];
     stream.peek(&mut first).await?;
@@ -89,7 +90,7 @@ impl Connected for MaybeTls {
     }
 }
 
-/// Does the same with either stream.
+/// Delegates a call to whichever stream is in use.
 macro_rules! either {
     ($this:expr, $stream:ident => $call:expr) => {
         match $this.get_mut() {

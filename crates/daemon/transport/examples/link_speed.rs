@@ -1,4 +1,4 @@
-//! Measures what a link costs on loopback: `cargo run --release -p transport --example link_speed`.
+//! Measures the latency and throughput of a link on loopback: `cargo run --release -p transport --example link_speed`.
 
 use model::{Guid, NodeId, Request, VoterId};
 use peer_proto::forward::Forwarded;
@@ -13,7 +13,7 @@ use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 use transport::{Keyring, LinkEvent, Links, LinksConfig, PeerHandler, PeerService, Trust, serve};
 
-/// Longest wait for one message: a link in use loses none.
+/// Timeout for one message; a working link loses none.
 const DEADLINE: Duration = Duration::from_secs(5);
 const CLUSTER: Guid = Guid([1; 16]);
 
@@ -62,7 +62,7 @@ async fn link(me: u32, peer: u32, address: String) -> Links {
     links
 }
 
-/// In TLS, as nodes are; `CLEAR=1` shows what it costs.
+/// Uses TLS, as nodes do. Set `CLEAR=1` to compare with plaintext.
 fn trust(me: u32) -> Arc<Trust> {
     let encrypted = std::env::var_os("CLEAR").is_none();
     let nodes = [1, 2].map(|node| (voter(node), Some(credentials(node).signing_key())));
@@ -86,7 +86,7 @@ async fn main() {
             at_second.recv().await.expect("a message");
             to_first.send(message(2, 1));
         }
-        // The link lives on: dropped, it would take the last echo with it.
+        // Keep the link alive: dropping it would lose the last echo.
         (at_second, to_first)
     });
     let mut times = Vec::with_capacity(ROUNDS);

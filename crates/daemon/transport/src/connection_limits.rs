@@ -1,4 +1,5 @@
-//! Places for connections: one caller has so many, and all together. A caller that finds none is sent away before it costs anything.
+//! Limits on open connections, per caller and in total. A caller over the limit is turned away before it costs
+//! anything.
 
 use std::collections::BTreeMap;
 use std::pin::Pin;
@@ -8,10 +9,10 @@ use std::time::{Duration, Instant};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tonic::transport::server::Connected;
 
-/// Callers that are sent away are named once in this time.
+/// Minimum interval between warnings about rejected callers.
 const WARN_INTERVAL: Duration = Duration::from_secs(60);
 
-/// `K` says who a caller is.
+/// Counts open connections and enforces the limits. `K` identifies a caller.
 pub struct ConnectionLimiter<K: Ord> {
     total_max: usize,
     per_caller_max: usize,
@@ -24,7 +25,7 @@ struct OpenConnections<K> {
     warned_at: Option<Instant>,
 }
 
-/// Free again when this is dropped.
+/// Permit for one connection, released on drop.
 pub struct ConnectionPermit<K: Ord> {
     limiter: Arc<ConnectionLimiter<K>>,
     caller: K,
@@ -69,7 +70,7 @@ impl<K: Ord> Drop for ConnectionPermit<K> {
     }
 }
 
-/// A connection and its place.
+/// A connection together with its permit.
 pub struct LimitedStream<S, K: Ord> {
     pub stream: S,
     pub permit: ConnectionPermit<K>,

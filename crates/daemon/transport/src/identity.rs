@@ -1,4 +1,5 @@
-//! Caller and callee: the two metadata entries of every call between nodes.
+//! gRPC metadata of calls between nodes: the caller's cluster and voter id, and machine-readable markers on refusals.
+//! Header names and values are part of the wire protocol.
 
 use crate::trust::PeerAuthError;
 use bytes::Bytes;
@@ -9,7 +10,7 @@ use tonic::{Request, Status};
 const CLUSTER_HEADER: &str = "quorate-cluster-bin";
 const VOTER_HEADER: &str = "quorate-voter";
 
-/// This node, as its peers know it.
+/// The identity that this node presents to its peers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Identity {
     pub(crate) me: VoterId,
@@ -17,7 +18,7 @@ pub(crate) struct Identity {
 }
 
 impl Identity {
-    /// The call, with who makes it.
+    /// Wraps `message` in a request with this node's identity headers.
     pub(crate) fn request<T>(self, message: T) -> Request<T> {
         let mut request = Request::new(message);
         let metadata = request.metadata_mut();
@@ -26,13 +27,13 @@ impl Identity {
         request
     }
 
-    /// Which cluster the caller means.
+    /// Returns the cluster instance that the caller claims.
     pub(crate) fn cluster(metadata: &MetadataMap) -> Option<Guid> {
         let bytes = metadata.get_bin(CLUSTER_HEADER)?.to_bytes().ok()?;
         bytes.as_ref().try_into().ok().map(Guid)
     }
 
-    /// The caller; refused unless it belongs to the same cluster.
+    /// Returns the voter id that the caller claims. Fails unless it is another node of this cluster.
     pub(crate) fn check(self, metadata: &MetadataMap) -> Result<VoterId, Status> {
         if Identity::cluster(metadata) != Some(self.cluster_instance) {
             return Err(Status::failed_precondition("this node belongs to another cluster"));
@@ -46,20 +47,20 @@ impl Identity {
     }
 }
 
-/// Beside the call of a member: what it knows of the node that it calls.
+/// Request header with the callee's pass, which proves that the caller is a member.
 const PASS_HEADER: &str = "quorate-pass-bin";
-/// Beside the refusal of a caller with another key.
+/// Marks the refusal of a caller that has the wrong key.
 const KEY_MISMATCH_HEADER: &str = "quorate-another-key";
-/// Beside the refusal of a caller in the clear.
+/// Marks the refusal of a plaintext caller.
 const TLS_REQUIRED_HEADER: &str = "quorate-encrypted";
-/// Beside the refusal of a node that the cluster has evicted.
+/// Marks the refusal of an evicted node.
 const EVICTED_HEADER: &str = "quorate-evicted";
-/// Beside the refusal of what is left of a cluster whose quorum was forced.
+/// Marks the refusal of a node that was left out when quorum was forced.
 const LEFT_BEHIND_HEADER: &str = "quorate-left-behind";
-/// Beside the refusal of a node of another cluster: the identities that this one had before quorum was forced.
+/// Added to the refusal of a node from another cluster: this cluster's instance ids from before quorum was forced.
 const FORCED_FROM_HEADER: &str = "quorate-forced-from-bin";
 
-/// The refusal of a node that was evicted; in words for programs that do not know it.
+/// Returns the refusal for an evicted node. The text is for releases that do not know the marker.
 pub(crate) fn evicted(by: VoterId) -> Status {
     let message = format!(
         "this node was evicted from the cluster, says node {}; quorate node reset --force makes its machine free for a cluster",
@@ -68,7 +69,7 @@ pub(crate) fn evicted(by: VoterId) -> Status {
     refusal_with_marker(message, EVICTED_HEADER)
 }
 
-/// The refusal of a node that quorum was forced without.
+/// Returns the refusal for a node that was left out when quorum was forced.
 pub(crate) fn left_behind(by: VoterId) -> Status {
     let node = by.node;
     let message = format!(
@@ -77,7 +78,8 @@ pub(crate) fn left_behind(by: VoterId) -> Status {
     refusal_with_marker(message, LEFT_BEHIND_HEADER)
 }
 
-/// By this, two clusters that were forced out of the same one recognize each other.
+/// Adds this cluster's former instance ids, by which two clusters that were forced from the same one recognize each
+/// other.
 pub(crate) fn with_forced_from(mut refusal: Status, clusters: &[Guid]) -> Status {
     for cluster in clusters {
         refusal.metadata_mut().append_bin(FORCED_FROM_HEADER, MetadataValue::from_bytes(&cluster.0));
@@ -90,14 +92,14 @@ pub(crate) fn forced_from(refusal: &Status) -> Vec<Guid> {
     values.filter_map(|value| value.to_bytes().ok()?.as_ref().try_into().ok().map(Guid)).collect()
 }
 
-/// A refusal that a program understands, too.
+/// Returns a refusal with a machine-readable marker.
 fn refusal_with_marker(message: impl Into<String>, marker: &'static str) -> Status {
     let mut status = Status::failed_precondition(message);
     status.metadata_mut().insert(marker, MetadataValue::from_static("1"));
     status
 }
 
-/// The refusal of a peer that is not believed to be `caller`.
+/// Returns the refusal for a peer that could not be authenticated as `caller`.
 pub(crate) fn auth_failure(caller: VoterId, why: PeerAuthError) -> Status {
     let node = caller.node;
     match why {
@@ -111,12 +113,12 @@ pub(crate) fn auth_failure(caller: VoterId, why: PeerAuthError) -> Status {
             );
             refusal_with_marker(message, KEY_MISMATCH_HEADER)
         }
-        // So it is for a moment when this node is behind.
+        // This is transient while this node's state is behind.
         PeerAuthError::UnknownNode => Status::unavailable(format!("this node does not know node {node}")),
     }
 }
 
-/// The call with what shows that a member makes it.
+/// Adds the pass that proves the caller's membership, if there is one.
 pub(crate) fn with_pass<T>(mut call: Request<T>, pass: Option<Pass>) -> Request<T> {
     if let Some(pass) = pass {
         call.metadata_mut().insert_bin(PASS_HEADER, MetadataValue::from_bytes(&pass));

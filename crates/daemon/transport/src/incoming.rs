@@ -1,4 +1,5 @@
-//! Connections that other machines make: taken in when they say something, and not more of them than one machine needs.
+//! Accepts TCP connections from other machines. A connection reaches the server only after it has sent data, and the
+//! number per address is limited.
 
 use crate::connection_limits::{ConnectionLimiter, LimitedStream};
 use std::io::Result;
@@ -10,29 +11,30 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 
-/// A client speaks first, and at once.
+/// Timeout for a client's first byte and handshake. Real clients send at once.
 pub const FIRST_BYTE_TIMEOUT: Duration = Duration::from_secs(10);
-/// Connections that the server has not taken yet.
+/// Number of connections queued for the server.
 const ACCEPT_QUEUE_LEN: usize = 16;
-/// When the system has no place for another connection.
+/// Delay after a failed `accept`, usually for lack of file descriptors.
 const ACCEPT_RETRY_INTERVAL: Duration = Duration::from_millis(100);
-/// A cluster of 64 nodes with all links, snapshots and programs is far below; on one machine `quorate dev` has all of them on one address.
+/// Connection limits, in total and per address. A cluster of 64 nodes with all links, snapshots and clients stays far
+/// below them; under `quorate dev`, all connections come from one address.
 const CONNECTIONS_MAX: usize = 4_096;
 const CONNECTIONS_PER_ADDRESS_MAX: usize = 1_024;
 
 pub type Incoming<S> = ReceiverStream<Result<LimitedStream<S, IpAddr>>>;
 
-/// Ends, and closes the listener, when the stream is dropped. To be called on a tokio runtime.
+/// Returns the stream of accepted connections. Dropping it closes the listener. Must be called on a tokio runtime.
 pub fn incoming(listener: TcpListener) -> Incoming<TcpStream> {
     incoming_with_timeout(listener, FIRST_BYTE_TIMEOUT, async |stream| Ok(stream))
 }
 
-/// Those of other nodes, in TLS or, from a node that joins or is of the first release, in the clear.
+/// Like [`incoming`], for peers: TLS, or plaintext from a joining node or a node of the first release.
 pub(crate) fn incoming_peers(listener: TcpListener, config: Arc<ServerConfig>) -> Incoming<MaybeTls> {
     incoming_with_timeout(listener, FIRST_BYTE_TIMEOUT, move |stream| accept(stream, config.clone()))
 }
 
-/// `open` is the rest of what has to be done before the server has the connection, all in the time of the silence.
+/// `open` prepares a connection for the server. It must finish within the same timeout as the first byte.
 fn incoming_with_timeout<S: Send + 'static, F: Future<Output = Result<S>> + Send>(
     listener: TcpListener,
     setup_timeout: Duration,
@@ -63,7 +65,7 @@ fn incoming_with_timeout<S: Send + 'static, F: Future<Output = Result<S>> + Send
                     if has_data { open(stream).await.map(Some) } else { Ok(None) }
                 };
                 match tokio::time::timeout(setup_timeout, opened).await {
-                    // A server that has ended does not take it.
+                    // The send fails if the server has stopped.
                     Ok(Ok(Some(stream))) => drop(sender.send(Ok(LimitedStream { stream, permit })).await),
                     Ok(Err(error)) => tracing::debug!(%from, %error, "a connection was not taken in"),
                     Ok(Ok(None)) | Err(_) => {}

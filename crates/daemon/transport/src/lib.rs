@@ -1,14 +1,13 @@
-//! Links between nodes: ordered streams of consensus messages, snapshots, and forwarded commands, as gRPC over TCP.
+//! Links between nodes: ordered streams of consensus messages, snapshots and forwarded commands, as gRPC over TCP.
 //!
-//! A link carries messages one way; two nodes have two over each network that both are in. It has a connection for what may be large and one for the
-//! rest. It may lose
-//! messages, when it breaks or its queue is full, and the replicated log lives with that; it never doubles or reorders them within one
-//! connection. What a peer is worth is
-//! decided elsewhere: a link only says that it is up or down.
+//! A link carries messages in one direction, so two nodes have two links on each network that they share. Each has one
+//! connection for bulk data and one for everything else. A link may lose messages when it breaks or its queue is full,
+//! which the replicated log tolerates; it never duplicates or reorders them within a connection. It only reports
+//! whether it is up or down; the health of a peer is judged elsewhere.
 //!
-//! Never here: what a message means, retries of commands, decisions about members.
+//! Out of scope: the meaning of messages, retries of commands, membership decisions.
 //!
-//! Start reading at [`links`] (sending), then [`service`] (receiving) and [`trust`] (which callers it believes).
+//! Start reading at [`links`] (sending), then [`service`] (receiving) and [`trust`] (authentication of callers).
 
 mod connection_limits;
 mod identity;
@@ -31,24 +30,25 @@ pub use trust::{Keyring, Trust};
 use std::net::IpAddr;
 use std::time::Duration;
 
-/// A peer whose connection says nothing for this long is asked whether it is there, and has as long to answer. The kernels ask each other whether
-/// the way is, and that costs next to nothing.
+/// Idle time after which a peer is probed, and the timeout for its response. TCP keepalives check the network path at
+/// almost no cost.
 const KEEPALIVE: Duration = Duration::from_secs(2);
-/// For a connection whose loss is noticed elsewhere: by the link beside it, or by the other end. And for the process at the other end in a large
-/// cluster, where nearly all connections are idle and there are many.
+/// Keepalive interval for connections whose loss is detected elsewhere: by the paired control link, or by the other
+/// end. Also used for HTTP/2 pings in large clusters, which have many connections, nearly all of them idle.
 const KEEPALIVE_SLOW: Duration = Duration::from_secs(60);
 
-/// Largest single message between nodes, in bytes: above what a client may send, so that what was accepted can be
+/// Maximum size of a message between nodes. Larger than the limit for clients, so that every accepted request can be
 /// replicated.
 pub const PEER_MESSAGE_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// Flow control must not make a message wait for an acknowledgement, so the windows are larger than what is under way.
+/// HTTP/2 flow-control windows. They exceed the data in flight, so that no message waits for an acknowledgement.
 const STREAM_WINDOW_BYTES: u32 = 16 * 1024 * 1024;
 const CONNECTION_WINDOW_BYTES: u32 = 32 * 1024 * 1024;
-/// Of HTTP/2. With its 16 KiB, each frame of a long message would be a system call and two records of TLS.
+/// Maximum HTTP/2 frame size. At the default of 16 KiB, each frame of a long message would cost one system call and two
+/// TLS records.
 const FRAME_BYTES: u32 = 256 * 1024;
 
-/// Whether everything that listens at `host` (an address, or `localhost`) can be reached from this machine only.
+/// Returns true if `host` (an address, or `localhost`) is reachable from this machine only.
 pub fn is_loopback(host: &str) -> bool {
     let host = host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(host);
     host.eq_ignore_ascii_case("localhost")

@@ -1,4 +1,4 @@
-//! One peer: connect, watch, connect again.
+//! One outgoing link to a peer: connects, monitors the connection, and reconnects with backoff.
 
 use crate::identity::{
     Identity, forced_from, indicates_evicted, indicates_key_mismatch, indicates_left_behind, indicates_tls_required,
@@ -27,46 +27,47 @@ use tokio::sync::watch;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status, Streaming};
 
-/// Waits between attempts to connect, doubled each time.
+/// Bounds of the delay between connection attempts, which doubles each time.
 const BACKOFF_MIN: Duration = Duration::from_millis(20);
 const BACKOFF_MAX: Duration = Duration::from_secs(1);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
-/// When many nodes start at once, their handshakes take as long as the slowest machine needs for them. After a shorter limit they would begin again.
+/// When many nodes start at once, handshakes take as long as the slowest machine needs for all of them. A shorter
+/// timeout would only restart them.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A peer and one way to it.
+/// A connection to a peer at one of its addresses.
 pub(crate) struct Link {
     pub(crate) node: NodeId,
-    /// `host:port`
+    /// The peer's address, as `host:port`.
     pub(crate) address: String,
     pub(crate) identity: Identity,
     trust: Arc<Trust>,
     ack_timeout: watch::Receiver<Option<Duration>>,
-    /// Of two links that go one way only one reports; the other follows it.
+    /// Of the two links on a route, only the control link reports its state; the bulk link follows it.
     role: LinkRole,
-    /// Changes whenever the link goes down.
+    /// Notified whenever the link goes down.
     disconnects: watch::Sender<()>,
     pub(crate) queue: Arc<Queue>,
     connection: Mutex<Connection>,
-    /// The peer hears nothing in the clear, whatever this node knows of the cluster so far.
+    /// True once the peer has demanded TLS, whatever this node's state says so far.
     tls_required: AtomicBool,
-    /// At least one call has failed.
+    /// True once a connection attempt has failed.
     has_attempted: AtomicBool,
 }
 
-/// What hears of a link, or what the link hears of.
+/// The role of a link in failure detection: a control link reports whether the peer is reachable.
 pub(crate) enum LinkRole {
     Control(Arc<Reachability>),
-    /// The link beside it speaks all the time, and so is the first to notice that the way is lost.
+    /// Follows the control link of the same route, which has constant traffic and so detects a lost path first.
     Bulk(watch::Receiver<()>),
     Standalone,
 }
 
 #[derive(Default)]
 struct Connection {
-    /// Open while the link is up.
+    /// Set while the link is up.
     channel: Option<Channel>,
-    /// The link is closed for good.
+    /// True once the link is closed permanently.
     closed: bool,
 }
 
@@ -94,18 +95,18 @@ impl Link {
         if let LinkRole::Control(reachability) = &self.role { Some(reachability) } else { None }
     }
 
-    /// Changes whenever the link goes down.
+    /// Returns a receiver that is notified whenever the link goes down.
     pub(crate) fn disconnects(&self) -> watch::Receiver<()> {
         self.disconnects.subscribe()
     }
 
-    /// How to connect, as it is known now.
+    /// Returns the TLS mode that is currently required for the peer.
     fn tls_mode(&self) -> TlsMode {
         self.trust.tls_mode_for(self.node, self.tls_required.load(Ordering::Relaxed))
     }
 
-    /// A question without a receipt is what shows that a way is lost, and there may be another one. In a large cluster not all nodes vote, and there
-    /// are too many links to ask them all.
+    /// Returns true if this link sends frequent HTTP/2 pings. An unacknowledged ping reveals a lost path, so that
+    /// another one can be used. In a large cluster not all nodes vote, and there are too many links to ping them all.
     fn pings_often(&self) -> bool {
         !matches!(self.role, LinkRole::Bulk(_)) && self.trust.node_count() <= VOTERS_MAX
     }
@@ -118,12 +119,12 @@ impl Link {
         self.connection().channel.is_some()
     }
 
-    /// A client on the link's own connection, while it is up.
+    /// Returns a client on the link's connection, if it is up.
     pub(crate) fn client(&self) -> Option<PeerClient<Channel>> {
         self.connection().channel.clone().map(client)
     }
 
-    /// A client on a connection of its own, so that much data does not delay the messages.
+    /// Returns a client on a new connection, so that bulk data does not delay messages.
     pub(crate) async fn dedicated_client(&self) -> Result<PeerClient<Channel>, Status> {
         self.connect(self.tls_mode()).await.map(client)
     }
@@ -132,7 +133,7 @@ impl Link {
         self.connection.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether it was down before.
+    /// Marks the link as up. Returns true if it was down.
     fn mark_up(&self, channel: Channel) -> bool {
         let mut connection = self.connection();
         let came_up = !connection.closed && connection.channel.is_none();
@@ -143,7 +144,7 @@ impl Link {
         came_up
     }
 
-    /// Whether it was up before.
+    /// Marks the link as down. Returns true if it was up.
     fn mark_down(&self) -> bool {
         self.queue.disconnect();
         let was_up = self.connection().channel.take().is_some();
@@ -156,13 +157,13 @@ impl Link {
         was_up
     }
 
-    /// Closes the link for good.
+    /// Closes the link permanently.
     pub(crate) fn close(&self) {
         self.connection().closed = true;
         self.mark_down();
     }
 
-    /// Keeps the link up, until the task is aborted.
+    /// Keeps the link connected until the task is aborted.
     pub(crate) async fn run(self: Arc<Link>) {
         let notify = |event| {
             if let Some(reachability) = self.reachability() {
@@ -192,7 +193,7 @@ impl Link {
                 Err(status) => Disconnect::Lost(status),
             };
             let status = match ended {
-                // The connection that there is serves until the next one is there.
+                // The old connection stays in use until the new one is up.
                 Disconnect::SettingsChanged => continue,
                 Disconnect::Lost(status) if indicates_tls_required(&status) && tls_mode == TlsMode::Clear => {
                     self.tls_required.store(true, Ordering::Relaxed);
@@ -215,7 +216,7 @@ impl Link {
                 notify(LinkEvent::OtherCluster { node: self.node, forced_from });
             }
             self.has_attempted.store(true, Ordering::Release);
-            // A refusal stays the same until its cause is removed: said once, and not each second.
+            // A refusal repeats until its cause is fixed, so log it once and not every second.
             let refused = status.code() == Code::FailedPrecondition && self.reachability().is_some();
             if refused && refusal.as_deref() != Some(status.message()) {
                 tracing::warn!(node = %self.node, address = self.address, "refused: {}", status.message());
@@ -238,10 +239,10 @@ impl Link {
             }
             connected => connected?,
         };
-        // Only the node whose pass it is may see it.
+        // Send the pass only to its owner, authenticated by key.
         let pass = matches!(tls_mode, TlsMode::Encrypted(Some(_))).then(|| self.trust.pass_for(self.node)).flatten();
         let request = with_pass(self.identity.request(self.queue.connect()), pass);
-        // The peer accepts before it reads anything; a peer that does not is as good as unreachable.
+        // The peer accepts the call before it reads any message; one that does not counts as unreachable.
         let call = async { client(channel.clone()).exchange(request).await };
         match tokio::time::timeout(HANDSHAKE_TIMEOUT, call).await {
             Ok(response) => Ok((channel, response?.into_inner())),
@@ -249,15 +250,15 @@ impl Link {
         }
     }
 
-    /// The machine at the peer's address may have lost its state: it has to learn that there is a cluster, and nothing else.
+    /// Makes an empty call without verifying the key. The machine at the peer's address may have lost its state, and
+    /// must learn that a cluster exists, but nothing else.
     async fn announce_cluster(&self) {
         let Ok(channel) = self.connect(TlsMode::Encrypted(None)).await else { return };
         let call = self.identity.request(tokio_stream::empty());
         drop(tokio::time::timeout(CONNECT_TIMEOUT, client(channel).exchange(call)).await);
     }
 
-    /// Hears which nodes the peer knows, until the answer stream ends, which is when the peer or the way to it is gone, or until the state wants
-    /// another way.
+    /// Receives the peer's introductions until the peer or the path is lost, or until the connection settings change.
     async fn monitor(
         &self,
         mut responses: Streaming<Introductions>,
@@ -271,7 +272,7 @@ impl Link {
             match &mut control_disconnects {
                 Some(disconnects) => {
                     disconnects.mark_unchanged();
-                    // When the link beside this one is dropped, both are closed.
+                    // If the control link is dropped, both links are being closed.
                     disconnects.changed().await.unwrap_or_default();
                 }
                 None => std::future::pending().await,
@@ -282,7 +283,7 @@ impl Link {
             tokio::select! {
                 () = &mut lost => return Disconnect::Lost(Status::unavailable("the link beside it is lost")),
                 response = responses.message() => match response {
-                    // A peer that has not proved its key introduces no others.
+                    // Ignore introductions from a peer that has not proved its key.
                     Ok(Some(introductions)) if matches!(tls_mode, TlsMode::Encrypted(Some(_))) => {
                         self.trust.introduce(self.node, decode_introductions(introductions));
                     }
@@ -311,7 +312,7 @@ impl Link {
             true => Status::failed_precondition(error.to_string()),
             false => unavailable(error),
         })?;
-        // Lost connections are replaced here, and not by the channel.
+        // The connector works only once: the link reconnects, not the channel.
         let once = Mutex::new(Some(TokioIo::new(stream)));
         let connector = tower::service_fn(move |_| {
             let stream = once.lock().unwrap_or_else(PoisonError::into_inner).take();
@@ -319,7 +320,7 @@ impl Link {
         });
         let ping_interval =
             if self.pings_often() { ack_timeout.unwrap_or(KEEPALIVE).min(KEEPALIVE) } else { KEEPALIVE_SLOW };
-        // The name stands in the calls only.
+        // This URI appears only in the request headers.
         Endpoint::from_static("http://node")
             .http2_keep_alive_interval(ping_interval)
             .keep_alive_timeout(KEEPALIVE)
@@ -333,13 +334,13 @@ impl Link {
     }
 }
 
-/// Why a connection is not attended any more.
+/// The reason why monitoring of a connection ended.
 enum Disconnect {
     Lost(Status),
     SettingsChanged,
 }
 
-/// What makes no sense is left out.
+/// Decodes introductions, skipping malformed entries.
 fn decode_introductions(introductions: Introductions) -> BTreeMap<VoterId, PublicKey> {
     let read = |Introduced { voter, signing_key }: Introduced| {
         Some((VoterId::from_u64(voter), signing_key.as_ref().try_into().ok()?))

@@ -1,4 +1,4 @@
-//! The sending side: links to each peer.
+//! The sending side: maintains the links to all peers, and makes RPCs to them.
 
 use crate::identity::Identity;
 use crate::link::{Link, LinkRole};
@@ -28,7 +28,7 @@ use tokio_stream::Stream;
 use tonic::transport::Channel;
 use tonic::{Response, Status, Streaming};
 
-/// Where the node-to-node service of each node is, as `host:port`: one address for each network, best first.
+/// The peer-service addresses of each node, as `host:port`: one per network, best first.
 pub type Addresses = BTreeMap<NodeId, Vec<String>>;
 
 pub struct LinksConfig {
@@ -38,22 +38,24 @@ pub struct LinksConfig {
     pub trust: Arc<Trust>,
 }
 
-/// What happens to the links.
+/// An event on the links to peers.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LinkEvent {
     /// The peer has accepted the connection.
     Up(NodeId),
-    /// The connection is gone: at once when the peer's process dies, after at most two keepalive times when it is cut off.
+    /// The connection is lost. Reported at once if the peer's process dies, and within two keepalive intervals after a
+    /// partition.
     Down(NodeId),
-    /// The peer has it in its state that this node was evicted.
+    /// The peer's state says that this node was evicted.
     Evicted { by: NodeId },
-    /// The peer says that the cluster knows this node by another key.
+    /// The peer says that the cluster has a different key on record for this node.
     KeyRejected { by: NodeId },
-    /// The peer, which has proved its key, goes on without this node since quorum was forced.
+    /// The authenticated peer has continued without this node since quorum was forced.
     LeftBehind { by: NodeId },
-    /// The machine at the peer's address is in another cluster, whose quorum was forced out of these.
+    /// The machine at the peer's address belongs to another cluster, whose quorum was forced from the instances in
+    /// `forced_from`.
     OtherCluster { node: NodeId, forced_from: Vec<Guid> },
-    /// A snapshot was taken by the peer as a whole, or not: for `report_snapshot`.
+    /// Outcome of a snapshot transfer, for `report_snapshot`.
     SnapshotSent { to: VoterId, delivered: bool },
 }
 
@@ -62,12 +64,12 @@ pub struct Links {
     context: LinkContext,
     ack_timeout: watch::Sender<Option<Duration>>,
     peers: RwLock<BTreeMap<NodeId, Routes>>,
-    /// Where every node is, also those without a link.
+    /// The addresses of all nodes, including those without a link.
     addresses: RwLock<Addresses>,
 }
 
 impl Links {
-    /// Begins to connect to all peers. To be called on a tokio runtime, which also runs the links.
+    /// Starts connecting to all peers. Must be called on a tokio runtime, which then runs the links.
     pub fn new(config: LinksConfig) -> (Links, mpsc::UnboundedReceiver<LinkEvent>) {
         let (events, receiver) = mpsc::unbounded_channel();
         let identity = Identity { me: config.me, cluster_instance: config.cluster_instance };
@@ -84,8 +86,8 @@ impl Links {
         (links, receiver)
     }
 
-    /// Makes these the peers: links to others are closed, links to those whose address is unchanged stay as they are. `all`: who can be asked
-    /// something at times, too.
+    /// Sets the peers: links to other nodes are closed, and links to unchanged addresses are kept. `all` also has the
+    /// nodes without a link, for occasional RPCs.
     pub fn set_peers(&self, mut desired: Addresses, all: &Addresses) {
         self.addresses.write().unwrap_or_else(PoisonError::into_inner).clone_from(all);
         desired.retain(|node, addresses| *node != self.context.identity.me.node && !addresses.is_empty());
@@ -99,12 +101,13 @@ impl Links {
         }
     }
 
-    /// How long a connection may be without an answer before the way over another network is taken. `None`: there is no other.
+    /// Sets how long sent data may stay unacknowledged before another network is used. `None` if there is no other
+    /// network.
     pub fn set_ack_timeout(&self, ack_timeout: Option<Duration>) {
         self.ack_timeout.send_if_modified(|known| std::mem::replace(known, ack_timeout) != ack_timeout);
     }
 
-    /// Addresses of nodes that do not answer, although the node does elsewhere.
+    /// Returns the unreachable addresses of nodes that are reachable at another address.
     pub fn unreachable_addresses(&self) -> BTreeMap<NodeId, Vec<String>> {
         let peers = self.peers.read().unwrap_or_else(PoisonError::into_inner);
         let broken =
@@ -112,9 +115,9 @@ impl Links {
         broken.filter(|(_, addresses): &(_, Vec<String>)| !addresses.is_empty()).collect()
     }
 
-    /// Sends a message to the voter it is addressed to. On each connection messages that append entries keep their order among themselves, and
-    /// so do all others. Never blocks; the message is lost when the peer is unknown, or away for long, or too slow. One with a snapshot goes on a
-    /// connection of its own, and its fate is told by [`LinkEvent::SnapshotSent`].
+    /// Sends a message to the voter that it is addressed to. On each connection, appends keep their order among
+    /// themselves, and so do all other messages. Never blocks: the message is lost if the peer is unknown, down for
+    /// long, or too slow. A snapshot uses a dedicated connection, and [`LinkEvent::SnapshotSent`] reports its outcome.
     pub fn send(&self, message: Message) {
         let to = VoterId::from_u64(message.to);
         let peers = self.peers.read().unwrap_or_else(PoisonError::into_inner);
@@ -153,8 +156,8 @@ impl Links {
         peers.get(&node).is_some_and(Routes::is_up)
     }
 
-    /// Asks a peer to have a command done. [`Forwarded::Retry`] when nothing is known of the outcome: no link, no answer
-    /// within `timeout`, or an answer that makes no sense.
+    /// Forwards a command to a peer. Returns [`Forwarded::Retry`] if the outcome is unknown: no link, no response
+    /// within `timeout`, or a malformed response.
     pub async fn forward(&self, to: NodeId, request: &Request, command: &LogCommand, timeout: Duration) -> Forwarded {
         let (account, machine) = Requester::parts(request.requester.as_ref());
         let request = self.context.identity.request(ForwardRequest {
@@ -168,13 +171,13 @@ impl Links {
         self.call_peer(to, timeout, |mut client| async move { client.forward(request).await }).await
     }
 
-    /// Asks the leader to hand over to another node.
+    /// Asks the leader to transfer its leadership to another node.
     pub async fn transfer_leadership(&self, leader: NodeId, to: NodeId, timeout: Duration) -> Forwarded {
         let request = self.context.identity.request(HandOverRequest { node: to.0 });
         self.call_peer(leader, timeout, |mut client| async move { client.hand_over(request).await }).await
     }
 
-    /// What a resource has printed on another node.
+    /// Streams the output of a resource from another node.
     pub async fn resource_log(
         &self,
         node: NodeId,
@@ -184,25 +187,25 @@ impl Links {
         client.resource_log(self.context.identity.request(request)).await.map(Response::into_inner)
     }
 
-    /// Whether another node finds the record of a witness.
+    /// Asks another node whether it can find the record of a witness.
     pub async fn find_witness(&self, node: NodeId, request: FindWitnessRequest) -> Result<FindWitnessReply, Status> {
         let mut client = self.client_or_connect(node).await?;
         client.find_witness(self.context.identity.request(request)).await.map(Response::into_inner)
     }
 
-    /// The disks that another node sees.
+    /// Lists the disks that another node sees.
     pub async fn disks(&self, node: NodeId) -> Result<DisksReply, Status> {
         let mut client = self.client_or_connect(node).await?;
         client.disks(self.context.identity.request(DisksRequest {})).await.map(Response::into_inner)
     }
 
-    /// The shared volumes as another node has them.
+    /// Returns the status of the shared volumes on another node.
     pub async fn volumes(&self, node: NodeId) -> Result<VolumesReply, Status> {
         let mut client = self.client_or_connect(node).await?;
         client.volumes(self.context.identity.request(VolumesRequest {})).await.map(Response::into_inner)
     }
 
-    /// A control code for the library of a resource that another node owns, or for that of a type.
+    /// Sends a control code to the library of a resource that another node owns, or to the library of a type.
     pub async fn control_resource(
         &self,
         node: NodeId,
@@ -212,13 +215,13 @@ impl Links {
         client.control_resource(self.context.identity.request(request)).await.map(Response::into_inner)
     }
 
-    /// What the machine of another node offers to it.
+    /// Runs the validation checks on another node.
     pub async fn validate(&self, node: NodeId, request: ValidateRequest) -> Result<ValidateReply, Status> {
         let mut client = self.client_or_connect(node).await?;
         client.validate(self.context.identity.request(request)).await.map(Response::into_inner)
     }
 
-    /// Has another node take what this one says to the server of a shared volume, on a connection of its own.
+    /// Tunnels the traffic of a shared volume to its coordinator, on a dedicated connection.
     pub async fn tunnel_volume(
         &self,
         node: NodeId,
@@ -228,7 +231,7 @@ impl Links {
         client.carry_volume(self.context.identity.request(frames)).await.map(Response::into_inner)
     }
 
-    /// Brings the memory of a virtual machine to another node, on a connection of its own.
+    /// Tunnels the memory of a virtual machine to another node, on a dedicated connection.
     pub async fn tunnel_machine(
         &self,
         node: NodeId,
@@ -238,7 +241,7 @@ impl Links {
         client.carry_machine(self.context.identity.request(frames)).await.map(Response::into_inner)
     }
 
-    /// Of a node without a link on a connection for this one question.
+    /// Returns a client on the node's link, or on a one-off connection if it has no link.
     async fn client_or_connect(&self, node: NodeId) -> Result<PeerClient<Channel>, Status> {
         match self.client(node) {
             Some((client, _)) => Ok(client),
@@ -258,7 +261,7 @@ impl Links {
         Err(last_error)
     }
 
-    /// With what changes when the way there is lost.
+    /// Returns a client on the best route, and a receiver that is notified when that route is lost.
     fn client(&self, node: NodeId) -> Option<(PeerClient<Channel>, watch::Receiver<()>)> {
         let peers = self.peers.read().unwrap_or_else(PoisonError::into_inner);
         let connections = peers.get(&node)?.connections();
@@ -266,7 +269,7 @@ impl Links {
         Some((connections.into_iter().find_map(|link| link.client())?, disconnects))
     }
 
-    /// Whether every peer has been called, and has answered or was tried at each of its addresses.
+    /// Returns true once every peer is either connected or has been tried at each of its addresses.
     pub fn have_attempted_all(&self) -> bool {
         let peers = self.peers.read().unwrap_or_else(PoisonError::into_inner);
         peers.values().all(Routes::has_attempted)
@@ -284,7 +287,7 @@ impl Links {
         let Some((client, mut disconnects)) = self.client(to) else { return Forwarded::Retry };
         let result = tokio::select! {
             result = tokio::time::timeout(timeout, call(client)) => result,
-            // An answer that is on its way there may never come.
+            // A response on the lost route may never arrive.
             _ = disconnects.changed() => return Forwarded::Retry,
         };
         match result {

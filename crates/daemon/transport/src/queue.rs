@@ -1,6 +1,6 @@
-//! The messages that wait for one peer: bounded, and the oldest go first when there are too many.
+//! The bounded send queue of one link. On overflow, the oldest messages are dropped.
 //!
-//! Putting a message in never blocks, because it is done by the thread that runs the log.
+//! Pushing never blocks, because it happens on the thread that runs the log.
 
 use peer_proto::message::{Message, message_to_wire};
 use peer_proto::peer::ConsensusMessage;
@@ -10,11 +10,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
 use tokio_stream::Stream;
 
-/// Most messages that wait for a peer that takes them.
+/// Maximum number of queued messages while the peer is connected.
 const MESSAGES_MAX: usize = 8_192;
-/// Most bytes that wait for a peer that takes them. One message may be larger than that alone.
+/// Maximum number of queued bytes. A single message may exceed it.
 const BYTES_MAX: usize = 64 * 1024 * 1024;
-/// Most messages kept for a peer that cannot be reached: enough to say at once what was last said.
+/// Maximum number of queued messages while the peer is unreachable: enough to send the latest ones as soon as it is
+/// back.
 const MESSAGES_WHILE_DOWN_MAX: usize = 64;
 
 #[derive(Default)]
@@ -27,14 +28,14 @@ struct Inner {
     messages: VecDeque<Message>,
     bytes: usize,
     dropped: u64,
-    /// Counts the connections: the stream of an earlier one takes nothing more.
+    /// Generation of the current connection. Streams of earlier generations get no more messages.
     connection: u64,
     connected: bool,
     reader: Option<Waker>,
 }
 
 impl Queue {
-    /// Adds a message, and drops the oldest ones beyond the bounds.
+    /// Adds a message, and drops the oldest ones if the limits are exceeded.
     pub(crate) fn push(&self, message: Message) {
         let mut inner = self.lock();
         inner.bytes += size(&message);
@@ -47,7 +48,7 @@ impl Queue {
         }
     }
 
-    /// The stream of a new connection; ends every earlier one.
+    /// Returns the message stream for a new connection, and ends all earlier streams.
     pub(crate) fn connect(self: &Arc<Queue>) -> Outgoing {
         let mut inner = self.lock();
         inner.connection += 1;
@@ -73,12 +74,12 @@ impl Queue {
         }
     }
 
-    /// Messages dropped since the last call.
+    /// Returns the number of messages dropped since the last call.
     pub(crate) fn take_dropped(&self) -> u64 {
         std::mem::take(&mut self.lock().dropped)
     }
 
-    /// A panic elsewhere while the lock was held leaves nothing half done in here.
+    /// Ignores poisoning: no panic can leave the data half updated.
     fn lock(&self) -> MutexGuard<'_, Inner> {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -101,7 +102,7 @@ fn size(message: &Message) -> usize {
     entries + message.context.len() + 64
 }
 
-/// What one connection sends: ends when another one has taken its place.
+/// The message stream of one connection. Ends when that connection is closed or replaced.
 pub(crate) struct Outgoing {
     queue: Arc<Queue>,
     connection: u64,

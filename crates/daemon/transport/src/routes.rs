@@ -1,7 +1,8 @@
-//! Everything between this node and one peer: a link over each network that both are in.
+//! The routes from this node to one peer: one per network that they share.
 //!
-//! Short messages go over all of them, so that the loss of a network delays no heartbeat and no vote; the log lives with messages that come
-//! twice. What may be large goes over the best one that works, and so do the answers to that, which would wait for it anyway.
+//! Short messages go over all routes, so that the loss of a network delays no heartbeat or vote; the log tolerates
+//! duplicates. Appends, which may be large, use the best working route, and so do their acknowledgements, which would
+//! wait for them anyway.
 
 use crate::identity::Identity;
 use crate::link::{Link, LinkRole};
@@ -16,22 +17,23 @@ use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 
-/// What every link needs.
+/// State shared by all links.
 #[derive(Clone)]
 pub(crate) struct LinkContext {
     pub(crate) identity: Identity,
     pub(crate) trust: Arc<Trust>,
     pub(crate) events: mpsc::UnboundedSender<LinkEvent>,
-    /// How long a connection may be without an answer while there are others. `None`: as long as [`crate::KEEPALIVE`] says.
+    /// Time that sent data may stay unacknowledged while other routes exist. With `None`, only [`crate::KEEPALIVE`]
+    /// applies.
     pub(crate) ack_timeout: watch::Receiver<Option<Duration>>,
-    /// Runs the links, whatever thread it is that sends.
+    /// The runtime that runs the links, whichever thread sends.
     pub(crate) runtime: Handle,
 }
 
-/// One way to the peer.
+/// The path to a peer over one network.
 struct Route {
     link: Arc<Link>,
-    /// A connection of its own for what may be large, so that heartbeats and votes of the log never wait behind it.
+    /// A separate connection for large messages, so that Raft heartbeats and votes never queue behind them.
     bulk: Arc<Link>,
     tasks: [JoinHandle<()>; 2],
 }
@@ -48,7 +50,7 @@ pub(crate) struct Routes {
     /// Best first; never empty.
     routes: Vec<Route>,
     reachability: Arc<Reachability>,
-    /// At most one snapshot is on its way to a peer.
+    /// The snapshot transfer in progress; at most one per peer.
     pub(crate) snapshot: RwLock<Option<JoinHandle<()>>>,
 }
 
@@ -68,7 +70,7 @@ impl Routes {
         routes
     }
 
-    /// Links over networks that stay are left as they are.
+    /// Sets the peer's addresses. Routes to unchanged addresses are kept.
     pub(crate) fn set(&mut self, addresses: &[String], context: &LinkContext) {
         let mut before = std::mem::take(&mut self.routes);
         for address in addresses {
@@ -86,7 +88,7 @@ impl Routes {
         Route { link, bulk, tasks }
     }
 
-    /// Never blocks.
+    /// Queues a message on the appropriate routes. Never blocks.
     pub(crate) fn send(&self, message: Message) {
         if message.is_append() {
             return self.best().bulk.queue.push(message);
@@ -101,7 +103,7 @@ impl Routes {
         first.link.queue.push(message);
     }
 
-    /// The connection for what may be large, and the link beside it.
+    /// Returns the bulk link and the control link of the best route.
     pub(crate) fn connections(&self) -> [&Arc<Link>; 2] {
         let best = self.best();
         [&best.bulk, &best.link]
@@ -120,14 +122,14 @@ impl Routes {
         self.reachability.up.load(Ordering::Relaxed) > 0
     }
 
-    /// Addresses that do not answer, although the peer does elsewhere.
+    /// Returns the unreachable addresses, if the peer is reachable at another one.
     pub(crate) fn unreachable_addresses(&self) -> impl Iterator<Item = &str> {
         let is_up = self.is_up();
         self.routes.iter().filter(move |route| is_up && !route.link.is_up()).map(|route| route.link.address.as_str())
     }
 }
 
-/// Over how many links a peer is reached: what happens to one of several is no news of the peer.
+/// Counts the working links to a peer. Only the first link up and the last link down cause an event.
 pub(crate) struct Reachability {
     node: NodeId,
     up: AtomicUsize,

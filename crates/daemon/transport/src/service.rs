@@ -1,4 +1,5 @@
-//! The receiving side: takes messages off the links of the peers and hands them on.
+//! The receiving side: the gRPC service that authenticates peers and passes their messages and calls to a
+//! [`PeerHandler`].
 
 use crate::identity::{Identity, auth_failure, evicted, left_behind, pass_of, with_forced_from};
 use crate::incoming::incoming_peers;
@@ -32,84 +33,84 @@ use tonic::service::Routes;
 use tonic::transport::Server;
 use tonic::{Request, Response, Status, Streaming};
 
-/// How long a caller has to come back in another way, when the state no longer accepts the way it came, before it is cut off.
+/// Time that a caller has to reconnect before it is cut off, once the state no longer accepts its connection.
 const RECONNECT_GRACE: Duration = Duration::from_secs(5);
 
-/// What this node does with what its peers send.
+/// Handles the messages and calls that peers send to this node.
 #[tonic::async_trait]
 pub trait PeerHandler: Send + Sync + 'static {
-    /// A node has opened its link to this one, and its messages come after this; or a caller has tried to that says that it is that node.
-    /// `is_member`: it is a node of the cluster, or was.
+    /// Called when a node opens its link to this one, before any of its messages, and when a rejected caller claims to
+    /// be that node. `is_member` is true if it is or was a node of the cluster.
     fn on_peer_call(&self, _by: VoterId, _is_member: bool) {}
 
-    /// Takes a message addressed to this node; in order per sender, and without waiting, because the next message of that
-    /// sender waits for it. The log's own limit of messages in flight bounds how many there are.
+    /// Handles a message for this node, in order per sender. Must not block, because the sender's next message waits
+    /// for it. The log's own limit on messages in flight bounds their number.
     fn deliver(&self, message: Message);
 
-    /// Does what another node was asked for.
+    /// Executes a command that another node has forwarded.
     async fn forward(&self, from: VoterId, request: model::Request, command: LogCommand) -> Forwarded;
 
-    /// Whether the cluster has taken this voter out for good.
+    /// Returns true if the cluster has evicted this voter.
     fn has_evicted(&self, _: VoterId) -> bool {
         false
     }
 
-    /// The identities that this cluster had before quorum was forced.
+    /// Returns the instance ids that this cluster had before quorum was forced.
     fn forced_from(&self) -> Vec<Guid> {
         Vec::new()
     }
 
-    /// Begins to hand this node's leadership over to the named node.
+    /// Starts transferring this node's leadership to `to`.
     async fn transfer_leadership(&self, to: NodeId) -> Forwarded;
 
-    /// What the machine of this node offers to it.
+    /// Runs the validation checks on this node.
     async fn validate(&self, _: ValidateRequest) -> ValidateReply {
         ValidateReply::default()
     }
 
-    /// Whether this node finds the record of a witness.
+    /// Checks whether this node can find the record of a witness.
     async fn find_witness(&self, _: FindWitnessRequest) -> FindWitnessReply {
         FindWitnessReply { problem: "it cannot reach any witness".into() }
     }
 
-    /// The disks that this node sees.
+    /// Lists the disks that this node sees.
     async fn disks(&self) -> DisksReply {
         DisksReply::default()
     }
 
-    /// The shared volumes as this node has them.
+    /// Returns the status of the shared volumes on this node.
     async fn volumes(&self) -> VolumesReply {
         VolumesReply::default()
     }
 
-    /// Asks the library of a resource that this node owns, or that of a type.
+    /// Sends a control code to the library of a resource that this node owns, or to the library of a type.
     async fn control_resource(&self, _: ControlResourceRequest) -> ControlResourceReply {
         ControlResourceReply::by_default()
     }
 
-    /// Carries what a node says to the server of a shared volume, which this one has.
+    /// Tunnels a node's traffic to the server of a shared volume that this node coordinates.
     async fn carry_volume(&self, _from: NodeId, _frames: Streaming<VolumeFrame>) -> Result<VolumeResponses, Status> {
         Err(Status::unavailable("this node serves no shared volume"))
     }
 
-    /// Takes the memory of a virtual machine that a node brings here.
+    /// Receives the memory of a virtual machine that is migrating to this node.
     async fn carry_machine(&self, _from: NodeId, _frames: Streaming<MachineFrame>) -> Result<MachineResponses, Status> {
         Err(Status::unavailable("this node takes no virtual machine"))
     }
 
-    /// What a resource has printed on this node.
+    /// Streams the output of a resource on this node.
     fn resource_log(&self, _: ResourceLogRequest) -> ResourceLog {
         mpsc::channel(1).1
     }
 }
 
-/// Lines of a resource's log as they come; it ends when there will be no more.
+/// Stream of the log lines of a resource.
 pub type ResourceLog = mpsc::Receiver<Result<ResourceLogLine, Status>>;
 
-/// What the server of a shared volume says, as it comes.
+/// Stream of responses from the server of a shared volume.
 pub type VolumeResponses = mpsc::Receiver<Result<VolumeFrame, Status>>;
 
-/// What the receiver of a virtual machine says, as it comes.
+/// Stream of responses from the target of a live migration.
 pub type MachineResponses = mpsc::Receiver<Result<MachineFrame, Status>>;
 
 /// The gRPC service `quorate.peer.v1.Peer`.
@@ -118,7 +119,7 @@ pub struct PeerService {
     identity: Identity,
     trust: Arc<Trust>,
     handler: Arc<dyn PeerHandler>,
-    /// Becomes true when the links of the peers are to end.
+    /// Set to true when the incoming links must close.
     closing: watch::Receiver<bool>,
 }
 
@@ -128,7 +129,7 @@ impl PeerService {
         PeerService { identity, trust, handler, closing: watch::channel(false).1 }
     }
 
-    /// The caller. Refused unless it belongs to the cluster and has proved it.
+    /// Returns the caller's voter id. Fails unless the caller is an authenticated node of this cluster.
     fn caller<T>(&self, request: &Request<T>) -> Result<VoterId, Status> {
         let caller = self.identity.check(request.metadata()).map_err(|status| {
             let forced_from = self.handler.forced_from();
@@ -139,14 +140,16 @@ impl PeerService {
             }
         })?;
         if self.handler.has_evicted(caller) {
-            // Only this tells it: it was off when it happened, and no leader sends it the log any more.
+            // This is its only way to find out: it was down during the eviction, and no leader sends it the log any
+            // more.
             return Err(evicted(self.identity.me));
         }
         self.trust.check(caller, peer_key(request)).map_err(|why| auth_failure(caller, why))?;
         Ok(caller)
     }
 
-    /// Tells a caller which nodes this one knows, and ends when the way it came is no longer accepted, or when it is gone.
+    /// Keeps the caller informed of the nodes that this one knows. Returns when the caller is gone, or when its
+    /// connection is no longer accepted.
     async fn send_introductions(
         &self,
         caller: VoterId,
@@ -174,7 +177,7 @@ impl PeerService {
         }
     }
 
-    /// Hands a message on. One for an earlier storage generation of this node is no concern of this one and is dropped.
+    /// Passes a message to the handler. Drops messages for an earlier storage generation of this node.
     fn deliver(&self, from: VoterId, message: Message) -> Result<(), Status> {
         if message.from != from.as_u64() {
             return Err(Status::invalid_argument("a message in another node's name"));
@@ -223,7 +226,7 @@ impl Peer for PeerService {
         let (from, key) = match self.caller(&request) {
             Ok(from) => (from, peer_key(&request)),
             Err(status) => {
-                // A caller that this node does not know may know better.
+                // A caller that this node does not recognize may have the newer state.
                 if let Ok(claimed) = self.identity.check(request.metadata()) {
                     self.handler.on_peer_call(claimed, is_member);
                 }
@@ -351,7 +354,7 @@ fn introductions(nodes: &BTreeMap<VoterId, Option<PublicKey>>) -> Introductions 
     Introductions { nodes: known.collect() }
 }
 
-/// Serves the peers on `listener` until `shutdown` is done; then ends all their links and returns.
+/// Serves peers on `listener` until `shutdown` completes, then closes their links and returns.
 pub async fn serve(
     listener: TcpListener,
     service: PeerService,
@@ -360,7 +363,7 @@ pub async fn serve(
     serve_with(listener, service, Routes::default(), shutdown).await
 }
 
-/// As [`serve`], with other services on the same port.
+/// Like [`serve`], with additional services on the same port.
 pub async fn serve_with(
     listener: TcpListener,
     mut service: PeerService,

@@ -1,4 +1,4 @@
-//! Snapshots on their way: a head, then the data in chunks.
+//! Snapshot transfer: a header message, followed by the data in chunks.
 
 use crate::PEER_MESSAGE_BYTES_MAX;
 use crate::link::Link;
@@ -9,14 +9,14 @@ use peer_proto::peer::snapshot_chunk::Chunk;
 use std::time::Duration;
 use tonic::{Status, Streaming};
 
-/// Bytes of data in one chunk.
+/// Size of the data in one chunk.
 const CHUNK_BYTES: usize = 1024 * 1024;
-/// A snapshot that takes longer than this is given up, so that another one can be tried.
+/// Timeout for a whole transfer, after which another snapshot can be tried.
 const SEND_TIMEOUT: Duration = Duration::from_secs(300);
-/// Memory set aside on the word of a head alone.
+/// Maximum memory to preallocate for the size that a header claims.
 const RESERVE_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
-/// Sends the message with its snapshot over a connection of its own; done when the peer has taken the whole.
+/// Sends a snapshot message over a dedicated connection. Returns when the peer has received all of it.
 pub(crate) async fn send(link: &Link, message: Message) -> Result<(), Status> {
     let (wire, data) = message_to_wire(message);
     let data = data.unwrap_or_default();
@@ -33,7 +33,8 @@ pub(crate) async fn send(link: &Link, message: Message) -> Result<(), Status> {
     }
 }
 
-/// Puts the message together again. Fails on anything but a head and exactly as much data as it says.
+/// Reassembles a snapshot message. Fails unless the stream is one header followed by exactly the announced amount of
+/// data.
 pub(crate) async fn receive(mut chunks: Streaming<SnapshotChunk>) -> Result<Message, Status> {
     let incomplete = || Status::invalid_argument("the snapshot ends too early");
     let Some(Chunk::Message(wire)) = chunks.message().await?.and_then(|chunk| chunk.chunk) else {

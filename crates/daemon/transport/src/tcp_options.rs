@@ -1,9 +1,7 @@
-//! The sockets of connections between nodes: how large their packets are, and how the kernel finds out that the way is lost.
+//! TCP options of connections between nodes: maximum segment size, keepalive and user timeout.
 //!
-//! Packets are small enough for every path that IPv6 may take.
-//!
-//! Cards may be set to larger packets than a switch between them passes on. It drops the large ones without a word, and a connection
-//! then stands still behind the first large message, heartbeats of the log included.
+//! Segments fit the minimum IPv6 MTU. Network cards may have a larger MTU than a switch between them, which then drops
+//! large packets silently. The connection would stall behind the first large message, Raft heartbeats included.
 
 use crate::KEEPALIVE_SLOW;
 use socket2::{SockRef, TcpKeepalive};
@@ -13,33 +11,34 @@ use std::os::fd::AsFd;
 use std::time::Duration;
 use tokio::net::{TcpSocket, TcpStream, lookup_host};
 
-/// The smallest packet that every path of IPv6 takes (RFC 8200, 5), without the headers of IPv6 and TCP.
+/// The minimum IPv6 MTU (RFC 8200, 5), less the IPv6 and TCP headers.
 const SEGMENT_BYTES: u32 = 1_280 - 40 - 20;
 
-/// Between two questions of the kernel without an answer, and how many there are.
+/// Interval and number of unanswered TCP keepalive probes.
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(1);
 const KEEPALIVE_PROBES: u32 = 2;
 
-/// For a socket that listens: its connections get the same.
+/// Configures a listening socket. Accepted connections inherit its options.
 pub(crate) fn configure_listener(listener: &impl AsFd) -> Result<()> {
     set_keepalive(listener, KEEPALIVE_SLOW)?;
     limit_segment_size(listener)
 }
 
-/// The other end's kernel is asked whether it is there when nothing has come from it for so long.
+/// Enables TCP keepalive probes after `idle_time` without incoming traffic.
 fn set_keepalive(socket: &impl AsFd, idle_time: Duration) -> Result<()> {
     let keepalive =
         TcpKeepalive::new().with_time(idle_time).with_interval(KEEPALIVE_INTERVAL).with_retries(KEEPALIVE_PROBES);
     SockRef::from(socket).set_tcp_keepalive(&keepalive)
 }
 
-/// For a socket that listens, or before it connects. It holds for both directions, whatever the other end does.
+/// Limits the segment size of a listening or not yet connected socket. The limit holds in both directions, whatever the
+/// other end does.
 fn limit_segment_size(socket: &impl AsFd) -> Result<()> {
     SockRef::from(socket).set_tcp_mss(SEGMENT_BYTES)
 }
 
-/// Connects to `host:port`, to the first of its addresses that takes the connection. `silence`: after which the kernel asks whether the other end is
-/// there. `patience`: how long that may leave what is sent without a receipt.
+/// Connects to the first address of `host:port` that accepts. Keepalive probes start after `idle_time`; `ack_timeout`
+/// limits how long sent data may stay unacknowledged (`TCP_USER_TIMEOUT`).
 pub(crate) async fn connect(address: &str, idle_time: Duration, ack_timeout: Option<Duration>) -> Result<TcpStream> {
     let mut last_error = Error::new(ErrorKind::NotFound, "the name has no address");
     for address in lookup_host(address).await? {
@@ -65,7 +64,7 @@ mod tests {
     use super::*;
     use tokio::net::TcpListener;
 
-    /// Each end sends no larger segments, whichever of the two has the limit: the other may be an older program.
+    /// Both ends respect the limit, whichever of them sets it: the other may run an older release.
     #[tokio::test]
     async fn segment_limit_on_one_end_applies_to_both() {
         for (on_client, on_server) in [(true, false), (false, true)] {

@@ -1,5 +1,5 @@
-//! Which callers this node believes to be which node: by the keys that the cluster's state has, and, where this node's state is behind, by what
-//! nodes say that it knows (docs/decisions/0014-links.md).
+//! Authenticates peers by the keys in the cluster state and, while this node's state is behind, by introductions from
+//! nodes that it already knows (docs/decisions/0014-links.md).
 
 use model::{NodeId, Pass, PublicKey, VoterId};
 use std::collections::BTreeMap;
@@ -7,18 +7,18 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use tls::{Credentials, TlsMode};
 use tokio::sync::watch;
 
-/// What the state says.
+/// The keys and TLS policy from the cluster state.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct Keyring {
-    /// Every node, and the key of its certificate when it is known.
+    /// Every node, with its certificate key if that is known.
     pub nodes: BTreeMap<VoterId, Option<PublicKey>>,
-    /// What each of them is shown by members.
+    /// The pass of each node, which members present when they call it.
     pub passes: BTreeMap<NodeId, Pass>,
-    /// Nothing is said or heard in the clear.
+    /// True if plaintext connections are neither made nor accepted.
     pub encrypted: bool,
 }
 
-/// Why a caller is not heard.
+/// The reason why a caller failed authentication.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum PeerAuthError {
     TlsRequired,
@@ -32,17 +32,17 @@ pub struct Trust {
     pub(crate) credentials: Credentials,
     pass: Pass,
     keyring: watch::Sender<Keyring>,
-    /// By who said it.
+    /// Introduced keys, by the node that introduced them.
     introduced: Mutex<Introduced>,
 }
 
 impl Trust {
-    /// `pass` is this node's own.
+    /// `pass` is this node's own pass.
     pub fn new(credentials: Credentials, pass: Pass, keyring: Keyring) -> Trust {
         Trust { credentials, pass, keyring: watch::Sender::new(keyring), introduced: Mutex::default() }
     }
 
-    /// Takes effect for every link: one that is not as it should be now is replaced.
+    /// Replaces the keyring. Links that no longer conform to it reconnect.
     pub fn set(&self, keyring: Keyring) {
         let is_known = |node: &NodeId| keyring.nodes.keys().any(|voter| voter.node == *node);
         self.introduced().retain(|by, _| is_known(by));
@@ -57,7 +57,7 @@ impl Trust {
         self.keyring.subscribe()
     }
 
-    /// `encrypted`: whatever the state says.
+    /// Returns the TLS mode for connecting to `node`. `force_tls` selects TLS regardless of the state.
     pub(crate) fn tls_mode_for(&self, node: NodeId, force_tls: bool) -> TlsMode {
         let keyring = self.keyring.borrow();
         let known = keyring.nodes.iter().rfind(|(voter, _)| voter.node == node);
@@ -68,7 +68,8 @@ impl Trust {
         }
     }
 
-    /// Whether `caller` may be the node that it says. `shown`: the key that it has proved; none in the clear.
+    /// Checks that the peer may be `caller`. `peer_key` is the key that it has proved; `None` on a plaintext
+    /// connection.
     pub(crate) fn check(&self, caller: VoterId, peer_key: Option<PublicKey>) -> Result<(), PeerAuthError> {
         let keyring = self.keyring.borrow();
         match (peer_key, keyring.nodes.get(&caller)) {
@@ -82,7 +83,7 @@ impl Trust {
         }
     }
 
-    /// Nodes that the state has.
+    /// Returns the number of nodes in the state.
     pub(crate) fn node_count(&self) -> usize {
         self.keyring.borrow().nodes.len()
     }
@@ -91,7 +92,7 @@ impl Trust {
         self.keyring.borrow().passes.get(&node).copied()
     }
 
-    /// Whether the caller has shown this node's pass. Takes as long for a nearly right one as for any other.
+    /// Returns true if `presented` is this node's pass. Compares in constant time.
     pub(crate) fn is_member(&self, presented: &[u8]) -> bool {
         let differ = presented.iter().zip(&self.pass).fold(0, |differ, (presented, own)| differ | (presented ^ own));
         presented.len() == self.pass.len() && differ == 0
@@ -101,12 +102,12 @@ impl Trust {
         self.introduced().values().any(|keys| keys.get(&voter) == Some(&key))
     }
 
-    /// What a node that has proved its key says of the others.
+    /// Records the keys that an authenticated node reports for other nodes.
     pub(crate) fn introduce(&self, by: NodeId, nodes: BTreeMap<VoterId, PublicKey>) {
         self.introduced().insert(by, nodes);
     }
 
-    /// No panic leaves it half changed.
+    /// Ignores poisoning: no panic can leave the data half updated.
     fn introduced(&self) -> MutexGuard<'_, Introduced> {
         self.introduced.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -135,10 +136,10 @@ mod tests {
             (true, voter(1, 1), Some(KEY), Ok(())),
             (true, voter(1, 1), Some(OTHER), Err(KeyMismatch)),
             (true, voter(1, 1), None, Err(TlsRequired)),
-            // Its key is not known yet.
+            // This node's key is not known yet.
             (true, voter(2, 1), Some(OTHER), Ok(())),
             (true, voter(2, 1), None, Err(TlsRequired)),
-            // The same node with another disk is another voter.
+            // The same node with a new disk is a different voter.
             (true, voter(1, 2), Some(KEY), Err(UnknownNode)),
             (true, voter(9, 1), Some(KEY), Err(UnknownNode)),
             (false, voter(9, 1), None, Ok(())),

@@ -1,6 +1,9 @@
-//! Several nodes replace the record of a witness at the same time, each through its own mount of one share, or its own path to one disk. On each of
-//! them: `race PLACE NUMBER-OF-THE-NODE VERSIONS`, where the place is a directory, or a disk by its ID, after `race resource-disk claim DEVICE race`. The
-//! versions that it has written are printed. Each has to be printed by exactly one of them.
+//! Races several nodes to replace a witness's record, each through its own mount of one share or its own path to one
+//! disk.
+//!
+//! On each node, run `race PLACE NUMBER-OF-THE-NODE VERSIONS`. `PLACE` is a directory, or the ID of a disk after `race
+//! resource-disk claim DEVICE race`. Each node prints the versions that it wrote; every version must be printed by
+//! exactly one node.
 
 use block_device::{DiskOperation, SubprocessBlocks};
 use consensus::io::{Record, WitnessRequest, WitnessResponse, WitnessVote};
@@ -10,7 +13,8 @@ use std::sync::Arc;
 use witness::{AnyWitnessStore, FileShare, SharedDisk, WitnessStore, WitnessStoreError, execute};
 
 const CLUSTER: Guid = Guid([7; 16]);
-/// The subcommand of `quorate` that asks disks, which is much smaller alone.
+/// The `quorate` subcommand that accesses disks. This example includes it, because it is much smaller than the whole
+/// binary.
 const DISK: &str = "resource-disk";
 
 fn open_store(name: &str) -> AnyWitnessStore {
@@ -42,7 +46,7 @@ fn main() -> Result<ExitCode, Box<dyn std::error::Error>> {
         WitnessResponse::Found { version, record } => Ok((version, record)),
         _ => Err(WitnessStoreError::new("no record")),
     };
-    // One of the nodes is first.
+    // One of the nodes wins the first write.
     store.write(1, Record::default(), Record::default())?;
     let mut latest = found(execute(&mut store, WitnessRequest::Read)?)?;
     while latest.0 < versions {

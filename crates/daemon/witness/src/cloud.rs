@@ -1,5 +1,5 @@
-//! A bucket of S3, or of what speaks like it, or a container of Azure Blob Storage. Each version is an object of its own, made under the
-//! condition that there is none; none is written again or deleted.
+//! Cloud witness: a bucket of S3 or a compatible service, or a container of Azure Blob Storage. Each version is a
+//! separate object, created only if it does not exist. No version is overwritten or deleted.
 
 use crate::encoding::{COMMITTED, Owner, apply_committed, decode, encode, encode_committed};
 use crate::{WitnessStore, WitnessStoreError};
@@ -18,33 +18,34 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 
-/// Of one request. After that time no request is retried.
+/// Timeout for one request. No request is retried after this time.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
-/// S3 asks its clients to repeat a request that it answers with 409, 500 or 503. A lease is running out meanwhile, so the pauses are short.
+/// Maximum number of retries. S3 asks clients to retry after 409, 500 or 503. A lease is running out in the meantime,
+/// so the backoff is short.
 const RETRIES: usize = 3;
 const BACKOFF: BackoffConfig =
     BackoffConfig { init_backoff: Duration::from_millis(5), max_backoff: Duration::from_millis(50), base: 2.0 };
-/// A version that was read so recently is not read again before it is replaced.
+/// A version that was read within this time is not read again before it is replaced.
 const CACHE_TTL: Duration = Duration::from_secs(1);
-/// The object with which conditional writes are tested, beside the versions.
+/// Name of the object, next to the versions, that is used to test conditional writes.
 const CHECK_OBJECT: &str = "check";
 const AZURE_DOMAIN: &str = "core.windows.net";
 
-/// Whose storage it is.
+/// The cloud storage provider.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Provider {
     S3,
     Azure,
 }
 
-/// Where a bucket or container is, and how to get in.
+/// Location and credentials of a bucket or container.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Bucket {
     pub provider: Provider,
-    /// Of the storage account, or the id of an access key.
+    /// The name of the storage account, or the id of an access key.
     pub account: String,
     pub name: String,
-    /// A URL, or for Azure also the domain of a national cloud; empty: that of the provider itself.
+    /// A URL, or for Azure also the domain of a national cloud. Empty selects the provider's default.
     pub endpoint: String,
     pub region: String,
     pub secret: Secret,
@@ -57,7 +58,7 @@ pub enum Secret {
     Token(String),
 }
 
-/// Without the secret.
+/// Omits the secret.
 impl fmt::Debug for Bucket {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?} {} {}", self.provider, self.endpoint, self.name)
@@ -70,7 +71,7 @@ pub struct Cloud {
     store: Arc<dyn ObjectStore>,
     directory: Path,
     runtime: Handle,
-    /// Shared by clones. It saves requests, each of which may take a tenth of a lease.
+    /// Cache shared between clones. It saves requests, each of which may take a tenth of a lease.
     cache: Arc<Mutex<Cache>>,
 }
 
@@ -78,12 +79,13 @@ pub struct Cloud {
 struct Cache {
     /// The latest version that was read or written.
     version: u64,
-    /// Its record and when it was read, until the next write.
+    /// That version's record and the time at which it was read. Cleared by the next write.
     read: Option<(Record, Instant)>,
 }
 
 impl Cloud {
-    /// As [`crate::FileShare::new`]. Calls are made on `runtime`, and wait for it: never from one of its own threads.
+    /// See [`crate::FileShare::new`]. Calls run on `runtime` and block on it, so never make them from one of its own
+    /// threads.
     pub fn new(bucket: &Bucket, cluster: Guid, number: u32, runtime: Handle) -> Result<Cloud, WitnessStoreError> {
         let directory = Path::from(format!("quorate-{cluster}-{number}"));
         let store = open(bucket, url_of(bucket)?, &directory)?;
@@ -116,7 +118,7 @@ impl Cloud {
         }
     }
 
-    /// False: the service refuses, because there is such an object or another node is just creating it.
+    /// Returns false if the service refuses because the object exists or another node is creating it.
     async fn put_if_absent(&self, path: &Path, text: &str) -> Result<bool, Error> {
         let only_new = PutOptions { mode: PutMode::Create, ..PutOptions::default() };
         match self.store.put_opts(path, text.to_owned().into(), only_new).await {
@@ -126,7 +128,7 @@ impl Cloud {
         }
     }
 
-    /// False: another node has created it.
+    /// Creates the object. Returns false if another node created it.
     async fn create(&self, path: &Path, text: &str) -> Result<bool, Error> {
         let mut retries = 0..RETRIES;
         loop {
@@ -134,15 +136,16 @@ impl Cloud {
                 return Ok(true);
             }
             match self.read_object(path).await {
-                // A conflict (409) with a write that has failed too.
+                // The conflict (409) was with a write that also failed.
                 Err(Error::NotFound { .. }) if retries.next().is_some() => {}
-                // The answer to an earlier try may have been lost: no two drafts have the same text.
+                // The response to an earlier attempt may have been lost. Comparing the text is safe, because no two
+                // drafts are identical.
                 found => return Ok(found? == text.as_bytes()),
             }
         }
     }
 
-    /// Reads the version that is probably the latest while the listing is under way.
+    /// Returns the latest version and its text. Reads the expected version concurrently with the listing.
     async fn latest_text(&self) -> Result<Option<(u64, Vec<u8>)>, Error> {
         let expected = self.cache().version;
         let (latest, text) = join(self.latest_version(), self.read_object(&self.path(expected))).await;
@@ -167,7 +170,8 @@ impl Cloud {
     }
 }
 
-/// Of the service; `None` for Amazon's own. Whatever is set is used or refused: the key must not go to another provider.
+/// Returns the URL of the service, or `None` for Amazon's own. A configured endpoint is either used or refused, never
+/// ignored: the key must not be sent to another provider.
 fn url_of(bucket: &Bucket) -> Result<Option<String>, WitnessStoreError> {
     let endpoint = bucket.endpoint.trim();
     let text = match (bucket.provider, endpoint) {
@@ -184,7 +188,7 @@ fn url_of(bucket: &Bucket) -> Result<Option<String>, WitnessStoreError> {
 }
 
 fn open(bucket: &Bucket, url: Option<String>, directory: &Path) -> Result<Arc<dyn ObjectStore>, WitnessStoreError> {
-    // A process may have chosen already.
+    // The process may already have installed a provider.
     #[allow(deprecated, reason = "the other one needs more tools to build")]
     drop(rustls::crypto::ring::default_provider().install_default());
     let is_plain_http = url.as_ref().is_some_and(|url| url.starts_with("http://"));
@@ -192,7 +196,8 @@ fn open(bucket: &Bucket, url: Option<String>, directory: &Path) -> Result<Arc<dy
         .with_timeout(REQUEST_TIMEOUT)
         .with_connect_timeout(REQUEST_TIMEOUT)
         .with_allow_http(is_plain_http);
-    // On a machine without CA certificates no client can be built with them. Plain HTTP needs them only for a proxy.
+    // Building a client with system certificates fails on a machine that has none. Plain HTTP needs them only for a
+    // proxy.
     build(bucket, url.clone(), client.clone()).or_else(|error| {
         match build(bucket, url, client.with_no_system_certificates(true)) {
             Ok(store) if is_plain_http => Ok(store),
@@ -252,7 +257,7 @@ impl WitnessStore for Cloud {
     }
 
     fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, WitnessStoreError> {
-        // Without the one before, others could have been deleted too.
+        // Require the previous version: if it is gone, others could have been deleted too.
         if version > 1 && !self.record(version - 1)?.is_seen_as(before) {
             return Ok(false);
         }

@@ -1,4 +1,4 @@
-//! A record as text: a line with a checksum of the rest, and JSON that people can read.
+//! Text encoding of a record: a header line with a checksum of the rest, followed by human-readable JSON.
 
 use crate::WitnessStoreError;
 use consensus::io::{LogEnd, Record, WitnessVote};
@@ -13,7 +13,7 @@ struct RecordJson {
     cluster: String,
     witness: u32,
     version: u64,
-    /// Two that write the same say which of them it was.
+    /// Random number that lets two writers of the same record tell which of them succeeded.
     draft: u64,
     term: u64,
     #[serde(flatten)]
@@ -27,11 +27,11 @@ enum Vote {
     FreeAfter { term: u64, index: u64 },
 }
 
-/// Whose record it is.
+/// The cluster and witness that a record belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Owner {
     pub(crate) cluster: Guid,
-    /// Of the witness.
+    /// The witness's number.
     pub(crate) number: u32,
 }
 
@@ -56,15 +56,17 @@ pub(crate) fn decode(owner: Owner, version: u64, text: &[u8]) -> Result<Record, 
     }
 }
 
-/// The file or object beside the versions that says how far the log is committed. Unlike them it is overwritten.
+/// Name of the file or object, next to the versions, that records how far the log is committed. Unlike the versions, it
+/// is overwritten.
 pub(crate) const COMMITTED: &str = "committed";
 
-/// The text of [`COMMITTED`]: a free record with a version that no record has.
+/// Encodes the contents of [`COMMITTED`]: a free record with version 0, which no real record has.
 pub(crate) fn encode_committed(owner: Owner, committed: LogEnd) -> String {
     encode(owner, 0, Record::default().advanced_to(committed))
 }
 
-/// `committed`: the text of [`COMMITTED`]. One that is damaged counts as missing: the record alone is safe, and the leader writes another.
+/// Advances `record` by `committed`, the contents of [`COMMITTED`]. Damaged contents count as missing: the record alone
+/// is safe, and the leader will write them again.
 pub(crate) fn apply_committed(owner: Owner, record: Record, committed: Option<&[u8]>) -> Record {
     match committed.map(|text| decode(owner, 0, text)) {
         Some(Ok(Record { vote: WitnessVote::Free(end), .. })) => record.advanced_to(end),
@@ -72,7 +74,7 @@ pub(crate) fn apply_committed(owner: Owner, record: Record, committed: Option<&[
     }
 }
 
-/// Whose record it is, and its version. Refused with the rest of a sentence about the record.
+/// Parses a record with its owner and version. The error text completes a sentence whose subject is the record.
 pub(crate) fn parse(text: &str) -> Result<(Owner, u64, Record), String> {
     let (header, body) = text.split_once('\n').ok_or("is not complete")?;
     let checksum = header.strip_prefix(HEADER_PREFIX).ok_or("is none")?;
@@ -117,14 +119,14 @@ mod tests {
             let mut text = encode(OWNER, version, record).into_bytes();
             let at = at.index(text.len());
             text[at] ^= flip;
-            // Letter case of the checksum's own digits says nothing.
+            // The letter case of the checksum's hex digits is insignificant.
             let is_case = flip == 0x20 && at < text.iter().position(|byte| *byte == b'\n').unwrap_or(0);
             prop_assert!(is_case || decode(OWNER, version, &text).is_err());
             text.truncate(at);
             prop_assert!(decode(OWNER, version, &text).is_err());
         }
 
-        /// Of the smallest disks.
+        /// 512 bytes is the smallest block size of any disk.
         #[test]
         fn record_fits_in_a_block(version in u64::MAX - 9.., record in record()) {
             prop_assert!(encode(OWNER, version, record).len() <= 512);

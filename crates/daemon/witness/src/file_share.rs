@@ -1,6 +1,8 @@
-//! A directory on a share that every node has mounted, NFS or SMB. Each version is a file of its own, which appears whole or not at all and
-//! is never written again: `link` fails where there is one, also on NFS. None is ever deleted, for a node that was frozen meanwhile would take
-//! its name for a new one; there are a few for each loss of a node.
+//! File share witness: a directory on an NFS or SMB share that every node has mounted.
+//!
+//! Each version is a separate file that appears atomically and is never overwritten: `link` fails if the name exists,
+//! also on NFS. No version is ever deleted, because a node that was frozen in the meantime would take its name for
+//! unused. Each node failure adds only a few.
 
 use crate::encoding::{COMMITTED, Owner, apply_committed, decode, encode, encode_committed};
 use crate::{WitnessStore, WitnessStoreError};
@@ -20,7 +22,7 @@ pub struct FileShare {
 }
 
 impl FileShare {
-    /// `number` is that of the voter: each has a directory of its own below `share`.
+    /// Creates the store for the witness with this voter `number`. Each witness has its own directory below `share`.
     pub fn new(share: impl Into<PathBuf>, cluster: Guid, number: u32) -> FileShare {
         let share = share.into();
         let directory = share.join(format!("quorate-{cluster}-{number}"));
@@ -38,16 +40,16 @@ impl FileShare {
     }
 }
 
-/// A temporary file, removed with the value.
+/// A temporary file that is removed on drop.
 struct Draft(PathBuf);
 
 impl Draft {
-    /// Only a name.
+    /// Picks a random name without creating the file.
     fn named_in(directory: &Path) -> Draft {
         Draft(directory.join(format!("draft-{:016x}", fastrand::u64(..))))
     }
 
-    /// A new file. It also makes a client of NFS look at the directory again, which it may remember for a minute.
+    /// Creates a new file. This also forces an NFS client to revalidate the directory, which it may cache for a minute.
     fn create(directory: &Path, text: &str) -> Result<Draft, WitnessStoreError> {
         let draft = Draft::named_in(directory);
         let write = || -> std::io::Result<()> {
@@ -58,11 +60,11 @@ impl Draft {
         write().map_err(|error| store_error(&draft.0, &error)).map(|()| draft)
     }
 
-    /// Gives the file a second name. False: there is a file of that name.
+    /// Creates a hard link to the file. Returns false if `path` already exists.
     fn link(&self, path: &Path) -> Result<bool, WitnessStoreError> {
         match rustix::fs::link(&self.0, path) {
             Ok(()) => Ok(true),
-            // The answer to the first try may have been lost: then it is there, under both names.
+            // The response to the first attempt may have been lost, in which case the file has both names.
             Err(_) if fs::metadata(&self.0).is_ok_and(|metadata| metadata.nlink() == 2) => Ok(true),
             Err(Errno::EXIST) => Ok(false),
             Err(error) => Err(store_error(path, &error.into())),
@@ -72,7 +74,7 @@ impl Draft {
 
 impl Drop for Draft {
     fn drop(&mut self) {
-        // What is left of it is in nobody's way.
+        // A leftover file is harmless.
         drop(fs::remove_file(&self.0));
     }
 }
@@ -81,7 +83,7 @@ fn store_error(path: &Path, error: &std::io::Error) -> WitnessStoreError {
     WitnessStoreError::new(format!("{}: {error}", path.display()))
 }
 
-/// Of the names, the highest that is a version.
+/// Returns the highest version among the file names.
 fn latest_version(directory: &Path) -> std::io::Result<Option<u64>> {
     let mut latest = None;
     for entry in fs::read_dir(directory)? {
@@ -94,7 +96,7 @@ fn latest_version(directory: &Path) -> std::io::Result<Option<u64>> {
 
 impl WitnessStore for FileShare {
     fn read(&mut self) -> Result<Option<(u64, Record)>, WitnessStoreError> {
-        // An unmounted share is an empty directory, and not an empty witness.
+        // An unmounted share looks like an empty directory, and must not be taken for an empty witness.
         fs::metadata(&self.share).map_err(|error| store_error(&self.share, &error))?;
         match fs::metadata(&self.directory) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
@@ -122,7 +124,7 @@ impl WitnessStore for FileShare {
                 _ => {}
             }
         } else if !self.record(version - 1)?.is_seen_as(before) {
-            // Without the one before, others could have been deleted too.
+            // Require the previous version: if it is gone, others could have been deleted too.
             return Ok(false);
         }
         let draft = Draft::create(&self.directory, &encode(self.owner, version, record))?;

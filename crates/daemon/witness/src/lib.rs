@@ -1,8 +1,9 @@
-//! Places for a witness: where the one record lies that several nodes read, and of which each version is written once.
+//! Storage backends for a witness: a single record that several nodes read, of which each version is written only once.
 //!
-//! Never here: who may have the vote (`consensus::io::Record` knows), and when it is asked for.
+//! Out of scope: who may get the vote (see `consensus::io::Record`), and when it is requested.
 //!
-//! Start reading at [`WitnessStore`], then [`FileShare`], [`Cloud`] and [`SharedDisk`]. `text` is the form of a record.
+//! Start reading at [`WitnessStore`], then [`FileShare`], [`Cloud`] and [`SharedDisk`]. `encoding` defines the format
+//! of a record.
 
 mod cloud;
 mod encoding;
@@ -16,22 +17,27 @@ pub use shared_disk::SharedDisk;
 use consensus::io::{LogEnd, Record, WitnessRequest, WitnessResponse};
 use std::fmt;
 
-/// Each call may take as long as the place does: never on a thread that others wait for.
+/// Storage for a witness's record. Each call blocks for as long as the backend takes, so never call it on a thread that
+/// others wait for.
 pub trait WitnessStore {
-    /// The latest version, as it is after this was called; `None` where there has never been one.
+    /// Returns the latest version, which is at least as recent as the start of this call, or `None` if there has never
+    /// been one.
     fn read(&mut self) -> Result<Option<(u64, Record)>, WitnessStoreError>;
 
-    /// Writes a version that nobody has written, after `before`. False: somebody has, or the one before is another.
+    /// Writes `version` as the successor of `before`. Returns false if that version already exists or the previous
+    /// version differs.
     fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, WitnessStoreError>;
 
-    /// Has later reads advance a free vote to this entry. Takes no more space each time. A late write may take the record back to an earlier call.
+    /// Makes later reads advance a free vote to this entry. Repeated calls use no additional space. A delayed write may
+    /// revert the record to the value of an earlier call.
     fn advance(&mut self, committed: LogEnd) -> Result<(), WitnessStoreError>;
 
-    /// Fails unless the place refuses to create the same thing twice: one that does not would elect two leaders. Leaves the record alone.
+    /// Fails unless the store refuses to create the same object twice; a store that allows it could elect two leaders.
+    /// Does not touch the record.
     fn check_exclusive_create(&mut self) -> Result<(), WitnessStoreError>;
 }
 
-/// Why a place cannot be used; whether something was written may be unknown.
+/// Error from a witness store. It may be unknown whether anything was written.
 #[derive(Debug)]
 pub struct WitnessStoreError(String);
 
@@ -41,7 +47,7 @@ impl WitnessStoreError {
     }
 }
 
-/// One sentence.
+/// Formats the error as one sentence.
 impl fmt::Display for WitnessStoreError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
@@ -50,7 +56,7 @@ impl fmt::Display for WitnessStoreError {
 
 impl std::error::Error for WitnessStoreError {}
 
-/// A place of any kind.
+/// A witness store of any kind.
 #[derive(Clone, Debug)]
 pub enum AnyWitnessStore {
     FileShare(FileShare),
@@ -86,7 +92,7 @@ impl WitnessStore for AnyWitnessStore {
     }
 }
 
-/// Does what the log wants of the witness, as far as this node can do it alone.
+/// Executes a request from the replicated log on the store, as far as this node can do so alone.
 pub fn execute(store: &mut dyn WitnessStore, request: WitnessRequest) -> Result<WitnessResponse, WitnessStoreError> {
     let found = |found| match found {
         Some((version, record)) => Ok(WitnessResponse::Found { version, record }),

@@ -1,5 +1,5 @@
-//! A disk that all nodes are connected to, with nothing else on it. A witness has one block there, which is replaced as a whole: the disk compares it
-//! with the version before and writes the next one in one step. So only the latest version is kept.
+//! Disk witness: a dedicated disk that all nodes are connected to. A witness has one block on it, which the disk
+//! compares with the previous version and overwrites in one atomic step. Only the latest version is kept.
 
 use crate::encoding::{Owner, encode, parse};
 use crate::{WitnessStore, WitnessStoreError};
@@ -9,31 +9,33 @@ use consensus::io::{LogEnd, Record};
 use model::Guid;
 use std::sync::Arc;
 
-/// Of witnesses. A new one takes the block of the one that was there so many terms earlier.
+/// Number of blocks for witnesses. A new witness reuses the block of the one from this many terms earlier.
 const BLOCKS: u32 = 1024;
 
 #[derive(Clone, Debug)]
 pub struct SharedDisk {
     blocks: Arc<dyn Blocks>,
-    /// What the disk begins with when it is this cluster's.
+    /// Contents of the first block of a disk that belongs to this cluster.
     mark: String,
     owner: Owner,
 }
 
-/// What is in its block.
+/// Contents of this witness's block.
 struct BlockContents {
     text: String,
-    /// Not that of another witness.
+    /// The version and record, unless the block is empty or belongs to another witness.
     own: Option<(u64, Record)>,
 }
 
 impl SharedDisk {
-    /// `claimed_by`: whose the disk is ([`mark`]). The rest is as in [`crate::FileShare::new`].
+    /// Creates the store. `claimed_by` identifies the owner of the disk ([`mark`]); the other arguments are as in
+    /// [`crate::FileShare::new`].
     pub fn new(blocks: Arc<dyn Blocks>, claimed_by: &str, cluster: Guid, number: u32) -> SharedDisk {
         SharedDisk { blocks, mark: owner_label(claimed_by), owner: Owner { cluster, number } }
     }
 
-    /// Behind the mark. The number of a witness is made of its place and a term: the next ones of both have other blocks.
+    /// Returns this witness's block, which comes after the mark. A witness number consists of a store number and a
+    /// term; incrementing either selects another block.
     fn block(&self) -> u64 {
         let number = self.owner.number;
         u64::from(1 + ((number >> 16) + (number & 0xFFFF)) % BLOCKS)
@@ -50,7 +52,7 @@ impl SharedDisk {
         Ok(BlockContents { text, own: (owner == self.owner).then_some((version, record)) })
     }
 
-    /// Where something else has come to the disk meanwhile, nothing is written.
+    /// Checks the mark, so that nothing is written to a disk that has since been reused for something else.
     fn check_mark(&self) -> Result<(), WitnessStoreError> {
         match self.blocks.read(0).map_err(store_error)? == self.mark.as_bytes() {
             true => Ok(()),
@@ -82,7 +84,8 @@ impl WitnessStore for SharedDisk {
         self.blocks.replace(self.block(), &contents.text, &encode(self.owner, version, record)).map_err(store_error)
     }
 
-    /// As the next version, which takes no more space here. A node that has just replaced the record has done more than this.
+    /// Writes the advance as the next version, which takes no extra space here. Losing the race is fine: a node that
+    /// has just replaced the record has done more than advance it.
     fn advance(&mut self, committed: LogEnd) -> Result<(), WitnessStoreError> {
         match self.read()? {
             Some((version, record)) if record.advanced_to(committed) != record => {
@@ -92,7 +95,7 @@ impl WitnessStore for SharedDisk {
         }
     }
 
-    /// The disk got its mark by the command that also replaces records.
+    /// Only checks the mark, which was written with the same command that replaces records.
     fn check_exclusive_create(&mut self) -> Result<(), WitnessStoreError> {
         self.check_mark()
     }

@@ -1,4 +1,4 @@
-//! What is on a disk, as `blkid` of util-linux finds it. It reads the disk.
+//! Detects the file systems on a disk with `blkid` from util-linux. This reads from the disk.
 
 use crate::Disk;
 use serde::{Deserialize, Serialize};
@@ -6,15 +6,15 @@ use std::process::{Command, Stdio};
 
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct FileSystem {
-    /// 0: the whole disk, which has no partitions.
+    /// Partition number, or 0 for an unpartitioned disk.
     pub partition: u32,
-    /// `xfs`, `ext4`, `btrfs`; what is no file system has a kind too, as `swap`.
+    /// The type that `blkid` reports: `xfs`, `ext4`, `btrfs`, or other content such as `swap`.
     pub kind: String,
     pub label: String,
     pub uuid: String,
 }
 
-/// Nothing where there is no `blkid`, or it may not read the disk.
+/// Returns the file systems on the disk, or none if `blkid` is missing or may not read it.
 pub(crate) fn probe(disk: &Disk) -> Vec<FileSystem> {
     let mut command = Command::new("blkid");
     command.args(["-p", "-o", "export"]).args(disk.devices().map(|device| format!("/dev/{device}")));
@@ -22,7 +22,7 @@ pub(crate) fn probe(disk: &Disk) -> Vec<FileSystem> {
     output.map(|output| parse(&String::from_utf8_lossy(&output.stdout), disk)).unwrap_or_default()
 }
 
-/// A paragraph for each device, of lines `NAME=value`.
+/// Parses `blkid -o export`: one paragraph of `NAME=value` lines per device.
 fn parse(text: &str, disk: &Disk) -> Vec<FileSystem> {
     let mut found: Vec<FileSystem> = Vec::new();
     for line in text.lines() {
@@ -34,7 +34,7 @@ fn parse(text: &str, disk: &Disk) -> Vec<FileSystem> {
             found.push(FileSystem { partition, ..FileSystem::default() });
         }
         let Some(last) = found.last_mut() else { continue };
-        // What a shell would take for its own has a backslash before it.
+        // `blkid` escapes shell metacharacters with a backslash.
         let value = value.replace('\\', "");
         match name {
             "TYPE" => last.kind = value,

@@ -1,5 +1,5 @@
-//! Unmounts a disk in the mount namespaces of containers. A container that was started while the disk was mounted has a mount of its own, which
-//! outlives the node's.
+//! Unmounts a disk in the mount namespaces of containers. A container started while the disk was mounted has its own
+//! copy of the mount, which outlives the node's.
 
 use crate::mount_users::pids;
 use crate::mounts::{self, Mount};
@@ -12,11 +12,12 @@ use std::io;
 use std::os::fd::AsFd;
 use std::os::unix::fs::MetadataExt;
 
-/// Unmounts the devices wherever no file of them is open. The caller has to check that the disk is free afterwards.
+/// Unmounts the matching mounts in every other namespace, unless they are busy. The caller must check afterwards that
+/// the disk is free.
 ///
-/// This process must have one thread. An error means that it may be left in another namespace, and has to end.
+/// The process must be single-threaded. After an error it may be left in another namespace and must exit.
 pub(crate) fn unmount_in_containers(is_match: impl Fn(&Mount) -> bool) -> io::Result<()> {
-    // Another namespace has another /proc, or none.
+    // Open these first: another namespace has a different /proc, or none.
     let own_process = File::open("/proc/self")?;
     let own_namespace = File::open("/proc/self/ns/mnt")?;
     let mut seen = BTreeSet::from([own_namespace.metadata()?.ino()]);
@@ -35,7 +36,7 @@ fn enter(namespace: &File) -> io::Result<()> {
     Ok(move_into_link_name_space(namespace.as_fd(), Some(LinkNameSpaceType::Mount))?)
 }
 
-/// In the namespace that this process has entered.
+/// Replaces the matching mounts in the current namespace with empty read-only ones.
 fn replace_mounts(own_process: &File, is_match: &impl Fn(&Mount) -> bool) -> io::Result<()> {
     let mountinfo = File::from(openat(own_process, "mountinfo", OFlags::RDONLY | OFlags::CLOEXEC, Mode::empty())?);
     let mut text = Vec::new();
@@ -48,9 +49,10 @@ fn replace_mounts(own_process: &File, is_match: &impl Fn(&Mount) -> bool) -> io:
             unmounted.push(&found.point);
         }
     }
-    // Otherwise the container would go on writing, to the directory below. Last, because a mount keeps the one above it busy.
+    // Cover the mount points, or the container would keep writing to the underlying directory. Do it last, because a
+    // mount keeps its parent mount busy.
     for point in unmounted.into_iter().rev() {
-        // It fails at a file, and inside a directory that was just replaced. Neither leads to the disk any more.
+        // This fails on a file, and inside a directory that was just covered. Neither leads to the disk any more.
         let _ = mount("quorate-unmounted", point, "tmpfs", MountFlags::RDONLY, None);
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! A disk as the kernel has it: opened, and asked for its reservations.
+//! An open SCSI or NVMe block device, and its implementation of [`Reservations`].
 
 use crate::ioctl::{self, ScsiStatus};
 use crate::reservation::{DeviceError, ReservationState, Reservations};
@@ -8,22 +8,23 @@ use rustix::io::Errno;
 use std::fs::File;
 use std::io;
 
-/// The first answers of a disk may only say that another node has changed something there.
+/// Number of tries per command. The first responses may only report that another node has changed something (unit
+/// attention).
 const TRIES_MAX: usize = 5;
-/// Of SAM-5 5.3.
+/// SCSI status codes (SAM-5 5.3).
 const GOOD: u8 = 0;
 const CHECK_CONDITION: u8 = 2;
 const RESERVATION_CONFLICT: u8 = 0x18;
-/// Sense keys of SPC-4 4.5.6.
+/// Sense keys (SPC-4 4.5.6).
 const ILLEGAL_REQUEST: u8 = 5;
 const MISCOMPARE: u8 = 0xE;
-/// PERSISTENT RESERVE IN, and what it reads.
+/// The PERSISTENT RESERVE IN opcode, followed by its service actions.
 const RESERVE_IN: u8 = 0x5E;
 const READ_KEYS: u8 = 0;
 const READ_RESERVATION: u8 = 1;
-/// More than nodes with several paths each have.
+/// Buffer size for READ KEYS: more than enough for all nodes with several paths each.
 const KEYS_BYTES: usize = 8 + 8 * 1_000;
-/// Status codes of NVMe, without the bits that say whether to try again.
+/// Mask for NVMe status codes that drops the retry bits, followed by the codes.
 const NVME_STATUS: i32 = 0x7FF;
 const NVME_INVALID_OPCODE: i32 = 0x1;
 const NVME_OTHER_HOST_IDS: i32 = 0x18;
@@ -31,19 +32,19 @@ const NVME_CONFLICT: i32 = 0x83;
 
 pub(crate) struct Device {
     file: File,
-    /// Of a namespace of NVMe: its number.
+    /// The NVMe namespace id; `None` for SCSI.
     namespace: Option<u32>,
 }
 
 /// [`ioctl::scsi_read`] or [`ioctl::scsi_write`].
 pub(crate) type ScsiCall = fn(&File, &[u8], &mut [u8]) -> io::Result<ScsiStatus>;
 
-/// Whether no other program may have the disk exclusively, as a mounted file system, a swap area, LVM and RAID do: also for one of its partitions, and
-/// in any mount namespace.
+/// Open mode of a device. Mounted file systems, swap, LVM and RAID hold a disk or one of its partitions exclusively, in
+/// any mount namespace.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Access {
     Shared,
-    /// Refused with [`Errno::BUSY`] when another program has it.
+    /// Fails with [`Errno::BUSY`] if anything else holds the disk.
     Exclusive,
 }
 
@@ -56,11 +57,11 @@ impl Device {
     }
 
     pub(crate) fn reread_partitions(&self) {
-        // Where there are none, or they are as they were, nothing is lost.
+        // A failure is harmless if the disk has no partitions or they have not changed.
         let _ = ioctl::reread_partitions(&self.file);
     }
 
-    /// Has a disk of SCSI carry out a command. False: it was to compare, and has something else.
+    /// Executes a SCSI command, with retries. Returns false on a miscompare.
     pub(crate) fn scsi(&self, call: ScsiCall, command: &[u8], data: &mut [u8]) -> Result<bool, DeviceError> {
         let mut last = None;
         for _ in 0..TRIES_MAX {
@@ -77,7 +78,7 @@ impl Device {
         Err(DeviceError::Io(io::Error::other(format!("the disk does not answer: {last:?}"))))
     }
 
-    /// PERSISTENT RESERVE IN. How much of the buffer counts.
+    /// Executes PERSISTENT RESERVE IN and returns the valid part of the buffer, without the header.
     fn reserve_in<'a>(&self, service_action: u8, buffer: &'a mut [u8]) -> Result<&'a [u8], DeviceError> {
         let [high, low] = (buffer.len() as u16).to_be_bytes();
         let command = [RESERVE_IN, service_action, 0, 0, 0, 0, 0, high, low, 0];
@@ -119,7 +120,7 @@ impl Reservations for Device {
 
     fn register(&mut self, own: Key) -> Result<(), DeviceError> {
         match with_retries(|| ioctl::register(&self.file, own, false)) {
-            // NVMe: this node has another key there.
+            // NVMe: this node has already registered a different key, so replace it.
             Err(DeviceError::Conflict) => with_retries(|| ioctl::register(&self.file, own, true)),
             other => other,
         }
@@ -152,7 +153,7 @@ fn with_retries(mut call: impl FnMut() -> io::Result<i32>) -> Result<(), DeviceE
         if status == 0 {
             return Ok(());
         }
-        // The kernel passes on what the disk says: SCSI has it in the lowest byte.
+        // The kernel passes on the disk's status. For SCSI it is in the lowest byte.
         if status & 0xFF == i32::from(RESERVATION_CONFLICT) || status & NVME_STATUS == NVME_CONFLICT {
             return Err(DeviceError::Conflict);
         }
@@ -175,8 +176,8 @@ fn parse_keys(bytes: &[u8]) -> Vec<Key> {
     bytes.as_chunks().0.iter().map(|key| Key(u64::from_be_bytes(*key))).collect()
 }
 
-/// The registered hosts stand behind a head; each says whether it holds the reservation. The extended form has longer ids, and everything in other
-/// places.
+/// Parses an NVMe reservation report: a header, then one entry per registered host with a flag for the holder. The
+/// extended format has longer host ids and different offsets.
 fn parse_nvme_report(report: &[u8], extended: bool) -> ReservationState {
     let (header, size, key_offset) = if extended { (64, 64, 8) } else { (24, 24, 16) };
     let count = usize::from(u16::from_le_bytes([report[5], report[6]]));

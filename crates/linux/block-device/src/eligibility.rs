@@ -1,12 +1,12 @@
-//! Why the cluster cannot have a disk: what this machine does with it already.
+//! Checks whether the cluster can use a disk, or whether this machine already uses it for something else.
 
 use crate::{Disk, Machine};
 use std::path::Path;
 
-/// File systems without which a machine does not run.
+/// Mount points that the operating system needs in order to run.
 const SYSTEM_MOUNT_POINTS: [&str; 6] = ["/", "/boot", "/boot/efi", "/home", "/usr", "/var"];
 
-/// In words; `None` when nothing stands against it.
+/// Returns the reason why the cluster cannot use the disk, or `None` if it can.
 pub(crate) fn obstacle(machine: &Machine, disk: &Disk) -> Option<String> {
     let is_on_disk = |device: &str| disk.devices().any(|own| own == device);
     let mounts = machine.mounts();

@@ -1,4 +1,5 @@
-//! The calls of the kernel that have no safe interface in a library: `linux/pr.h`, `scsi/sg.h`, `linux/nvme_ioctl.h`. All `unsafe` of this crate.
+//! Wrappers for the ioctls that no library covers safely: `linux/pr.h`, `scsi/sg.h`, `linux/nvme_ioctl.h`. Contains all
+//! `unsafe` code of this crate.
 
 #![allow(unsafe_code, reason = "see Cargo.toml")]
 
@@ -18,10 +19,10 @@ const SG_IO: u64 = 0x2285;
 const FROM_DEVICE: i32 = -3;
 /// SG_DXFER_TO_DEV.
 const TO_DEVICE: i32 = -2;
-/// Longer than a controller takes to fail over.
+/// Command timeout, longer than a storage controller takes to fail over.
 const TIMEOUT_MS: u32 = 30_000;
 
-/// What the kernel is told of a key, another one, and how.
+/// Layout of `struct pr_registration` and `struct pr_preempt`.
 #[repr(C)]
 struct TwoKeys {
     own: u64,
@@ -42,25 +43,25 @@ const fn write_request<T>(number: u64) -> u64 {
     1 << 30 | (size_of::<T>() as u64) << 16 | (b'p' as u64) << 8 | number
 }
 
-/// A status of the disk, or 0.
+/// Issues an ioctl and returns the disk's status, or 0 on success.
 ///
 /// # Safety
-/// The kernel has to take a `T` with this request; every address in it has to be that of as many bytes as stand beside it, which live until this
-/// returns.
+/// `request` must expect a `T`. Every pointer in `argument` must be valid for the length stored with it until this
+/// function returns.
 unsafe fn call<T>(device: &File, request: u64, argument: &mut T) -> io::Result<i32> {
-    // SAFETY: the caller's promise.
+    // SAFETY: guaranteed by the caller.
     let result = unsafe { libc::ioctl(device.as_raw_fd(), request as libc::Ioctl, &raw mut *argument) };
     if result < 0 { Err(io::Error::last_os_error()) } else { Ok(result) }
 }
 
-/// `replaces`: this path has a key already. NVMe has to be told, SCSI is not interested.
+/// Registers `key`. `replaces` means that this path already has a key, which NVMe must be told and SCSI ignores.
 pub(crate) fn register(device: &File, key: Key, replaces: bool) -> io::Result<i32> {
     let mut argument = TwoKeys { own: replaces.into(), other: key.0, how: IGNORE_KEY, flags: 0 };
-    // SAFETY: as `linux/pr.h` declares it, without addresses.
+    // SAFETY: the argument matches `linux/pr.h` and contains no pointers.
     unsafe { call(device, write_request::<TwoKeys>(200), &mut argument) }
 }
 
-/// Of SCSI: the kernel has NVMe replace the key by 0.
+/// Unregisters `key`. SCSI only: for NVMe, the kernel would replace the key with 0 instead.
 pub(crate) fn unregister(device: &File, key: Key) -> io::Result<i32> {
     let mut argument = TwoKeys { own: key.0, other: 0, how: 0, flags: 0 };
     // SAFETY: as above.
@@ -85,9 +86,9 @@ pub(crate) fn clear(device: &File, key: Key) -> io::Result<i32> {
     unsafe { call(device, write_request::<OneKey>(205), &mut argument) }
 }
 
-/// Another node may have changed them.
+/// Rereads the partition table, which another node may have changed.
 pub(crate) fn reread_partitions(device: &File) -> io::Result<i32> {
-    // SAFETY: the kernel does not look at the argument.
+    // SAFETY: the kernel ignores the argument.
     unsafe { call(device, REREAD_PARTITIONS, &mut 0_u64) }
 }
 
@@ -118,22 +119,22 @@ struct ScsiCall {
     info: u32,
 }
 
-/// How a SCSI command ended.
+/// Completion status of a SCSI command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct ScsiStatus {
     pub(crate) status: u8,
-    /// The way to the disk is broken unless it is 0.
+    /// Non-zero if the path to the disk has failed.
     pub(crate) host_status: u16,
-    /// Why, if the disk says so.
+    /// The sense key, if the disk returned sense data.
     pub(crate) sense_key: u8,
 }
 
-/// Has the disk write into the buffer.
+/// Executes a SCSI command that transfers data from the disk into `buffer`.
 pub(crate) fn scsi_read(device: &File, command: &[u8], buffer: &mut [u8]) -> io::Result<ScsiStatus> {
     scsi(device, command, FROM_DEVICE, buffer)
 }
 
-/// Has the disk read the data.
+/// Executes a SCSI command that transfers `data` to the disk.
 pub(crate) fn scsi_write(device: &File, command: &[u8], data: &mut [u8]) -> io::Result<ScsiStatus> {
     scsi(device, command, TO_DEVICE, data)
 }
@@ -164,9 +165,10 @@ fn scsi(device: &File, command: &[u8], direction: i32, data: &mut [u8]) -> io::R
         duration_ms: 0,
         info: 0,
     };
-    // SAFETY: as `scsi/sg.h` declares it; the three addresses are those of the borrowed bytes, with their lengths.
+    // SAFETY: the argument matches `scsi/sg.h`; its three pointers refer to live borrows and are passed with their
+    // lengths.
     unsafe { call(device, SG_IO, &mut argument) }?;
-    // SPC-4 4.5: the two forms have it in different places.
+    // SPC-4 4.5: descriptor and fixed format have the sense key at different offsets.
     let sense_key = if sense[0] & 0x7E == 0x72 { sense[1] } else { sense[2] } & 0xF;
     Ok(ScsiStatus { status: argument.status, host_status: argument.host_status, sense_key })
 }
@@ -189,7 +191,8 @@ struct NvmeCall {
     result: u32,
 }
 
-/// Has the disk write its reservation report into the buffer, whose length is a multiple of 4. `extended`: with long ids of hosts.
+/// Reads the NVMe reservation report into `buffer`, whose length must be a multiple of 4. `extended` selects the format
+/// with long host ids.
 pub(crate) fn nvme_report(device: &File, namespace: u32, extended: bool, buffer: &mut [u8]) -> io::Result<i32> {
     const RESERVATION_REPORT: u8 = 0x0E;
     let dwords = [buffer.len() as u32 / 4 - 1, extended.into()];
@@ -199,13 +202,13 @@ pub(crate) fn nvme_report(device: &File, namespace: u32, extended: bool, buffer:
 pub(crate) fn nvme_unregister(device: &File, namespace: u32, key: Key) -> io::Result<i32> {
     const RESERVATION_REGISTER: u8 = 0x0D;
     const UNREGISTER: u32 = 1;
-    // The present key, and room for a new one.
+    // The current key, followed by space for a new one.
     let mut keys = [0; 16];
     keys[..8].copy_from_slice(&key.0.to_le_bytes());
     nvme(device, namespace, RESERVATION_REGISTER, [UNREGISTER, 0], &mut keys)
 }
 
-/// `words`: the tenth and eleventh of the command.
+/// Executes an NVMe I/O command. `dwords` are command dwords 10 and 11.
 fn nvme(device: &File, namespace: u32, opcode: u8, dwords: [u32; 2], buffer: &mut [u8]) -> io::Result<i32> {
     // NVME_IOCTL_IO_CMD: _IOWR('N', 0x43, struct nvme_passthru_cmd).
     const REQUEST: u64 = 3 << 30 | (size_of::<NvmeCall>() as u64) << 16 | (b'N' as u64) << 8 | 0x43;
@@ -218,7 +221,8 @@ fn nvme(device: &File, namespace: u32, opcode: u8, dwords: [u32; 2], buffer: &mu
         timeout_ms: TIMEOUT_MS,
         ..NvmeCall::default()
     };
-    // SAFETY: as `linux/nvme_ioctl.h` declares it; the address is that of the borrowed buffer, with its length.
+    // SAFETY: the argument matches `linux/nvme_ioctl.h`; its pointer refers to the borrowed buffer and is passed with
+    // its length.
     unsafe { call(device, REQUEST, &mut argument) }
 }
 
@@ -226,7 +230,7 @@ fn nvme(device: &File, namespace: u32, opcode: u8, dwords: [u32; 2], buffer: &mu
 mod tests {
     use super::*;
 
-    /// As the headers of the kernel have them.
+    /// The expected values come from the kernel headers.
     #[test]
     fn struct_sizes_match_kernel_headers() {
         assert_eq!((size_of::<TwoKeys>(), size_of::<OneKey>(), size_of::<NvmeCall>()), (24, 16, 72));

@@ -1,4 +1,4 @@
-//! What a node registers with a disk, so that it may write there.
+//! The reservation key that a node registers with a disk to gain write access.
 
 use model::{Epoch, NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
@@ -6,8 +6,8 @@ use std::fmt;
 use std::num::ParseIntError;
 use std::str::FromStr;
 
-/// `Q`, the node, the epoch, and the beginning of the resource's id. So no two owners of a disk ever have the same key, and the disk refuses what an
-/// earlier owner still sends.
+/// A key made of `Q`, the node id, the epoch and the first bytes of the resource id. No two owners of a disk share a
+/// key, so the disk rejects commands that a previous owner still sends.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Key(pub u64);
 
@@ -15,19 +15,19 @@ const PREFIX: u8 = b'Q';
 
 impl Key {
     pub fn new(node: NodeId, epoch: Epoch, resource: ResourceId) -> Key {
-        // A cluster has 64 nodes at most. Of two owners with the same epoch here there were 65,535 others in between.
+        // Truncation is safe: a cluster has at most 64 nodes, and an epoch repeats only after 65,535 other owners.
         let ([.., n1, n0], [.., e1, e0]) = (node.0.to_be_bytes(), epoch.0.to_be_bytes());
         let [r0, r1, r2, ..] = resource.0.0;
         Key(u64::from_be_bytes([PREFIX, n1, n0, e1, e0, r0, r1, r2]))
     }
 
-    /// Whose it is, if it was made here.
+    /// Returns the node that the key belongs to, or `None` if Quorate did not create the key.
     pub fn node(self) -> Option<NodeId> {
         let [prefix, n1, n0, ..] = self.0.to_be_bytes();
         (prefix == PREFIX).then(|| NodeId(u16::from_be_bytes([n1, n0]).into()))
     }
 
-    /// Whether an owner of the same resource has made both.
+    /// Returns true if both keys were created for the same resource.
     pub fn has_same_resource(self, other: Key) -> bool {
         let resource = |key: Key| {
             let [prefix, _, _, _, _, rest @ ..] = key.0.to_be_bytes();

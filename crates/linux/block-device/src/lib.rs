@@ -1,14 +1,15 @@
-//! Disks of this machine: which there are, what is on them, whether a cluster can have them, and the reservations by which one node alone writes
-//! to one.
+//! Block devices of this machine: lists them, probes their content, checks whether the cluster can use them, and
+//! manages the persistent reservations that give one node exclusive write access.
 //!
-//! A process that uses a disk which does not answer is blocked, and not even SIGKILL ends it. So a process of its own, `quorate resource-disk`
-//! ([`program`]), does all that. Services and resource hosts start it, and read by themselves only what the kernel knows anyway ([`Machine`]).
+//! I/O to an unresponsive disk blocks a process so that not even SIGKILL ends it. All disk I/O therefore runs in a
+//! subprocess, `quorate resource-disk` ([`subcommand`]). The service and the resource host spawn it, and themselves
+//! only read what the kernel already knows ([`Machine`]).
 //!
-//! A witness is on a disk that no node has alone: [`blocks`].
+//! A witness disk is shared by all nodes and never reserved: see [`witness_blocks`].
 //!
-//! Never here: who may have a disk, and for how long.
+//! Out of scope: which node may own a disk, and for how long.
 //!
-//! Start reading at [`reservation`], then [`order`] (what the process can be asked) and `program`.
+//! Start reading at [`reservation`], then [`operation`] (the interface of the subprocess) and `subcommand`.
 
 mod blkid;
 mod containers;

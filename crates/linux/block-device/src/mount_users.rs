@@ -1,19 +1,20 @@
-//! Who keeps a file system from being unmounted.
+//! Finds the processes that keep a file system from being unmounted.
 
 use crate::mounts;
 use std::fs;
 use std::path::Path;
 
-/// More are not named.
+/// Maximum number of processes to list.
 const LISTED_MAX: usize = 3;
 
-/// Processes that have a file or their folder below `point`: `bash (4711), vim (4712)`. Empty when none is seen.
+/// Lists the processes with an open file or a working directory under `point`: `bash (4711), vim (4712)`. Empty if none
+/// is visible.
 pub fn of(point: &Path) -> String {
     let users: Vec<String> = pids().filter(|pid| uses(*pid, point)).take(LISTED_MAX).map(describe_process).collect();
     users.join(", ")
 }
 
-/// In words: a process whose mount namespace has one of the devices mounted.
+/// Describes a process whose mount namespace has a matching device mounted, if there is one.
 pub(crate) fn find_in_other_namespace(is_match: impl Fn(&str) -> bool) -> Option<String> {
     pids().find_map(|pid| {
         let mounts = mounts::parse(&fs::read_to_string(format!("/proc/{pid}/mountinfo")).ok()?);

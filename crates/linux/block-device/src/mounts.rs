@@ -1,30 +1,30 @@
-//! What is mounted, as this process sees it (proc_pid_mountinfo(5)).
+//! Parses the mount table of a process (proc_pid_mountinfo(5)).
 
 use std::path::{Path, PathBuf};
 
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Mount {
-    /// As the kernel counts devices: `8:17`.
+    /// Major and minor device number, such as `8:17`.
     pub major_minor: String,
-    /// As it was given to `mount`: `/dev/sdb1`, `proc`.
+    /// The source as passed to `mount`: `/dev/sdb1`, `proc`.
     pub source: String,
     pub point: PathBuf,
     pub is_read_only: bool,
 }
 
 impl Mount {
-    /// The name of its device, if it has one.
+    /// Returns the device name if the source is in `/dev`.
     pub fn device(&self) -> Option<&str> {
         self.source.strip_prefix("/dev/")
     }
 }
 
-/// In the order in which they were mounted.
+/// Parses `mountinfo`. Mounts are returned in the order in which they were mounted.
 pub(crate) fn parse(text: &str) -> Vec<Mount> {
     text.lines().filter_map(line).collect()
 }
 
-/// What is mounted there, or under what is; the last is the one that is seen.
+/// Returns the mounts stacked at `point`. The last one is the visible one.
 pub(crate) fn at<'a>(mounts: &'a [Mount], point: &Path) -> Vec<&'a Mount> {
     mounts.iter().filter(|mount| mount.point == point).collect()
 }
@@ -45,7 +45,7 @@ fn line(line: &str) -> Option<Mount> {
     })
 }
 
-/// Blanks and the like stand there as `\040`.
+/// Decodes the octal escapes for whitespace and similar characters, such as `\040`.
 fn unescape(field: &str) -> String {
     let mut parts = field.split('\\');
     let mut text = parts.next().unwrap_or_default().to_owned();

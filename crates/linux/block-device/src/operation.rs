@@ -1,4 +1,5 @@
-//! What `quorate resource-disk` can be asked, as the words of its command line, and how it ends.
+//! The interface of `quorate resource-disk`: its operations, their encoding as command-line arguments, and its exit
+//! statuses.
 
 use crate::Key;
 use crate::reservation::Claimant;
@@ -6,36 +7,36 @@ use model::BootTime;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum DiskOperation {
-    /// Prints what this machine sees: a line of JSON, an array of [`crate::ScannedDisk`].
+    /// Prints this machine's disks as one line of JSON, an array of [`crate::ScannedDisk`].
     List,
-    /// Has the disk for this machine alone. Without a taker it is only made sure that nothing here uses it.
+    /// Reserves the disk for this machine. Without a claimant, only checks that nothing on this machine uses it.
     Acquire { disk: String, claimant: Option<Claimant>, until: BootTime },
-    /// Mounts a disk or partition, by `mount` of util-linux. The folder is made if there is none.
+    /// Mounts a disk or partition with `mount` from util-linux. Creates the directory if necessary.
     Mount { device: String, directory: String, options: String },
-    /// Whether the disk is still that of the key, and what is mounted there can be read.
+    /// Checks that the disk is still reserved with this key and that its mount points are readable.
     Check { disk: String, key: Option<Key>, directories: Vec<String> },
-    /// Unmounts what of the disk is mounted at these folders, the last one first, and gives it up.
+    /// Unmounts the disk from these directories in reverse order, then releases it.
     Release { paths: Vec<String>, reserved: ReleaseMode, directories: Vec<String> },
-    /// Has an empty disk belong to this owner's witness, or makes sure that it does.
+    /// Labels an empty disk as this owner's witness disk, or verifies that it already is.
     Claim { disk: String, owner: String },
     /// Prints a block of the disk with this id ([`crate::Blocks`]).
     ReadBlock { id: String, block: u64 },
-    /// Replaces a block, unless it has changed.
+    /// Replaces a block if it still contains `before`.
     ReplaceBlock { id: String, block: u64, before: String, after: String },
 }
 
-/// What becomes of the reservation of a disk that its owner gives up.
+/// Selects what happens to the reservation when the owner releases a disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReleaseMode {
-    /// There is none, so nothing here may use the disk any more.
+    /// There is no reservation, so nothing on this machine may still use the disk.
     Unreserved,
-    /// It ends, and everyone may write.
+    /// Clear the reservation of this key, after which any node may write.
     Clear(Key),
-    /// It stays until the next owner takes it: an earlier one may still write.
+    /// Keep the reservation until the next owner preempts it, because a previous owner may still be writing.
     Keep,
 }
 
-/// The exit statuses. What went wrong stands on standard error.
+/// Exit status of the subprocess. The error message is on stderr.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DiskExit {
     Done,
@@ -47,7 +48,7 @@ pub enum DiskExit {
     Changed,
 }
 
-/// Beyond those of `mount`.
+/// Exit codes. The specific ones lie above those of `mount`.
 const EXIT_CODES: [(DiskExit, u8); 7] = [
     (DiskExit::Done, 0),
     (DiskExit::Failed, 1),

@@ -1,9 +1,10 @@
-//! Persistent reservations (SPC-4 5.14, NVMe 8.19), of the type "write exclusive, registrants only": only those who have registered a key may write,
-//! and all may read.
+//! Persistent reservations (SPC-4 5.14, NVMe 8.19) of the type "write exclusive, registrants only": every node may
+//! read, but only those with a registered key may write.
 //!
-//! An owner takes a disk step by step ([`step`]). Each step reads what the disk reports now and does the next thing, so nothing has to be remembered.
-//! The owner may be stopped between two steps for any time: by then the next owner has removed its key, and the disk refuses what it sends. It looks at
-//! its lease once more before each change, and ends without one.
+//! An owner acquires a disk one [`step`] at a time. Each step reads the disk's current state and issues the next
+//! command, so there is no local state. The owner may be paused between two steps for any length of time: by then the
+//! next owner has removed its key, and the disk rejects its commands. It also rechecks its lease before each change,
+//! and gives up if the lease has expired.
 
 use crate::Key;
 use std::fmt;
@@ -15,21 +16,21 @@ mod tests;
 /// Enough steps to remove the keys of all nodes of a cluster, some of them several times.
 const STEPS_MAX: usize = 500;
 
-/// What a disk says about itself.
+/// The registrations and the reservation that a disk reports.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct ReservationState {
-    /// A key stands there once for each path.
+    /// Registered keys, with one entry per path.
     pub keys: Vec<Key>,
     /// The key that holds the reservation.
     pub holder: Option<Key>,
 }
 
-/// Why a disk has not done what it was asked to do.
+/// Error from a command sent to a disk.
 #[derive(Debug)]
 pub enum DeviceError {
-    /// The key is not registered (any more), or another one has the disk.
+    /// The key is not registered, or another key holds the reservation.
     Conflict,
-    /// It takes no reservations.
+    /// The disk does not support the command.
     Unsupported,
     Io(io::Error),
 }
@@ -44,32 +45,32 @@ impl fmt::Display for DeviceError {
     }
 }
 
-/// A path to a disk.
+/// The reservation commands of one path to a disk.
 pub trait Reservations {
     fn read(&mut self) -> Result<ReservationState, DeviceError>;
-    /// Replaces the key that this path had.
+    /// Registers `own`, replacing any key that this path had.
     fn register(&mut self, own: Key) -> Result<(), DeviceError>;
     fn unregister(&mut self, own: Key) -> Result<(), DeviceError>;
     fn reserve(&mut self, own: Key) -> Result<(), DeviceError>;
-    /// Removes the other key, and aborts its commands. Removing the holder's key makes this one the holder.
+    /// Removes the other key and aborts its commands. If that key held the reservation, `own` becomes the holder.
     fn preempt(&mut self, own: Key, other: Key) -> Result<(), DeviceError>;
     /// Removes every key and the reservation.
     fn clear(&mut self, own: Key) -> Result<(), DeviceError>;
 }
 
-/// An owner that wants the disk.
+/// An owner that is trying to acquire a disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Claimant {
     pub key: Key,
-    /// Also from keys that are not of the same resource: of another cluster, or another program.
+    /// Also preempt keys that do not belong to this resource, such as those of another cluster or program.
     pub from_others: bool,
 }
 
-/// Why a disk was not taken.
+/// Error from acquiring a disk.
 #[derive(Debug)]
 pub enum AcquireError {
     NoLease,
-    /// A key is registered that is not of this resource.
+    /// A key that does not belong to this resource is registered.
     ReservedByOthers(Key),
     Device(DeviceError),
 }
@@ -94,7 +95,7 @@ enum NextCommand {
     Nothing,
 }
 
-/// What is next for a taker, as things are.
+/// Chooses the claimant's next command from the disk's current state.
 fn next(state: &ReservationState, claimant: Claimant) -> Result<NextCommand, AcquireError> {
     let own = claimant.key;
     let others = || state.keys.iter().chain(&state.holder).copied().filter(move |key| *key != own);
@@ -109,7 +110,7 @@ fn next(state: &ReservationState, claimant: Claimant) -> Result<NextCommand, Acq
     })
 }
 
-/// One step on the way to having the disk alone.
+/// Performs one step towards exclusive write access.
 pub fn step(
     disk: &mut dyn Reservations,
     claimant: Claimant,
@@ -117,7 +118,8 @@ pub fn step(
 ) -> Result<AcquireProgress, AcquireError> {
     let next = next(&disk.read()?, claimant)?;
     if !has_lease() {
-        // What stays registered does no harm: nothing of this node writes there, and the next owner removes it.
+        // A key that stays registered is harmless: nothing on this node writes to the disk, and the next owner removes
+        // it.
         let _ = disk.unregister(claimant.key);
         return Err(AcquireError::NoLease);
     }
@@ -128,13 +130,13 @@ pub fn step(
         NextCommand::Nothing => return Ok(AcquireProgress::Acquired),
     };
     match result {
-        // Another one was faster: the next step sees what it has done.
+        // On a conflict another node was faster. The next step sees what it did.
         Ok(()) | Err(DeviceError::Conflict) => Ok(AcquireProgress::InProgress),
         Err(error) => Err(error.into()),
     }
 }
 
-/// Ends when this taker alone can write to the disk.
+/// Repeats [`step`] until only this claimant can write to the disk.
 pub fn acquire(
     disk: &mut dyn Reservations,
     claimant: Claimant,
@@ -148,7 +150,7 @@ pub fn acquire(
     Err(DeviceError::Conflict.into())
 }
 
-/// Gives the disk up. If another owner holds it, only this owner's key is removed.
+/// Releases the disk. If another owner holds the reservation, only removes this owner's key.
 pub fn release(disk: &mut dyn Reservations, own: Key) -> Result<(), DeviceError> {
     match disk.read()?.holder {
         Some(holder) if holder == own => disk.clear(own),
@@ -156,15 +158,15 @@ pub fn release(disk: &mut dyn Reservations, own: Key) -> Result<(), DeviceError>
     }
 }
 
-/// Whether the disk is still this owner's. Keys that were registered since are removed: an earlier owner may have registered its own before it saw that
-/// its lease had ended.
+/// Verifies that this owner still holds the reservation, and removes any other keys: a previous owner may have
+/// registered its key before it noticed that its lease had expired.
 pub fn check(disk: &mut dyn Reservations, own: Key) -> Result<(), DeviceError> {
     let state = disk.read()?;
     if state.holder != Some(own) || !state.keys.contains(&own) {
         return Err(DeviceError::Conflict);
     }
     state.keys.into_iter().filter(|key| *key != own).try_for_each(|other| match disk.preempt(own, other) {
-        // Gone by itself, or the next look shows who was faster.
+        // The key is already gone, or the next check shows who was faster.
         Err(DeviceError::Conflict) => Ok(()),
         result => result,
     })

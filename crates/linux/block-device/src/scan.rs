@@ -1,4 +1,4 @@
-//! All that one machine can say of its disks.
+//! Scans this machine's disks for their file systems, reservations and eligibility.
 
 use crate::device::{Access, Device};
 use crate::eligibility::obstacle;
@@ -11,35 +11,35 @@ use std::sync::mpsc::channel;
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// A disk that has not answered by then is listed without what only it knows.
+/// A disk that has not responded within this time is listed with only what the kernel knows about it.
 const SCAN_TIMEOUT: Duration = Duration::from_secs(3);
 
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct ScannedDisk {
     pub disk: Disk,
     pub file_systems: Vec<FileSystem>,
-    /// `None`: it was not found out.
+    /// Whether the disk supports persistent reservations; `None` if unknown.
     pub takes_reservations: Option<bool>,
-    /// The key that has reserved it.
+    /// The key that holds the reservation.
     pub holder: Option<Key>,
-    /// Why the cluster cannot have it as this machine uses it.
+    /// The reason why the cluster cannot use the disk, as seen from this machine.
     pub obstacle: Option<String>,
 }
 
 impl ScannedDisk {
-    /// What [`crate::DiskOperation::List`] prints.
+    /// Parses the output of [`crate::DiskOperation::List`].
     pub fn parse_list(line: &str) -> serde_json::Result<Vec<ScannedDisk>> {
         serde_json::from_str(line)
     }
 }
 
-/// Each disk is asked by a thread of its own. One that hangs goes on hanging until the process ends.
+/// Scans all disks, each in its own thread. The thread of a hung disk stays blocked until the process exits.
 pub(crate) fn scan_all(machine: &Machine) -> Vec<ScannedDisk> {
     let disks = machine.disks();
     let (sender, receiver) = channel();
     for (index, disk) in disks.iter().cloned().enumerate() {
         let (sender, machine) = (sender.clone(), machine.clone());
-        // What comes too late is not received.
+        // The receiver is gone if the scan has timed out.
         thread::spawn(move || drop(sender.send((index, scan_disk(&machine, disk)))));
     }
     drop(sender);
@@ -51,7 +51,7 @@ pub(crate) fn scan_all(machine: &Machine) -> Vec<ScannedDisk> {
         scanned[index] = result;
     }
     for entry in &mut scanned {
-        // What this machine does with a disk says more than that.
+        // Local use of the disk is the more informative reason.
         entry.obstacle = obstacle(machine, &entry.disk).or(entry.obstacle.take());
     }
     scanned

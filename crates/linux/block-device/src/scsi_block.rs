@@ -1,4 +1,4 @@
-//! A disk of SCSI, one block at a time: read, and compared and written in one step (SBC-4 5.3, 5.16).
+//! Single-block access to a SCSI disk: READ (16) and the atomic COMPARE AND WRITE (SBC-4 5.3, 5.16).
 
 use crate::device::{Access, Device};
 use crate::ioctl::{scsi_read, scsi_write};
@@ -24,7 +24,7 @@ impl BlockDevice {
         BlockDevice { device, block_bytes: machine.block_bytes(disk) }
     }
 
-    /// Without the zeros behind.
+    /// Reads a block and strips its trailing zeros.
     pub(crate) fn read(&self, block: u64) -> Result<Vec<u8>, DeviceError> {
         let mut data = vec![0; self.block_bytes];
         self.device.scsi(scsi_read, &command(READ_16, block), &mut data)?;
@@ -32,7 +32,7 @@ impl BlockDevice {
         Ok(data)
     }
 
-    /// False: the block has something else than `before`.
+    /// Atomically writes `after` if the block contains `before`. Returns false if it contains something else.
     pub(crate) fn compare_and_write(&self, block: u64, before: &str, after: &str) -> Result<bool, DeviceError> {
         if before.len().max(after.len()) > self.block_bytes {
             return Err(DeviceError::Io(io::Error::other("a block is not that long")));
@@ -43,13 +43,14 @@ impl BlockDevice {
         self.device.scsi(scsi_write, &command(COMPARE_AND_WRITE, block), &mut data)
     }
 
-    /// Also true when the block has `after` already: the answer to an earlier try may have been lost.
+    /// Like `compare_and_write`, but also returns true if the block already contains `after`: the response to an
+    /// earlier try may have been lost.
     pub(crate) fn replace(&self, block: u64, before: &str, after: &str) -> Result<bool, DeviceError> {
         Ok(self.compare_and_write(block, before, after)? || self.read(block)? == after.as_bytes())
     }
 }
 
-/// About one block. Both commands have their length in the same place.
+/// Builds the command descriptor block for one block. Both commands have the length at the same offset.
 fn command(opcode: u8, block: u64) -> [u8; 16] {
     let mut command = [0; 16];
     command[0] = opcode;

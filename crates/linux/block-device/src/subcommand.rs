@@ -1,4 +1,5 @@
-//! `quorate resource-disk`: asks disks, and may wait for them. See [`crate::operation`].
+//! `quorate resource-disk`: the subprocess that does all disk I/O and may therefore block. See [`crate::operation`] for
+//! its interface.
 
 mod witness;
 
@@ -19,11 +20,11 @@ use std::process::{Command, ExitCode};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// A file system that was unmounted may be let go of a moment later.
+/// Time to wait for the kernel to release a device after its file system was unmounted.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Why it was not done.
+/// A failed operation: the exit status and the message for stderr.
 struct OperationError(DiskExit, String);
 
 type OperationResult = Result<(), OperationError>;
@@ -41,7 +42,7 @@ impl From<DeviceError> for OperationError {
     }
 }
 
-/// The subcommand; `arguments` come behind its name.
+/// Entry point of the subcommand. `arguments` are those after its name.
 pub fn run(arguments: impl Iterator<Item = OsString>) -> ExitCode {
     let args: Vec<String> = arguments.map(|arg| arg.to_string_lossy().into_owned()).collect();
     let result = match DiskOperation::from_args(&args) {
@@ -51,7 +52,7 @@ pub fn run(arguments: impl Iterator<Item = OsString>) -> ExitCode {
     let exit = match result {
         Ok(()) => DiskExit::Done,
         Err(OperationError(exit, why)) => {
-            // For the process that started this one; it may be gone.
+            // The parent reads this, but may already be gone.
             let _ = writeln!(std::io::stderr(), "{why}");
             exit
         }
@@ -88,7 +89,7 @@ fn list(machine: &Machine) -> OperationResult {
     writeln!(output, "{json}").and_then(|()| output.flush()).map_err(|error| OperationError::failed(error.to_string()))
 }
 
-/// Refused while anything on this machine uses the disk, also in the namespace of a container.
+/// Opens the disk exclusively. Fails while anything on this machine uses it, even inside a container.
 fn open_exclusive(machine: &Machine, disk: &Disk) -> Result<Device, OperationError> {
     Device::open(disk, Access::Exclusive).map_err(|error| match Errno::from_io_error(&error) {
         Some(Errno::BUSY) => OperationError(
@@ -99,14 +100,14 @@ fn open_exclusive(machine: &Machine, disk: &Disk) -> Result<Device, OperationErr
     })
 }
 
-/// Why it cannot be opened exclusively.
+/// Explains why the disk cannot be opened exclusively.
 fn busy_reason(machine: &Machine, disk: &Disk) -> String {
     let elsewhere = || mount_users::find_in_other_namespace(|device| disk.devices().any(|own| own == device));
     obstacle(machine, disk).or_else(elsewhere).unwrap_or_else(|| "a container or another program has it".to_owned())
 }
 
 fn acquire(machine: &Machine, disk: &Disk, claimant: Option<Claimant>, until: BootTime) -> OperationResult {
-    // What is still mounted here would mix with what other nodes have written since.
+    // Refuse a disk that is still mounted here: stale state would mix with what other nodes have written since.
     let mut device = open_exclusive(machine, disk)?;
     if let Some(claimant) = claimant {
         reservation::acquire(&mut device, claimant, &|| boot_now() < until).map_err(|why| match why {
@@ -121,7 +122,7 @@ fn acquire(machine: &Machine, disk: &Disk, claimant: Option<Claimant>, until: Bo
     Ok(())
 }
 
-/// Returns only when it cannot be done: else this process is `mount`.
+/// Replaces this process with `mount`. Returns only on failure.
 fn mount(machine: &Machine, device: &str, directory: &Path, options: &str) -> OperationError {
     let display = directory.display();
     if let Err(error) = std::fs::create_dir_all(directory) {
@@ -172,7 +173,7 @@ fn release(machine: &Machine, paths: &[String], reserved: ReleaseMode, directori
         unmount_all(machine, paths, Path::new(directory)).map_err(|why| OperationError(DiskExit::InUse, why))?;
     }
     for disk in paths.iter().filter_map(|name| machine.find_by_name(name)) {
-        // A mount in a container outlives the unmount. It would write as soon as any later owner clears the reservation.
+        // A mount in a container outlives the unmount. It would write as soon as a later owner clears the reservation.
         let is_on_disk = |mount: &Mount| disk.devices().any(|device| mount.device() == Some(device));
         if !is_free(&disk)? && !machine.mounts().iter().any(is_on_disk) {
             unmount_in_containers(is_on_disk).map_err(|error| {
@@ -186,7 +187,7 @@ fn release(machine: &Machine, paths: &[String], reserved: ReleaseMode, directori
             ));
         }
         if let ReleaseMode::Clear(key) = reserved {
-            // A disk that does not answer is taken by its next owner.
+            // If the disk does not respond, its next owner preempts the reservation.
             drop(Device::open(&disk, Access::Shared).map(|mut device| reservation::release(&mut device, key)));
         }
     }
@@ -197,7 +198,7 @@ fn is_free(disk: &Disk) -> Result<bool, OperationError> {
     let Err(error) = Device::open(disk, Access::Exclusive) else { return Ok(true) };
     match Errno::from_io_error(&error) {
         Some(Errno::BUSY) => Ok(false),
-        // These come from the driver, which the kernel asks only after it has found no holder.
+        // These errors come from the driver, which the kernel calls only after it has found no holder.
         Some(Errno::NXIO | Errno::NODEV | Errno::NOMEDIUM | Errno::IO) => Ok(true),
         _ => Err(OperationError::failed(format!(
             "{} may still be in use, and cannot be opened to check: {error}",

@@ -1,37 +1,39 @@
-//! The disks of this machine as its kernel knows them, below `/sys` and `/proc`. Nothing here asks a disk, so nothing waits for one.
+//! Reads what the kernel knows about this machine's disks from `/sys` and `/proc`. Does no disk I/O, so it never blocks
+//! on a disk.
 
 use crate::mounts::{self, Mount};
 use serde::{Deserialize, Serialize};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The unit of `size`, whatever the disk's own sectors are.
+/// Unit of the sysfs attribute `size`, regardless of the disk's own sector size.
 const SECTOR_BYTES: u64 = 512;
-/// SCSI device types of what is a disk: without and with zones.
+/// SCSI device types that are disks: direct access and zoned.
 const DISK_TYPES: [&str; 2] = ["0", "20"];
-/// States of a path that brings nothing any more.
+/// Device states in which a path can no longer do I/O.
 const FAILED_STATES: [&str; 5] = ["offline", "transport-offline", "deleted", "deleting", "dead"];
-/// How the id of a disk begins that DRBD keeps equal to one of another machine; the name of its resource follows.
+/// Prefix of the id of a DRBD device. The name of the DRBD resource follows it.
 const DRBD_ID_PREFIX: &str = "drbd.";
 
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct Disk {
-    /// Of its device on this machine: `sdb`.
+    /// Device name on this machine, such as `sdb`.
     pub name: String,
-    /// The same on every machine, as the disk itself says it: `naa.6001405...`, `eui.0025...`. Empty for one that says nothing.
+    /// The id that the disk reports, which is the same on every machine: `naa.6001405...`, `eui.0025...`. Empty if it
+    /// reports none.
     pub id: String,
     pub model: String,
     pub size_bytes: u64,
     pub partitions: Vec<Partition>,
-    /// The number of its namespace, of NVMe.
+    /// The NVMe namespace id; `None` for other disks.
     pub namespace: Option<u32>,
 }
 
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct Partition {
-    /// From 1.
+    /// Partition number, starting at 1.
     pub number: u32,
-    /// Of its device: `sdb1`.
+    /// Device name, such as `sdb1`.
     pub name: String,
 }
 
@@ -40,13 +42,13 @@ impl Disk {
         Path::new("/dev").join(&self.name)
     }
 
-    /// Names of the devices of the whole disk and of its partitions.
+    /// Returns the device names of the whole disk and of its partitions.
     pub fn devices(&self) -> impl Iterator<Item = &str> {
         std::iter::once(self.name.as_str()).chain(self.partitions.iter().map(|partition| partition.name.as_str()))
     }
 }
 
-/// Where the kernel says it; tests have a tree of their own.
+/// Access to `/sys`, `/proc` and `/dev` under a root directory. Tests use a fake tree.
 #[derive(Clone, Debug)]
 pub struct Machine {
     root: PathBuf,
@@ -63,14 +65,14 @@ impl Machine {
         Machine { root: root.to_owned() }
     }
 
-    /// In the order of their names, those of one letter less first.
+    /// Returns all attached disks, sorted by the length of their name and then by name (`sdz` before `sdaa`).
     pub fn disks(&self) -> Vec<Disk> {
         let mut disks: Vec<Disk> = names_in(&self.sysfs_path("")).iter().filter_map(|name| self.disk(name)).collect();
         disks.sort_by(|a, b| (a.name.len(), &a.name).cmp(&(b.name.len(), &b.name)));
         disks
     }
 
-    /// Every path to the disk with this id. The first is the one to use: that to which udev has a link.
+    /// Returns every path to the disk with this id. The first is the preferred one, which udev links to.
     pub fn paths_to(&self, id: &str) -> Vec<Disk> {
         if id.starts_with(DRBD_ID_PREFIX) {
             return self.drbd_disk(id).into_iter().collect();
@@ -87,7 +89,7 @@ impl Machine {
         paths
     }
 
-    /// Whether this path still leads to that disk.
+    /// Returns true if this path still leads to the same disk.
     pub fn is_same_disk(&self, disk: &Disk) -> bool {
         match disk.id.starts_with(DRBD_ID_PREFIX) {
             true => self.drbd_disk(&disk.id).is_some_and(|now| now.name == disk.name),
@@ -95,12 +97,13 @@ impl Machine {
         }
     }
 
-    /// The one with this device, also one of DRBD, which is not among [`Machine::disks`]: those are what the machine is connected to.
+    /// Looks up a disk by device name. Unlike [`Machine::disks`], which lists only attached disks, this also finds DRBD
+    /// devices.
     pub(crate) fn find_by_name(&self, name: &str) -> Option<Disk> {
         if name.starts_with("drbd") { self.read_disk(name) } else { self.disk(name) }
     }
 
-    /// Why this path brings nothing any more, if the kernel has noticed.
+    /// Returns the reason why this path has failed, if the kernel has noticed a failure.
     pub fn path_failure(&self, disk: &str) -> Option<String> {
         if !self.exists(disk) {
             return Some(format!("{disk} is gone"));
@@ -109,12 +112,12 @@ impl Machine {
         FAILED_STATES.contains(&state.as_str()).then(|| format!("{disk} is {state}"))
     }
 
-    /// Whether there is a disk or a partition of this name.
+    /// Returns true if a disk or partition with this name exists.
     pub(crate) fn exists(&self, device: &str) -> bool {
         self.root.join("sys/class/block").join(device).exists() || self.sysfs_path(device).exists()
     }
 
-    /// How much the disk reads or writes at least.
+    /// Returns the disk's logical block size.
     pub(crate) fn block_bytes(&self, disk: &Disk) -> usize {
         let reported = self.attribute(&disk.name, "queue/logical_block_size").and_then(|bytes| bytes.parse().ok());
         reported.unwrap_or(SECTOR_BYTES as usize)
@@ -124,14 +127,15 @@ impl Machine {
         mounts::parse(&fs::read_to_string(self.root.join("proc/self/mountinfo")).unwrap_or_default())
     }
 
-    /// Names of devices that the kernel swaps to.
+    /// Returns the names of the active swap devices.
     pub(crate) fn swaps(&self) -> Vec<String> {
         let text = fs::read_to_string(self.root.join("proc/swaps")).unwrap_or_default();
         let paths = text.lines().skip(1).filter_map(|line| line.split_whitespace().next());
         paths.filter_map(|path| path.strip_prefix("/dev/")).map(str::to_owned).collect()
     }
 
-    /// What is built on a disk or a partition, each with the name and the kind that the device mapper has for it, if any.
+    /// Returns the devices stacked on the disk or its partitions, as (device name, device-mapper name, device-mapper
+    /// UUID). The last two may be empty.
     pub(crate) fn holders(&self, disk: &Disk) -> Vec<(String, String, String)> {
         let whole = self.sysfs_path(&disk.name);
         let directories =
@@ -148,21 +152,22 @@ impl Machine {
     fn disk(&self, name: &str) -> Option<Disk> {
         let directory = self.sysfs_path(name);
         let device_type = self.attribute(name, "device/type");
-        // Those without a device are made of others, or of memory.
+        // Entries without a `device` link are virtual: stacked on other disks or backed by memory.
         if !directory.join("device").exists()
             || device_type.is_some_and(|device_type| !DISK_TYPES.contains(&device_type.as_str()))
         {
             return None;
         }
-        // A path of NVMe's own multipath stands behind the disk that it leads to.
+        // Native NVMe multipath hides the individual paths behind one visible disk.
         if self.attribute(name, "hidden").as_deref() == Some("1") {
             return None;
         }
-        // No medium is no disk.
+        // Skip drives without a medium.
         self.read_disk(name).filter(|disk| disk.size_bytes > 0)
     }
 
-    /// By the link that udev has for the resource. With numbered volumes that is a folder, and only one volume can be meant.
+    /// Finds a DRBD device through udev's link for its resource. With numbered volumes the link is a directory, which
+    /// must contain exactly one volume.
     fn drbd_disk(&self, id: &str) -> Option<Disk> {
         let resource_link = self.root.join("dev/drbd/by-res").join(id.strip_prefix(DRBD_ID_PREFIX)?);
         let link = match names_in(&resource_link).as_slice() {
@@ -196,9 +201,9 @@ impl Machine {
 
     fn id_of(&self, name: &str) -> Option<String> {
         let own = self.attribute(name, "wwid").or_else(|| self.attribute(name, "device/wwid"));
-        // virtio has nothing else.
+        // virtio disks have only a serial number.
         let serial = || self.attribute(name, "serial").map(|serial| format!("serial.{serial}"));
-        // Texts of vendors are filled up with blanks.
+        // Vendor strings are padded with spaces.
         own.or_else(serial).map(|id| id.split_whitespace().collect::<Vec<_>>().join("_"))
     }
 
@@ -206,7 +211,7 @@ impl Machine {
         self.root.join("sys/block").join(name)
     }
 
-    /// `None` also for an empty one.
+    /// Reads a sysfs attribute. Returns `None` if it is missing or empty.
     fn attribute(&self, name: &str, file: &str) -> Option<String> {
         let text = fs::read(self.sysfs_path(name).join(file)).ok()?;
         let text = String::from_utf8_lossy(&text).trim_matches(['\0', ' ', '\n']).to_owned();
@@ -214,7 +219,7 @@ impl Machine {
     }
 }
 
-/// As udev calls the links to a disk of this id, below `/dev/disk/by-id`.
+/// Returns the names that udev may give the links to this disk in `/dev/disk/by-id`.
 fn udev_link_names(id: &str) -> Vec<String> {
     let Some((kind, number)) = id.split_once('.') else { return Vec::new() };
     match kind {
@@ -235,7 +240,7 @@ pub(crate) mod tests {
     use std::os::unix::fs::symlink;
     use tempfile::TempDir;
 
-    /// A machine whose kernel says this: each path with its text.
+    /// Creates a fake machine from (path, content) pairs.
     pub(crate) fn machine(files: &[(&str, &str)]) -> (TempDir, Machine) {
         let root = tempfile::tempdir().expect("a folder");
         for (path, text) in files {

@@ -1,4 +1,4 @@
-//! Unmounts what of a disk is mounted, and nothing else.
+//! Unmounts a disk's file systems without touching any other mount.
 
 use crate::mounts::{Mount, at};
 use crate::{Disk, Machine, mount_users};
@@ -10,11 +10,11 @@ use std::path::Path;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// What has just been killed may still have a file there.
+/// Time to keep retrying: a process that was just killed may still have a file open.
 const UNMOUNT_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// What is there to do at a folder.
+/// The state of the disk's mount at a directory.
 #[derive(PartialEq, Eq, Debug)]
 enum MountState {
     Nothing,
@@ -23,7 +23,8 @@ enum MountState {
     Covered,
 }
 
-/// `paths`: the names by which the machine has the disk. What is left of a disk that is gone counts too.
+/// Classifies the mounts at `directory`. `paths` are the disk's device names. A leftover mount of a device that no
+/// longer exists counts as the disk's own.
 fn mount_state(machine: &Machine, mounts: &[Mount], paths: &[String], directory: &Path) -> MountState {
     let disks: Vec<Disk> = paths.iter().filter_map(|name| machine.find_by_name(name)).collect();
     let devices: Vec<&str> = disks.iter().flat_map(Disk::devices).collect();
@@ -37,8 +38,8 @@ fn mount_state(machine: &Machine, mounts: &[Mount], paths: &[String], directory:
     }
 }
 
-/// Ends when nothing of the disk is mounted there, or with the reason why something still is. All that was written is on the disk then, also where
-/// another mount namespace still has the file system.
+/// Unmounts the disk from `directory`, or returns the reason why it is still mounted. On success all writes have
+/// reached the disk, even if another mount namespace still has the file system.
 pub(crate) fn unmount_all(machine: &Machine, paths: &[String], directory: &Path) -> Result<(), String> {
     let started_at = Instant::now();
     loop {
@@ -48,7 +49,7 @@ pub(crate) fn unmount_all(machine: &Machine, paths: &[String], directory: &Path)
             MountState::Own => {}
         }
         if let Ok(mounted) = File::open(directory) {
-            // The program that wrote gets the error of a disk that takes no more.
+            // If the disk rejects writes, the program that wrote gets the error.
             let _ = syncfs(mounted);
         }
         match unmount(directory, UnmountFlags::NOFOLLOW) {

@@ -1,7 +1,8 @@
-//! Blocks of a disk that all nodes read and replace at any moment, for a witness. Nobody has such a disk alone, so it is not reserved: the disk itself
-//! compares a block with what it is to have, and writes it, in one step.
+//! Block access to a witness disk, which any node may read or write at any time. The disk is not reserved; updates rely
+//! on its atomic compare-and-write instead.
 //!
-//! The first block says whose the disk is ([`mark`]). It is written when the disk is empty, and never where anything else is.
+//! The first block identifies the owning cluster ([`owner_label`]). It is only written to an empty disk and never
+//! overwrites other data.
 
 use crate::{DiskExit, DiskOperation};
 use std::fmt::Debug;
@@ -13,38 +14,39 @@ use std::thread;
 use std::time::Duration;
 
 pub trait Blocks: Debug + Send + Sync {
-    /// Without the zeros behind.
+    /// Reads a block and strips its trailing zeros.
     fn read(&self, block: u64) -> Result<Vec<u8>>;
 
-    /// False: the block has something else than `before`. After an error it may have been written.
+    /// Atomically replaces `before` with `after`. Returns false if the block contains something else. After an error
+    /// the block may or may not have been written.
     fn replace(&self, block: u64, before: &str, after: &str) -> Result<bool>;
 }
 
 pub(crate) const LABEL_PREFIX: &str = "quorate-witness-disk ";
 
-/// What the disk of this owner's witness begins with.
+/// Returns the content of the first block of `owner`'s witness disk.
 pub fn owner_label(owner: &str) -> String {
     format!("{LABEL_PREFIX}{owner}\n")
 }
 
-/// Why nobody else can have it, as [`crate::ScannedDisk`] says it.
+/// Returns the reason that [`crate::ScannedDisk`] gives for a disk that holds `owner`'s witness.
 pub fn witness_obstacle(owner: &str) -> String {
     format!("it has the witness of the cluster {owner}")
 }
 
-/// Nobody waits longer for a witness than for another election.
+/// Timeout for one operation. Waiting longer for the witness than for another election is pointless.
 const OPERATION_TIMEOUT: Duration = Duration::from_secs(3);
-/// A disk that hangs keeps the processes that ask it.
+/// Maximum number of subprocesses in flight. A hung disk blocks every process that accesses it.
 const IN_FLIGHT_MAX: usize = 8;
 
 static IN_FLIGHT: AtomicUsize = AtomicUsize::new(0);
 
-/// Has a process of its own ask the disk each time.
+/// Implements [`Blocks`] by running one subprocess per operation.
 #[derive(Clone, Debug)]
 pub struct SubprocessBlocks {
-    /// The same on every node.
+    /// The disk's id, which is the same on every node.
     pub disk: String,
-    /// Makes that process: `quorate resource-disk`.
+    /// Builds the command line of the subprocess, `quorate resource-disk`.
     pub command: fn(&DiskOperation) -> Result<Command>,
 }
 
@@ -61,7 +63,7 @@ impl SubprocessBlocks {
         thread::spawn(move || {
             let output = child.wait_with_output();
             IN_FLIGHT.fetch_sub(1, Ordering::Relaxed);
-            // What comes too late is not received.
+            // The receiver is gone if the caller has timed out.
             drop(sender.send(output));
         });
         let output = receiver.recv_timeout(OPERATION_TIMEOUT).map_err(|_| timed_out())??;

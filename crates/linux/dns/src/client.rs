@@ -1,5 +1,5 @@
-//! The way to a name server: one question, one answer, over TCP. An update is longer than a datagram may be as soon as a name has a few
-//! addresses, and what is repeated after a lost datagram could be done twice.
+//! The DNS client: one request and one response per TCP connection. UDP is not used because an update with a few
+//! addresses exceeds a datagram, and a retransmitted update could be applied twice.
 
 use crate::error::DnsError;
 use hickory_proto::op::{Message, MessageType, Query, ResponseCode};
@@ -15,9 +15,9 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 const PORT: u16 = 53;
-/// For one question, with the way there.
+/// Timeout for one DNS request, including the connection.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
-/// What two clocks may differ by, in seconds (RFC 8945 10).
+/// Permitted clock skew in seconds, the TSIG "fudge" (RFC 8945 10).
 const CLOCK_SKEW_MAX_S: u16 = 300;
 const ALGORITHMS: [(&str, TsigAlgorithm); 3] = [
     ("hmac-sha256", TsigAlgorithm::HmacSha256),
@@ -25,33 +25,33 @@ const ALGORITHMS: [(&str, TsigAlgorithm); 3] = [
     ("hmac-sha512", TsigAlgorithm::HmacSha512),
 ];
 
-/// The server that takes the updates of a zone.
+/// Settings of the server that accepts updates for a zone.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct NameServer {
     /// `HOST` or `HOST:PORT`.
     pub address: String,
     pub zone: String,
-    /// `None`: updates are not signed.
+    /// The TSIG key, or `None` to send unsigned updates.
     pub key: Option<Key>,
 }
 
-/// Shared with the server.
+/// A TSIG key shared with the server.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Key {
     pub name: String,
-    /// `hmac-sha256` ...
+    /// The algorithm's name, such as `hmac-sha256`.
     pub algorithm: String,
     pub secret: Vec<u8>,
 }
 
-/// Without the secret.
+/// Omits the secret.
 impl fmt::Debug for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}", self.algorithm, self.name)
     }
 }
 
-/// A zone whose server is known. Nothing is sent before it is asked something.
+/// A client for one zone on its server. Creating it sends nothing.
 pub struct Zone {
     host: String,
     port: u16,
@@ -61,7 +61,7 @@ pub struct Zone {
 }
 
 impl Zone {
-    /// An error says what is wrong with the settings.
+    /// Validates the settings and creates the client.
     pub fn new(server: &NameServer) -> Result<Zone, DnsError> {
         let (host, port) = host_and_port(server.address.trim()).ok_or_else(|| {
             invalid(format!("`{}` is not the address of a server, HOST or HOST:PORT", server.address))
@@ -74,13 +74,13 @@ impl Zone {
         Ok(Zone { host, port, name, signer, timeout: REQUEST_TIMEOUT })
     }
 
-    /// Waits so long for an answer.
+    /// Sets the timeout for each request.
     #[must_use]
     pub fn with_timeout(self, timeout: Duration) -> Zone {
         Zone { timeout, ..self }
     }
 
-    /// Asks for the zone, and changes nothing: whether the server answers, knows the key and has the zone.
+    /// Checks that the server responds, accepts the key and has the zone. Changes nothing.
     pub async fn check(&self) -> Result<(), DnsError> {
         match self.zone_of(&self.name).await? {
             Some(zone) if zone == self.name => Ok(()),
@@ -88,14 +88,14 @@ impl Zone {
         }
     }
 
-    /// The zone of the server that a name is in.
+    /// Returns the zone that contains `name`, if the server is authoritative for it.
     pub(crate) async fn zone_of(&self, name: &Name) -> Result<Option<Name>, DnsError> {
         let mut request = Message::query();
         request.add_query(Query::query(name.clone(), RecordType::SOA));
         let response = self.send(request).await?;
         match response.response_code {
             ResponseCode::NoError | ResponseCode::NXDomain => {}
-            // What servers say of zones that they do not have.
+            // Servers respond with REFUSED for zones that they do not have.
             ResponseCode::Refused => return Ok(None),
             other => return Err(DnsError::from_response_code(other, &display_name(name))),
         }
@@ -104,7 +104,8 @@ impl Zone {
         Ok(found.filter(|_| response.authoritative).map(|record| record.name.clone()))
     }
 
-    /// Whatever the server says, if it has said it: an answer that claims success is believed only with its signature.
+    /// Sends a request and returns the response, whatever its code. If a key is set, a successful response must carry a
+    /// valid signature.
     pub(crate) async fn send(&self, mut request: Message) -> Result<Message, DnsError> {
         let unusable = |error: &dyn fmt::Display| {
             DnsError::new(Win32Code::DNS_ERROR_BAD_PACKET, format!("no question can be made of this: {error}"))
@@ -131,7 +132,7 @@ impl Zone {
         self.parse_response(&response, request.id, verifier)
     }
 
-    /// Whether these bytes are an answer that claims nothing: for the fuzzer.
+    /// Returns true if the bytes parse as a response, without verifying a signature. For the fuzzer.
     #[doc(hidden)]
     pub fn is_valid_response(&self, bytes: &[u8]) -> bool {
         let id = bytes.first_chunk().map_or(0, |id| u16::from_be_bytes(*id));
@@ -180,7 +181,7 @@ impl Zone {
     }
 }
 
-/// `None` for what is no address.
+/// Parses `HOST` or `HOST:PORT`. Returns `None` if the text is neither.
 fn host_and_port(text: &str) -> Option<(String, u16)> {
     if let Ok(ip) = text.parse::<IpAddr>() {
         return Some((ip.to_string(), PORT));
@@ -204,7 +205,7 @@ pub(crate) fn create_signer(key: &Key) -> Result<TSigner, DnsError> {
     TSigner::new(key.secret.clone(), algorithm.clone(), name, CLOCK_SKEW_MAX_S).map_err(|error| unusable(&error))
 }
 
-/// A whole name, also when its last stop is not written. Names in other scripts become what the DNS has for them.
+/// Parses a fully qualified name, with or without the trailing dot. Internationalized names are converted to Punycode.
 pub(crate) fn parse(text: &str) -> Result<Name, DnsError> {
     let mut name = Name::from_str_relaxed(text.trim()).map_err(|error| {
         DnsError::new(Win32Code::DNS_ERROR_INVALID_NAME_CHAR, format!("`{text}` cannot be a name in the DNS: {error}"))
@@ -213,7 +214,7 @@ pub(crate) fn parse(text: &str) -> Result<Name, DnsError> {
     Ok(name)
 }
 
-/// Without its last stop.
+/// Formats a name without its trailing dot.
 pub(crate) fn display_name(name: &Name) -> String {
     name.to_utf8().trim_end_matches('.').to_owned()
 }

@@ -1,11 +1,11 @@
-//! Why a name server did not do what it was asked for.
+//! Errors from DNS queries and updates.
 
 use hickory_proto::op::ResponseCode;
 use hickory_proto::rr::rdata::tsig::TsigError;
 use model::Win32Code;
 use std::fmt;
 
-/// In words for people, with the code that WSFC would give.
+/// An error message for the user, with the code that WSFC would return.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DnsError {
     pub code: Win32Code,
@@ -17,12 +17,12 @@ impl DnsError {
         DnsError { code, message: message.into() }
     }
 
-    /// Whether no server answered: then other questions are not worth their time.
+    /// Returns true if the server did not respond, in which case further requests are pointless.
     pub fn is_unreachable(&self) -> bool {
         matches!(self.code, Win32Code::ERROR_TIMEOUT | Win32Code::ERROR_NETWORK_NOT_AVAILABLE)
     }
 
-    /// The server has understood the question, and says no.
+    /// Converts the error code of a response.
     pub(crate) fn from_response_code(code: ResponseCode, zone: &str) -> DnsError {
         let (code, message) = match code {
             ResponseCode::Refused => {
@@ -31,7 +31,7 @@ impl DnsError {
                 );
                 (Win32Code::DNS_ERROR_RCODE_REFUSED, message)
             }
-            // Knot says the same when it has the zone, and permits this only with another key.
+            // Knot also returns this when it has the zone but requires a different key.
             ResponseCode::NotAuth => {
                 let message = format!("the server is not the primary server of {zone}, or does not permit this change");
                 (Win32Code::DNS_ERROR_RCODE_NOTAUTH, message)
@@ -54,7 +54,7 @@ impl DnsError {
         DnsError { code, message }
     }
 
-    /// The server does not accept the signature.
+    /// Converts a TSIG error: the server has rejected the signature.
     pub(crate) fn from_tsig_error(error: TsigError, key: &str) -> DnsError {
         let (code, message) = match error {
             TsigError::BadKey => (

@@ -1,5 +1,5 @@
-//! A name server for tests: it has a zone and the names of all IPv4 addresses and of those in fd00::/8, takes updates as RFC 2136 says, and answers one connection after
-//! the other.
+//! A fake name server for tests. It serves one zone and the reverse zones for IPv4 and fd00::/8, accepts RFC 2136
+//! updates, and handles one connection at a time.
 
 use crate::Key;
 use crate::client::{create_signer, now_s};
@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 const REVERSE: [&str; 2] = ["in-addr.arpa.", "d.f.ip6.arpa."];
 
-/// What a zone has, by name and type.
+/// Records by name and type.
 type Records = BTreeMap<(Name, u16), Vec<RData>>;
 
 #[derive(Clone)]
@@ -23,7 +23,7 @@ pub struct FakeNameServer {
     records: Arc<Mutex<Records>>,
 }
 
-/// What it knows besides its records.
+/// State of the server thread.
 struct ServerState {
     zones: Vec<Name>,
     signer: Option<TSigner>,
@@ -31,7 +31,8 @@ struct ServerState {
 }
 
 impl FakeNameServer {
-    /// Serves until the test ends. With a key it takes no update without it.
+    /// Starts a server that runs until the test process exits. With a key, it accepts only updates signed with that
+    /// key.
     pub fn start(zone: &str, key: Option<&Key>) -> FakeNameServer {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
         let address = listener.local_addr().expect("it is bound");
@@ -41,14 +42,14 @@ impl FakeNameServer {
         let state = ServerState { zones, signer, records: Arc::clone(&records) };
         std::thread::spawn(move || {
             for connection in listener.incoming().flatten() {
-                // The client may go before it is answered.
+                // The client may disconnect before it gets the response.
                 let _ = state.handle_connection(connection);
             }
         });
         FakeNameServer { address, records }
     }
 
-    /// `HOST:PORT`.
+    /// Returns the server's address as `HOST:PORT`.
     pub fn address(&self) -> String {
         self.address.to_string()
     }
@@ -57,7 +58,7 @@ impl FakeNameServer {
         self.records.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// In order.
+    /// Returns the addresses of a name, sorted.
     pub fn addresses_of(&self, fqdn: &str) -> Vec<IpAddr> {
         let records = self.records();
         let record_type =
@@ -74,7 +75,7 @@ impl FakeNameServer {
         found
     }
 
-    /// The name of an address, without its last stop.
+    /// Returns the PTR name of an address, without the trailing dot.
     pub fn name_of(&self, address: IpAddr) -> Option<String> {
         let mut reverse = Name::from(address);
         reverse.set_fqdn(true);
@@ -84,12 +85,12 @@ impl FakeNameServer {
         }
     }
 
-    /// Whether the name has an owner's mark.
+    /// Returns true if the name has a DHCID record.
     pub fn is_owned(&self, fqdn: &str) -> bool {
         self.records().contains_key(&(name(fqdn), DHCID.into()))
     }
 
-    /// As an administrator writes it into the zone.
+    /// Adds an address record without an owner, as an administrator would by hand.
     pub fn add_record(&self, fqdn: &str, address: IpAddr) {
         let data = match address {
             IpAddr::V4(address) => RData::A(address.into()),
@@ -178,7 +179,7 @@ fn key_of(record: &Record) -> (Name, u16) {
 }
 
 fn update(records: &mut Records, message: &Message) -> Result<(), ResponseCode> {
-    // Those that have to be there with exactly these data (RFC 2136 3.2.3).
+    // Record sets that must exist with exactly this data (RFC 2136 3.2.3).
     let mut exactly: Records = BTreeMap::new();
     for record in message.prerequisites() {
         let has = records.contains_key(&key_of(record));

@@ -1,9 +1,11 @@
-//! Names in the DNS: updates (RFC 2136) of the server that takes them, signed with a key that it shares with the cluster (TSIG, RFC 8945).
+//! Registers names in the DNS through dynamic updates (RFC 2136), signed with a key that the server shares with the
+//! cluster (TSIG, RFC 8945).
 //!
-//! A name belongs to the one that made it, by a record of its own beside the addresses ([`owner`], RFC 4701 and 4703): what others have
-//! registered is never replaced and never removed.
+//! A DHCID record next to the addresses marks who owns a name ([`owner`], RFC 4701 and 4703). Names that others have
+//! registered are never replaced or removed.
 //!
-//! Never here: when a name is registered, and with which addresses. Start reading at [`Zone::reconcile`], then `update`, then `server`.
+//! Out of scope: when a name is registered, and with which addresses. Start reading at [`Zone::reconcile`], then
+//! `update`, then `client`.
 
 mod client;
 mod error;

@@ -1,24 +1,24 @@
-//! The owner of a name: a DHCID record beside its addresses (RFC 4701), as DHCP servers leave one. It means nothing to others, and
-//! each name needs another one.
+//! Marks the owner of a name with a DHCID record next to its addresses (RFC 4701), as DHCP servers do. The record is
+//! opaque to others and differs for each name.
 
 use hickory_proto::rr::rdata::NULL;
 use hickory_proto::rr::{Name, RData, RecordType};
 use ring::digest::{SHA256, digest};
 
-/// The type of the record.
+/// The DHCID record type.
 pub(crate) const DHCID: RecordType = RecordType::Unknown(49);
-/// What the digest is made of: a DUID (RFC 4701 3.3), and that made of a UUID (RFC 6355).
+/// Identifier type: the digest covers a DUID (RFC 4701 3.3), here one made from a UUID (RFC 6355).
 const IDENTIFIER_DUID: [u8; 2] = [0, 2];
 const DUID_UUID: [u8; 2] = [0, 4];
-/// SHA-256 (RFC 4701 3.4).
+/// Digest type: SHA-256 (RFC 4701 3.4).
 const DIGEST_SHA256: u8 = 1;
 
-/// The id of the resource that a name belongs to.
+/// The id of the resource that owns a name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Owner(pub [u8; 16]);
 
 impl Owner {
-    /// What stands in the DNS beside the addresses of the name.
+    /// Returns the data of this owner's DHCID record for `name`.
     pub(crate) fn dhcid(self, name: &Name) -> RData {
         let mut identity = [&DUID_UUID[..], &self.0].concat();
         for label in name.to_lowercase().iter() {

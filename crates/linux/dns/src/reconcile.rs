@@ -1,33 +1,34 @@
-//! All that one owner has in the zone, made to be what it is to be.
+//! Brings all records of one owner in line with the desired set.
 
 use crate::client::Zone;
 use crate::error::DnsError;
 use crate::owner::Owner;
 use std::net::IpAddr;
 
-/// Names with their domains, and the addresses of all of them.
+/// The fully qualified names that an owner should have, and the addresses that they all resolve to.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct DesiredRecords {
-    /// The main one first.
+    /// The primary name comes first.
     pub names: Vec<String>,
     pub addresses: Vec<IpAddr>,
     pub ttl_s: u32,
-    /// The addresses are to have the main name too.
+    /// Also point the PTR records of the addresses to the primary name.
     pub reverse: bool,
 }
 
-/// What is there afterwards: names, and addresses that have the main one.
+/// Result of [`Zone::reconcile`]. `records` lists the registered names and the addresses that have a PTR record.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ReconcileOutcome {
     pub records: Vec<String>,
-    /// The wanted names that do not have their addresses, as far as is known.
+    /// Desired names that are not known to have their addresses.
     pub missing: Vec<String>,
-    /// What went wrong first. The rest was done as far as possible.
+    /// The first error. The remaining updates were still attempted where possible.
     pub error: Option<DnsError>,
 }
 
 impl ReconcileOutcome {
-    /// Whether it is worth asking for more.
+    /// Records the result of an update. Returns false if the server is unreachable, so that further updates are
+    /// pointless.
     fn record_result(&mut self, result: Result<(), DnsError>) -> bool {
         let Err(error) = result else { return true };
         let is_unreachable = error.is_unreachable();
@@ -43,20 +44,20 @@ impl ReconcileOutcome {
 }
 
 impl Zone {
-    /// `former`: what was there before, as [`ReconcileOutcome::records`] had it. What is not wanted any more is removed; nothing at all is wanted of an
-    /// owner that is gone.
+    /// Registers the desired records and removes the rest of `previous`, which is [`ReconcileOutcome::records`] from
+    /// the last call. For a deleted owner, pass an empty `desired`.
     pub async fn reconcile(&self, owner: Owner, desired: &DesiredRecords, previous: &[String]) -> ReconcileOutcome {
         let mut outcome = ReconcileOutcome { missing: desired.names.clone(), ..ReconcileOutcome::default() };
         let is_done = self.register_desired(owner, desired, &mut outcome).await
             && self.remove_stale(owner, desired, previous, &mut outcome).await;
         if !is_done {
-            // It is not known what has become of it.
+            // The state of the previous records is unknown, so keep tracking them.
             previous.iter().for_each(|record| outcome.add(record));
         }
         outcome
     }
 
-    /// Whether the server answers.
+    /// Registers the desired records. Returns false if the server is unreachable.
     async fn register_desired(&self, owner: Owner, desired: &DesiredRecords, outcome: &mut ReconcileOutcome) -> bool {
         for name in &desired.names {
             let result = self.register(name, owner, &desired.addresses, desired.ttl_s).await;
@@ -97,7 +98,7 @@ impl Zone {
                     Some(primary) => self.remove_reverse(address, primary).await,
                     None => continue,
                 },
-                // What another zone has this server cannot remove.
+                // This server cannot remove names from another zone.
                 Err(_) if is_desired || !self.contains(record) => continue,
                 Err(_) => self.remove(record, owner).await,
             };

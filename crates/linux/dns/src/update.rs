@@ -1,4 +1,4 @@
-//! The updates: each says first what has to be in the zone, and is done as a whole or not at all (RFC 2136 2.4, 3.2).
+//! Builds and sends dynamic updates. Each states its prerequisites and is applied atomically (RFC 2136 2.4, 3.2).
 
 use crate::client::{Zone, display_name, parse};
 use crate::error::DnsError;
@@ -9,11 +9,11 @@ use hickory_proto::rr::{DNSClass, Name, RData, Record, RecordType};
 use model::Win32Code;
 use std::net::{IpAddr, Ipv4Addr};
 
-/// What a test registers for a moment: an address for documentation (RFC 5737).
+/// The address that a test update registers briefly, from the documentation range (RFC 5737).
 const TEST_ADDRESS: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
 const ADDRESS_RECORD_TYPES: [RecordType; 2] = [RecordType::A, RecordType::AAAA];
 
-/// What has to be there, and what is to be done then.
+/// The prerequisites and changes of one update.
 #[derive(Default)]
 struct Update {
     prerequisites: Vec<Record>,
@@ -21,14 +21,15 @@ struct Update {
 }
 
 impl Zone {
-    /// Gives the name these addresses and no others. Refused with DNS_ERROR_RECORD_ALREADY_EXISTS when another owner has it with others.
+    /// Sets the name's addresses to exactly these. Fails with DNS_ERROR_RECORD_ALREADY_EXISTS if the name has another
+    /// owner, or unowned records that differ.
     pub async fn register(&self, name: &str, owner: Owner, addresses: &[IpAddr], ttl_s: u32) -> Result<(), DnsError> {
         let name = self.name_in_zone(name)?;
         let dhcid = owner.dhcid(&name);
         let is_owned = present(&name, dhcid.clone());
         let unowned = [RecordType::CNAME, DHCID].map(|record_type| absent(&name, record_type));
         let no_addresses = ADDRESS_RECORD_TYPES.map(|record_type| absent(&name, record_type));
-        // As an administrator may have written them by hand.
+        // Adopt identical records, which an administrator may have created by hand.
         let same_addresses = ADDRESS_RECORD_TYPES.iter().flat_map(|record_type| {
             let desired = addresses
                 .iter()
@@ -57,7 +58,7 @@ impl Zone {
         Err(DnsError::new(Win32Code::DNS_ERROR_RECORD_ALREADY_EXISTS, message))
     }
 
-    /// Removes what [`Zone::register`] has made for the owner; nothing of other owners.
+    /// Removes the records that [`Zone::register`] created for this owner. Leaves other owners' records alone.
     pub async fn remove(&self, name: &str, owner: Owner) -> Result<(), DnsError> {
         let name = self.name_in_zone(name)?;
         let prerequisites = vec![present(&name, owner.dhcid(&name))];
@@ -66,12 +67,12 @@ impl Zone {
         self.update(&self.name, Update { prerequisites, changes }).await.map(drop)
     }
 
-    /// Whether the name could be in the zone.
+    /// Returns true if the name is valid and lies within the zone.
     pub fn contains(&self, name: &str) -> bool {
         self.name_in_zone(name).is_ok()
     }
 
-    /// The name of an address, in the zone of the same server that has it.
+    /// Sets the PTR record of an address, in the matching reverse zone of the same server.
     pub async fn register_reverse(&self, address: IpAddr, name: &str, ttl_s: u32) -> Result<(), DnsError> {
         let reverse = reverse_name(address);
         let zone = self.zone_of(&reverse).await?.ok_or_else(|| {
@@ -83,17 +84,17 @@ impl Zone {
         self.update(&zone, Update { changes, ..Update::default() }).await.map(drop)
     }
 
-    /// Removes the name of an address if it is this one.
+    /// Removes the PTR record of an address if it points to this name.
     pub async fn remove_reverse(&self, address: IpAddr, name: &str) -> Result<(), DnsError> {
         let reverse = reverse_name(address);
-        // A server without its zone has nothing of it.
+        // Without the reverse zone there is nothing to remove.
         let Some(zone) = self.zone_of(&reverse).await? else { return Ok(()) };
         let mut deletion = Record::from_rdata(reverse, 0, RData::PTR(PTR(parse(name)?)));
         deletion.dns_class = DNSClass::NONE;
         self.update(&zone, Update { changes: vec![deletion], ..Update::default() }).await.map(drop)
     }
 
-    /// Makes a name and removes it again.
+    /// Tests that updates work by registering a name and removing it again.
     pub async fn try_update(&self, label: &str) -> Result<(), DnsError> {
         let (name, owner) = (format!("{label}.{}", self.name), Owner([0; 16]));
         self.register(&name, owner, &[TEST_ADDRESS], 0).await?;
@@ -109,7 +110,7 @@ impl Zone {
         Err(DnsError::new(Win32Code::DNS_ERROR_RCODE_NOTZONE, message))
     }
 
-    /// Whether the conditions were fulfilled, and so it was done.
+    /// Sends an update. Returns true if its prerequisites held and it was applied.
     async fn update(&self, zone: &Name, update: Update) -> Result<bool, DnsError> {
         let mut message = Message::query();
         message.metadata.op_code = OpCode::Update;
@@ -126,7 +127,7 @@ impl Zone {
     }
 }
 
-/// Where the name of an address is.
+/// Returns the reverse-lookup name of an address.
 fn reverse_name(address: IpAddr) -> Name {
     let mut reverse = Name::from(address);
     reverse.set_fqdn(true);
@@ -140,19 +141,20 @@ fn address_rdata(address: IpAddr) -> RData {
     }
 }
 
-/// A record with exactly these data, and no other of its type but those named beside it (RFC 2136 2.4.2).
+/// Prerequisite: the record set consists of exactly this record and the others of its type that the update lists (RFC
+/// 2136 2.4.2).
 fn present(name: &Name, data: RData) -> Record {
     Record::from_rdata(name.clone(), 0, data)
 }
 
-/// No record of the type (RFC 2136 2.4.3).
+/// Prerequisite: no record of this type exists (RFC 2136 2.4.3).
 fn absent(name: &Name, record_type: RecordType) -> Record {
     let mut record = Record::update0(name.clone(), 0, record_type);
     record.dns_class = DNSClass::NONE;
     record
 }
 
-/// All records of the type are deleted (RFC 2136 2.5.2).
+/// Change: delete all records of this type (RFC 2136 2.5.2).
 fn delete_all(name: &Name, record_type: RecordType) -> Record {
     let mut record = Record::update0(name.clone(), 0, record_type);
     record.dns_class = DNSClass::ANY;

@@ -1,4 +1,4 @@
-//! Names at a name server, over real sockets: the stand-in checks each signature and each condition.
+//! Tests dynamic updates over real sockets, against a fake server that checks every signature and prerequisite.
 
 use dns::fake::FakeNameServer;
 use dns::{DesiredRecords, DnsError, Key, NameServer, Owner, Zone};
@@ -60,7 +60,7 @@ async fn names_of_other_owners_are_left_alone() {
         assert_eq!(code(refused), Some(Win32Code::DNS_ERROR_RECORD_ALREADY_EXISTS), "{taken}");
         assert_eq!(fake.addresses_of(taken), theirs);
     }
-    // As an administrator has written it who knew the address.
+    // An administrator has already created the name with the right address.
     fake.add_record("app.example.org", ours[0]);
     assert_eq!(zone.register("app.example.org", SHOP, &ours, 60).await, Ok(()));
     assert!(fake.is_owned("app.example.org"));
@@ -99,7 +99,7 @@ async fn missing_reverse_zone_fails_registration_but_not_removal() {
         (result.missing.len(), result.error.map(|error| error.code)),
         (0, Some(Win32Code::DNS_ERROR_RCODE_NOTZONE))
     );
-    // As another server had them.
+    // These records were registered with a different server.
     let previous = ["shop.example.org".to_owned(), "2001:db8::80".to_owned()];
     let gone = zone.reconcile(SHOP, &DesiredRecords::default(), &previous).await;
     assert_eq!((gone.records.len(), gone.error), (0, None));

@@ -1,4 +1,4 @@
-//! The clock of the deadlines.
+//! Reads the boot clock, which deadlines refer to.
 
 use model::BootTime;
 use rustix::time::{ClockId, clock_gettime};
@@ -10,7 +10,8 @@ pub fn boot_now() -> BootTime {
     BootTime(seconds.saturating_mul(1_000_000_000).saturating_add(nanoseconds))
 }
 
-/// Whether this process has another boot clock than the kernel: in a time namespace with an offset (`time_namespaces(7)`).
+/// Returns whether this process's boot clock differs from the kernel's, because it runs in a time namespace with an
+/// offset (`time_namespaces(7)`).
 pub fn has_time_namespace_offset() -> bool {
     let offsets = std::fs::read_to_string("/proc/self/timens_offsets").unwrap_or_default();
     offsets.lines().any(|line| {

@@ -1,18 +1,18 @@
-//! Which addresses are guarded, and which of them a renewal opens.
+//! Tracks which addresses are guarded, and which of them a renewal opens.
 
 use std::collections::BTreeMap;
 use std::io;
 use std::net::IpAddr;
 
-/// What the program remembers. The kernel has its own record, and only that one counts for packets.
+/// The user-space record of guarded addresses. Only the kernel's own record affects packets.
 #[derive(Default)]
 pub struct GuardedAddresses {
-    /// The value says whether `open_until` opens it.
+    /// The value is true if `open_until` opens the address.
     addresses: BTreeMap<IpAddr, bool>,
 }
 
 impl GuardedAddresses {
-    /// The address in its one form, if it may be guarded and is not.
+    /// Returns the canonical form of the address if it can be guarded and is not guarded yet.
     pub fn check_new(&self, address: IpAddr) -> io::Result<IpAddr> {
         let address = address.to_canonical();
         let broadcast = matches!(address, IpAddr::V4(v4) if v4.is_broadcast());
@@ -26,7 +26,7 @@ impl GuardedAddresses {
         Ok(address)
     }
 
-    /// The address in its one form, if it is guarded.
+    /// Returns the canonical form of the address if it is guarded.
     pub fn check_guarded(&self, address: IpAddr) -> io::Result<IpAddr> {
         let address = address.to_canonical();
         if self.addresses.contains_key(&address) {
@@ -53,7 +53,7 @@ impl GuardedAddresses {
         self.addresses.remove(&address);
     }
 
-    /// What `open_until` opens.
+    /// Returns the addresses that `open_until` opens.
     pub fn renewable(&self) -> impl Iterator<Item = IpAddr> + '_ {
         self.addresses.iter().filter(|(_, renewable)| **renewable).map(|(address, _)| *address)
     }

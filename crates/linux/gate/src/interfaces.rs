@@ -1,4 +1,4 @@
-//! The interfaces at which packets are filtered.
+//! Decides which interfaces need a packet filter.
 
 use ip_address::netlink::Netlink;
 use netlink_packet_route::RouteNetlinkMessage;
@@ -13,11 +13,11 @@ pub struct Interface {
     pub name: String,
 }
 
-/// The indexes of interfaces that packets are filtered at.
+/// Indexes of the interfaces that have a filter attached.
 #[derive(Default)]
 pub struct AttachedInterfaces(BTreeSet<u32>);
 
-/// What has to change for the right interfaces to be filtered.
+/// The interfaces whose filter must be attached, kept or detached.
 pub struct InterfaceChanges {
     pub attach: Vec<Interface>,
     pub keep: Vec<Interface>,
@@ -25,7 +25,8 @@ pub struct InterfaceChanges {
 }
 
 impl AttachedInterfaces {
-    /// Looks at the interfaces that there are now. Those that have gone took their filters with them.
+    /// Compares the attached filters with the current interfaces. Forgets interfaces that are gone: their filters went
+    /// with them.
     pub fn changes(&mut self) -> io::Result<InterfaceChanges> {
         let present = list()?;
         self.0.retain(|index| present.iter().any(|(interface, _)| interface.index == *index));
@@ -50,9 +51,9 @@ impl AttachedInterfaces {
     }
 }
 
-/// All interfaces of this namespace but loopback, and whether packets are to be filtered there. Not at those that belong to a bridge,
-/// a bond or the like: frames for this machine pass through the upper interface as well, and those that a bridge passes on to other
-/// machines must be left alone. An interface that is down is filtered, since it may come up at any time.
+/// Lists all interfaces in this namespace except loopback, each with whether it needs a filter. Ports of a bridge, bond
+/// or the like do not: frames for this machine also pass through the upper interface, and frames that a bridge forwards
+/// to other machines must not be affected. An interface that is down does, because it can come up at any time.
 pub fn list() -> io::Result<Vec<(Interface, bool)>> {
     let all = Netlink::open()?.dump(RouteNetlinkMessage::GetLink(LinkMessage::default()))?;
     let links = all.iter().filter_map(|message| match message {
@@ -70,7 +71,7 @@ fn parse_link(link: &LinkMessage) -> Option<(Interface, bool)> {
         match attribute {
             LinkAttribute::IfName(text) => name = Some(text.clone()),
             LinkAttribute::Controller(controller) => is_port = *controller != 0,
-            // An interface of a VRF has addresses and sees its packets itself.
+            // A member of a VRF has its own addresses and sees its own packets.
             LinkAttribute::LinkInfo(infos) => {
                 is_vrf_member = infos.iter().any(|info| matches!(info, LinkInfo::PortKind(InfoPortKind::Vrf)));
             }
@@ -84,7 +85,7 @@ fn parse_link(link: &LinkMessage) -> Option<(Interface, bool)> {
     name.map(|name| (Interface { index: link.header.index, name }, filtered))
 }
 
-/// Whether the interface that was asked for is not there (any more).
+/// Returns whether the error means that the interface does not exist (any more).
 pub fn is_gone(error: &io::Error) -> bool {
     [Errno::NODEV, Errno::NXIO].iter().any(|errno| error.raw_os_error() == Some(errno.raw_os_error()))
 }

@@ -1,17 +1,18 @@
-//! Gates: a guarded client address of this machine is reachable only before a deadline of the boot clock.
+//! Gates: kernel packet filters that make a client address reachable only until a deadline of the boot clock.
 //!
-//! What this crate is: the last line against an address that two machines serve. The caller guards an address, then adds it to the
-//! machine, then says again and again until when it may be used. After the deadline the kernel drops every packet to it or from
-//! it (IPv4, IPv6, ARP, neighbour discovery), whatever user space does: stopped, killed or mad. Nothing here ends when the
-//! program ends; [`remove_leftovers`] is how a later life gets rid of it.
+//! A gate is the last line of defence against two machines serving one address. The caller guards an address, adds it
+//! to the machine, and then keeps extending the deadline. After the deadline the kernel drops every packet to or from
+//! the address (IPv4, IPv6, ARP, neighbour discovery), even if user space is stopped, killed or misbehaving. Gates
+//! outlive the process; a later incarnation removes them with [`remove_leftovers`].
 //!
-//! What it must never do: open anything beyond a deadline that the caller gave, open an address that was only just guarded,
-//! decide who may have an address. It knows no lease and no cluster.
+//! A gate never stays open beyond the caller's deadline, and a newly guarded address is always shut. Out of scope:
+//! leases, the cluster, and deciding who may have an address.
 //!
-//! Two forms, one contract (`tests/contract`): `strict`, where the kernel compares each packet with the boot clock, and `nftables`,
-//! where set elements time out. What each covers and what not: `docs/decisions/0005-gates.md`.
+//! Two forms implement one contract (`tests/contract`): `strict`, where an eBPF program checks the boot clock for each
+//! packet, and `nftables`, where set elements time out. `docs/decisions/0005-gates.md` lists what each does and does
+//! not cover.
 //!
-//! Start reading at [`Gate`], then `nftables/mod.rs` (smaller) and `strict/mod.rs`.
+//! Start reading at [`Gate`], then `nftables/mod.rs` (the smaller one) and `strict/mod.rs`.
 
 mod clock;
 mod guarded;
@@ -27,10 +28,10 @@ use std::fmt;
 use std::io;
 use std::net::IpAddr;
 
-/// How the deadline is kept.
+/// The kernel mechanism that enforces the deadline.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Form {
-    /// A program in the kernel compares the boot clock with the deadline at each packet.
+    /// An eBPF program compares the boot clock with the deadline for each packet.
     Strict,
     /// Elements of nftables sets with a timeout.
     Nftables,
@@ -45,59 +46,70 @@ impl fmt::Display for Form {
     }
 }
 
-/// One node's gates in this network namespace. An IPv4-mapped address means the IPv4 address.
+/// The gates of one node in this network namespace. An IPv4-mapped address is treated as the IPv4 address.
 ///
-/// An error leaves what was open open until the deadline given before, and never opens anything.
+/// A failed call never opens anything, and whatever was open stays open until the previous deadline.
 pub trait Gate: Send {
     fn form(&self) -> Form;
 
-    /// The address is guarded from now on, and shut: add it to the machine only after this returned. `AlreadyExists`: it is guarded;
-    /// `InvalidInput`: no unicast address, or one of loopback. Interfaces that appeared since the last call get
-    /// their filters.
+    /// Starts guarding the address, which is shut at first. Add it to the machine only after this returns. Also
+    /// attaches filters to interfaces that have appeared since the last call.
+    ///
+    /// Fails with `AlreadyExists` if the address is already guarded, and with `InvalidInput` if it is a loopback
+    /// address or not unicast.
     fn guard(&mut self, address: IpAddr) -> io::Result<()>;
 
-    /// All addresses that are guarded and were not shut are reachable until `deadline` and no longer; an earlier deadline
-    /// replaces a later one. A deadline in the past opens nothing. Made for a call every 50 ms with 100 addresses.
-    /// Of the nftables form: `TimedOut`: the machine was too slow to keep to the deadline, all is shut; `NotFound`: another program removed
-    /// the tables, nothing is guarded any more, so the addresses have to leave the machine.
+    /// Makes all guarded addresses that were not shut reachable until `deadline` and no longer. An earlier deadline
+    /// replaces a later one, and a deadline in the past opens nothing. Designed to be called every 50 ms with 100
+    /// addresses.
+    ///
+    /// Errors of the nftables form:
+    /// - `TimedOut`: the machine was too slow to meet the deadline, and all addresses are shut.
+    /// - `NotFound`: another program removed the tables. Nothing is guarded any more, so the caller must remove its
+    ///   addresses.
     fn open_until(&mut self, deadline: BootTime) -> io::Result<()>;
 
-    /// Shut at once, and not opened again: only `forget` and `guard` make it one that `open_until` opens. `NotFound`: not guarded.
+    /// Shuts the address immediately. `open_until` does not reopen it until `forget` and `guard` are called. Fails with
+    /// `NotFound` if the address is not guarded.
     fn shut(&mut self, address: IpAddr) -> io::Result<()>;
 
-    /// No longer guarded, thus reachable: the caller has removed the address from the machine. `NotFound`: not guarded.
+    /// Stops guarding the address, which makes it reachable: remove it from the machine first. Fails with `NotFound` if
+    /// it is not guarded.
     fn forget(&mut self, address: IpAddr) -> io::Result<()>;
 
-    /// `shut` for all guarded addresses.
+    /// Like `shut`, for all guarded addresses.
     fn shut_all(&mut self) -> io::Result<()>;
 }
 
-/// The strict form where the kernel allows it, else the nftables form; `wanted` forces one. At a node's start remove what addresses an
-/// earlier life left on the machine and call [`remove_leftovers`] before this. `AlreadyExists`: that was not done, or another process
-/// has the name. Any other error says for each form what is missing.
+/// Creates a gate: the strict form if the kernel allows it, otherwise the nftables form. `forced` selects one of them.
+/// When a node starts, first remove the addresses that an earlier incarnation left and call [`remove_leftovers`].
+///
+/// Fails with `AlreadyExists` if that was not done, or if another process uses the name. Any other error describes what
+/// each form lacks.
 pub fn create(name: &GateName, forced: Option<Form>) -> io::Result<Box<dyn Gate>> {
     prepare(name).create(forced)
 }
 
-/// What takes long about making a gate, done before there is one.
+/// The slow part of creating a gate (loading the eBPF programs), done in advance.
 pub struct Prepared {
     name: GateName,
     loaded: io::Result<strict::LoadedPrograms>,
 }
 
-/// Changes nothing that others can see, and needs no right: without it [`Prepared::create`] says so.
+/// Prepares a gate. Has no effect that other processes can see, and never fails: [`Prepared::create`] reports missing
+/// privileges.
 pub fn prepare(name: &GateName) -> Prepared {
     Prepared { name: name.clone(), loaded: strict::LoadedPrograms::load(name) }
 }
 
 impl Prepared {
-    /// As [`create`], at once.
+    /// Like [`create`], but without the delay of loading the programs.
     pub fn create(self, forced: Option<Form>) -> io::Result<Box<dyn Gate>> {
         self.create_with_hook(forced, || {})
     }
 
-    /// [`Prepared::create`], with a function that is called in each renewal when its time is computed and nothing is sent yet:
-    /// tests freeze the process there.
+    /// Like [`Prepared::create`], with a hook that each renewal calls after computing its time and before sending
+    /// anything. Tests freeze the process there.
     #[doc(hidden)]
     pub fn create_with_hook(self, forced: Option<Form>, before_sending: fn()) -> io::Result<Box<dyn Gate>> {
         let Prepared { name, loaded } = self;
@@ -123,8 +135,9 @@ impl Prepared {
     }
 }
 
-/// Removes every table, filter and program of that name. What they guarded is reachable afterwards: remove those addresses from the
-/// machine first. Nothing there is fine, also without the permission to look. `PermissionDenied`: they belong to a process that lives.
+/// Removes every table, filter and program with this name. The addresses that they guarded become reachable, so remove
+/// those from the machine first. Succeeds if there is nothing to remove, even without the privileges to check. Fails
+/// with `PermissionDenied` if the gates belong to a running process.
 pub fn remove_leftovers(name: &GateName) -> io::Result<()> {
     let strict = strict::remove_leftovers(name);
     nftables::remove_leftovers(name)?;

@@ -1,19 +1,20 @@
-//! What a node's gates are called in the kernel.
+//! Names of a node's nftables tables, eBPF programs and filters in the kernel.
 
 use std::io;
 
-/// What the name of every program begins with.
+/// Prefix of every eBPF program name.
 const PROGRAM_PREFIX: &str = "qg";
 
-/// 12 lower-case hexadecimal digits, derived by the caller from the node's state folder: two nodes in one namespace do not touch each
-/// other's gates, and a later life of a node finds what an earlier one left without having written it down.
+/// Name of a node's gates: 12 lower-case hexadecimal digits, which the caller derives from the node's state directory.
+/// Two nodes in one namespace therefore never touch each other's gates, and a later incarnation finds an earlier one's
+/// leftovers without any stored record.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct GateName(String);
 
 impl GateName {
     pub const LENGTH: usize = 12;
 
-    /// `InvalidInput` for anything but 12 lower-case hexadecimal digits.
+    /// Fails with `InvalidInput` unless `digits` is 12 lower-case hexadecimal digits.
     pub fn new(digits: &str) -> io::Result<GateName> {
         let lower_hex = |byte: u8| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte);
         if digits.len() != GateName::LENGTH || !digits.bytes().all(lower_hex) {
@@ -24,23 +25,23 @@ impl GateName {
         Ok(GateName(digits.to_string()))
     }
 
-    /// Of the tables (`nft list tables`).
+    /// Returns the name of the nftables tables (`nft list tables`).
     pub fn table(&self) -> String {
         format!("quorate-{}", self.0)
     }
 
-    /// Its last eight digits as a number that is not 0: the handle of the filters, which says whose they are.
+    /// Returns the tc handle that identifies this node's filters: the last eight digits as a non-zero number.
     pub fn filter_handle(&self) -> u32 {
         u32::from_str_radix(&self.0[GateName::LENGTH - 8..], 16).unwrap_or(0).max(1)
     }
 
-    /// Of the programs and filters (`tc filter show dev eth0 ingress`), and a letter for the direction; the kernel keeps 15
-    /// characters.
+    /// Returns the name of the programs and filters (`tc filter show dev eth0 ingress`), to which a letter for the
+    /// direction is appended. The kernel keeps 15 characters.
     pub fn program(&self) -> String {
         format!("{PROGRAM_PREFIX}{}", self.0)
     }
 
-    /// Whether a program of this name belongs to the gates of some node.
+    /// Returns whether `name` is the name of any node's gate program.
     pub fn is_program(name: &str) -> bool {
         let digits = name.strip_prefix(PROGRAM_PREFIX).and_then(|rest| rest.get(..GateName::LENGTH));
         digits.is_some_and(|digits| GateName::new(digits).is_ok())

@@ -1,5 +1,5 @@
-//! Tells the neighbours on an Ethernet that an address is here now, so that they do not send to where it was before: gratuitous
-//! ARP (RFC 5227 2.3) and unsolicited neighbour advertisements (RFC 4861 7.2.6).
+//! Announces an address to Ethernet neighbours, so that they stop sending to its previous owner: gratuitous ARP (RFC
+//! 5227 2.3) and unsolicited neighbour advertisements (RFC 4861 7.2.6).
 
 use crate::frame::{self, MacAddress};
 use crate::interface::Interface;
@@ -8,7 +8,8 @@ use std::io;
 use std::net::IpAddr;
 use std::time::Duration;
 
-/// When it is said again, counted from the first time: a frame may be lost, and a switch may take its time.
+/// Times at which an announcement is repeated, counted from the first one. Frames can be lost, and switches can be slow
+/// to learn.
 pub const REPEAT_SCHEDULE: [Duration; 7] = [
     Duration::from_millis(10),
     Duration::from_millis(50),
@@ -19,9 +20,9 @@ pub const REPEAT_SCHEDULE: [Duration; 7] = [
     Duration::from_secs(4),
 ];
 
-/// Speaks on one interface.
+/// Sends announcements on one interface.
 pub struct Announcer {
-    /// `None` where there are no hardware addresses, and so nothing is to be said.
+    /// MAC address and socket. `None` on an interface without a MAC address, which needs no announcements.
     link: Option<(MacAddress, PacketSocket)>,
 }
 
@@ -31,7 +32,7 @@ impl Announcer {
         Ok(Announcer { link: link.transpose()? })
     }
 
-    /// Says once that the address is here.
+    /// Announces the address once.
     pub fn announce(&mut self, address: IpAddr) -> io::Result<()> {
         let Some((mac, (sender, _))) = &mut self.link else { return Ok(()) };
         frame::announcements(*mac, address).iter().try_for_each(|frame| probe::send(sender.as_mut(), frame))

@@ -1,5 +1,5 @@
-//! The few frames by which machines on an Ethernet find out who has an address: ARP (RFC 826, RFC 5227) and neighbour
-//! discovery (RFC 4861), encoded and read.
+//! Encodes and decodes the Ethernet frames that resolve and claim addresses: ARP (RFC 826, RFC 5227) and neighbour
+//! discovery (RFC 4861).
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
@@ -10,7 +10,7 @@ pub(crate) const ETHERTYPE_ARP: u16 = 0x0806;
 pub(crate) const ETHERTYPE_IPV6: u16 = 0x86DD;
 
 pub(crate) const BROADCAST: MacAddress = [0xFF; 6];
-/// ff02::1, all nodes (RFC 4861 4.4), and where its frames go (RFC 2464 7).
+/// The all-nodes multicast address ff02::1 (RFC 4861 4.4), and its MAC address (RFC 2464 7).
 const ALL_NODES: Ipv6Addr = Ipv6Addr::new(0xFF02, 0, 0, 0, 0, 0, 0, 1);
 const ALL_NODES_MAC: MacAddress = [0x33, 0x33, 0, 0, 0, 1];
 
@@ -19,19 +19,19 @@ const ARP_REPLY: u16 = 2;
 const ICMPV6: u8 = 58;
 const NEIGHBOUR_SOLICITATION: u8 = 135;
 const NEIGHBOUR_ADVERTISEMENT: u8 = 136;
-/// The advertisement replaces what the receiver knows (RFC 4861 4.4).
+/// Override flag: the advertisement replaces the receiver's cache entry (RFC 4861 4.4).
 const OVERRIDE: u8 = 0x20;
 
-/// What a frame on the wire says about an address.
+/// The claim to an address that a received frame makes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum AddressClaim {
-    /// This machine has it.
+    /// The sender has the address.
     Has(IpAddr),
-    /// Asks whether the address is in use, in order to take it.
+    /// The sender is checking that the address is free, and intends to use it.
     Probes(IpAddr),
 }
 
-/// "Who has this address?", without claiming it.
+/// Builds an ARP probe or a neighbour solicitation that asks who has `address`, without claiming it.
 pub(crate) fn probe(mac: MacAddress, address: IpAddr) -> Vec<u8> {
     match address {
         IpAddr::V4(address) => arp(mac, ARP_REQUEST, Ipv4Addr::UNSPECIFIED, address),
@@ -46,14 +46,15 @@ pub(crate) fn probe(mac: MacAddress, address: IpAddr) -> Vec<u8> {
     }
 }
 
-/// "I have this address now", to all neighbours. In both forms of ARP, because some listen to one only (RFC 5227 3).
+/// Builds the frames that announce `address` to all neighbours. IPv4 uses both an ARP request and a reply, because some
+/// hosts accept only one of them (RFC 5227 3).
 pub(crate) fn announcements(mac: MacAddress, address: IpAddr) -> Vec<Vec<u8>> {
     match address {
         IpAddr::V4(address) => [ARP_REQUEST, ARP_REPLY].map(|operation| arp(mac, operation, address, address)).into(),
         IpAddr::V6(address) => {
             let mut body = vec![NEIGHBOUR_ADVERTISEMENT, 0, 0, 0, OVERRIDE, 0, 0, 0];
             body.extend_from_slice(&address.octets());
-            // Target link-layer address: type 2, in units of 8 bytes (RFC 4861 4.6.1).
+            // Target link-layer address option: type 2, length in units of 8 bytes (RFC 4861 4.6.1).
             body.extend_from_slice(&[2, 1]);
             body.extend_from_slice(&mac);
             vec![neighbour_discovery(mac, ALL_NODES_MAC, address, ALL_NODES, body)]
@@ -71,7 +72,7 @@ pub(crate) fn ethernet(destination: MacAddress, source: MacAddress, ethertype: u
 
 fn arp(mac: MacAddress, operation: u16, sender: Ipv4Addr, target: Ipv4Addr) -> Vec<u8> {
     let mut frame = ethernet(BROADCAST, mac, ETHERTYPE_ARP);
-    // Ethernet (1) and IPv4, with 6 and 4 bytes.
+    // Hardware type Ethernet (1) and protocol IPv4, with addresses of 6 and 4 bytes.
     frame.extend_from_slice(&[0, 1, 8, 0, 6, 4]);
     frame.extend_from_slice(&operation.to_be_bytes());
     frame.extend_from_slice(&mac);
@@ -94,7 +95,7 @@ fn neighbour_discovery(
     let mut frame = ethernet(destination_mac, mac, ETHERTYPE_IPV6);
     frame.extend_from_slice(&[0x60, 0, 0, 0]);
     frame.extend_from_slice(&length.to_be_bytes());
-    // A hop limit of 255 proves that it comes from this link (RFC 4861 7.1).
+    // A hop limit of 255 proves that the packet comes from this link (RFC 4861 7.1).
     frame.extend_from_slice(&[ICMPV6, 255]);
     frame.extend_from_slice(&source.octets());
     frame.extend_from_slice(&destination.octets());
@@ -102,7 +103,7 @@ fn neighbour_discovery(
     frame
 }
 
-/// Over the pseudo header as well (RFC 8200 8.1).
+/// Computes the ICMPv6 checksum, which includes the pseudo-header (RFC 8200 8.1).
 fn checksum(source: Ipv6Addr, destination: Ipv6Addr, body: &[u8]) -> u16 {
     let mut sum = body.len() as u32 + u32::from(ICMPV6);
     for bytes in [&source.octets()[..], &destination.octets()[..], body] {
@@ -116,7 +117,7 @@ fn checksum(source: Ipv6Addr, destination: Ipv6Addr, body: &[u8]) -> u16 {
     !(sum as u16)
 }
 
-/// What a received frame says, and the hardware address of its sender; `None` for every other frame.
+/// Returns the sender's MAC address and its claim, or `None` if the frame makes no claim.
 pub(crate) fn decode(frame: &[u8]) -> Option<(MacAddress, AddressClaim)> {
     let (header, rest) = frame.split_at_checked(14)?;
     let source: MacAddress = header[6..12].try_into().ok()?;
@@ -128,7 +129,7 @@ pub(crate) fn decode(frame: &[u8]) -> Option<(MacAddress, AddressClaim)> {
     Some((source, claim))
 }
 
-/// [`decode`], for the fuzzer.
+/// Returns whether [`decode`] accepts the frame. Entry point for the fuzzer.
 pub fn is_address_claim(frame: &[u8]) -> bool {
     decode(frame).is_some()
 }
@@ -182,7 +183,7 @@ mod tests {
         let frame = probe(OWN_MAC, "fd77::100".parse().unwrap());
         assert_eq!(frame[..6], [0x33, 0x33, 0xFF, 0, 1, 0]);
         assert_eq!(frame[38..54], Ipv6Addr::new(0xFF02, 0, 0, 0, 0, 1, 0xFF00, 0x100).octets());
-        // The sum over everything, the checksum included, is all ones.
+        // The sum over all bytes, including the checksum, is all ones.
         let (source, destination) = (frame[22..38].try_into().unwrap(), frame[38..54].try_into().unwrap());
         let address = |bytes: [u8; 16]| Ipv6Addr::from(bytes);
         assert_eq!(checksum(address(source), address(destination), &frame[54..]), 0);

@@ -1,4 +1,4 @@
-//! The network interfaces of this machine, and which of them an address belongs to.
+//! Lists the network interfaces of this machine and finds the one that an address belongs to.
 
 use crate::Subnet;
 use crate::netlink::Netlink;
@@ -9,23 +9,24 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::net::IpAddr;
 
-/// An interface of this machine, as it was when it was looked at.
+/// Snapshot of one network interface.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Interface {
     pub index: u32,
     pub name: String,
-    /// Hardware address; `None` where there is none of 6 bytes, as on a tunnel.
+    /// MAC address. `None` if the interface has no 6-byte hardware address, as with a tunnel.
     pub mac: Option<[u8; 6]>,
-    /// Up, with carrier.
+    /// The interface is up and has carrier.
     pub ready: bool,
     pub loopback: bool,
-    /// Its addresses, each with the prefix of its subnet.
+    /// The interface's addresses, each with the prefix length of its subnet.
     pub subnets: Vec<Subnet>,
-    /// Those of them that have a lifetime.
+    /// Addresses with a finite lifetime.
     pub dynamic: Vec<IpAddr>,
-    /// Those of them that others should not be told: not checked yet, given up, or a disguise for outgoing connections.
+    /// Addresses that must not be advertised to others: tentative, duplicate, deprecated, or temporary (IPv6 privacy
+    /// addresses).
     pub unusable: Vec<IpAddr>,
-    /// A bridge to which nothing but what runs on this machine is connected, such as those of containers.
+    /// The interface is a bridge that connects only things on this machine, such as containers.
     pub host_only: bool,
 }
 
@@ -34,7 +35,7 @@ pub struct Interface {
 pub struct Interfaces(pub BTreeMap<u32, Interface>);
 
 impl Interfaces {
-    /// Looks at those of this network namespace.
+    /// Reads the interfaces of the current network namespace.
     pub fn read() -> io::Result<Interfaces> {
         let mut netlink = Netlink::open()?;
         let mut interfaces = BTreeMap::new();
@@ -71,8 +72,9 @@ impl Interfaces {
         self.0.values().find(|interface| interface.name == name)
     }
 
-    /// The interface with an address of its own in the subnet of `address`, and the prefix of that subnet: the longest, one that
-    /// is ready before one that is not, the lowest index. `except` are addresses that do not count, because they come and go.
+    /// Returns the interface that has another address in the subnet of `address`, and the prefix length of that subnet.
+    /// Prefers the longest prefix, then a ready interface, then the lowest index. Ignores the addresses in `except`,
+    /// which come and go.
     pub fn by_subnet(&self, address: IpAddr, except: &[IpAddr]) -> Option<(&Interface, u8)> {
         let candidates = self.0.values().filter(|interface| !interface.loopback).flat_map(|interface| {
             let own = interface.subnets.iter().filter(|own| own.address != address && !except.contains(&own.address));
@@ -81,7 +83,7 @@ impl Interfaces {
         candidates.max_by_key(|(interface, prefix)| (*prefix, interface.ready, std::cmp::Reverse(interface.index)))
     }
 
-    /// The interface that has this address.
+    /// Returns the interface that has `address`.
     pub fn with_address(&self, address: IpAddr) -> Option<&Interface> {
         self.0.values().find(|interface| interface.subnets.iter().any(|own| own.address == address))
     }
@@ -90,7 +92,7 @@ impl Interfaces {
 const UNUSABLE_FLAGS: AddressFlags =
     AddressFlags::Tentative.union(AddressFlags::Dadfailed).union(AddressFlags::Deprecated);
 
-/// All bits, where the kernel says them beside those of the header.
+/// Returns the address flags: the 32-bit attribute if the kernel sends it, otherwise the 8 bits in the header.
 fn flags(message: &AddressMessage) -> AddressFlags {
     let extended = message.attributes.iter().find_map(|attribute| match attribute {
         AddressAttribute::Flags(flags) => Some(*flags),
@@ -99,11 +101,11 @@ fn flags(message: &AddressMessage) -> AddressFlags {
     extended.unwrap_or(AddressFlags::from_bits_retain(message.header.flags.bits().into()))
 }
 
-/// What is connected to the bridges of this machine.
+/// Tracks which bridges have an uplink.
 #[derive(Default)]
 struct Bridges {
     bridges: BTreeSet<u32>,
-    /// Those with a port that leads out of the machine.
+    /// Bridges with a port that leads off this machine.
     with_uplink: BTreeSet<u32>,
 }
 
@@ -163,7 +165,7 @@ pub(crate) fn is_ready(flags: LinkFlags) -> bool {
     flags.contains(LinkFlags::Up | LinkFlags::LowerUp)
 }
 
-/// The address itself: on a point-to-point interface `Address` is the other end.
+/// Returns the local address. On a point-to-point interface, the attribute `Address` is the peer.
 pub(crate) fn local_address(message: &AddressMessage) -> Option<IpAddr> {
     let find = |select: fn(&AddressAttribute) -> Option<IpAddr>| message.attributes.iter().find_map(select);
     let local = find(|attribute| if let AddressAttribute::Local(address) = attribute { Some(*address) } else { None });

@@ -1,5 +1,5 @@
-//! What a life of a node has put on this machine's interfaces, in a file of the node's directory: a later life finds it there and
-//! takes it off (leases 10).
+//! Journal of the addresses that an incarnation has added to this machine, stored in the node's directory. A later
+//! incarnation uses it to remove them (leases 10).
 
 use crate::Subnet;
 use crate::kernel::{Addresses, ClientAddress};
@@ -8,10 +8,10 @@ use std::io::{self, Write};
 use std::net::IpAddr;
 use std::path::Path;
 
-/// The file's name in the node's directory: an address in CIDR form a line.
+/// Name of the journal in the node's directory. It holds one address per line, in CIDR notation.
 const FILE: &str = "resource-host.addresses";
 
-/// Notes an address before it is put on. Kept until [`clear`].
+/// Records an address. Call this before adding the address; the entry stays until [`clear`].
 pub fn record(state_dir: &Path, address: &ClientAddress) -> io::Result<()> {
     let line = format!("{}/{}\n", address.subnet.address, address.subnet.prefix);
     if fs::read_to_string(state_dir.join(FILE))
@@ -23,14 +23,14 @@ pub fn record(state_dir: &Path, address: &ClientAddress) -> io::Result<()> {
     file.write_all(line.as_bytes())
 }
 
-/// Takes off what was noted and is still there, on whatever interface. Returns the addresses that were there. Not touched is an
-/// address that stays forever: another program has configured that one since.
+/// Removes all recorded addresses that are still on any interface, and returns them. Skips permanent addresses: another
+/// program has configured those since.
 pub fn remove_recorded(state_dir: &Path) -> io::Result<Vec<IpAddr>> {
     let text = match fs::read_to_string(state_dir.join(FILE)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
         other => other?,
     };
-    // A line that a crash cut short was not put on.
+    // If a crash truncated a line, its address was never added.
     let recorded: Vec<IpAddr> =
         text.lines().filter_map(|line| line.parse::<Subnet>().ok()).map(|subnet| subnet.address).collect();
     let mut kernel = Addresses::open()?;
@@ -43,7 +43,7 @@ pub fn remove_recorded(state_dir: &Path) -> io::Result<Vec<IpAddr>> {
     Ok(removed)
 }
 
-/// Nothing of what was noted is on this machine any more.
+/// Deletes the journal. Call this once none of the recorded addresses is left on this machine.
 pub fn clear(state_dir: &Path) -> io::Result<()> {
     match fs::remove_file(state_dir.join(FILE)) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
@@ -51,7 +51,7 @@ pub fn clear(state_dir: &Path) -> io::Result<()> {
     }
 }
 
-/// Nothing was noted since [`clear`].
+/// Returns whether nothing was recorded since [`clear`].
 pub fn is_empty(state_dir: &Path) -> bool {
     !state_dir.join(FILE).exists()
 }

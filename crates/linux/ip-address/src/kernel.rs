@@ -1,8 +1,9 @@
-//! Addresses in the kernel, with a lifetime in whole seconds after which the kernel removes them by itself: the last layer that
-//! works when everything above hangs (leases 8).
+//! Adds, renews and removes addresses in the kernel. Each has a lifetime in whole seconds, after which the kernel
+//! removes it: the last safety layer, which works even when everything above it hangs (leases 8).
 //!
-//! Each is put on as the only one of its subnet (/32, /128), so that no other address and no route depends on it: of IPv4 addresses
-//! with one prefix the kernel removes all with the first, and an IPv6 address gives its lifetime to the route that it shares.
+//! Each address is added as a host address (/32, /128), so that no other address or route depends on it. Otherwise the
+//! kernel would remove all IPv4 addresses of a prefix together with the first, and an IPv6 address would pass its
+//! lifetime on to the route that it shares.
 
 use crate::Subnet;
 use crate::interface::local_address;
@@ -19,10 +20,10 @@ use rustix::io::Errno;
 use std::io;
 use std::net::IpAddr;
 
-/// The kernel's word for "forever" (`ip-address(8)`, valid_lft).
+/// The lifetime that means "forever" to the kernel (`ip-address(8)`, valid_lft).
 const INFINITE_LIFETIME_S: u32 = u32::MAX;
-/// The metric of a route that a client address brings begins here: every other route to the subnet is taken before it. The rest is from
-/// the address, so that each address has a route of its own.
+/// Lowest metric of a route added for a client address, so that any other route to the subnet is preferred. The low
+/// bits come from the address, which gives each address a route of its own.
 const METRIC_BASE: u32 = 1 << 30;
 
 /// An address for clients on an interface of this machine.
@@ -30,7 +31,7 @@ const METRIC_BASE: u32 = 1 << 30;
 pub struct ClientAddress {
     pub interface: u32,
     pub subnet: Subnet,
-    /// The machine has no address of its own in the subnet, and reaches it by a route that comes and goes with this one.
+    /// The machine has no address of its own in the subnet, so a route to it is added and removed with this address.
     pub needs_route: bool,
 }
 
@@ -40,7 +41,7 @@ impl ClientAddress {
     }
 }
 
-/// An address as the kernel has it.
+/// An address with the prefix length that it has in the kernel.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct KernelAddress {
     pub interface: u32,
@@ -54,14 +55,14 @@ impl From<&ClientAddress> for KernelAddress {
     }
 }
 
-/// The prefix of one address alone.
+/// Returns the prefix length of a single address: 32 or 128.
 pub fn host_prefix(ip: IpAddr) -> u8 {
     if ip.is_ipv4() { 32 } else { 128 }
 }
 
-/// Turns on the loopback of the network that this thread is in: a new one has it turned off.
+/// Brings up loopback in the calling thread's network namespace. It is down in a new namespace.
 pub fn bring_up_loopback() -> io::Result<()> {
-    /// In every network.
+    /// The same in every network namespace.
     const LOOPBACK_INDEX: u32 = 1;
     let mut link = LinkMessage::default();
     link.header.index = LOOPBACK_INDEX;
@@ -70,7 +71,7 @@ pub fn bring_up_loopback() -> io::Result<()> {
     Netlink::open()?.change(RouteNetlinkMessage::SetLink(link), 0)
 }
 
-/// A connection to the kernel through which addresses are changed.
+/// Netlink connection for changing addresses.
 pub struct Addresses(Netlink);
 
 impl Addresses {
@@ -78,21 +79,22 @@ impl Addresses {
         Netlink::open().map(Addresses)
     }
 
-    /// Puts the address on its interface, usable at once: whether another machine has it was asked before ([`crate::probe`]).
-    /// The kernel removes it after `lifetime_s` seconds, unless it is renewed. AlreadyExists: this machine has it already.
+    /// Adds the address to its interface. It is usable immediately: the caller has already checked for duplicates
+    /// ([`crate::probe`]). The kernel removes it after `lifetime_s` seconds unless it is renewed. Fails with
+    /// `AlreadyExists` if this machine already has it.
     pub fn add(&mut self, address: &ClientAddress, lifetime_s: u32) -> io::Result<()> {
         let message = RouteNetlinkMessage::NewAddress(message(address, lifetime_s));
         self.0.change(message, NLM_F_CREATE | NLM_F_EXCL)?;
         self.add_route(address, lifetime_s)
     }
 
-    /// Gives the address a new lifetime, in seconds from now.
+    /// Resets the address's lifetime to `lifetime_s` seconds from now.
     pub fn renew(&mut self, address: &ClientAddress, lifetime_s: u32) -> io::Result<()> {
         self.0.change(RouteNetlinkMessage::NewAddress(message(address, lifetime_s)), NLM_F_REPLACE)?;
         self.add_route(address, lifetime_s)
     }
 
-    /// Takes the address away; false if it was not there.
+    /// Removes the address and its route. Returns false if the address was not there.
     pub fn remove(&mut self, address: &ClientAddress) -> io::Result<bool> {
         let removed = self.remove_from_kernel(&address.into())?;
         if address.needs_route {
@@ -104,7 +106,8 @@ impl Addresses {
         Ok(removed)
     }
 
-    /// Takes away an address that is of [`Addresses::passing`]; false if it was not there. A route that it brought ends by itself.
+    /// Removes an address listed by [`Addresses::list_dynamic`]. Returns false if it was not there. Its route, if any,
+    /// goes away by itself.
     pub fn remove_from_kernel(&mut self, address: &KernelAddress) -> io::Result<bool> {
         match self.0.change(RouteNetlinkMessage::DelAddress(bare_message(address)), 0) {
             Ok(()) => Ok(true),
@@ -113,7 +116,8 @@ impl Addresses {
         }
     }
 
-    /// A route that is there gets the new lifetime, although the kernel says that it exists.
+    /// Adds the address's route, if it needs one. An existing route gets the new lifetime, even though the kernel
+    /// reports that it exists.
     fn add_route(&mut self, address: &ClientAddress, lifetime_s: u32) -> io::Result<()> {
         if !address.needs_route {
             return Ok(());
@@ -124,7 +128,7 @@ impl Addresses {
         }
     }
 
-    /// The addresses of this machine that do not stay forever.
+    /// Lists this machine's addresses that have a finite lifetime.
     pub fn list_dynamic(&mut self) -> io::Result<Vec<KernelAddress>> {
         let all = self.0.dump(RouteNetlinkMessage::GetAddress(AddressMessage::default()))?;
         let dynamic = all.into_iter().filter_map(|message| {
@@ -140,13 +144,13 @@ impl Addresses {
     }
 }
 
-/// The address, its route or its interface is not there.
+/// Returns whether the error means that the address, its route or its interface does not exist.
 fn is_absent(error: &io::Error) -> bool {
     let code = error.raw_os_error();
     [Errno::ADDRNOTAVAIL, Errno::NODEV, Errno::SRCH].iter().any(|errno| code == Some(errno.raw_os_error()))
 }
 
-/// What names the address.
+/// Builds a message with only the fields that identify the address.
 fn bare_message(address: &KernelAddress) -> AddressMessage {
     let ip = address.subnet.address;
     let mut message = AddressMessage::default();
@@ -166,14 +170,15 @@ fn message(address: &ClientAddress, lifetime_s: u32) -> AddressMessage {
     if address.ip().is_ipv6() {
         message.header.flags = AddressHeaderFlags::Nodad;
         message.attributes.push(AddressAttribute::Flags(AddressFlags::Nodad | AddressFlags::Noprefixroute));
-        // Deprecated: served, but not taken as the source of what this machine begins (RFC 4862 5.5.4).
+        // A deprecated address is served, but never chosen as the source of outgoing connections (RFC 4862 5.5.4).
         lifetime.ifa_preferred = 0;
     }
     message.attributes.push(AddressAttribute::CacheInfo(lifetime));
     message
 }
 
-/// To the subnet of the address, by its interface. Named as the kernel's own, which programs that configure the network leave alone.
+/// Builds the route to the address's subnet through its interface. It is marked as a kernel route, which network
+/// managers leave alone.
 fn route(address: &ClientAddress, lifetime_s: u32) -> RouteMessage {
     let ip = address.ip();
     let low_bits = match ip {
@@ -191,7 +196,7 @@ fn route(address: &ClientAddress, lifetime_s: u32) -> RouteMessage {
         RouteAttribute::Destination(address.subnet.network().address.into()),
         RouteAttribute::Oif(address.interface),
         RouteAttribute::Priority(METRIC_BASE | low_bits & (METRIC_BASE - 1)),
-        // The kernel removes an IPv4 route with the address that it names, and has lifetimes for those of IPv6.
+        // The kernel removes an IPv4 route together with its preferred source; IPv6 routes have a lifetime instead.
         match ip {
             IpAddr::V4(_) => RouteAttribute::PrefSource(ip.into()),
             IpAddr::V6(_) => RouteAttribute::Expires(lifetime_s),

@@ -1,10 +1,11 @@
-//! Client addresses of this machine: puts them on an interface, keeps them there while they are renewed, takes them off again, announces them to the
-//! neighbours, and watches them.
+//! Client IP addresses on this machine: adds them to an interface, renews and removes them, announces them to
+//! neighbours and watches them.
 //!
-//! Never here: leases and gates. The holder of an address decides how long it stays, and opens its gate (`gate`).
+//! Out of scope: leases and gates. The caller decides how long an address stays, and opens its gate (`gate`).
 //!
-//! Every call blocks, but only [`dhcp`] for long: the kernel answers a request at once. Start reading at [`interface`], which finds where an address
-//! belongs, then [`kernel`], [`probe`] and [`announce`], then [`watch`]. [`dhcp`] gets addresses from DHCP servers.
+//! Every call blocks, but only [`dhcp`] for long: the kernel replies immediately. Start reading at [`interface`], which
+//! finds the interface for an address, then [`kernel`], [`probe`] and [`announce`], then [`watch`]. [`dhcp`] obtains
+//! addresses from DHCP servers.
 
 pub mod announce;
 pub mod dhcp;

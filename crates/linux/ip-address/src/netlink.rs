@@ -1,5 +1,5 @@
-//! Requests to the kernel's routing tables (`rtnetlink(7)`), one at a time. The kernel works on a request while it is sent, so
-//! the answer waits when sending returns.
+//! Synchronous rtnetlink client (`rtnetlink(7)`), one request at a time. The kernel handles a request during the send
+//! call, so the reply is ready when that returns.
 
 use crate::netlink_attributes::strip_unused_attributes;
 use netlink_packet_core::{NLM_F_ACK, NLM_F_DUMP, NLM_F_REQUEST, NetlinkHeader, NetlinkMessage, NetlinkPayload};
@@ -9,7 +9,7 @@ use netlink_sys::{Socket, SocketAddr};
 use std::io;
 use std::sync::Once;
 
-/// A connection to the kernel.
+/// An rtnetlink socket.
 pub struct Netlink {
     socket: Socket,
     sequence: u32,
@@ -23,13 +23,13 @@ impl Netlink {
         Ok(Netlink { socket, sequence: 0 })
     }
 
-    /// Has something changed; `flags` beside those that every request has.
+    /// Sends a change and waits for its acknowledgement. `flags` are added to those that every request has.
     pub(crate) fn change(&mut self, message: RouteNetlinkMessage, flags: u16) -> io::Result<()> {
         self.send(message, NLM_F_REQUEST | NLM_F_ACK | flags)?;
         self.receive().map(drop)
     }
 
-    /// Asks for everything of a kind. Of links there are only the attributes of [`crate::netlink_attributes`].
+    /// Dumps all objects of one kind. Links have only the attributes that [`crate::netlink_attributes`] keeps.
     pub fn dump(&mut self, message: RouteNetlinkMessage) -> io::Result<Vec<RouteNetlinkMessage>> {
         self.send(message, NLM_F_REQUEST | NLM_F_DUMP)?;
         self.receive()
@@ -47,13 +47,13 @@ impl Netlink {
         self.socket.send(&buffer, 0).map(drop)
     }
 
-    /// Up to the acknowledgement, or the end of the list.
+    /// Receives messages up to the acknowledgement or the end of the dump.
     fn receive(&mut self) -> io::Result<Vec<RouteNetlinkMessage>> {
         let mut received = Vec::new();
         loop {
             let (datagram, _) = self.socket.recv_from_full()?;
             for message in messages(&datagram) {
-                // What is left of an earlier request that was given up.
+                // Left over from an earlier, abandoned request.
                 if message.header.sequence_number != self.sequence {
                     continue;
                 }
@@ -68,8 +68,8 @@ impl Netlink {
     }
 }
 
-/// The messages of a datagram. One that cannot be read, such as a link whose name is no text, is left out, and that is said once: the
-/// others count.
+/// Decodes the messages in a datagram. Skips any that cannot be decoded, such as a link whose name is not UTF-8, and
+/// logs that once.
 pub(crate) fn messages(datagram: &[u8]) -> impl Iterator<Item = NetlinkMessage<RouteNetlinkMessage>> + '_ {
     static WARNED: Once = Once::new();
     raw_messages(datagram).filter_map(|message| {
@@ -82,7 +82,7 @@ pub(crate) fn messages(datagram: &[u8]) -> impl Iterator<Item = NetlinkMessage<R
     })
 }
 
-/// Each begins with its length, at a multiple of four (`netlink(7)`).
+/// Splits a datagram into messages. Each starts with its length and is aligned to four bytes (`netlink(7)`).
 fn raw_messages(datagram: &[u8]) -> impl Iterator<Item = &[u8]> {
     let mut rest = datagram;
     std::iter::from_fn(move || {

@@ -1,10 +1,10 @@
-//! A link has more than a hundred attributes, and kernels add to them; a decoder that stumbles over one loses the link. So it is given only those
-//! that are used here. The same for filters of `tc(8)`.
+//! Strips unused attributes from netlink messages about links and `tc(8)` filters before they are decoded. A link has
+//! more than a hundred attributes, new kernels add more, and a decoder that fails on one of them loses the whole link.
 
 use netlink_packet_core::{DefaultNla, Emitable, NlasIterator};
 use std::borrow::Cow;
 
-/// An attribute that is looked at, and which of those inside it; all of it where none is named.
+/// The type of a used attribute, and the types of the nested attributes to keep. An empty list keeps the whole value.
 type UsedAttribute = (u16, &'static [u16]);
 
 /// `IFLA_ADDRESS`, `IFLA_IFNAME`, `IFLA_MASTER`, `IFLA_LINKINFO` with `IFLA_INFO_KIND` and `IFLA_INFO_SLAVE_KIND`
@@ -12,7 +12,8 @@ const LINK_ATTRIBUTES: &[UsedAttribute] = &[(1, &[]), (3, &[]), (10, &[]), (18, 
 /// `TCA_KIND`, `TCA_OPTIONS` with `TCA_BPF_NAME`
 const FILTER_ATTRIBUTES: &[UsedAttribute] = &[(1, &[]), (2, &[7])];
 
-/// Message types, the length of `struct nlmsghdr` with the header that follows it, and what is looked at.
+/// Messages to strip: the type, the length of `struct nlmsghdr` plus the header that follows it, and the attributes to
+/// keep.
 const STRIPPED_MESSAGES: [(u16, usize, &[UsedAttribute]); 3] = [
     // RTM_NEWLINK, RTM_DELLINK with `struct ifinfomsg`, RTM_NEWTFILTER with `struct tcmsg`.
     (16, 32, LINK_ATTRIBUTES),
@@ -20,7 +21,7 @@ const STRIPPED_MESSAGES: [(u16, usize, &[UsedAttribute]); 3] = [
     (44, 36, FILTER_ATTRIBUTES),
 ];
 
-/// The message without the attributes that are not used here.
+/// Returns the message without its unused attributes.
 pub(crate) fn strip_unused_attributes(message: &[u8]) -> Cow<'_, [u8]> {
     let entry = STRIPPED_MESSAGES.iter().find(|(kind, ..)| message.get(4..6) == Some(&kind.to_ne_bytes()));
     let Some((headers, attributes, used)) = entry.and_then(|(_, headers, used)| {
@@ -64,7 +65,7 @@ mod tests {
     fn link_decodes_despite_malformed_unused_attributes() {
         let mut link = LinkMessage::default();
         let kind = || LinkAttribute::LinkInfo(vec![LinkInfo::Kind(InfoKind::Bond)]);
-        // An MTU of three bytes, and data of a bond that are none.
+        // A three-byte MTU and malformed bond data.
         let (mtu, data) = (DefaultNla::new(4, vec![1, 2, 3]), DefaultNla::new(2, vec![9, 0, 0]));
         link.attributes = vec![LinkAttribute::IfName("bond0".into()), LinkAttribute::Other(mtu), kind()];
         let LinkAttribute::LinkInfo(info) = &mut link.attributes[2] else { unreachable!() };

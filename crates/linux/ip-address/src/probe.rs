@@ -1,8 +1,9 @@
-//! Asks the machines on an Ethernet whether one of them has an address, before it is taken (RFC 5227 2.1, RFC 4862 5.4).
+//! Duplicate address detection: checks that no other machine on the Ethernet has an address before it is added (RFC
+//! 5227 2.1, RFC 4862 5.4).
 //!
-//! The standards wait for seconds. Here a group waits for its address after its owner died, and no other node of the cluster can
-//! answer, because its gate is shut: the probe finds machines that the cluster does not know, which answer within
-//! milliseconds.
+//! The RFCs wait for seconds, but here a group is waiting for its address after its owner died. No other node of the
+//! cluster can reply, because its gate is shut. So the probe only has to find machines outside the cluster, which reply
+//! within milliseconds.
 
 use crate::frame::{self, AddressClaim};
 use crate::interface::Interface;
@@ -14,15 +15,15 @@ use std::net::IpAddr;
 use std::os::fd::IntoRawFd;
 use std::time::{Duration, Instant};
 
-/// From the first probe until the address is taken to be free.
+/// Time from the first probe until the address is considered free.
 pub const PROBE_TIMEOUT: Duration = Duration::from_millis(30);
 const PROBE_COUNT: u32 = 3;
 const PROBE_INTERVAL: Duration = Duration::from_millis(8);
-/// The shortest time that one look at the socket waits.
+/// Timeout for one read or write on the socket: the shortest possible.
 const SOCKET_TIMEOUT: Duration = Duration::from_millis(1);
 
-/// A question about one address on one interface. To be dropped where that does not matter: the kernel waits for all its
-/// processors before it has closed a packet socket.
+/// Duplicate check for one address on one interface. Drop it off the critical path: closing a packet socket blocks
+/// until the kernel has synchronized all CPUs.
 pub struct Probe {
     mac: [u8; 6],
     address: IpAddr,
@@ -30,15 +31,15 @@ pub struct Probe {
 }
 
 impl Probe {
-    /// `None` where there are no hardware addresses, and so no neighbour can be asked.
+    /// Returns `None` on an interface without a MAC address, which has no neighbours to probe.
     pub fn open(interface: &Interface, address: IpAddr) -> io::Result<Option<Probe>> {
         let Some(mac) = interface.mac else { return Ok(None) };
         let ethertype = if address.is_ipv4() { frame::ETHERTYPE_ARP } else { frame::ETHERTYPE_IPV6 };
         Ok(Some(Probe { mac, address, socket: open(interface, ethertype)? }))
     }
 
-    /// The hardware address of a machine that has the address, or wants to take it as well; `None` if none was heard within
-    /// [`PROBE_TIMEOUT`].
+    /// Returns the MAC address of another machine that has the address or is also probing for it, or `None` if there is
+    /// none within [`PROBE_TIMEOUT`].
     pub fn who_has(&mut self) -> io::Result<Option<[u8; 6]>> {
         let frame = frame::probe(self.mac, self.address);
         let started_at = Instant::now();
@@ -77,19 +78,20 @@ impl Probe {
 
 pub(crate) type PacketSocket = (Box<dyn DataLinkSender>, Box<dyn DataLinkReceiver>);
 
-/// A packet socket that receives frames of one kind, or of none (0). Its reading end waits for a moment at most.
+/// Opens a packet socket that receives frames of one EtherType, or none for 0. Reads time out after [`SOCKET_TIMEOUT`].
 pub(crate) fn open(interface: &Interface, ethertype: u16) -> io::Result<PacketSocket> {
     open_filtered(interface, ethertype, &[], SOCKET_TIMEOUT)
 }
 
-/// The same for those frames alone that a program of classic BPF lets through, if there is one. Its reading end waits so long at most.
+/// Like [`open`], but receives only the frames that the classic BPF program `filter` accepts, unless that is empty.
+/// Reads time out after `read_timeout`.
 pub(crate) fn open_filtered(
     interface: &Interface,
     ethertype: u16,
     filter: &[SockFilter],
     read_timeout: Duration,
 ) -> io::Result<PacketSocket> {
-    // Made here, so that no child process gets it. It receives nothing before it is bound.
+    // Created here with `CLOEXEC`, so that no child process inherits it. It receives nothing until it is bound.
     let socket = socket_with(AddressFamily::PACKET, SocketType::RAW, SocketFlags::CLOEXEC, None)?;
     let socket = if filter.is_empty() {
         socket

@@ -1,4 +1,4 @@
-//! Hears from the kernel what becomes of interfaces and addresses.
+//! Receives the kernel's notifications about changes to interfaces and addresses.
 
 use crate::interface::{is_ready, local_address};
 use crate::netlink::messages;
@@ -11,12 +11,12 @@ use std::io;
 use std::net::IpAddr;
 use std::os::fd::{AsFd, BorrowedFd};
 
-/// Multicast groups of links and addresses (`rtnetlink(7)`): RTMGRP_LINK, RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR.
+/// Multicast groups for links and addresses (`rtnetlink(7)`): RTMGRP_LINK, RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR.
 const MULTICAST_GROUPS: u32 = 0x1 | 0x10 | 0x100;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Change {
-    /// The interface is up and has carrier, or not; not when it was removed.
+    /// An interface changed. `ready` means up with carrier; it is false for a removed interface.
     Interface {
         index: u32,
         ready: bool,
@@ -25,11 +25,11 @@ pub enum Change {
         interface: u32,
         address: IpAddr,
     },
-    /// The kernel had more to say than there was room for: anything may have changed.
+    /// The socket buffer overflowed and notifications were lost: anything may have changed.
     Overflow,
 }
 
-/// To be read when its descriptor is readable.
+/// Subscription to the notifications. Call [`Watch::read`] when its descriptor is readable.
 pub struct Watch(Socket);
 
 impl Watch {
@@ -40,7 +40,7 @@ impl Watch {
         Ok(Watch(socket))
     }
 
-    /// Everything that waits; never blocks.
+    /// Returns all pending changes. Never blocks.
     pub fn read(&self) -> io::Result<Vec<Change>> {
         let mut changes = Vec::new();
         loop {

@@ -1,6 +1,8 @@
-//! Which clients a server has: the next one lets those go on with the files and locks that they had, and no others (RFC 8881 8.4.2).
+//! Records a server's clients, so that the next server lets exactly those reclaim their open files and locks (RFC 8881
+//! 8.4.2).
 //!
-//! The kernel asks by a pipe, and waits for the answer (`linux/nfsd/cld.h`, version 1).
+//! Plays the role of `nfsdcld`: the kernel sends upcalls through a pipe and waits for the replies (`linux/nfsd/cld.h`,
+//! version 1).
 
 use crate::server::client_matches;
 use model::{from_hex, to_hex};
@@ -15,10 +17,11 @@ use std::path::{Path, PathBuf};
 use std::thread::sleep;
 use std::time::Duration;
 
-/// The kernel makes the pipe when it starts to serve, and waits a second for a program that opens it.
+/// Interval for polling for the pipe. The kernel creates it when the server starts, and waits one second for a process
+/// to open it.
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 const MESSAGE_BYTES_MAX: usize = 4_096;
-/// Where things stand in a message: what is wanted, how it ended, the length of a name, and the name.
+/// Offsets in a message: the command, the status, the length of the name, and the name.
 const COMMAND_OFFSET: usize = 1;
 const STATUS_OFFSET: usize = 2;
 const LENGTH_OFFSET: usize = 8;
@@ -32,10 +35,10 @@ const GET_VERSION: u8 = 5;
 const VERSION: u8 = 1;
 
 pub(crate) struct ClientTracker {
-    /// A file for each, whose name is that of the client in hexadecimal.
+    /// Directory with one file per client, named by the client's id in hexadecimal.
     records: PathBuf,
     members: Vec<String>,
-    /// The clients that have come to this server.
+    /// The clients that have connected to this server.
     seen: BTreeSet<Vec<u8>>,
 }
 
@@ -45,7 +48,7 @@ impl ClientTracker {
         Ok(ClientTracker { records, members, seen: BTreeSet::new() })
     }
 
-    /// Answers the kernel. Ends only with an error.
+    /// Serves the kernel's upcalls. Returns only on error.
     pub(crate) fn run(mut self, pipe: &Path) -> Result<()> {
         let pipe = wait_and_open(pipe)?;
         let mut buffer = [0; MESSAGE_BYTES_MAX];
@@ -62,7 +65,7 @@ impl ClientTracker {
         }
     }
 
-    /// As long as the question each. The last one ends it.
+    /// Returns the replies to an upcall. Each is as long as the request, and the last one completes it.
     fn replies(&mut self, upcall: &[u8]) -> Vec<Vec<u8>> {
         let Some(command) = upcall.get(COMMAND_OFFSET).copied().filter(|_| upcall.len() > NAME_OFFSET) else {
             return Vec::new();
@@ -102,7 +105,8 @@ impl ClientTracker {
         }
     }
 
-    /// A client that has not come back in time has lost what it had, and others may have it.
+    /// Removes the clients that did not return within the grace period. They have lost their state, and others may now
+    /// hold it.
     fn remove_absent_clients(&mut self) -> Result<()> {
         for name in self.recorded().into_iter().filter(|name| !self.seen.contains(name)) {
             fs::remove_file(self.record(&name))?;
@@ -110,7 +114,7 @@ impl ClientTracker {
         self.sync()
     }
 
-    /// A node that is gone would be waited for.
+    /// Returns the recorded clients that are still members. The server would otherwise wait for nodes that are gone.
     fn reclaiming(&self) -> Vec<Vec<u8>> {
         let is_member = |name: &Vec<u8>| self.members.iter().any(|member| client_matches(name, member));
         self.recorded().into_iter().filter(is_member).collect()
@@ -144,7 +148,7 @@ fn client_name(upcall: &[u8]) -> &[u8] {
     upcall[NAME_OFFSET..].get(..length).unwrap_or_default()
 }
 
-/// One of several answers: EINPROGRESS says that more will come.
+/// Builds an intermediate reply that carries one client's name. EINPROGRESS means that more replies follow.
 fn name_reply(upcall: &[u8], name: &[u8]) -> Vec<u8> {
     let mut reply = upcall.to_vec();
     set_status(&mut reply, -Errno::INPROGRESS.raw_os_error());
@@ -163,7 +167,7 @@ fn set_status(reply: &mut [u8], status: i32) {
 mod tests {
     use super::*;
 
-    /// As large as the kernel's (`struct cld_msg`).
+    /// Builds a request of the kernel's size (`struct cld_msg`).
     fn request(command: u8, name: &str) -> Vec<u8> {
         let mut upcall = vec![0; 1_034];
         upcall[COMMAND_OFFSET] = command;
@@ -211,7 +215,7 @@ mod tests {
         assert_eq!(reclaiming(&mut second), ["Linux q-2", "Linux q-3"]);
         expect_success(&mut second, CREATE, "Linux q-3");
 
-        // It ended before all had come.
+        // The second server stopped before all clients had reclaimed their state.
         let mut third = tracker(&["q-2", "q-3"]);
         assert_eq!(reclaiming(&mut third), ["Linux q-2", "Linux q-3"]);
         expect_success(&mut third, CREATE, "Linux q-3");

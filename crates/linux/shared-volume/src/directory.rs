@@ -1,11 +1,12 @@
-//! Where a node keeps what belongs to one volume.
+//! Layout of the directory in which a node stores the state of one volume.
 
 use std::path::{Path, PathBuf};
 
-/// Below it programs find every volume, by its name.
+/// The directory under which programs find each volume by its name.
 pub const ROOT: &str = "/ClusterStorage";
 
-/// A folder of the node's own. It is the same in every life of the node, so that a later one finds what is left.
+/// A volume's private directory on this node. Its path is the same in every incarnation, so that a later one can find
+/// the leftovers.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct VolumeDir(PathBuf);
 
@@ -14,18 +15,19 @@ impl VolumeDir {
         VolumeDir(directory.into())
     }
 
-    /// Every place below this folder.
+    /// Returns all volume directories in `directory`.
     pub(crate) fn all_in(directory: &Path) -> Vec<VolumeDir> {
         let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
         entries.map(|entry| VolumeDir(entry.path())).collect()
     }
 
-    /// Where the owner of the disk has mounted it.
+    /// Returns the path at which the disk's owner mounts it.
     pub fn disk(&self) -> PathBuf {
         self.0.join("disk")
     }
 
-    /// The clients that the server knows; on the volume itself, because the next server has to know them too.
+    /// Returns the directory of the server's client records. It is on the volume itself, because the next server needs
+    /// them too.
     pub(crate) fn client_records(&self) -> PathBuf {
         self.disk().join(".quorate/clients")
     }

@@ -1,5 +1,5 @@
-//! A file system that stands still for a moment, so that a snapshot of its disk is whole. It stays frozen when the process that froze it is gone, so a file
-//! says that it is.
+//! Freezes a volume's file system briefly, so that a snapshot of its disk is consistent. A freeze outlives the process
+//! that requested it, so a marker file records it.
 
 use crate::directory::VolumeDir;
 use std::fs;
@@ -12,8 +12,8 @@ fn marker_path(volume_dir: &VolumeDir) -> std::path::PathBuf {
     volume_dir.server_file("frozen")
 }
 
-/// `ready` is called when everything that was written is on the disk and nothing more is written. One that is frozen already stays so for as long as is
-/// said now.
+/// Freezes the file system for `seconds`, then thaws it. Calls `ready` once all data is on the disk and writes are
+/// blocked. If it is already frozen, it stays frozen for the new duration.
 pub(crate) fn freeze(volume_dir: &VolumeDir, seconds: u32, ready: impl FnOnce()) -> Result<()> {
     if !marker_path(volume_dir).exists() {
         fs::write(marker_path(volume_dir), "")?;
@@ -27,7 +27,7 @@ pub(crate) fn freeze(volume_dir: &VolumeDir, seconds: u32, ready: impl FnOnce())
     thaw(volume_dir)
 }
 
-/// Nothing happens to one that is not frozen.
+/// Thaws the file system. Does nothing if it is not frozen.
 pub(crate) fn thaw(volume_dir: &VolumeDir) -> Result<()> {
     if !marker_path(volume_dir).exists() {
         return Ok(());
@@ -37,7 +37,7 @@ pub(crate) fn thaw(volume_dir: &VolumeDir) -> Result<()> {
     thawed
 }
 
-/// Of util-linux, as `mount` is.
+/// Runs `fsfreeze`, which is part of util-linux like `mount`.
 fn fsfreeze(flag: &str, volume_dir: &VolumeDir) -> Result<()> {
     let output = Command::new("fsfreeze").arg(flag).arg(volume_dir.disk()).output()?;
     match output.status.success() {

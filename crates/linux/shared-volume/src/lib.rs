@@ -1,11 +1,13 @@
-//! Shared volumes on this machine, by the kernel's own NFS: the server of one, and the mounts that every node has.
+//! Shared volumes on this machine, built on the kernel's NFS: the server of a volume, and the client mount that every
+//! node has.
 //!
-//! Each server and each mount is in a network of its own, where nothing else is and from which no way leads: services carry what the two say to each
-//! other (docs/decisions/0023-shared-volumes.md). So no other machine reaches a server, and what an earlier life of a node left mounted reaches none.
+//! Each server and each mount lives in its own isolated network namespace, and the cluster services relay the traffic
+//! between them (docs/decisions/0023-shared-volumes.md). No other machine can reach a server, and a mount left by an
+//! earlier incarnation of a node cannot reach one either.
 //!
-//! Never here: who serves a volume, who may use it, and how it travels between nodes.
+//! Out of scope: which node serves a volume, who may use it, and how its traffic travels between nodes.
 //!
-//! Start reading at [`place`], then [`server`] and [`tracker`], then [`mount`].
+//! Start reading at [`directory`], then [`server`] and [`client_tracker`], then [`mount`].
 
 mod client_tracker;
 mod directory;

@@ -1,4 +1,4 @@
-//! What a node has of a volume: its file system at a folder below [`ROOT`], as a client of the node that serves it.
+//! The client side of a volume: mounts it under [`ROOT`] from the node that serves it.
 
 use crate::directory::{ROOT, VolumeDir};
 use crate::netns;
@@ -16,16 +16,17 @@ use std::path::{Path, PathBuf};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// What is mounted, in the network of the mount.
+/// The mount source, an address inside the mount's network namespace.
 const SOURCE: &str = "127.0.0.1:/";
 const OPTIONS: &CStr = c"vers=4.2,addr=127.0.0.1,clientaddr=127.0.0.1,hard";
-/// A file that says where it is mounted.
+/// Name of the file that records the mount point.
 const MOUNT_POINT_FILE: &str = "folder";
-/// What has just ended may still have a file there.
+/// Time to keep retrying an unmount: a process that has just exited may still have a file open.
 const UNMOUNT_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Takes what this machine has to say to the server of the volume. In a later program of the same life it is the same network, and the mount goes on.
+/// Returns the listener that accepts this machine's NFS connections to the volume's server. After a hand-over within
+/// the same incarnation it reuses the namespace, so the mount keeps working.
 pub fn attach(volume_dir: &VolumeDir, member: &str) -> Result<TcpListener> {
     let namespace = volume_dir.node_file("net");
     netns::in_thread(|| {
@@ -38,7 +39,8 @@ pub fn attach(volume_dir: &VolumeDir, member: &str) -> Result<TcpListener> {
     })
 }
 
-/// Ends when the server has answered. `member` is how it knows this life of the node.
+/// Mounts the volume and blocks until the server has responded. `member` is the name by which the server knows this
+/// incarnation of the node.
 pub fn mount(volume_dir: &VolumeDir, member: &str, directory: &Path) -> Result<()> {
     fs::create_dir_all(directory)?;
     fs::write(volume_dir.node_file(MOUNT_POINT_FILE), directory.as_os_str().as_bytes())?;
@@ -52,7 +54,7 @@ pub fn mount(volume_dir: &VolumeDir, member: &str, directory: &Path) -> Result<(
     })
 }
 
-/// Those of this machine. Nothing here asks a server, so nothing waits for one.
+/// Returns this machine's volume mounts. Does not contact a server, so it never blocks on one.
 fn mounts() -> Vec<Mount> {
     let is_own = |mount: &Mount| mount.source == SOURCE && mount.point.starts_with(ROOT);
     Machine::default().mounts().into_iter().filter(is_own).collect()
@@ -62,7 +64,8 @@ pub fn is_mounted(directory: &Path) -> bool {
     mounts().iter().any(|mount| mount.point == directory)
 }
 
-/// In order, as long as no program has a file there; else programs get errors from what they have open.
+/// Unmounts the volume cleanly if no files are open. Otherwise forces the unmount, and programs get errors on their
+/// open files.
 pub fn detach(volume_dir: &VolumeDir, directory: &Path) -> Result<()> {
     let started_at = Instant::now();
     while is_mounted(directory) {
@@ -75,16 +78,17 @@ pub fn detach(volume_dir: &VolumeDir, directory: &Path) -> Result<()> {
     clean_up(volume_dir, directory)
 }
 
-/// Without a folder programs cannot take it for the volume and write to the disk of the machine.
+/// Removes the mount point and the namespace. Without the directory, programs cannot mistake it for the volume and
+/// write to the local disk.
 fn clean_up(volume_dir: &VolumeDir, directory: &Path) -> Result<()> {
-    // A folder with something in it stays.
+    // A directory that is not empty stays.
     let _ = fs::remove_dir(directory);
     let _ = fs::remove_file(volume_dir.node_file(MOUNT_POINT_FILE));
     netns::unpin(&volume_dir.node_file("net"))
 }
 
-/// Ends all mounts of a node, of any server: a life of the node is over, and it may write nothing more. `places`: the folder that has all of them.
-/// Never waits for a server.
+/// Forcibly unmounts all of a node's volumes, because its incarnation has ended and must not write any more.
+/// `volumes_dir` contains the directories of all volumes. Never waits for a server.
 pub fn abandon(volumes_dir: &Path) -> Result<()> {
     for volume_dir in VolumeDir::all_in(volumes_dir) {
         if let Ok(directory) = fs::read(volume_dir.node_file(MOUNT_POINT_FILE)) {
@@ -98,11 +102,11 @@ pub fn abandon(volumes_dir: &Path) -> Result<()> {
     Ok(())
 }
 
-/// What programs still have open there fails from now on (Linux 6.4), or waits until they are killed.
+/// Forcibly unmounts a volume. I/O on open files then fails (since Linux 6.4), or blocks until the process is killed.
 fn force_unmount(volume_dir: &VolumeDir, directory: &Path) -> Result<()> {
     let all = mounts();
     let found = all.iter().rfind(|mount| mount.point == directory).ok_or_else(|| Error::from(ErrorKind::NotFound))?;
-    // One that the kernel does not have ends without it.
+    // If the kernel has no shutdown file for this mount, unmount without it.
     let _ = netns::in_thread(|| {
         netns::enter(&volume_dir.node_file("net"))?;
         let sysfs = volume_dir.node_file("sys");
@@ -115,9 +119,9 @@ fn force_unmount(volume_dir: &VolumeDir, directory: &Path) -> Result<()> {
     Ok(unmount(directory, UnmountFlags::FORCE | UnmountFlags::DETACH)?)
 }
 
-/// Ends when all that was written here is with the servers. Waits for one that is just moving.
+/// Flushes all local writes to the servers. Waits for a server that is currently moving.
 pub fn flush_all() -> Result<()> {
-    // The error of one does not keep the others from being written.
+    // An error on one volume must not keep the others from being flushed.
     let written: Vec<Result<()>> = mounts().iter().map(|mount| Ok(syncfs(File::open(&mount.point)?)?)).collect();
     written.into_iter().collect()
 }

@@ -1,4 +1,5 @@
-//! Networks of one machine, in which only the loopback is. One that is kept by a file can be entered again, also by another program.
+//! Network namespaces that contain only a loopback interface. A namespace is pinned by a bind mount on a file, so that
+//! any process can enter it again.
 
 use nix::sched::{CloneFlags, unshare};
 use rustix::fs::statfs;
@@ -11,10 +12,10 @@ use std::os::fd::AsFd;
 use std::path::Path;
 use std::thread;
 
-/// Of the file systems that such files are (`linux/magic.h`, NSFS_MAGIC).
+/// The file system type of namespace files (`linux/magic.h`).
 const NSFS_MAGIC: u64 = 0x6e73_6673;
 
-/// In a thread of its own, because a thread that has entered a network stays there.
+/// Runs `work` in a temporary thread, because a thread that enters a namespace stays in it.
 pub(crate) fn in_thread<T: Send>(work: impl FnOnce() -> Result<T> + Send) -> Result<T> {
     thread::scope(|scope| {
         let result = thread::Builder::new().name("volume".into()).spawn_scoped(scope, work)?.join();
@@ -26,7 +27,7 @@ pub(crate) fn is_pinned(file: &Path) -> bool {
     statfs(file).is_ok_and(|found| found.f_type as u64 == NSFS_MAGIC)
 }
 
-/// This thread is in a new network from now on, on a machine that is called `name` there.
+/// Moves this thread into a new network namespace, pinned at `file`, with the host name `name`.
 pub(crate) fn enter_new(file: &Path, name: &str) -> Result<()> {
     unshare(CloneFlags::CLONE_NEWNET)?;
     set_host_name(name)?;
@@ -38,7 +39,7 @@ pub(crate) fn enter_new(file: &Path, name: &str) -> Result<()> {
     Ok(mount_bind("/proc/thread-self/ns/net", file)?)
 }
 
-/// This thread is in a network that is kept from now on.
+/// Moves this thread into the namespace pinned at `file`.
 pub(crate) fn enter(file: &Path) -> Result<()> {
     if !is_pinned(file) {
         return Err(ErrorKind::NotFound.into());
@@ -46,13 +47,13 @@ pub(crate) fn enter(file: &Path) -> Result<()> {
     Ok(move_into_link_name_space(File::open(file)?.as_fd(), Some(LinkNameSpaceType::Network))?)
 }
 
-/// The kernel's NFS tells others the name of the machine, and takes it from the thread that asks for something.
+/// Sets the host name for this thread only. The kernel's NFS identifies itself by the host name of the calling thread.
 pub(crate) fn set_host_name(name: &str) -> Result<()> {
     unshare(CloneFlags::CLONE_NEWUTS)?;
     Ok(sethostname(name.as_bytes())?)
 }
 
-/// It ends when nothing of it is used any more.
+/// Unpins a namespace. The kernel destroys it once nothing uses it.
 pub(crate) fn unpin(file: &Path) -> Result<()> {
     if is_pinned(file) {
         unmount(file, UnmountFlags::DETACH)?;

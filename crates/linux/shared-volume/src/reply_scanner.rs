@@ -1,31 +1,33 @@
-//! What a server answers its clients, as far as it matters who answers: one that has lost its disk reports errors, and the next one would not.
+//! Scans the replies of an NFS server for disk errors. A server that has lost its disk returns errors that the next
+//! server would not.
 //!
-//! Fragments of records (RFC 5531 11), each record with the outcome of one request (RFC 8881 16.2).
+//! The stream consists of RPC record fragments (RFC 5531 11). Each record holds the result of one request (RFC 8881
+//! 16.2).
 
 use std::ops::Range;
 
-/// The part of a record that counts, in fields of 4 bytes: a number, the kind of message, whether the request was accepted, two fields about the server,
-/// whether the procedure is known, and how the last operation has ended.
+/// Length of the relevant part of a record. It has seven 4-byte fields: xid, message type, reply status, two verifier
+/// fields, accept status, and the status of the last operation.
 const HEADER_BYTES: usize = 28;
 const REPLY: [u8; 4] = [0, 0, 0, 1];
 const STATUS: Range<usize> = 24..28;
-/// NFS4ERR_IO, _NXIO, _ROFS and _STALE (RFC 8881 15.1), and what the kernel says of a device that is gone.
+/// NFS4ERR_IO, _NXIO, _ROFS and _STALE (RFC 8881 15.1), and the kernel's error for a device that is gone.
 const DISK_ERRORS: [u32; 5] = [5, 6, 30, 70, 19];
 const LAST_FRAGMENT: u32 = 1 << 31;
 
-/// Reads along on one connection.
+/// Incremental scanner for the replies on one connection.
 #[derive(Default)]
 pub struct ReplyScanner {
-    /// Of the next fragment: its length.
+    /// The bytes read so far of the next fragment's record mark, which holds its length.
     mark: Vec<u8>,
-    /// Of the record that is being read.
+    /// The start of the current record.
     header: Vec<u8>,
     remaining: usize,
     is_last: bool,
 }
 
 impl ReplyScanner {
-    /// Takes what was said next. True when the disk may be the reason why something in it was not done.
+    /// Scans the next bytes of the stream. Returns true if they contain an error that the disk may have caused.
     pub fn scan(&mut self, mut bytes: &[u8]) -> bool {
         let mut has_disk_error = false;
         while let Some((first, _)) = bytes.split_first() {
@@ -42,7 +44,7 @@ impl ReplyScanner {
         has_disk_error
     }
 
-    /// Once its mark is whole.
+    /// Starts the next fragment once its record mark is complete.
     fn start_fragment(&mut self) {
         let Ok(mark) = <[u8; 4]>::try_from(self.mark.as_slice()) else { return };
         let mark = u32::from_be_bytes(mark);
@@ -61,7 +63,7 @@ impl ReplyScanner {
         has_disk_error
     }
 
-    /// When all of it was read.
+    /// Resets the header once the whole record has been read.
     fn end_record(&mut self) {
         if self.remaining == 0 && self.is_last {
             self.header.clear();
@@ -69,7 +71,7 @@ impl ReplyScanner {
     }
 }
 
-/// Whether a request was carried out, and ended in an error of the disk.
+/// Returns true if the request was executed and failed with a disk error.
 fn is_disk_error(header: &[u8]) -> bool {
     let is_executed =
         header.get(4..8) == Some(&REPLY) && header.get(8..STATUS.start).is_some_and(|rest| rest == [0; 16]);
@@ -81,7 +83,7 @@ fn is_disk_error(header: &[u8]) -> bool {
 mod tests {
     use super::*;
 
-    /// A record with so many bytes behind its status.
+    /// Builds a record with `more` bytes after its status.
     fn record(fields: [u32; 7], more: usize) -> Vec<u8> {
         let mark = LAST_FRAGMENT | (HEADER_BYTES + more) as u32;
         let header = fields.iter().flat_map(|field| field.to_be_bytes());

@@ -1,8 +1,8 @@
-//! The server of one volume: an `nfsd` of the kernel.
+//! The server of one volume: an instance of the kernel's `nfsd`.
 //!
-//! The kernel asks programs which clients it may serve what (`exportfs(8)`); here it is told beforehand, once and for all. Clients know the server by
-//! the name of its machine and the files by their inodes. Both are the same wherever the volume is served, so clients go on with the files and locks
-//! that they have.
+//! The kernel normally asks user space which clients may access what (`exportfs(8)`); here its caches are filled once,
+//! in advance. Clients identify the server by its host name and files by their inodes. Both are the same on every node
+//! that serves the volume, so clients keep their open files and locks across a move.
 
 use crate::client_tracker::ClientTracker;
 use crate::directory::VolumeDir;
@@ -16,24 +16,26 @@ use std::net::{Ipv4Addr, TcpStream};
 use std::path::Path;
 use std::thread;
 
-/// Of NFS (RFC 8881 2.9.3).
+/// The NFS port (RFC 8881 2.9.3).
 pub(crate) const PORT: u16 = 2049;
-/// All clients that reach the server.
+/// The authentication domain of all clients that can reach the server.
 const CLIENT_DOMAIN: &str = "nodes";
-/// For what never gets old: the last second that every kernel knows.
+/// Expiry time for cache entries that must never expire: the latest time that every kernel can represent.
 const NEVER_EXPIRES: &str = "2147483647";
-/// NFSEXP_INSECURE_PORT, _NOSUBTREECHECK and _FSID (`linux/nfsd/export.h`): from any port, the whole file system, known by a number.
+/// NFSEXP_INSECURE_PORT, _NOSUBTREECHECK and _FSID (`linux/nfsd/export.h`): allow any source port, export the whole
+/// file system, and identify it by a number.
 const EXPORT_FLAGS: u32 = 0x2 | 0x400 | 0x2000;
-/// The user `nobody`, for clients without a user.
+/// The id of `nobody`, for anonymous clients.
 const NOBODY: u32 = 65_534;
-/// The least that the kernel takes. A server that begins waits no longer for clients that are there, and it knows no others.
+/// The shortest lease and grace time that the kernel accepts. A starting server waits at most this long, and only for
+/// clients that are still members.
 const LEASE_S: &str = "10";
 const THREADS: &str = "16";
-/// Without options.
+/// No mount options.
 pub(crate) const NO_OPTIONS: Option<&CStr> = None;
 
-/// Serves what is mounted at [`VolumeDir::disk`] for as long as this process runs. `ready` is called when it can be used. `members`: how the nodes are called
-/// that may go on with what they had.
+/// Serves the file system at [`VolumeDir::disk`] for as long as this process runs, and calls `ready` once it is usable.
+/// `members` names the nodes that may reclaim their open files and locks.
 pub(crate) fn serve(volume_dir: &VolumeDir, name: &str, members: Vec<String>, ready: impl FnOnce()) -> Result<()> {
     stop(volume_dir)?;
     netns::enter_new(&volume_dir.server_file("net"), name)?;
@@ -57,7 +59,7 @@ fn export(directory: &Path) -> Result<()> {
     let entries = [
         ("auth.unix.ip", format!("nfsd 127.0.0.1 {NEVER_EXPIRES} {CLIENT_DOMAIN}")),
         ("nfsd.export", format!("{CLIENT_DOMAIN} {directory} {NEVER_EXPIRES} {EXPORT_FLAGS} {NOBODY} {NOBODY} 0")),
-        // FSID_NUM 0: the root of all that clients see.
+        // FSID_NUM 0 is the root of the tree that clients see.
         ("nfsd.fh", format!("{CLIENT_DOMAIN} 1 \\x00000000 {NEVER_EXPIRES} {directory}")),
     ];
     entries.iter().try_for_each(|(cache, line)| {
@@ -65,7 +67,7 @@ fn export(directory: &Path) -> Result<()> {
     })
 }
 
-/// As the kernel reads paths: blanks and the like in octal.
+/// Escapes a path for the kernel: whitespace, control characters and backslashes in octal.
 fn quoted(path: &Path) -> String {
     let text = path.to_string_lossy();
     let quote = |character: char| match character {
@@ -88,16 +90,19 @@ fn start(control: &Path) -> Result<()> {
     })
 }
 
-/// The kernel would sign off the machine's own NFS server there, which it reaches by a socket in a folder.
+/// Hides rpcbind's socket under `/run` from this thread. Otherwise the kernel would unregister the machine's own NFS
+/// server there.
 fn hide_port_mapper() -> Result<()> {
     unshare(CloneFlags::CLONE_NEWNS)?;
     mount_change("/", MountPropagationFlags::PRIVATE | MountPropagationFlags::REC)?;
     Ok(mount("none", "/run", "tmpfs", MountFlags::empty(), NO_OPTIONS)?)
 }
 
-/// Ends the server that there is, also one of an earlier life. After that nothing keeps the disk from being unmounted.
+/// Stops the server if there is one, including one from an earlier incarnation. Afterwards it no longer keeps the disk
+/// from being unmounted.
 pub(crate) fn stop(volume_dir: &VolumeDir) -> Result<()> {
-    // Its threads may wait for that. What is not frozen any more cannot be thawed.
+    // Thaw first, because the server's threads may be blocked. This fails harmlessly if the file system is no longer
+    // frozen.
     let _ = freeze::thaw(volume_dir);
     let threads = volume_dir.server_file("nfsd/threads");
     if threads.exists() {
@@ -105,7 +110,7 @@ pub(crate) fn stop(volume_dir: &VolumeDir) -> Result<()> {
     }
     for point in ["nfsd", "pipes"] {
         match unmount(volume_dir.server_file(point), UnmountFlags::DETACH) {
-            // Nothing is there, or nothing is mounted.
+            // The path does not exist, or nothing is mounted there.
             Ok(()) | Err(rustix::io::Errno::NOENT | rustix::io::Errno::INVAL) => {}
             Err(error) => return Err(error.into()),
         }
@@ -113,7 +118,7 @@ pub(crate) fn stop(volume_dir: &VolumeDir) -> Result<()> {
     netns::unpin(&volume_dir.server_file("net"))
 }
 
-/// To the server of this machine.
+/// Connects to the volume's server on this machine.
 pub fn connect(volume_dir: &VolumeDir) -> Result<TcpStream> {
     netns::in_thread(|| {
         netns::enter(&volume_dir.server_file("net"))?;
@@ -121,11 +126,12 @@ pub fn connect(volume_dir: &VolumeDir) -> Result<TcpStream> {
     })
 }
 
-/// Has the server forget all clients but these: what they had open and locked is free, and what they still have it do is over when this returns.
+/// Expires all clients except `members`. When this returns, their open files and locks are released and their pending
+/// requests have finished.
 pub fn expire_others(volume_dir: &VolumeDir, members: &[String]) -> Result<()> {
     let clients = match fs::read_dir(volume_dir.server_file("nfsd/clients")) {
         Ok(clients) => clients,
-        // It serves nothing.
+        // The server is not running.
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
         Err(error) => return Err(error),
     };
@@ -141,18 +147,19 @@ pub fn expire_others(volume_dir: &VolumeDir, members: &[String]) -> Result<()> {
     Ok(())
 }
 
-/// `name: "Linux NFSv4.2 quorate-2-00ab34"`. A client that is just saying who it is has no name yet, and nothing else either.
+/// Returns true if a client's `info` file names a member, as in `name: "Linux NFSv4.2 quorate-2-00ab34"`, or has no
+/// name. A client that is still identifying itself has no name and no state yet.
 fn is_member(info: &str, members: &[String]) -> bool {
     let name = info.lines().find_map(|line| line.strip_prefix("name: \"")?.strip_suffix('"'));
     name.is_none_or(|name| members.iter().any(|member| client_matches(name.as_bytes(), member)))
 }
 
-/// The kernel puts its own words before the name of the machine.
+/// Returns true if the client id belongs to `member`. The kernel puts its own prefix before the host name.
 pub(crate) fn client_matches(client: &[u8], member: &str) -> bool {
     client.strip_suffix(member.as_bytes()).is_some_and(|before| matches!(before.last(), None | Some(b' ' | b'/')))
 }
 
-/// At once: the kernel takes each call for a whole.
+/// Writes the text in a single call, because the kernel treats each write as one complete message.
 fn write(file: &Path, text: &str) -> Result<()> {
     let written = OpenOptions::new().write(true).open(file).and_then(|mut file: File| file.write_all(text.as_bytes()));
     written.map_err(|error| Error::new(error.kind(), format!("{}: {error}", file.display())))

@@ -1,4 +1,5 @@
-//! `quorate resource-volume`: processes of their own start, end and freeze the server of a volume, because the disk below it may not answer.
+//! `quorate resource-volume`: starts, stops and freezes a volume's server. It runs as a subprocess because the
+//! underlying disk may hang.
 
 use crate::directory::VolumeDir;
 use crate::{freeze, server};
@@ -6,19 +7,20 @@ use std::ffi::OsString;
 use std::io::{ErrorKind, Result, Write};
 use std::process::ExitCode;
 
-/// What the process prints when it has done what others wait for.
+/// The line that the subprocess prints once the volume is being served or is frozen.
 pub const READY: &str = "ready";
 
-/// What the process can be asked.
+/// An operation of the subprocess.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum VolumeOperation {
-    /// Serves what is mounted in the place, until the process ends. `members`: the names of the nodes that may go on with what they had.
+    /// Serves the file system mounted in the volume's directory until the process exits. `members` names the nodes that
+    /// may reclaim their open files and locks.
     Serve { volume_dir: String, name: String, members: Vec<String> },
-    /// Ends the server, also that of a process that was killed.
+    /// Stops the server, even if its process was killed.
     Stop { volume_dir: String },
-    /// Has everything on the disk, and whoever writes wait for so long.
+    /// Flushes the file system and blocks writers for this long.
     Freeze { volume_dir: String, seconds: u32 },
-    /// Lets them go on, also after a process that was killed.
+    /// Unblocks writers, even if the freezing process was killed.
     Thaw { volume_dir: String },
 }
 
@@ -53,7 +55,7 @@ impl VolumeOperation {
     }
 }
 
-/// The subcommand; `arguments` come behind its name.
+/// Entry point of the subcommand. `arguments` are those after its name.
 pub fn run(arguments: impl Iterator<Item = OsString>) -> ExitCode {
     let args: Vec<String> = arguments.map(|arg| arg.to_string_lossy().into_owned()).collect();
     let result = match VolumeOperation::from_args(&args) {
@@ -63,7 +65,7 @@ pub fn run(arguments: impl Iterator<Item = OsString>) -> ExitCode {
     match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            // For the process that started this one; it may be gone.
+            // The parent reads this, but may already be gone.
             let _ = writeln!(std::io::stderr(), "{error}");
             ExitCode::FAILURE
         }

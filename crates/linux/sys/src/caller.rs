@@ -1,28 +1,29 @@
-//! Who is at the other end of a Unix socket, as the kernel knows it: the user and the groups of the process at the moment when it connected.
+//! Peer credentials of a Unix socket: the user and groups that the kernel recorded for the peer process when it
+//! connected.
 //!
-//! Never here: who may do what, names of accounts.
+//! Out of scope: authorization, account names.
 
 use model::security::sid::{Account, Sid};
 use std::io::{Error, Result};
 use std::os::fd::{AsFd, AsRawFd};
 
-/// Those of the kernel's `NGROUPS_MAX`, and no process has more.
+/// The kernel's `NGROUPS_MAX`: no process has more supplementary groups.
 const GROUPS_MAX: usize = 65_536;
-/// Ordinary users are in fewer.
+/// Initial size of the group buffer; enough for ordinary users.
 const GROUPS_INITIAL: usize = 64;
 
-/// A process of this machine that has connected.
+/// Credentials of a local process that has connected.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Caller {
     pub uid: u32,
-    /// Its own, and the supplementary ones in the order of the kernel.
+    /// The primary group, followed by the supplementary groups in kernel order.
     pub gids: Vec<u32>,
-    /// 0 for one that this process cannot see.
+    /// 0 if the peer is not visible from this PID namespace.
     pub pid: u32,
 }
 
 impl Caller {
-    /// Who connected to an accepted socket, or made it.
+    /// Returns the credentials of the process that connected the socket or created the socket pair.
     pub fn of(socket: impl AsFd) -> Result<Caller> {
         let mut credentials = [0; 3];
         read_peer_option(&socket, libc::SO_PEERCRED, &mut credentials)?;
@@ -32,7 +33,7 @@ impl Caller {
         Ok(Caller { uid, gids, pid })
     }
 
-    /// The accounts under which an access list may have it. Every user of this machine is known.
+    /// Returns the SIDs that can match this caller in an access list. Every local user counts as authenticated.
     pub fn sids(&self) -> Vec<Sid> {
         let groups = self.gids.iter().map(|gid| Account::Group(*gid));
         let accounts = [Account::User(self.uid), Account::Known, Account::Everyone].into_iter().chain(groups);
@@ -49,7 +50,7 @@ fn groups(socket: &impl AsFd) -> Result<Vec<u32>> {
                 gids.truncate(count);
                 return Ok(gids);
             }
-            // ERANGE: there are more.
+            // ERANGE: the buffer is too small.
             Err(error) if error.raw_os_error() == Some(libc::ERANGE) && capacity < GROUPS_MAX => {
                 gids.resize(2 * capacity, 0)
             }
@@ -58,11 +59,11 @@ fn groups(socket: &impl AsFd) -> Result<Vec<u32>> {
     }
 }
 
-/// What the kernel says of the other end (unix(7)): numbers of 32 bits, and how many there are.
+/// Reads a peer socket option (unix(7)) into `values` and returns the number of 32-bit values read.
 fn read_peer_option(socket: &impl AsFd, option: libc::c_int, values: &mut [u32]) -> Result<usize> {
     let mut bytes = size_of_val(values) as libc::socklen_t;
     let descriptor = socket.as_fd().as_raw_fd();
-    // SAFETY: the kernel writes at most `bytes` bytes there; any bytes are numbers.
+    // SAFETY: the kernel writes at most `bytes` bytes to the buffer, and any bit pattern is a valid `u32`.
     #[allow(unsafe_code, reason = "see Cargo.toml")]
     let result =
         unsafe { libc::getsockopt(descriptor, libc::SOL_SOCKET, option, values.as_mut_ptr().cast(), &raw mut bytes) };

@@ -1,20 +1,21 @@
-//! `fork(2)`: a process goes on as two, without loading a program again.
+//! Safe wrapper around `fork(2)` for single-threaded processes.
 //!
-//! Never here: what the new process does, and who waits for it.
+//! Out of scope: what the child does, and who reaps it.
 
 use rustix::process::Pid;
 use std::io::{Error, ErrorKind, Result};
 use std::os::unix::fs::MetadataExt;
 
-/// `None` in the new process, and its id in the old one.
+/// Forks the process. Returns `None` in the child and the child's PID in the parent.
 ///
-/// Refused in a process with more threads than the caller's: the new one has none of the others, and what they held stays locked in it.
+/// Fails in a multi-threaded process: the child would inherit only the calling thread, and locks held by the others
+/// would never be released.
 pub fn fork() -> Result<Option<Pid>> {
-    // A folder has two links, and one for each folder in it: here for each thread. Listing them would cost more.
+    // A directory has two links plus one per subdirectory, here one per thread. This is cheaper than listing them.
     if std::fs::metadata("/proc/self/task")?.nlink() != 3 {
         return Err(Error::new(ErrorKind::ResourceBusy, "a process with several threads cannot go on as two"));
     }
-    // SAFETY: this is the only thread, so nothing is locked or half changed in the new process that is not so for its only thread too.
+    // SAFETY: this is the only thread, so the child inherits no lock or half-updated state from another thread.
     #[allow(unsafe_code, reason = "see Cargo.toml")]
     match unsafe { libc::fork() } {
         -1 => Err(Error::last_os_error()),
@@ -26,7 +27,7 @@ pub fn fork() -> Result<Option<Pid>> {
 mod tests {
     use super::*;
 
-    /// The test has a thread of its own. What a process of one thread does is shown by the tests of `resource-host`.
+    /// The test harness runs this on a second thread. The tests of `resource-host` cover the single-threaded case.
     #[test]
     fn fork_fails_with_multiple_threads() {
         assert_eq!(fork().unwrap_err().kind(), ErrorKind::ResourceBusy);

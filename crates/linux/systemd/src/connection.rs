@@ -1,4 +1,4 @@
-//! The manager of services of this machine, as far as it is needed here.
+//! The D-Bus connection to systemd, with the manager calls that this crate needs.
 
 use crate::drop_in::Directories;
 use crate::{Service, UnitError, unit_name};
@@ -15,7 +15,8 @@ pub(crate) const NAME: &str = "org.freedesktop.systemd1";
 pub(crate) const PATH: &str = "/org/freedesktop/systemd1";
 pub(crate) const MANAGER: &str = "org.freedesktop.systemd1.Manager";
 pub(crate) const PROPERTIES: &str = "org.freedesktop.DBus.Properties";
-/// As long as `systemctl` waits for an answer. A start or a stop is answered at once; its end is a signal.
+/// Timeout for one call, the same as in `systemctl`. Start and stop calls return at once; their completion arrives as a
+/// signal.
 const CALL_TIMEOUT: Duration = Duration::from_secs(25);
 
 /// A connection to systemd. Clones share it.
@@ -26,13 +27,13 @@ pub struct Systemd {
 }
 
 impl Systemd {
-    /// That of this machine, unless DBUS_SYSTEM_BUS_ADDRESS names another bus. Must be called within a Tokio runtime, which then carries the
-    /// connection.
+    /// Connects to the system bus, or to the bus in DBUS_SYSTEM_BUS_ADDRESS. Must be called within a Tokio runtime,
+    /// which then drives the connection.
     pub async fn connect() -> Result<Systemd, UnitError> {
         Systemd::connect_with(Builder::system()).await
     }
 
-    /// That on the bus with this address.
+    /// Connects to the bus at this address.
     pub async fn connect_to(address: &str) -> Result<Systemd, UnitError> {
         Systemd::connect_with(Builder::address(address)).await
     }
@@ -41,7 +42,7 @@ impl Systemd {
         let connected = timeout(CALL_TIMEOUT, bus.method_timeout(CALL_TIMEOUT).build()).await;
         let connected = connected.map_err(|_| UnitError::TimedOut("the system bus".into()))?;
         let bus = connected.map_err(|error| UnitError::NoSystemd(error.to_string()))?;
-        // Without it no signals are sent.
+        // systemd sends no signals until a client subscribes.
         call(&bus, PATH, MANAGER, "Subscribe", &()).await.map_err(|error| UnitError::from_call("systemd", error))?;
         let paths: Vec<String> = property(&bus, PATH, MANAGER, "UnitPath").await?;
         let directories = Directories::from_unit_path(paths.into_iter().map(PathBuf::from))
@@ -49,19 +50,19 @@ impl Systemd {
         Ok(Systemd { bus, directories: Arc::new(directories) })
     }
 
-    /// Whether the bus is gone, and with it the use of this connection.
+    /// Returns true if the bus is gone, which makes this connection useless.
     pub fn is_closed(&self) -> bool {
         self.bus.is_closed()
     }
 
-    /// A service by its name, with or without `.service`, or by an alias.
+    /// Looks up a service by its name, with or without `.service`, or by an alias.
     pub async fn service(&self, name: &str) -> Result<Service, UnitError> {
         let name = unit_name(name)?;
         let path: OwnedObjectPath = self.call_manager(&name, "LoadUnit", &name.as_str()).await?;
         Service::new(self.clone(), path, name).await
     }
 
-    /// The service that a process belongs to; `None` for one that belongs to none.
+    /// Returns the service that a process belongs to, if any.
     pub async fn service_of(&self, process: u32) -> Result<Option<Service>, UnitError> {
         let what = format!("process {process}");
         let path: OwnedObjectPath = match self.call_manager(&what, "GetUnitByPID", &process).await {
@@ -71,17 +72,17 @@ impl Systemd {
         let name: String = self.property(path.as_str(), crate::service::UNIT, "Id").await?;
         match unit_name(&name) {
             Ok(known) if known == name => Service::new(self.clone(), path, name).await.map(Some),
-            // A scope or a slice.
+            // The unit is a scope or a slice.
             _ => Ok(None),
         }
     }
 
-    /// Has systemd read all files of units again. What runs goes on.
+    /// Makes systemd reload all unit files. Running services are not affected.
     pub async fn reload(&self) -> Result<(), UnitError> {
         self.call(PATH, MANAGER, "Reload", &()).await.map(drop).map_err(|error| UnitError::from_call("systemd", error))
     }
 
-    /// The present value of a property.
+    /// Reads the current value of a property.
     pub(crate) async fn property<T>(&self, path: &str, interface: &str, name: &str) -> Result<T, UnitError>
     where
         T: TryFrom<OwnedVariant>,
@@ -89,7 +90,7 @@ impl Systemd {
         property(&self.bus, path, interface, name).await
     }
 
-    /// Calls the manager about `what`.
+    /// Calls a method of the manager. `what` names the subject for error messages.
     pub(crate) async fn call_manager<B, T>(&self, what: &str, method: &str, body: &B) -> Result<T, UnitError>
     where
         B: Serialize + DynamicType,
@@ -107,7 +108,7 @@ impl Systemd {
         call(&self.bus, path, interface, method, body).await
     }
 
-    /// The signals of this name that an object sends from now on.
+    /// Subscribes to the signals with this name from one object.
     pub(crate) async fn signals(&self, path: &str, interface: &str, name: &str) -> Result<MessageStream, UnitError> {
         let subscribed = match rule(path, interface, name) {
             Ok(rule) => MessageStream::for_match_rule(rule.into_owned(), &self.bus, None).await,

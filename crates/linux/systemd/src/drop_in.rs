@@ -1,4 +1,4 @@
-//! Drop-ins: files beside that of a unit, which change a part of it (systemd.unit(5)).
+//! Writes and removes drop-ins: files that override part of a unit file (systemd.unit(5)).
 
 use crate::UnitError;
 use std::fmt::Write as _;
@@ -6,24 +6,24 @@ use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-/// How long a drop-in lasts.
+/// The lifetime of a drop-in.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Lifetime {
-    /// Until the machine starts again.
+    /// Until the next reboot.
     Boot,
     /// Until it is removed.
     Persistent,
 }
 
-/// A part of a unit's file.
+/// The name and content of a drop-in file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DropIn {
-    /// Without `.conf`. Of several that set the same, the last by its name counts.
+    /// File name without `.conf`. If several drop-ins set the same key, the last by name wins.
     pub name: String,
     pub text: String,
 }
 
-/// Where systemd looks for drop-ins.
+/// The directories in which systemd looks for drop-ins.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Directories {
     boot: PathBuf,
@@ -31,15 +31,15 @@ pub(crate) struct Directories {
 }
 
 impl Directories {
-    /// `None` when those of administrators are not among them.
+    /// Picks the runtime and persistent directories from systemd's unit path. Returns `None` if either is missing.
     pub(crate) fn from_unit_path(paths: impl Iterator<Item = PathBuf> + Clone) -> Option<Directories> {
         let find = |end: &str| paths.clone().find(|path| path.ends_with(end));
         Some(Directories { boot: find("run/systemd/system")?, persistent: find("etc/systemd/system")? })
     }
 
-    /// What is for the time until the next start: `/run`.
+    /// Returns the runtime directory, normally `/run`.
     pub(crate) fn runtime(&self) -> &Path {
-        // `among` looked for two directories below it.
+        // `from_unit_path` matched `run/systemd/system`, two levels further down.
         self.boot.ancestors().nth(2).unwrap_or(&self.boot)
     }
 
@@ -60,7 +60,7 @@ impl Directories {
         if fs::read_to_string(&path).is_ok_and(|text| text == drop_in.text) {
             return Ok(false);
         }
-        // systemd reads no file whose name ends otherwise.
+        // systemd ignores files that do not end in `.conf`.
         let new = path.with_extension("new");
         let written = fs::create_dir_all(&directory)
             .and_then(|()| fs::write(&new, &drop_in.text))
@@ -77,12 +77,12 @@ impl Directories {
             Err(error) => return Err(io_error(&path, &error)),
             Ok(()) => {}
         }
-        // Only when there is no other drop-in.
+        // This succeeds only if no other drop-in is left.
         let _ = fs::remove_dir(&directory);
         Ok(true)
     }
 
-    /// The units that have a drop-in of this name.
+    /// Returns the units that have a drop-in with this name.
     pub(crate) fn units_with(&self, lifetime: Lifetime, drop_in: &str) -> Vec<String> {
         let Ok(entries) = fs::read_dir(self.base(lifetime)) else { return Vec::new() };
         let directories = entries.flatten().filter(|entry| entry.path().join(file_name(drop_in)).is_file());
@@ -104,7 +104,7 @@ fn io_error(path: &Path, error: &io::Error) -> UnitError {
     }
 }
 
-/// Lines of a `[Service]` section that give a service these variables.
+/// Returns the `Environment=` lines for a `[Service]` section.
 pub fn environment<'a>(variables: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
     variables.into_iter().fold(String::new(), |mut text, (name, value)| {
         let _ = writeln!(text, "Environment=\"{}={}\"", quoted(name), quoted(value));
@@ -112,7 +112,7 @@ pub fn environment<'a>(variables: impl IntoIterator<Item = (&'a str, &'a str)>) 
     })
 }
 
-/// Within double quotes (systemd.syntax(7), "Quoting"); `%` would begin a specifier.
+/// Escapes text for use within double quotes (systemd.syntax(7), "Quoting"). An unescaped `%` would start a specifier.
 fn quoted(text: &str) -> String {
     text.chars().fold(String::new(), |mut quoted, c| {
         match c {

@@ -1,34 +1,34 @@
-//! Why something cannot be done with a service.
+//! Errors from operations on systemd services.
 
 use model::Win32Code;
 use std::fmt;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum UnitError {
-    /// No systemd runs on this machine, or it cannot be reached.
+    /// systemd is not running on this machine, or cannot be reached.
     NoSystemd(String),
-    /// There is no service of this name.
+    /// No service with this name exists.
     Unknown(String),
-    /// The administrator has masked the service: it cannot be started.
+    /// The service is masked and cannot be started.
     Masked(String),
-    /// The file of the service, or a drop-in, cannot be used.
+    /// The unit file or one of its drop-ins is invalid.
     Unusable(String),
-    /// This user may not.
+    /// Permission denied.
     Denied(String),
-    /// It was started, and does not run. With what systemd says of that.
+    /// The service is not running after a start. `result` is the reason that systemd gives.
     NotStarted { service: String, result: String },
-    /// It was to stop, and has not. With what systemd says of that.
+    /// The service is still running after a stop. `result` is the reason that systemd gives.
     NotStopped { service: String, result: String },
-    /// No answer came in time.
+    /// systemd did not respond in time.
     TimedOut(String),
-    /// Anything else that systemd or the bus refused.
+    /// Any other error from systemd or the bus.
     Refused(String),
     /// A drop-in cannot be written or removed.
     DropIn(String),
 }
 
 impl UnitError {
-    /// What a program for Windows is told.
+    /// Returns the corresponding Win32 error code.
     pub fn code(&self) -> Win32Code {
         match self {
             UnitError::NoSystemd(_) => Win32Code::ERROR_NOT_SUPPORTED,
@@ -43,7 +43,7 @@ impl UnitError {
         }
     }
 
-    /// Of a call to systemd about `what`.
+    /// Converts the error of a D-Bus call. `what` names the subject of the call.
     pub(crate) fn from_call(what: &str, error: zbus::Error) -> UnitError {
         let (name, text) = match &error {
             zbus::Error::MethodError(name, text, _) => (name.to_string(), text.clone().unwrap_or_default()),
@@ -59,10 +59,10 @@ impl UnitError {
         UnitError::from_error_name(&name, what, text)
     }
 
-    /// By the name of the error on the bus.
+    /// Converts a D-Bus error by its name.
     fn from_error_name(name: &str, what: &str, text: String) -> UnitError {
         match name.rsplit('.').next().unwrap_or(name) {
-            // No program has systemd's name on the bus.
+            // No process owns systemd's name on the bus.
             "ServiceUnknown" | "NameHasNoOwner" | "Disconnected" | "NoServer" => UnitError::NoSystemd(text),
             _ if name.contains(".Spawn.") => UnitError::NoSystemd(text),
             "NoSuchUnit" | "NoUnitForPID" | "InvalidArgs" | "InvalidName" => UnitError::Unknown(what.to_owned()),

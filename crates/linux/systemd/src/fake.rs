@@ -1,7 +1,8 @@
-//! A systemd for tests: it serves what this crate asks, on a bus of its own, and runs real processes, in real control groups where the machine has
-//! them. Its files are in a folder of its own. Needs `dbus-daemon`, and `setpriv` of util-linux.
+//! A fake systemd for tests. It serves the calls that this crate makes on a private bus, and runs real processes, in
+//! real cgroups where available. Its files are in a temporary directory. Needs `dbus-daemon`, and `setpriv` from
+//! util-linux.
 //!
-//! It has no dependencies, no timeouts and one kind of service, which runs as soon as it is started.
+//! It has no dependencies, no timeouts and only one kind of service, which is active as soon as it is started.
 
 mod calls;
 mod processes;
@@ -14,19 +15,19 @@ use std::process::{Child, Stdio};
 use std::sync::mpsc;
 use tempfile::TempDir;
 
-/// It ends with this, and with the process that started it.
+/// A running fake systemd. It stops when this is dropped or the test process exits.
 pub struct FakeSystemd {
-    /// For DBUS_SYSTEM_BUS_ADDRESS.
+    /// The value for DBUS_SYSTEM_BUS_ADDRESS.
     pub address: String,
     root: TempDir,
     has_cgroups: bool,
     bus_pid: u32,
-    /// Dropped to end it.
+    /// Dropping this stops the fake.
     _running: tokio::sync::oneshot::Sender<()>,
 }
 
 impl FakeSystemd {
-    /// Ready when this returns.
+    /// Starts the fake and waits until it is ready.
     pub fn start() -> FakeSystemd {
         let root = TempDir::new().expect("a folder can be made");
         for directory in UNIT_PATH {
@@ -34,7 +35,7 @@ impl FakeSystemd {
         }
         let (root_path, (ready, address)) = (root.path().to_owned(), mpsc::channel());
         let (running, shutdown) = tokio::sync::oneshot::channel();
-        // All processes are started by this thread, and end with it.
+        // This thread spawns all processes, and they die with it.
         std::thread::spawn(move || {
             let mut daemon = start_bus(&root_path);
             let bus_pid = daemon.id();
@@ -54,13 +55,13 @@ impl FakeSystemd {
         FakeSystemd { address, root, has_cgroups, bus_pid, _running: running }
     }
 
-    /// Makes the file of a service that runs a command of the shell; more lines may follow that.
+    /// Writes the unit file of a service that runs a shell command. `command` may be followed by more lines.
     pub fn define(&self, service: &str, command: &str) {
         let text = format!("[Service]\nExecStart={command}\n");
         fs::write(self.root.path().join(PACKAGE_UNITS).join(service), text).expect("the folder can be written");
     }
 
-    /// As `systemctl enable`.
+    /// Like `systemctl enable`.
     pub fn enable(&self, service: &str) {
         let directory = self.root.path().join(WANTS_DIRECTORY);
         fs::create_dir_all(&directory).expect("the folder can be written");
@@ -72,47 +73,47 @@ impl FakeSystemd {
         self.root.path().join(WANTS_DIRECTORY).join(service).symlink_metadata().is_ok()
     }
 
-    /// It may not be started or stopped from now on.
+    /// Makes further requests to start or stop the service fail with "access denied".
     pub fn forbid(&self, service: &str) {
         let directory = self.root.path().join(FORBIDDEN);
         let written = fs::create_dir_all(&directory).and_then(|()| fs::write(directory.join(service), ""));
         written.expect("the folder can be written");
     }
 
-    /// As `systemctl mask`.
+    /// Like `systemctl mask`.
     pub fn mask(&self, service: &str) {
         let path = self.root.path().join(ADMIN_UNITS).join(service);
         std::os::unix::fs::symlink("/dev/null", path).expect("the folder can be written");
     }
 
-    /// Whether its services run in control groups, as on most machines.
+    /// Returns true if services run in cgroups, as they do on most machines.
     pub fn has_cgroups(&self) -> bool {
         self.has_cgroups
     }
 
-    /// For tests in which it hangs.
+    /// Returns the PID of the bus daemon, for tests that make it hang.
     pub fn bus_pid(&self) -> i32 {
         self.bus_pid.cast_signed()
     }
 
-    /// All that systemd reads and that lasts as long as a boot is below it.
+    /// Returns the directory that stands for `/`. It holds the unit files and the runtime directory.
     pub fn root(&self) -> &Path {
         self.root.path()
     }
 }
 
-/// A key of a service's file that systemd does not know: its stop is cancelled.
+/// A unit file key that only the fake knows: it cancels the service's stop jobs.
 pub const CANNOT_STOP: &str = "X-CannotStop";
 
-/// Below it lie the names of services that may not be started or stopped.
+/// Directory with one file for each service that may not be started or stopped.
 const FORBIDDEN: &str = "forbidden";
 
-/// What the machine starts when it boots.
+/// Directory with the links to services that start at boot.
 const WANTS_DIRECTORY: &str = "etc/systemd/system/multi-user.target.wants";
 const ADMIN_UNITS: &str = "etc/systemd/system";
 const RUNTIME_UNITS: &str = "run/systemd/system";
 const PACKAGE_UNITS: &str = "usr/lib/systemd/system";
-/// The first that has a file of a unit counts; drop-ins count from all.
+/// The unit search path. The first unit file found wins; drop-ins apply from all directories.
 const UNIT_PATH: [&str; 3] = [ADMIN_UNITS, RUNTIME_UNITS, PACKAGE_UNITS];
 
 fn start_bus(directory: &Path) -> Child {

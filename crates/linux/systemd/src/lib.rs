@@ -1,9 +1,10 @@
-//! Services of systemd, over D-Bus: started and stopped, with the end awaited; followed by their signals; and with drop-ins that change how systemd
-//! runs them.
+//! Controls systemd services over D-Bus: starts and stops them, waits for the jobs to finish, watches their state, and
+//! installs drop-ins.
 //!
-//! Nothing is asked again and again: a job's end and a change of state are signals. What a signal says is only taken as a reason to look.
+//! Job completion and state changes arrive as signals and are not polled. A change signal only triggers a fresh read of
+//! the state.
 //!
-//! Never here: when a service has to run, and what else may have to end it.
+//! Out of scope: when a service must run, and other means of killing it.
 //!
 //! Start reading at [`Systemd`], then [`Service`].
 

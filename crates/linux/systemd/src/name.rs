@@ -1,18 +1,18 @@
-//! Names of services: `web` means `web.service`.
+//! Validates and normalizes service names: `web` means `web.service`.
 
 use crate::UnitError;
 
 const SUFFIX: &str = ".service";
-/// UNIT_NAME_MAX of systemd, with its terminator.
+/// Maximum length of a unit name: systemd's UNIT_NAME_MAX less the terminator.
 const BYTES_MAX: usize = 255;
 
-/// The name that systemd has for a service. One that no service can have is [`UnitError::Unknown`].
+/// Returns the full unit name of a service, or [`UnitError::Unknown`] if the name is invalid.
 pub fn unit_name(service: &str) -> Result<String, UnitError> {
     let name = match service.ends_with(SUFFIX) {
         true => service.to_owned(),
         false => format!("{service}{SUFFIX}"),
     };
-    // systemd.unit(5); a template without its instance cannot be started.
+    // See systemd.unit(5). A template without an instance cannot be started.
     let stem = &name[..name.len() - SUFFIX.len()];
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || ":-_.\\@".contains(c);
     let is_name = !stem.is_empty() && !stem.ends_with('@') && !stem.starts_with('@') && stem.chars().all(is_allowed);

@@ -1,28 +1,31 @@
-//! Services that start only by permit: a drop-in makes systemd look for a file before each start, at boot too. The process that makes the file may
-//! start the service; once it has removed the file, nothing can start the service any more, and it need not ask systemd.
+//! Binds services to the cluster, so that they start only with a permit. A drop-in makes systemd check for the permit
+//! file before every start, including at boot. The process that creates the file may start the service; removing the
+//! file blocks all further starts without a call to systemd.
 
 use crate::service::CLUSTER_SERVICE;
 use crate::{DropIn, Lifetime, Service, Systemd, UnitError};
 use std::path::{Path, PathBuf};
 
-/// How its drop-ins begin. Late among their like, because an empty assignment in a later one would take the condition away.
+/// Prefix of the drop-in names. It sorts last, because an empty assignment in a later drop-in would reset the
+/// condition.
 const DROP_IN_PREFIX: &str = "zz-quorate";
-/// Below `/run`: permits end with the boot, and with the directory of quorate.service.
+/// Directory of the permits under `/run`. They disappear at reboot, and with the runtime directory of quorate.service.
 const PERMIT_DIRECTORY: &str = "quorate/services";
 
 impl Systemd {
-    /// Where the permit of a service is looked for.
+    /// Returns the path of a service's permit file.
     pub fn permit(&self, service: &str) -> PathBuf {
         self.directories.runtime().join(PERMIT_DIRECTORY).join(service)
     }
 
-    /// The services that the node with this folder has start only by permit.
+    /// Returns the services bound by the node with this state directory.
     pub fn bound(&self, node: &Path) -> Vec<String> {
         self.directories.units_with(Lifetime::Persistent, &drop_in_name(node))
     }
 
-    /// Has a service start by permit alone, and never by itself, as long as the node with this folder wants that; also one that there is not yet. Counts
-    /// after [`Systemd::reload`], which is only needed if this is true.
+    /// Binds a service, which need not exist yet, for the node with this state directory: it then starts only with a
+    /// permit and never restarts by itself. Returns true if anything changed, in which case [`Systemd::reload`] is
+    /// needed.
     pub fn bind(&self, service: &str, node: &Path) -> Result<bool, UnitError> {
         let permit = DropIn { name: drop_in_name(node), text: permit_text(&self.permit(service)) };
         let ordering = DropIn { name: ordering_name(node), text: ordering_text() };
@@ -30,7 +33,8 @@ impl Systemd {
         Ok(self.directories.write(Lifetime::Persistent, service, &permit)? || has_new_order)
     }
 
-    /// Takes back what [`Systemd::bind`] did, also for a service that there is no more. Counts after [`Systemd::reload`]; whether it was bound.
+    /// Undoes [`Systemd::bind`], even if the service no longer exists. Returns true if it was bound. Takes effect after
+    /// [`Systemd::reload`].
     pub fn unbind(&self, service: &str, node: &Path) -> Result<bool, UnitError> {
         let had_order = self.directories.remove(Lifetime::Boot, service, &ordering_name(node))?;
         Ok(self.directories.remove(Lifetime::Persistent, service, &drop_in_name(node))? || had_order)
@@ -38,13 +42,14 @@ impl Systemd {
 }
 
 impl Service {
-    /// The file that lets it start.
+    /// Returns the path of the permit file that lets this service start.
     pub fn permit(&self) -> PathBuf {
         self.systemd().permit(self.name())
     }
 }
 
-/// For a machine that is no node any more. Waits for systemd; where none runs there is nothing to take back.
+/// Unbinds all services of a machine that is no longer a node. Blocks on systemd, and does nothing if systemd is not
+/// running.
 pub fn unbind_all(node: &Path) -> Result<(), UnitError> {
     let unbind = async || {
         let systemd = match Systemd::connect().await {
@@ -57,7 +62,7 @@ pub fn unbind_all(node: &Path) -> Result<(), UnitError> {
         }
         if bound.is_empty() { Ok(()) } else { systemd.reload().await }
     };
-    // A thread of its own, because the caller's may carry a runtime.
+    // Use a separate thread, because the caller's may already be running a Tokio runtime.
     std::thread::scope(|scope| {
         let unbinding = scope.spawn(|| {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
@@ -67,7 +72,7 @@ pub fn unbind_all(node: &Path) -> Result<(), UnitError> {
     })
 }
 
-/// Of the drop-in of one node: several may share a machine.
+/// Returns the name of a node's drop-in. Several nodes may share one machine.
 fn drop_in_name(node: &Path) -> String {
     let directory: String =
         node.display().to_string().chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
@@ -78,8 +83,9 @@ fn ordering_name(node: &Path) -> String {
     format!("{}-order", drop_in_name(node))
 }
 
-/// It ends with the boot. At the next one it could close a cycle with a service that starts after `multi-user.target`, which systemd would break by
-/// not starting one of the two.
+/// Returns the drop-in that orders the service before the cluster's own. It lasts only until reboot: during a boot it
+/// could form a cycle with a service that starts after `multi-user.target`, and systemd would break the cycle by not
+/// starting one of the two.
 fn ordering_text() -> String {
     format!(
         "# At a shutdown the cluster stops this service, after the resources that depend on it.\n\

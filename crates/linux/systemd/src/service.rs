@@ -1,4 +1,4 @@
-//! One service of systemd.
+//! A handle to one systemd service: start, stop, state and properties.
 
 use crate::connection::{MANAGER, PATH, PROPERTIES, Systemd};
 use crate::{DropIn, Lifetime, UnitError};
@@ -9,20 +9,20 @@ use zbus::{MessageStream, OwnedObjectPath};
 
 pub(crate) const UNIT: &str = "org.freedesktop.systemd1.Unit";
 pub(crate) const SERVICE: &str = "org.freedesktop.systemd1.Service";
-/// The cluster's own service.
+/// The unit of the cluster service itself.
 pub(crate) const CLUSTER_SERVICE: &str = "quorate.service";
-/// How often a stop checks whether it waits for that service.
+/// Interval at which a stop checks whether it is queued behind the cluster service.
 const ORDERING_CHECK_INTERVAL: Duration = Duration::from_millis(200);
 
-/// ActiveState of a unit.
+/// The ActiveState of a unit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ActiveState {
     Active,
-    /// Also while it reloads.
+    /// The unit is activating. A unit that is reloading counts as `Active`.
     Starting,
     Stopping,
     Inactive,
-    /// Nothing of it runs, and its last end was none in order.
+    /// The service is not running, and its last run did not end cleanly.
     Failed,
 }
 
@@ -33,23 +33,23 @@ impl ActiveState {
             "activating" => ActiveState::Starting,
             "failed" => ActiveState::Failed,
             "inactive" => ActiveState::Inactive,
-            // Of a later version: it is neither up nor over.
+            // `deactivating`, or a state of a newer systemd: treat it as neither running nor stopped.
             _ => ActiveState::Stopping,
         }
     }
 
-    /// Whether it runs or is about to.
+    /// Returns true if the service is running or starting.
     pub fn is_running(self) -> bool {
         matches!(self, ActiveState::Active | ActiveState::Starting)
     }
 
-    /// Whether nothing of it runs, and nothing is under way.
+    /// Returns true if the service is not running and no transition is in progress.
     pub fn is_stopped(self) -> bool {
         matches!(self, ActiveState::Inactive | ActiveState::Failed)
     }
 }
 
-/// A service that there is, and that may be started.
+/// A service that exists and can be started.
 #[derive(Clone, Debug)]
 pub struct Service {
     systemd: Systemd,
@@ -58,7 +58,7 @@ pub struct Service {
 }
 
 impl Service {
-    /// `asked`: the name by which it was looked for, which may be an alias.
+    /// Checks that the unit is loaded. `requested` is the name that was looked up, which may be an alias.
     pub(crate) async fn new(systemd: Systemd, path: OwnedObjectPath, requested: String) -> Result<Service, UnitError> {
         let loaded: String = systemd.property(path.as_str(), UNIT, "LoadState").await?;
         match loaded.as_str() {
@@ -71,7 +71,7 @@ impl Service {
         Ok(Service { systemd, path, name })
     }
 
-    /// Its own name, also when it was looked for by an alias.
+    /// Returns the canonical name, even if the service was looked up by an alias.
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -81,7 +81,7 @@ impl Service {
         Ok(ActiveState::parse(&state))
     }
 
-    /// Ends when it runs: at once if it does already.
+    /// Starts the service and waits until it is active. Returns at once if it already is.
     pub async fn start(&self) -> Result<(), UnitError> {
         let result = self.run_job("StartUnit").await?;
         match self.active_state().await? {
@@ -90,7 +90,7 @@ impl Service {
         }
     }
 
-    /// Ends when nothing of it runs: at once if nothing does.
+    /// Stops the service and waits until it has stopped. Returns at once if it is not running.
     pub async fn stop(&self) -> Result<(), UnitError> {
         let result = tokio::select! {
             result = self.run_job("StopUnit") => result?,
@@ -102,7 +102,8 @@ impl Service {
         }
     }
 
-    /// A bound service is ordered to stop after the cluster's own, which waits for this stop. So while that one stops, the order is ignored.
+    /// Avoids a deadlock at shutdown: a bound service is ordered to stop after the cluster service, which waits for
+    /// this stop. While the cluster service has a job, this repeats the stop with `ignore-dependencies`.
     async fn stop_ahead_of_cluster_service(&self) -> std::convert::Infallible {
         loop {
             tokio::time::sleep(ORDERING_CHECK_INTERVAL).await;
@@ -110,7 +111,7 @@ impl Service {
                 && self.cluster_service_has_job().await == Ok(true)
             {
                 let unordered = (self.name.as_str(), "ignore-dependencies");
-                // The next round asks again.
+                // On failure, the next iteration retries.
                 drop(self.systemd.call_manager::<_, OwnedObjectPath>(&self.name, "StopUnit", &unordered).await);
             }
         }
@@ -122,27 +123,28 @@ impl Service {
         Ok(jobs.iter().any(|(_, unit, ..)| unit == CLUSTER_SERVICE))
     }
 
-    /// It runs a command and is then called active (`Type=oneshot`): what it stands for is outside its control group.
+    /// Returns true for `Type=oneshot`: the unit runs a command and then counts as active, so whatever it manages is
+    /// outside its cgroup.
     pub async fn is_oneshot(&self) -> Result<bool, UnitError> {
         let kind: String = self.systemd.property(self.path.as_str(), SERVICE, "Type").await?;
         Ok(kind == "oneshot")
     }
 
-    /// The units that start and stop with it (`PartOf=`).
+    /// Returns the units that start and stop with this one (`PartOf=`).
     pub async fn parts(&self) -> Result<Vec<String>, UnitError> {
         self.systemd.property(self.path.as_str(), UNIT, "ConsistsOf").await
     }
 
-    /// Nothing at boot starts it by itself any more.
+    /// Disables the service, so that it no longer starts at boot.
     pub async fn disable(&self) -> Result<(), UnitError> {
         let (names, until_the_next_boot) = (&[self.name.as_str()][..], false);
         let disabled = self.systemd.call(PATH, MANAGER, "DisableUnitFiles", &(names, until_the_next_boot)).await;
         disabled.map(drop).map_err(|error| UnitError::from_call(&self.name, error))
     }
 
-    /// Has a job done, and gives back its result.
+    /// Queues a job, waits for it to finish, and returns its result.
     async fn run_job(&self, method: &str) -> Result<String, UnitError> {
-        // Before it begins, so that its end is not missed.
+        // Subscribe before queuing the job, so that its completion cannot be missed.
         let mut job_removed = self.systemd.signals(PATH, MANAGER, "JobRemoved").await?;
         let job: OwnedObjectPath =
             self.systemd.call_manager(&self.name, method, &(self.name.as_str(), "replace")).await?;
@@ -157,7 +159,7 @@ impl Service {
         }
     }
 
-    /// For people.
+    /// Explains to the user why a job did not reach its goal.
     async fn failure_reason(&self, job_result: String) -> String {
         let service_result: Result<String, _> = self.systemd.property(self.path.as_str(), SERVICE, "Result").await;
         match (job_result.as_str(), service_result.as_deref()) {
@@ -169,7 +171,7 @@ impl Service {
         }
     }
 
-    /// Ends when its state is of a kind, and says which it is.
+    /// Waits until the state satisfies `predicate`, and returns that state.
     pub async fn wait_for_state(&self, predicate: impl Fn(ActiveState) -> bool) -> Result<ActiveState, UnitError> {
         let mut changed = self.systemd.signals(self.path.as_str(), PROPERTIES, "PropertiesChanged").await?;
         loop {
@@ -181,36 +183,36 @@ impl Service {
         }
     }
 
-    /// How its last run ended, in systemd's words: `exit-code`, `signal`, `timeout`, `oom-kill`; `success` for an end in order.
+    /// Returns systemd's result of the last run: `success`, `exit-code`, `signal`, `timeout`, `oom-kill`.
     pub async fn result(&self) -> Result<String, UnitError> {
         self.systemd.property(self.path.as_str(), SERVICE, "Result").await
     }
 
-    /// `None` when none runs.
+    /// Returns the PID of the main process, or `None` if none is running.
     pub async fn main_pid(&self) -> Result<Option<u32>, UnitError> {
         let process: u32 = self.systemd.property(self.path.as_str(), SERVICE, "MainPID").await?;
         Ok(Some(process).filter(|process| *process != 0))
     }
 
-    /// Where its processes are in the hierarchy of control groups; `None` before its first start.
+    /// Returns the service's path in the cgroup hierarchy, or `None` before its first start.
     pub async fn control_group(&self) -> Result<Option<PathBuf>, UnitError> {
         let group: String = self.systemd.property(self.path.as_str(), SERVICE, "ControlGroup").await?;
         Ok(Some(group).filter(|group| !group.is_empty()).map(PathBuf::from))
     }
 
-    /// Where its processes will be once it is started.
+    /// Returns the cgroup path that the service will have once it is started.
     pub async fn expected_control_group(&self) -> Result<PathBuf, UnitError> {
         let slice: String = self.systemd.property(self.path.as_str(), SERVICE, "Slice").await?;
         let root: String = self.systemd.property(PATH, MANAGER, "ControlGroup").await?;
         Ok(cgroup_path(&root, &slice, &self.name))
     }
 
-    /// Writes a drop-in, and says whether it is another one than before. It counts after [`Systemd::reload`].
+    /// Writes a drop-in and returns true if it changed. Takes effect after [`Systemd::reload`].
     pub fn write_drop_in(&self, lifetime: Lifetime, drop_in: &DropIn) -> Result<bool, UnitError> {
         self.systemd.directories.write(lifetime, &self.name, drop_in)
     }
 
-    /// Removes a drop-in by its name, and says whether there was one. It counts until [`Systemd::reload`].
+    /// Removes a drop-in and returns true if it existed. It stays in effect until [`Systemd::reload`].
     pub fn remove_drop_in(&self, lifetime: Lifetime, drop_in: &str) -> Result<bool, UnitError> {
         self.systemd.directories.remove(lifetime, &self.name, drop_in)
     }
@@ -220,7 +222,7 @@ impl Service {
     }
 }
 
-/// The bus ends no stream while it is there.
+/// Returns the next signal. A stream ends only when the bus is gone.
 async fn next_signal(signals: &mut MessageStream) -> Result<zbus::Message, UnitError> {
     match signals.next().await {
         Some(Ok(signal)) => Ok(signal),
@@ -229,7 +231,8 @@ async fn next_signal(signals: &mut MessageStream) -> Result<zbus::Message, UnitE
     }
 }
 
-/// `a-b.slice` lies in `a.slice` (systemd.slice(5)), and `-.slice` is the root.
+/// Returns the cgroup path of a service. `a-b.slice` is nested in `a.slice` (systemd.slice(5)), and `-.slice` is the
+/// root.
 fn cgroup_path(root: &str, slice: &str, service: &str) -> PathBuf {
     let stem = slice.strip_suffix(".slice").unwrap_or(slice);
     let mut path = PathBuf::from("/").join(root.trim_start_matches('/'));
@@ -240,7 +243,7 @@ fn cgroup_path(root: &str, slice: &str, service: &str) -> PathBuf {
     path.join(cgroup_escape(service))
 }
 
-/// Names that the kernel could take for a file of its own get a `_` in front (`cg_escape` of systemd).
+/// Prefixes `_` to names that could clash with the kernel's own cgroup files (systemd's `cg_escape`).
 fn cgroup_escape(name: &str) -> String {
     const KERNEL_PREFIXES: &[&str] =
         &["blkio", "cgroup", "cpu", "cpuacct", "cpuset", "devices", "freezer", "hugetlb", "io", "memory", "pids"];

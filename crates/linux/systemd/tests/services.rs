@@ -1,14 +1,14 @@
-//! Services of the stand-in: real processes, in real control groups where the machine has them.
+//! Tests against the fake systemd, with real processes, in real cgroups where available.
 
 use std::path::Path;
 use std::time::Duration;
 use systemd::fake::FakeSystemd;
 use systemd::{ActiveState, DropIn, Lifetime, Systemd, UnitError, environment};
 
-/// The longest that anything here may take.
+/// Timeout for each test.
 const DEADLINE: Duration = Duration::from_secs(30);
 
-/// A test has a systemd of its own.
+/// Runs a test with its own fake systemd.
 fn with_systemd(test: impl AsyncFnOnce(&FakeSystemd, Systemd)) {
     let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
     let fake = FakeSystemd::start();

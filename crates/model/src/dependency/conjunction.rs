@@ -1,14 +1,14 @@
-//! Expressions between groups, and between group sets: "and" only (policies 11.3 to 11.6).
+//! Dependency expressions of groups and group sets, which allow only "and" (policies 11.3 to 11.6).
 
 use super::{Parser, Token};
 use crate::message;
 use crate::message::Refused;
 
-/// Reads `[a] and [b]` over names or ids; the empty text has no dependency.
+/// Parses `[a] and [b]` over names or ids. Empty text means no dependency.
 ///
-/// Parentheses and braces mean nothing, but each one has its other half. `kind` is what a name stands for, in the words of
-/// the refusal. Refuses ERROR_INVALID_PARAMETER with the position, in characters from 1; how deep they nest is the user's
-/// affair, so nothing here recurses.
+/// Parentheses and braces have no effect, but must be balanced. They can nest to any depth, so the parser does not
+/// recurse. `kind` names the kind of object in error messages. Fails with ERROR_INVALID_PARAMETER and the position,
+/// counted in characters from 1.
 pub fn parse_all(text: &str, kind: &str) -> Result<Vec<String>, Refused> {
     let mut parser = Parser { text, offset: 0, braces: true };
     let mut names = Vec::new();
@@ -18,7 +18,7 @@ pub fn parse_all(text: &str, kind: &str) -> Result<Vec<String>, Refused> {
     }
     let mut open: Vec<Token> = Vec::new();
     loop {
-        // Where a name is expected.
+        // Expect a name.
         match parser.token()? {
             (_, token @ (Token::Open | Token::OpenBrace)) => {
                 open.push(token);
@@ -27,7 +27,7 @@ pub fn parse_all(text: &str, kind: &str) -> Result<Vec<String>, Refused> {
             (_, Token::Name(name)) => names.push(name),
             (start, _) => return Err(parser.error(start, message!(NameExpected { kind }))),
         }
-        // Behind a name, until the next "and".
+        // Consume what follows the name, up to the next "and".
         loop {
             match parser.token()? {
                 (_, Token::And) => break,
@@ -47,7 +47,7 @@ pub fn parse_all(text: &str, kind: &str) -> Result<Vec<String>, Refused> {
     }
 }
 
-/// The canonical form.
+/// Formats names as a canonical expression.
 pub fn write_all<T: std::fmt::Display>(names: &[T]) -> String {
     names.iter().map(|name| format!("[{name}]")).collect::<Vec<_>>().join(" and ")
 }

@@ -1,4 +1,4 @@
-//! Building a hive from a snapshot.
+//! Builds a hive from a snapshot or a backup.
 
 use super::{Hive, Key, NamedValue, check_key_name, check_value};
 use crate::code::Win32Code;
@@ -10,14 +10,14 @@ use crate::value::Value;
 use bytes::Bytes;
 use std::sync::Arc;
 
-/// Takes the keys in the order of [`Hive::walk`], each followed by its values, and looks no path up on the way.
+/// Builds a hive from keys in the order of [`Hive::walk`], each followed by its values, without any path lookup.
 ///
-/// What it is given may come from a damaged or foreign file: anything that no hive would have written is refused with
-/// ERROR_INVALID_DATA, and so is what the hive itself would refuse.
+/// The input may come from a corrupt or foreign file. Anything that a hive could not have produced, or would refuse,
+/// fails with ERROR_INVALID_DATA.
 pub struct HiveBuilder {
-    /// The root and the keys below it down to the one that is being filled; never empty.
+    /// Stack of keys from the root down to the one being filled; never empty.
     open: Vec<Key>,
-    /// The path of the last of them.
+    /// Path of the key on top of the stack.
     path: String,
 }
 
@@ -27,7 +27,7 @@ impl HiveBuilder {
         HiveBuilder { open: vec![Key::new("", last_write, security)], path: String::new() }
     }
 
-    /// Opens a key; the values that follow are its own.
+    /// Opens a key. The values that follow belong to it.
     pub fn key(&mut self, path: &str, last_write: WallTime, security: Option<Bytes>) -> Result<(), Refused> {
         let (parent, name) = path.rsplit_once('\\').unwrap_or(("", path));
         check_key_name(path, name).map_err(invalid_data)?;
@@ -44,7 +44,7 @@ impl HiveBuilder {
         Ok(())
     }
 
-    /// Adds a value to the key opened last.
+    /// Adds a value to the most recently opened key.
     pub fn value(&mut self, name: &str, value: Value) -> Result<(), Refused> {
         check_value(name, &value).map_err(invalid_data)?;
         let entry = NamedValue { name: Arc::from(name), value };
@@ -60,7 +60,7 @@ impl HiveBuilder {
         Hive { root: Arc::new(root) }
     }
 
-    /// Puts the last open key into its parent; `false` when only the root is open.
+    /// Moves the top key into its parent. Returns `false` if only the root is open.
     fn close(&mut self) -> bool {
         if self.open.len() == 1 {
             return false;

@@ -1,19 +1,21 @@
-//! What differs between two versions of a key. They share whatever neither of them changed, so this costs what was changed and not what there is.
+//! Diffs between two versions of a key. The versions share everything that is unchanged, so the cost depends on the
+//! size of the change, not on that of the hive.
 
 use super::Key;
 use crate::value::Value;
 use imbl::ordmap::DiffItem;
 
-/// A value that is another one, or that only one of the two versions has.
+/// A value that was added, changed or removed.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ValueDiff<'a> {
-    /// As it was written last.
+    /// Name in the latest version that has the value.
     pub name: &'a str,
     pub before: Option<&'a Value>,
     pub after: Option<&'a Value>,
 }
 
-/// Keys directly below that differ in anything, each as it was and as it is, in folded order. `None`: there is no such key.
+/// Returns the direct subkeys that differ as `(before, after)` pairs, in folded order. `None` means that the key does
+/// not exist in that version.
 pub fn diff_subkeys<'a>(before: Option<&'a Key>, after: Option<&'a Key>) -> Vec<(Option<&'a Key>, Option<&'a Key>)> {
     let (Some(before), Some(after)) = (before, after) else {
         let removed = before.into_iter().flat_map(Key::subkeys).map(|key| (Some(key), None));
@@ -27,7 +29,7 @@ pub fn diff_subkeys<'a>(before: Option<&'a Key>, after: Option<&'a Key>) -> Vec<
     changed.collect()
 }
 
-/// The values of the key itself that differ, in folded order of their names.
+/// Returns the key's own values that differ, in the folded order of their names.
 pub fn diff_values<'a>(before: Option<&'a Key>, after: Option<&'a Key>) -> Vec<ValueDiff<'a>> {
     let (Some(before), Some(after)) = (before, after) else {
         let removed = before.into_iter().flat_map(Key::values);

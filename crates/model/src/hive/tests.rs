@@ -12,7 +12,7 @@ fn code<T: std::fmt::Debug>(result: Result<T, Refused>) -> u32 {
     result.expect_err("a refusal was expected").code.number()
 }
 
-/// What the hive must do, written in the plainest way: a map from folded path to the key.
+/// Reference model of the hive: a plain map from folded path to key.
 #[derive(Clone, Default, PartialEq, Debug)]
 struct ReferenceHive {
     keys: BTreeMap<Vec<String>, ReferenceKey>,
@@ -91,7 +91,7 @@ impl ReferenceHive {
     }
 }
 
-/// The hive, read out through its public face.
+/// Converts a hive to the reference model, using only its public API.
 fn to_reference(hive: &Hive) -> ReferenceHive {
     let mut keys = BTreeMap::new();
     let mut order = Vec::new();
@@ -120,7 +120,7 @@ enum HiveOp {
 }
 
 fn any_path() -> impl Strategy<Value = String> {
-    // Few names, so that steps meet; both cases, so that folding matters; one that sorts before the separator.
+    // Few names, so that steps collide; both cases, so that folding matters; and names that sort before the separator.
     vec(prop::sample::select(vec!["a", "A", "b", "B", "ä", "Ä", "a b", "c!"]), 0..4).prop_map(|names| names.join("\\"))
 }
 
@@ -214,7 +214,7 @@ proptest! {
     }
 }
 
-/// Wide keys, so that the maps below grow to several levels and shrink again.
+/// Generates steps on keys with many children, so that the maps grow to several levels and shrink again.
 fn any_wide_step() -> impl Strategy<Value = HiveOp> {
     let name = || (0u32..300).prop_map(|n| format!("a common beginning {n}"));
     prop_oneof![

@@ -1,4 +1,4 @@
-//! What stands in a sentence besides its words.
+//! Arguments of messages, and how they are formatted.
 
 use super::Message;
 use crate::ObjectKind;
@@ -8,26 +8,27 @@ use crate::{
 };
 use std::fmt;
 
-/// A fact as it was when the sentence was said.
+/// The value of one placeholder, captured when the message was created.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum MessageArg {
-    /// Nothing to say in this place.
+    /// An omitted argument, which prints nothing.
     Nothing,
-    /// Words of users, of resource types and of the system, names of properties and states, and commands to type.
+    /// Literal text: from users, resource types or the operating system, a property or state name, or a command to
+    /// type.
     Text(String),
     Number(u64),
     Milliseconds(u64),
-    /// `1 restart`, `2 restarts`.
+    /// A number with its noun: `1 restart`, `2 restarts`.
     Count(u64, CountUnit),
     Object(Box<NamedObject>),
     Kind(ObjectKind),
-    /// A part of the sentence that has words of its own.
+    /// A nested message.
     Nested(Message),
-    /// Parts with commas between them.
+    /// A list of arguments, separated by commas by default.
     List(Vec<MessageArg>),
 }
 
-/// An object, with the name that it had. Reads as that name.
+/// An object with the name that it had at the time. Displays as that name.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NamedObject {
     pub kind: ObjectKind,
@@ -37,7 +38,7 @@ pub struct NamedObject {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ObjectId {
-    /// The kind has no ids.
+    /// Objects of this kind have no id, and are identified by name.
     Name,
     Number(u32),
     Guid(Guid),
@@ -51,7 +52,7 @@ impl std::ops::Deref for NamedObject {
     }
 }
 
-/// What is counted.
+/// The noun of a count.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CountUnit {
     Restart = 1,
@@ -76,9 +77,12 @@ impl CountUnit {
     }
 }
 
-/// An object in a template: `{group}` is its name, `{group:#}` says what it is (`group "Web"`), `{group:+}` begins a sentence with that.
-/// A list in a template: `{nodes}` has commas, `{nodes:#}` semicolons, `{nodes:+}` is an order. A part of a sentence: `{why:+}` begins one. A
-/// kind: `{kind}` is its name, `{kind:+}` has the article and begins a sentence.
+/// Format flags in a template select the form:
+///
+/// - object: `{group}` is its name, `{group:#}` adds its kind (`group "Web"`), and `{group:+}` also capitalizes that;
+/// - list: `{nodes}` is joined by commas, `{nodes:#}` by semicolons, and `{nodes:+}` by ", then ";
+/// - nested message: `{why:+}` is capitalized;
+/// - kind: `{kind}` is its name, and `{kind:+}` adds a capitalized article.
 impl fmt::Display for MessageArg {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -110,7 +114,7 @@ impl fmt::Display for MessageArg {
     }
 }
 
-/// Flags of an API are read in hexadecimal.
+/// Lets templates print API flags in hexadecimal.
 impl fmt::LowerHex for MessageArg {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -132,13 +136,13 @@ impl fmt::Display for NamedObject {
     }
 }
 
-/// A text that begins a sentence.
+/// Returns the text with its first letter in upper case.
 pub fn capitalized(text: &str) -> String {
     let mut characters = text.chars();
     characters.next().map_or_else(String::new, |first| first.to_uppercase().chain(characters).collect())
 }
 
-/// A length of time as a person says it: `500 ms`, `3 s`, `15 min`, `1 h`.
+/// Writes a duration in the largest unit that divides it: `500 ms`, `3 s`, `15 min`, `1 h`.
 fn write_duration(f: &mut fmt::Formatter<'_>, ms: u64) -> fmt::Result {
     const UNITS: [(u64, &str); 3] = [(3_600_000, "h"), (60_000, "min"), (1_000, "s")];
     match UNITS.into_iter().find(|(unit, _)| ms >= *unit && ms.is_multiple_of(*unit)) {
@@ -147,7 +151,7 @@ fn write_duration(f: &mut fmt::Formatter<'_>, ms: u64) -> fmt::Result {
     }
 }
 
-/// What can stand in a sentence; [`crate::say`] asks by reference, as `format!` does.
+/// Conversion into a message argument. [`crate::message!`] takes its arguments by reference, as `format!` does.
 pub trait ToMessageArg {
     fn to_message_arg(&self) -> MessageArg;
 }
@@ -201,7 +205,7 @@ facts! {
     usize: number => MessageArg::Number(*number as u64);
 }
 
-/// Words that programs read: they never change.
+/// Implements the conversion for types whose `Display` output is stable, because programs read it.
 macro_rules! words {
     ($($of:ty)*) => {
         $(impl ToMessageArg for $of {

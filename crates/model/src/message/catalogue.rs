@@ -1,8 +1,9 @@
-//! What each event means, why it occurs and what to do, by its number. Made into docs/events.md.
+//! Catalogue of events by number: what each means, why it occurs and what to do. docs/events.md is generated from it.
 //!
-//! An event is a whole sentence of the table beside this one, and has its row here; a test holds that. The words may change at any time.
+//! Every message in the message table that is an event needs a row here, which a test checks. The wording may change at
+//! any time.
 
-/// A kind of event, known by the number of its sentence.
+/// Documentation of one kind of event, identified by its message number.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct EventKind {
     pub number: u32,
@@ -11,7 +12,7 @@ pub struct EventKind {
     pub action: &'static str,
 }
 
-/// By its number.
+/// Looks up a kind of event by its number.
 pub fn event_kind(number: u32) -> Option<&'static EventKind> {
     let position = EVENTS.binary_search_by_key(&number, |kind| kind.number).ok()?;
     EVENTS.get(position)
@@ -19,7 +20,7 @@ pub fn event_kind(number: u32) -> Option<&'static EventKind> {
 
 macro_rules! events {
     ($($number:literal $meaning:literal $cause:literal $action:literal;)*) => {
-        /// In the order of their numbers.
+        /// All kinds of event, sorted by number.
         pub const EVENTS: &[EventKind] =
             &[$(EventKind { number: $number, meaning: $meaning, cause: $cause, action: $action }),*];
     };
@@ -402,12 +403,12 @@ mod tests {
     use super::*;
     use crate::message::table::ROWS;
 
-    /// Whole sentences that are only ever a part of another one.
+    /// Messages that end with a full stop but are only used inside other messages.
     const FRAGMENTS: &[u32] = &[366];
 
     #[test]
     fn every_event_has_a_catalogue_row() {
-        // Only an event is told with a full stop; what follows it is a part that may be empty.
+        // Only events end with a full stop, possibly followed by an optional argument.
         let is_event = |text: &str| text.ends_with('.') || text.contains(".{");
         let missing: Vec<u32> = ROWS
             .iter()

@@ -1,10 +1,12 @@
-//! What the cluster says, as data: which sentence, and the facts in it.
+//! Messages of the cluster as data: a message number and its arguments.
 //!
-//! Decisions keep and replicate a [`Message`]. Its words stand in one table, [`sentences`], and are put together where they are
-//! read: a sentence that is reworded changes no state, so replicas of two versions stay the same.
+//! The state machine stores and replicates a [`Message`]. The wording is in one table, `table.rs`, and is applied only
+//! when a message is displayed. So rewording changes no state, and replicas of different versions stay identical.
+//! Functional level 1 is the exception: it stores the formatted text.
 //!
-//! To say something new, add a row with the next number to the table and write `say!(NameOfTheRow { fact, other: value })`. A row is never
-//! removed and keeps its number and its facts, because logs and snapshots have it; its words may change at any time.
+//! To add a message, add a row with the next number to the table and write `message!(NameOfTheRow { argument, other:
+//! value })`. Logs and snapshots contain the rows, so a row is never removed and keeps its number and arguments. Its
+//! wording may change at any time.
 
 mod argument;
 mod catalogue;
@@ -28,12 +30,13 @@ impl Message {
         &self.0
     }
 
-    /// Words that are kept as they are: those of a resource type, and what was said before sentences were data.
+    /// Creates a plain-text message, stored verbatim. Used for text from resource types, and for all messages at
+    /// functional level 1.
     pub fn from_text(text: impl Into<String>) -> Message {
         MessageKind::Words { text: MessageArg::Text(text.into()) }.into()
     }
 
-    /// The words alone, as they are read now.
+    /// Formats the message with the current wording, and returns it as a plain-text message.
     #[must_use]
     pub fn to_plain_text(&self) -> Message {
         match self.id() {
@@ -46,7 +49,8 @@ impl Message {
         matches!(self.id(), MessageKind::Words { text: MessageArg::Text(text) } if text.is_empty())
     }
 
-    /// Whether it tells of changed settings: nothing that runs is as it is because of that alone.
+    /// Returns whether the message reports a change of settings, which by itself never explains the state of a group or
+    /// resource.
     pub fn is_settings_change(&self) -> bool {
         match self.id() {
             MessageKind::AboutObject { .. }
@@ -56,7 +60,7 @@ impl Message {
             | MessageKind::PropertyWasRemoved { .. }
             | MessageKind::PropertyWasRemovedFrom { .. }
             | MessageKind::PropertiesWereChanged { .. } => true,
-            // What was said at the first functional level is kept in words.
+            // At functional level 1, messages are stored as plain text.
             MessageKind::Words { text: MessageArg::Text(text) } => {
                 text.starts_with("Property ") || text.starts_with("Properties ")
             }
@@ -64,7 +68,7 @@ impl Message {
         }
     }
 
-    /// As a part of a sentence that goes on.
+    /// Strips the final full stop from a plain-text message, so that it can be embedded in another.
     #[must_use]
     pub fn without_full_stop(self) -> Message {
         match self.id() {
@@ -88,7 +92,7 @@ impl fmt::Display for Message {
     }
 }
 
-/// Names a row of the table of sentences and its facts, like the fields of a structure.
+/// Builds a `Message` from the name of a row in the message table and its arguments, written like a struct literal.
 #[macro_export]
 macro_rules! message {
     ($name:ident) => {

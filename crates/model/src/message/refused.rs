@@ -1,15 +1,15 @@
-//! A refusal as it is decided and remembered.
+//! Refusals as the state machine produces and stores them.
 
 use super::Message;
 use crate::{Refusal, Win32Code, message};
 use std::fmt;
 
-/// Becomes a [`Refusal`] where it is read.
+/// A refusal with a structured message. Converted to a [`Refusal`] when it is sent to a client.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Refused {
     pub code: Win32Code,
     pub message: Message,
-    /// The next command to try, or empty. The words of commands never change.
+    /// The next command to try, or empty. Stored as text, because the syntax of commands is stable.
     pub next: String,
 }
 
@@ -24,7 +24,7 @@ impl Refused {
         self
     }
 
-    /// A refusal of one step of several, counted from 0, that were to be done together.
+    /// Marks this as the refusal of one step, counted from 0, of a batch or transaction.
     #[must_use]
     pub fn of_step(self, step: usize) -> Refused {
         Refused { message: message!(StepWasRefused { step: step + 1, why: self.message }), ..self }

@@ -1,11 +1,14 @@
-//! Every sentence of the cluster, with the number under which it is kept.
+//! The message table: the number, arguments and wording of every message of the cluster.
+//!
+//! Many rows are fragments that are inserted into others. At functional level 1 messages are stored as text, and some
+//! code recognizes that text: search for a row's wording before you change it.
 
 use super::MessageArg;
 use super::table_macro::message_table;
 use std::fmt;
 
 message_table! {
-    // Requests that come again.
+    // Retried requests.
     1 RequestTooOld { seconds } "The request was first made {seconds} s ago, and the outcome of requests that old is no longer known: it is not done now, but may have been done then";
     2 ReasonIsForgotten {} "The request was refused when it was first made, and nothing was changed; the reason is forgotten";
     // Nodes and their leases.
@@ -77,7 +80,7 @@ message_table! {
     68 MovedAwayTo { node } " to {node}";
     69 StateDiffers { node index objects } "The state of {node} after entry {index} is not that of the other nodes{objects}: its service ends this life.";
     70 StateDiffersIn { objects } ", in {objects}";
-    // Where a group runs, and its moves.
+    // Placement and moves of groups.
     71 FailbackWaitsForWindow { group to hour } "Group \"{group}\" goes back to {to}, which it prefers, when its failback window begins, at {hour}:00 local time.";
     72 CandidateRefused { why } "it {why}";
     73 GroupFailsBack { group to_name from } "Group \"{group}\" fails back to {to_name}, which it prefers to {from}.";
@@ -147,7 +150,7 @@ message_table! {
     137 RequestOnlineOn { group node } "Request to take group \"{group}\" online on {node}.";
     138 RequestOffline { group } "Request to take group \"{group}\" offline.";
     139 RequestMove { group node } "Request to move group \"{group}\" to {node}.";
-    // What a group waits for.
+    // Reasons why a group waits.
     140 GroupNotStartedAutomatically { group why } "Group \"{group}\" is not started automatically, because {why}.";
     141 GroupWaitsForNode { group node which wait } "Group \"{group}\" waits for {node}, {which}, for at most {wait}.";
     142 GroupsStartByPriority { levels } "Groups start in the order of their priority: {levels:+}.";
@@ -507,7 +510,7 @@ message_table! {
     494 TheGroupSet { set } "The group set \"{set}\"";
     495 TheGroup { group } "The group \"{group}\"";
     496 AnObject { object } "{object:#}";
-    // Names, values and keys that cannot be.
+    // Invalid names, values and keys.
     497 KeyHasKeyBelow { key } "The key \"{key}\" has a key below it";
     498 KeyHasKeysBelow { key keys } "The key \"{key}\" has {keys} keys below it";
     499 PathHasTooManyNames { path limit } "The key path \"{path}\" has more than {limit} names";
@@ -557,13 +560,13 @@ message_table! {
     543 PropertyWasRemovedFrom { property of before } "Property {property} of {of:#} was removed; before: {before}.";
     544 PropertyFromTo { property before to } "{property} from {before} to {to}";
     545 PropertyRemovedFrom { property before } "{property} removed, which was {before}";
-    // Why a group is as it is.
+    // Explanations of a group's state.
     546 ItHasNoResources {} "It has no resources";
     547 NobodyBroughtItOnline {} "It was never brought online";
     548 ResourceFailedBecause { resource because } "Resource \"{resource}\" has failed: {because}";
     549 GroupIsWhere { group node why } "group \"{group}\" is on {node}, which {why}";
     550 GroupIsNotEmpty { group resources } "The group \"{group}\" holds {resources}, which `--force` would take offline and delete too";
-    // Votes.
+    // Quorum and witnesses.
     551 ResourceIsWitness { resource } "now has the resource \"{resource}\" for its witness";
     552 ThereIsNoWitness {} "has no witness any more";
     553 CannotBeWitness { resource of_type } "\"{resource}\" cannot be the witness: it is of the type {of_type}";
@@ -574,7 +577,7 @@ message_table! {
     558 QuorumWasForced { node } "Quorum was forced: {node} goes on alone, with what it had. What only other nodes had is not here.";
     559 QuorumIsForcedNoMore {} "has a majority of its nodes again";
     560 WitnessHasNoDependencies { resource } "A witness depends on nothing, and nothing depends on it: \"{resource}\"";
-    // Networks that some nodes do not reach.
+    // Networks that some nodes cannot reach.
     561 ReachesNoOther {} "has failed: it reaches no other interface of its network";
     562 MissesOthers {} "does not reach every other interface of its network";
     563 GroupLeavesCutOff { network node resource group target } "Network \"{network}\" is cut off on {node}, so clients do not reach \"{resource}\" there: group \"{group}\" goes to {target}.";
@@ -582,31 +585,31 @@ message_table! {
     565 NoInterfaceReachesAnother {} "is Down: none of its interfaces reaches another one";
     566 WitnessNeedsProperty { resource property } "\"{resource}\" cannot be the witness: its {property} is empty";
 
-    // Machines that a power agent has switched off.
+    // Machines that a power agent has powered off.
     567 ItsMachineIsOff {} "its machine was switched off";
     568 MachineIsOff { node } "the machine of {node} was switched off";
 
-    // Services of systemd.
+    // systemd services.
     569 ServiceRanBeside { service node resource } "{service} ran on {node} although the cluster had not started it there, and was stopped: only the cluster starts it, as long as there is resource \"{resource}\".";
 
-    // A disk for the witness.
+    // Disk witness.
     570 DiskIsOfWitnessWhileOffline { resource } "\"{resource}\" becomes a disk for the witness, or an ordinary disk again, only while it is offline";
 
-    // What does not end when it is asked to.
+    // Resources that do not stop when asked to.
     640 ResourceWasKilled { resource node why } "Resource \"{resource}\" is offline on {node}, but did not end by itself and was killed: {why}.";
 
-    // What the type of an online resource says of it.
+    // Status reports from the type of an online resource.
     720 ResourceSays { resource node text } "Resource \"{resource}\" on {node}: {text}.";
 
-    // File systems of a node that fell silent.
+    // Disks and addresses that an unresponsive node may still use.
     740 GroupWaitsForMount { group node next } "Group \"{group}\" is not started: {node} fell silent, and may still use a disk or an address of it. It starts when {node} has joined again, or when an administrator says that the machine is off: `{next}`.";
     741 MountMayBeThere { node next } "{node} fell silent and may still use its disk or address; when that machine is off: `{next}`";
     742 MountMayBeLeftOnNode { node group } "{node} fell silent and may still use a disk or an address of group \"{group}\"; make sure that the machine is off, and say so";
 
-    // Files that move with a resource.
+    // File checkpoints.
     743 FileIsNotSaved { path resource why } "The file {path} of resource \"{resource}\" is not saved: {why}.";
 
-    // What was planned, and what is asked to be explained.
+    // Plans and explanations.
     760 SomethingHappenedSince {} "Something has happened since this was planned, and nothing was changed";
     761 NothingHasName { name suggestion } "There is no group, resource, node or network \"{name}\"{suggestion}";
     762 CannotExplain { kind } "{kind:+} cannot be explained; a group, resource, node or network can, and the cluster";
@@ -617,13 +620,13 @@ message_table! {
     773 NoNameOfVolume { name } "\"{name}\" is no name for a shared volume: it is that of a folder too";
     774 VolumeIsMissing { node volume why } "{node} does not have the shared volume \"{volume}\": {why}.";
     775 VolumeIsThereAgain { node volume } "{node} has the shared volume \"{volume}\" again.";
-    // Changes of the configuration that are done together.
+    // Configuration transactions.
     780 ChangedMeanwhile { change } "The configuration was changed meanwhile, by change {change}, so nothing was done";
     781 IsNoStep {} "it is no change of the configuration, or one that is done alone";
     782 MoreWasChanged { more } "Together with these, {more} more changes were made: `quorate history` has them.";
-    // Virtual machines that move while they run.
+    // Live migration of virtual machines.
     850 MachineIsShutDownToMove { resource to why } "\"{resource}\" cannot go to {to} while it runs, so it is shut down and started there: {why}.";
-    // From functional level 3 on.
+    // Added in functional level 3.
     860 LeasesFollowWitness { lease_ms latency_ms } "Leases now last {lease_ms} ms, because a request to the witness takes up to {latency_ms} ms.";
     861 LeasesAreAsSetAgain { lease_ms } "Leases last {lease_ms} ms again, as the cluster's properties say.";
     862 TokenIsRevoked {} "The token no longer has the right to change this cluster";

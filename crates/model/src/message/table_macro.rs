@@ -1,4 +1,5 @@
-//! What the rows of a table of sentences become: a type, and how one of its values is kept and written out.
+//! The macro that expands the message table into the `MessageKind` enum, its conversion to and from the stored form,
+//! and its `Display`.
 
 macro_rules! message_table {
     ($($number:literal $name:ident { $($field:ident)* } $text:literal;)*) => {
@@ -11,12 +12,12 @@ macro_rules! message_table {
             $($name { $($field: MessageArg),* },)*
         }
 
-        /// The number and the words of each row.
+        /// Number and template of each row.
         #[cfg(test)]
         pub(super) const ROWS: &[(u32, &str)] = &[$(($number, $text)),*];
 
         impl MessageKind {
-            /// Under which it is kept.
+            /// Returns the number under which the message is stored.
             pub fn number(&self) -> u32 {
                 match self {
                     MessageKind::Words { .. } => 0,

@@ -1,9 +1,9 @@
-//! The tables as documentation.
+//! Renders property tables for the documentation.
 
 use super::{Access, DefaultValue, Property, Range, row};
 use std::fmt::Write;
 
-/// A table of properties in Markdown.
+/// Renders a table of properties as Markdown.
 pub fn markdown(table: &[Property]) -> String {
     let mut text = String::from("| Name | Syntax | Access | Default | Range | Level | Meaning |\n");
     text.push_str("| --- | --- | --- | --- | --- | --- | --- |\n");

@@ -1,14 +1,14 @@
-//! Numbers of properties as people write them.
+//! Parses the values of numeric properties as users type them.
 
 use super::row::ALL_BITS;
 use super::{Property, Range};
 
-/// In milliseconds, by the letters that stand for them.
+/// Time units by suffix, with their length in milliseconds.
 const TIME_UNITS: &[(&str, u64)] =
     &[("ms", 1), ("s", 1_000), ("m", 60_000), ("min", 60_000), ("h", 3_600_000), ("d", 86_400_000)];
 
-/// Decimal, hexadecimal, or -1 for all bits. Where the table says more of the property: `yes` and `no` of a switch, the word that it has for a
-/// number, and a length of time with its unit, as `24h`.
+/// Parses a decimal or hexadecimal number, or -1 for all bits. Given the property, it also accepts `yes` and `no` for a
+/// switch, the label of a special value, and a duration with a unit, such as `24h`.
 pub fn parse_number(input: &str, row: Option<&Property>) -> Option<u64> {
     let text = input.trim();
     if text == "-1" {
@@ -30,7 +30,7 @@ fn parse_label(text: &str, row: &Property) -> Option<u64> {
     known.map(|(number, _)| *number).or_else(|| parse_switch(text).filter(|_| is_switch).map(u64::from))
 }
 
-/// Only what is a whole number of the property's own unit.
+/// Parses a duration, which must be a whole multiple of the property's own unit.
 fn parse_duration(text: &str, unit: &str) -> Option<u64> {
     let length_of = |unit: &str| TIME_UNITS.iter().find(|(name, _)| *name == unit).map(|(_, ms)| *ms);
     let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
@@ -39,18 +39,18 @@ fn parse_duration(text: &str, unit: &str) -> Option<u64> {
     ms.is_multiple_of(own_ms).then(|| ms / own_ms)
 }
 
-/// The word that the table has for a number; empty where it has none.
+/// Returns the label of a value, or an empty string if it has none.
 pub fn value_label(row: &'static Property, number: u64) -> &'static str {
     let (Range::Listed(words) | Range::WithinOr(_, _, words)) = row.range else { return "" };
     words.iter().find(|(other, _)| *other == number).map_or("", |(_, label)| short_label(label))
 }
 
-/// What a table says of a number may go on behind a colon.
+/// Returns the label of a value without the explanation that may follow a colon.
 fn short_label(label: &str) -> &str {
     label.split(':').next().unwrap_or(label)
 }
 
-/// What people write for yes and no.
+/// Parses the usual spellings of yes and no.
 pub fn parse_switch(input: &str) -> Option<bool> {
     const WORDS: [(&str, bool); 8] = [
         ("true", true),
@@ -65,7 +65,7 @@ pub fn parse_switch(input: &str) -> Option<bool> {
     WORDS.into_iter().find(|(spelling, _)| spelling.eq_ignore_ascii_case(input.trim())).map(|(_, on)| on)
 }
 
-/// What a number may be: `0 to 1193 h`.
+/// Describes the valid values of a property, such as `0 to 1193 h`.
 pub fn describe_range(row: Option<&Property>) -> String {
     match row {
         Some(row) if row.range != Range::Any && row.unit.is_empty() => row.range.to_string(),

@@ -1,4 +1,5 @@
-//! How the rows of the tables are written: a constructor per syntax, then what departs from the ordinary.
+//! Builders for the rows of property tables: one constructor per syntax, and modifiers for what differs from the
+//! defaults.
 
 use super::{Access, DefaultValue, Property, Range, Syntax};
 
@@ -56,7 +57,8 @@ impl Property {
         Property { required: true, ..self }
     }
 
-    /// The functional level that brought it. Before that it is a property of the user's own, if it is set.
+    /// Sets the functional level that introduced the property. Below that level, a value of this name is a user-defined
+    /// property.
     pub const fn since(self, level: u32) -> Property {
         Property { level, ..self }
     }
@@ -66,7 +68,7 @@ impl Property {
     }
 }
 
-/// Numbers in decimal, all bits in the form in which people know them.
+/// Formats a number in decimal, except for the familiar `0xFFFFFFFF`.
 pub(super) fn number(number: u64) -> String {
     match number {
         ALL_BITS => "0xFFFFFFFF".to_owned(),

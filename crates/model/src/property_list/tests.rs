@@ -8,7 +8,7 @@ fn listed(name: &str, values: Vec<PropertyValue>) -> ListedProperty {
     ListedProperty { name: name.to_owned(), values }
 }
 
-/// Bytes written by hand from the layout of PROPERTY_LIST in MS-CMRP.
+/// The expected bytes follow the layout of PROPERTY_LIST in MS-CMRP, and do not come from the encoder.
 #[test]
 fn layout_matches_ms_cmrp() {
     let list = [
@@ -98,13 +98,13 @@ fn malformed_lists_are_refused() {
     refused(&changed(28, &[0x00, 0xD8]), "a text is not UTF-16");
 }
 
-/// A resource type may give a property values that only it knows.
+/// A resource type may use value syntaxes that only it understands.
 #[test]
 fn raw_properties_skip_unknown_syntaxes() {
     let known = encode_property_list(&[listed("B", vec![PropertyValue::Dword(7)])]);
     let mut bytes = encode_property_list(&[listed("A", vec![PropertyValue::Word(1)])]).to_vec();
     bytes[0] = 2;
-    // Of the user's own type and format.
+    // A user-defined type and format.
     bytes[16..20].copy_from_slice(&[1, 0x80, 0, 0x80]);
     bytes.extend(&known[4..]);
     assert!(decode_property_list(&bytes).is_err());
@@ -128,7 +128,7 @@ fn raw_properties_stop_at_the_first_error() {
     let mut nameless = good.clone();
     nameless[4] = 2;
     assert_eq!(error_kinds(&nameless), [ListErrorKind::MissingName]);
-    // What stands in place of the first end mark begins the next property.
+    // Remove the first end mark, so that the next property starts in its place.
     let mut unterminated = good.clone();
     unterminated.drain(28..32);
     assert_eq!(error_kinds(&unterminated), [ListErrorKind::Other]);

@@ -1,4 +1,4 @@
-//! Who may read the cluster and who may change it: the list in the cluster's security descriptor.
+//! The cluster's access list (ACL): the entries of its security descriptor that say who may read and who may change it.
 
 use super::sid::{Account, Sid};
 use super::{ACE_HEADER, ACL_HEADER, Descriptor, control, default_descriptor, part};
@@ -8,13 +8,13 @@ use bytes::Bytes;
 use std::fmt;
 use std::ops::{BitOr, Sub};
 
-/// The property of the cluster in which the descriptor is kept.
+/// Cluster property that stores the descriptor.
 pub const PROPERTY: &str = "Security Descriptor";
 
-/// Entries about accounts that a list may have.
+/// Maximum number of allow and deny entries in the list.
 pub const ENTRIES_MAX: usize = 900;
 
-/// What an account may do.
+/// Access rights of an account.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Rights(u32);
 
@@ -30,12 +30,12 @@ impl Rights {
         self.0 & others.0 == others.0
     }
 
-    /// CLUSAPI_READ_ACCESS 1 and CLUSAPI_CHANGE_ACCESS 2.
+    /// Returns the bits: CLUSAPI_READ_ACCESS is 1, and CLUSAPI_CHANGE_ACCESS is 2.
     pub fn bits(self) -> u32 {
         self.0
     }
 
-    /// What the bits say beside the rights is left out.
+    /// Converts an access mask, ignoring all other bits.
     pub fn from_bits(bits: u32) -> Rights {
         Rights(bits & Rights::ALL.0)
     }
@@ -68,7 +68,7 @@ impl fmt::Display for Rights {
     }
 }
 
-/// What an entry does. The numbers are the types of entries in a list.
+/// Whether an entry allows or denies. The numbers are the ACE types.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Kind {
     Allow = 0,
@@ -82,31 +82,32 @@ pub struct Entry {
     pub rights: Rights,
 }
 
-/// What ClusterSetAccountAccess does with an account.
+/// A change to an account's access, as made by ClusterSetAccountAccess.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Change {
-    /// These rights too.
+    /// Grants these rights in addition to any that the account has.
     Allow(Rights),
-    /// These rights never, whatever else allows them.
+    /// Denies these rights, whatever other entries allow.
     Deny(Rights),
-    /// No entry about it any more.
+    /// Removes all entries for the account.
     Forget,
 }
 
 impl Change {
-    /// From the numbers of ClusterSetAccountAccess. `access`: read 1, change 2, both 3, none 4; `control`: allow 0, deny 1, delete all entries 2.
+    /// Converts the arguments of ClusterSetAccountAccess. `access`: read 1, change 2, both 3, none 4; `control`: allow
+    /// 0, deny 1, delete all entries 2.
     ///
-    /// Refuses ERROR_INVALID_PARAMETER.
+    /// Fails with ERROR_INVALID_PARAMETER for other numbers.
     pub fn from_numbers(access: u32, control: u32) -> Result<Change, Refusal> {
         const NO_ACCESS: u32 = 4;
         let refused = |what: &str, number: u32, known: &str| {
             Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, format!("There is no {what} {number}: {known}")))
         };
         if control == 2 {
-            // With it the access is not looked at (unconfirmed).
+            // Deleting ignores `access` (unconfirmed).
             return Ok(Change::Forget);
         }
-        // To be allowed "none" is an entry that gives nothing; to be denied "none" is to be denied everything (unconfirmed).
+        // Allowing "none" adds an entry that grants nothing, and denying "none" denies everything (unconfirmed).
         let (allowed, denied) = match access {
             1..=3 => (Rights(access), Rights(access)),
             NO_ACCESS => (Rights::NONE, Rights::ALL),
@@ -120,13 +121,13 @@ impl Change {
     }
 }
 
-/// The entries of a list that are about rights.
+/// The allow and deny entries of an ACL.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct AccessList {
     entries: Vec<Entry>,
 }
 
-/// What an entry's mask allows or denies. Generic rights stand for those that they mean here.
+/// Converts an entry's access mask to rights, mapping generic rights to their cluster equivalents.
 fn rights_from_mask(mask: u32) -> Rights {
     const GENERIC_READ: u32 = 0x8000_0000;
     const GENERIC_WRITE: u32 = 0x4000_0000;
@@ -137,7 +138,8 @@ fn rights_from_mask(mask: u32) -> Rights {
 }
 
 impl AccessList {
-    /// What the cluster's descriptor says; `None` when it has none. One that is unsound, or that has no list, allows nothing.
+    /// Reads the access list from the value of [`PROPERTY`]. Returns `None` if the value is empty. A descriptor that is
+    /// malformed or has no ACL allows nothing.
     pub fn of_property(bytes: &[u8]) -> Option<AccessList> {
         match bytes {
             [] => None,
@@ -149,7 +151,8 @@ impl AccessList {
         &self.entries
     }
 
-    /// What who is all of `who` may do: what any entry allows, without what any denies.
+    /// Returns the rights of a caller with these SIDs: everything that an entry allows, minus everything that an entry
+    /// denies.
     pub fn rights(&self, sids: &[Sid]) -> Rights {
         let of = |kind: Kind| {
             let entries = self.entries.iter().filter(|entry| entry.kind == kind && sids.contains(&entry.sid));
@@ -158,7 +161,8 @@ impl AccessList {
         of(Kind::Allow) - of(Kind::Deny)
     }
 
-    /// What the holder of a token may do. Only a key that is in the list itself is known: what everyone may do was granted to the users of the nodes.
+    /// Returns the rights of a token's holder. A key has rights only if the list grants it some directly, because
+    /// entries for everyone are meant for the users of the nodes.
     pub fn rights_of_key(&self, key: Account) -> Rights {
         match self.rights(&[key.sid()]) {
             Rights::NONE => Rights::NONE,
@@ -166,13 +170,13 @@ impl AccessList {
         }
     }
 
-    /// Whether it allows anything.
+    /// Returns whether any entry grants a right.
     pub fn allows_anything(&self) -> bool {
         self.entries.iter().any(|entry| entry.kind == Kind::Allow && entry.rights != Rights::NONE)
     }
 }
 
-/// One sentence part for each entry, by the SIDs: accounts have other names on other machines.
+/// Lists the entries by SID, because account names differ between machines.
 impl fmt::Display for AccessList {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.entries.is_empty() {
@@ -189,13 +193,14 @@ impl fmt::Display for AccessList {
     }
 }
 
-/// An entry as it stands in a list.
+/// An undecoded ACL entry.
 struct RawEntry<'a> {
     bytes: &'a [u8],
 }
 
 impl RawEntry<'_> {
-    /// Nothing for an entry of another type, and for one that is only there to be inherited.
+    /// Decodes the entry, and returns it with its mask. Returns `None` for inherit-only entries, and for types other
+    /// than allow and deny.
     fn entry(&self) -> Option<(Entry, u32)> {
         const INHERIT_ONLY: u8 = 8;
         let (header, body) = self.bytes.split_first_chunk::<ACE_HEADER>()?;
@@ -214,15 +219,15 @@ impl RawEntry<'_> {
 }
 
 impl Descriptor {
-    /// The entries of its list, in their order.
+    /// Returns the allow and deny entries of the DACL, in order.
     pub fn access_list(&self) -> AccessList {
         AccessList { entries: self.raw_entries().filter_map(|raw| raw.entry()).map(|(entry, _)| entry).collect() }
     }
 
-    /// The descriptor after the change, `old` being the one before; `None` when nothing is left in its list. Entries of other types
-    /// stay as they are, behind those that deny and those that allow.
+    /// Applies a change to the descriptor `old`. Returns `None` if the resulting ACL is empty. Entries of other types
+    /// are preserved, after the deny and allow entries.
     ///
-    /// Refuses ERROR_INVALID_PARAMETER where there would be more than [`ENTRIES_MAX`] entries, or more bytes than a list can have.
+    /// Fails with ERROR_INVALID_PARAMETER if the ACL would exceed [`ENTRIES_MAX`] entries or its maximum size.
     pub fn with_access(old: Option<&Descriptor>, sid: &Sid, change: Change) -> Result<Option<Descriptor>, Refusal> {
         let empty = || Descriptor {
             control: control::SELF_RELATIVE | control::DACL_PRESENT,
@@ -282,7 +287,7 @@ impl Descriptor {
     }
 }
 
-/// An ACL of these entries; nothing when they are longer than one can be.
+/// Encodes an ACL from these entries. Returns `None` if they exceed its maximum size.
 fn encode_acl(entries: Vec<Vec<u8>>) -> Option<Bytes> {
     const ACL_REVISION: u8 = 2;
     let length = ACL_HEADER + entries.iter().map(Vec::len).sum::<usize>();

@@ -1,44 +1,45 @@
-//! Security identifiers: the accounts that the access list is about. Accounts of Linux are written as Samba writes them, `S-1-22-1-<uid>` for a
-//! user and `S-1-22-2-<gid>` for a group; beside them stand a few that WSFC has names for.
+//! Security identifiers (SIDs), which name the accounts in the access list. Linux accounts are mapped as in Samba:
+//! `S-1-22-1-<uid>` for a user and `S-1-22-2-<gid>` for a group. A few well-known Windows SIDs are supported too.
 
 use crate::node_keys::PublicKey;
 use std::fmt;
 use std::str::FromStr;
 
-/// A SID of revision 1: an authority of 48 bits, and up to 15 numbers below it. Ordered by its parts.
+/// A SID of revision 1: a 48-bit authority and up to 15 sub-authorities. Ordered by its parts.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Sid {
     authority: u64,
     sub_authorities: Vec<u32>,
 }
 
-/// What a SID means on Linux.
+/// The Linux meaning of a SID.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Account {
-    /// By uid.
+    /// A user, by uid.
     User(u32),
-    /// By gid.
+    /// A group, by gid.
     Group(u32),
-    /// A caller that has proved this key over the network, by its first 128 bits: `S-1-22-3-...`, which Samba leaves free.
+    /// A remote caller that has authenticated with this key, identified by the key's first 128 bits: `S-1-22-3-...`,
+    /// which Samba does not use.
     Key([u32; 4]),
     /// Every caller, `S-1-1-0`.
     Everyone,
-    /// Callers that are known, such as every user of a node's own machine, `S-1-5-11`.
+    /// Authenticated callers, such as every local user of a node, `S-1-5-11`.
     Known,
-    /// Callers that are not known: over TCP, where they do not identify themselves, `S-1-5-7`.
+    /// Callers over TCP that do not identify themselves, `S-1-5-7`.
     Anonymous,
     /// root, `S-1-5-32-544`.
     Administrators,
 }
 
-/// The bytes before the numbers.
+/// Size of the header that precedes the sub-authorities.
 const HEADER: usize = 8;
 const REVISION: u8 = 1;
 pub(super) const SUB_AUTHORITIES_MAX: usize = 15;
 
 const WORLD: u64 = 1;
 const NT: u64 = 5;
-/// Of Samba: "Unix User" and "Unix Group".
+/// Samba's authority for "Unix User" and "Unix Group".
 const UNIX: u64 = 22;
 const UNIX_USER: u32 = 1;
 const UNIX_GROUP: u32 = 2;
@@ -65,7 +66,7 @@ impl Account {
 }
 
 impl Sid {
-    /// `None`: an account of a domain, or another one that Linux has no like of.
+    /// Returns the Linux account, or `None` for a domain account or any other without a Linux equivalent.
     pub fn account(&self) -> Option<Account> {
         match (self.authority, &*self.sub_authorities) {
             (UNIX, [UNIX_USER, uid]) => Some(Account::User(*uid)),
@@ -79,7 +80,7 @@ impl Sid {
         }
     }
 
-    /// The SID at the beginning of `bytes`.
+    /// Decodes the SID at the start of `bytes`.
     pub fn read(bytes: &[u8]) -> Option<Sid> {
         let (header, rest) = bytes.split_first_chunk::<HEADER>()?;
         let count = usize::from(header[1]);
@@ -101,7 +102,7 @@ impl Sid {
     }
 }
 
-/// As WSFC writes one: `S-1-5-32-544`; an authority of more than 32 bits in hexadecimal.
+/// Writes the standard form, such as `S-1-5-32-544`. An authority of more than 32 bits is written in hexadecimal.
 impl fmt::Display for Sid {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match u32::try_from(self.authority) {
@@ -112,7 +113,7 @@ impl fmt::Display for Sid {
     }
 }
 
-/// Not a SID.
+/// Error from parsing text that is not a SID.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NotASid;
 

@@ -1,6 +1,6 @@
-//! What clients ask for: the wire form of [`api::Command`], which is also what the replicated log has.
+//! Wire form of [`api::Command`], which the replicated log also uses.
 //!
-//! One file per family of commands; each has `to_wire` and `from_wire`, which are exact inverses.
+//! There is one file per command family. Each has `to_wire` and `from_wire`, which are exact inverses.
 
 mod group;
 mod group_set;
@@ -29,7 +29,7 @@ pub fn request_id_to_wire(id: RequestId) -> Bytes {
     Bytes::copy_from_slice(&id.0.to_be_bytes())
 }
 
-/// Refuses everything that is not 16 bytes long.
+/// Decodes a request id, which must be exactly 16 bytes long.
 pub fn request_id_from_wire(bytes: &[u8]) -> Result<RequestId, DecodeError> {
     let bytes: [u8; 16] = bytes.try_into().map_err(|_| DecodeError::Invalid("request_id"))?;
     Ok(RequestId(u128::from_be_bytes(bytes)))
@@ -60,7 +60,8 @@ pub fn command_to_wire(command: &Command) -> wire::Command {
     wire::Command { command: Some(command) }
 }
 
-/// What only a service says, the facts of the cluster and who is a member, is [`DecodeError::NotOfClients`].
+/// Decodes a client command. Commands that only services may issue, such as reports and membership changes, fail with
+/// [`DecodeError::NotOfClients`].
 pub fn command_from_wire(command: wire::Command) -> Result<Command, DecodeError> {
     use wire::command::Command as Wire;
     Ok(match required(command.command, "command")? {

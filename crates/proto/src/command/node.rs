@@ -1,4 +1,4 @@
-//! Requests about nodes.
+//! Commands on nodes.
 
 use super::property::{changes_from_wire, scope_from_wire, set_properties_to_wire};
 use crate::error::{DecodeError, required};

@@ -1,4 +1,4 @@
-//! Changes of properties: common to all kinds of object.
+//! Property changes, shared by all kinds of object.
 
 use super::value::{value_from_wire, value_to_wire};
 use crate::error::{DecodeError, decode_all};
@@ -12,7 +12,7 @@ pub fn scope_to_wire(scope: PropertyScope) -> wire::PropertyScope {
     }
 }
 
-/// `scope` is the raw number of the field.
+/// Decodes a scope from the raw field value.
 pub fn scope_from_wire(scope: i32) -> Result<PropertyScope, DecodeError> {
     match wire::PropertyScope::try_from(scope) {
         Ok(wire::PropertyScope::Common) => Ok(PropertyScope::Common),
@@ -37,7 +37,7 @@ pub(super) fn changes_from_wire(changes: Vec<wire::PropertyChange>) -> Result<Ve
     })
 }
 
-/// The three fields that every kind of object but the cluster has in its SetProperties.
+/// Builds the `SetProperties` message that every kind of object except the cluster uses.
 pub(super) fn set_properties_to_wire(
     object: &str,
     scope: PropertyScope,

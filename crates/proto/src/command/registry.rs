@@ -39,7 +39,7 @@ pub(super) fn from_wire(command: wire::RegistryCommand) -> Result<RegistryComman
             RegistryCommand::DeleteValue { path, name, must_exist }
         }
         Wire::SetSecurity(SetSecurity { path, descriptor, parts }) => {
-            // The whole descriptor, where it is not said.
+            // An unset field means the whole descriptor.
             let parts = if parts == 0 { model::security::part::ALL } else { parts };
             RegistryCommand::SetSecurity { path, descriptor, parts }
         }

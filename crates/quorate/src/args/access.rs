@@ -1,4 +1,4 @@
-//! `quorate access`.
+//! Arguments of `quorate access`.
 
 use clap::{Subcommand, ValueEnum};
 use client::Rights;
@@ -6,42 +6,44 @@ use std::path::PathBuf;
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum AccessCommand {
-    /// List who may read and who may change the cluster
+    /// List who may read or change the cluster
     ///
-    /// root on a node, and the user of its service, may do everything and are not in the list.
+    /// On a node, root and the service's user always have full access and are not listed.
     List,
-    /// Let an account read or change the cluster
+    /// Allow an account to read or change the cluster
     ///
-    /// Grants add up; a blocked account stays blocked. Without any entry, only root and the user of the service may use its socket, but anyone who
-    /// reaches a port that the settings open to clients (client_listen) may do everything. With entries, callers on that port have the rights of
-    /// Everyone and of S-1-5-7 (unknown users).
+    /// Grants are cumulative, but a blocked account stays blocked. While the list is empty, only root and the service's
+    /// user may use the service's socket, but anyone who can reach a client port opened in the settings (client_listen)
+    /// has full access. Once the list has entries, callers on that port get the rights of Everyone and of S-1-5-7
+    /// (anonymous users).
     Grant {
         #[command(flatten)]
         account: AccountName,
-        /// What it may do
+        /// Access level
         #[arg(value_enum)]
         rights: GrantedRights,
     },
     /// Create a token that lets a user on another machine read or change the cluster
     ///
-    /// Prints a file with a secret, which the cluster does not keep. Save it there as ~/.config/quorate/clusters/NAME, readable by its user alone; then
-    /// `quorate --cluster NAME` reaches the cluster, encrypted, over port 3343. `quorate access remove key:NAME` ends it.
+    /// Prints a token file. It contains a secret that the cluster does not store. Save it on the other machine as
+    /// ~/.config/quorate/clusters/NAME, readable only by that user. `quorate --cluster NAME` then connects to the
+    /// cluster on port 3343, encrypted. To revoke the token, run `quorate access remove key:NAME`.
     Token {
-        /// Its name in the access list and in events: ada-laptop
+        /// Name of the token in the access list and in events, such as ada-laptop
         name: String,
-        /// What its user may do
+        /// Access level
         #[arg(value_enum)]
         rights: GrantedRights,
-        /// A certificate with an Ed25519 key, as PEM; then the file has no secret
+        /// Use this PEM certificate with an Ed25519 key; the token file then contains no secret
         #[arg(long, value_name = "FILE")]
         certificate: Option<PathBuf>,
     },
-    /// Never let an account do anything, whatever else is granted
+    /// Deny an account all access, regardless of any grants
     Block {
         #[command(flatten)]
         account: AccountName,
     },
-    /// Remove all entries about an account
+    /// Remove all entries for an account
     Remove {
         #[command(flatten)]
         account: AccountName,
@@ -50,18 +52,18 @@ pub(crate) enum AccessCommand {
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct AccountName {
-    /// A user, a group (@GROUP), key:NAME for a token, Everyone, or a SID
+    /// A user, a group (@GROUP), a token (key:NAME), Everyone, or a SID
     ///
-    /// S-1-22-1-1000 is the user with the number 1000, S-1-22-2-1000 the group. Names are looked up on this machine; the number counts, on
-    /// every node.
+    /// S-1-22-1-1000 is the user with UID 1000, and S-1-22-2-1000 is the group with GID 1000. Names are resolved on
+    /// this machine; every node then uses the numeric ID.
     pub(crate) account: String,
 }
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum GrantedRights {
-    /// See everything, including the cluster database
+    /// View everything, including the cluster database
     Read,
-    /// Change everything; this allows running any program as root on every node
+    /// Change everything; this includes running any program as root on every node
     Full,
 }
 

@@ -1,32 +1,33 @@
-//! `quorate export`, `apply`, `diff`, `history` and `revert`.
+//! Arguments of `quorate export`, `apply`, `diff`, `history` and `revert`.
 
 use clap::Args;
 use std::path::PathBuf;
 
 #[derive(Args, Debug)]
 pub(crate) struct Export {
-    /// Groups, and also group sets, affinity rules and fault domains, by name or ID; without any the whole cluster
+    /// Names or IDs of groups, group sets, affinity rules or fault domains [default: the whole cluster]
     #[arg(value_name = "GROUP")]
     pub(crate) names: Vec<String>,
-    /// Write it to this file, and not to the terminal
+    /// Write to this file instead of standard output
     #[arg(long, value_name = "FILE")]
     pub(crate) file: Option<PathBuf>,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct Apply {
-    /// A file as `quorate export` writes it, or - for standard input
+    /// A file in the format of `quorate export`, or - for standard input
     #[arg(required_unless_present = "schema")]
     pub(crate) file: Option<PathBuf>,
-    /// Show what would change and whether the cluster would accept it, and change nothing
+    /// Show what would change and whether the cluster would accept it, without changing anything
     #[arg(long)]
     pub(crate) dry_run: bool,
-    /// Also delete what is missing in the file: properties and resources of its groups, and with `scope: cluster` everything else
+    /// Also delete what the file omits: properties and resources of its groups and, with `scope: cluster`, everything
+    /// else
     ///
-    /// What runs is not deleted: take it offline first.
+    /// Running objects are not deleted; take them offline first.
     #[arg(long)]
     pub(crate) prune: bool,
-    /// Print the JSON schema of such files, with which editors complete and check them
+    /// Print the JSON schema of the file format, for completion and validation in editors
     #[arg(long, conflicts_with_all = ["file", "dry_run", "prune"])]
     pub(crate) schema: bool,
 }
@@ -36,29 +37,29 @@ pub(crate) struct Apply {
     after_help = "Exit status: 0 nothing would change, 1 something would, 2 the file or the command is wrong, 3 cluster not reachable."
 )]
 pub(crate) struct Diff {
-    /// A file as `quorate export` writes it, or - for standard input
+    /// A file in the format of `quorate export`, or - for standard input
     pub(crate) file: PathBuf,
-    /// As if it were applied with --prune
+    /// Compare as if the file were applied with --prune
     #[arg(long)]
     pub(crate) prune: bool,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct History {
-    /// Only changes of this group and its resources, or of another object, by name or ID
+    /// Show only changes to this object (name or ID); a group includes its resources
     #[arg(value_name = "GROUP")]
     pub(crate) name: Option<String>,
-    /// Number of changes, the newest; 0 for all
+    /// Number of recent changes to show; 0 for all
     #[arg(long, value_name = "N", default_value_t = 20)]
     pub(crate) limit: u32,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct Revert {
-    /// The number that `quorate history` shows, or `last`
+    /// A change number from `quorate history`, or `last`
     #[arg(value_name = "CHANGE", value_parser = parse_change)]
     pub(crate) change: ChangeSelector,
-    /// Show what would change and whether the cluster would accept it, and change nothing
+    /// Show what would change and whether the cluster would accept it, without changing anything
     #[arg(long)]
     pub(crate) dry_run: bool,
 }

@@ -1,4 +1,4 @@
-//! `quorate db`.
+//! Arguments of `quorate db`.
 
 use super::properties::ValueType;
 use clap::Subcommand;
@@ -30,7 +30,7 @@ pub(crate) enum DbCommand {
     Set {
         /// Path of the key; missing keys are created
         path: String,
-        /// Name of the value; "" is the unnamed one
+        /// Name of the value; "" is the unnamed value
         #[arg(requires = "value")]
         name: Option<String>,
         /// The new value
@@ -45,31 +45,31 @@ pub(crate) enum DbCommand {
         path: String,
         /// Name of the value
         name: Option<String>,
-        /// Delete the keys below it too
+        /// Also delete all subkeys
         #[arg(long, conflicts_with = "name")]
         tree: bool,
     },
-    /// List the keys and values below a key
+    /// List the subkeys and values of a key
     List {
         /// Path of the key [default: the root]
         #[arg(default_value = "")]
         path: String,
     },
-    /// Print the whole tree below a key
+    /// Print a key and everything below it
     Tree {
         /// Path of the key [default: the root]
         #[arg(default_value = "")]
         path: String,
-        /// How many levels of keys
+        /// Maximum number of key levels to print
         #[arg(long, default_value_t = 64)]
         depth: usize,
     },
-    /// Make several changes as one, under conditions: all of them or none
+    /// Apply several changes atomically, with optional conditions
     #[command(after_long_help = BATCH_HELP)]
     Batch {
-        /// JSON file with the steps; `-` is standard input
+        /// JSON file with the steps, or `-` for standard input
         file: PathBuf,
-        /// The key that the paths are relative to
+        /// Key that the paths are relative to
         #[arg(long, default_value = "", value_name = "PATH")]
         root: String,
     },

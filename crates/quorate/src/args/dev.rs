@@ -1,4 +1,4 @@
-//! `quorate dev` and the programs that run under a service.
+//! Arguments of `quorate dev`, `quorate serve` and the demo web server.
 
 use clap::{Args, ValueEnum};
 use std::net::SocketAddr;
@@ -6,49 +6,49 @@ use std::path::PathBuf;
 
 #[derive(Args, Debug)]
 pub(crate) struct Dev {
-    /// Number of nodes [default: as before in this folder, or 3]
+    /// Number of nodes [default: that of the cluster in the directory, or 3]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=5))]
     pub(crate) nodes: Option<u32>,
-    /// Folder of the cluster, created if needed; the next start continues the same cluster
+    /// Directory for the cluster, created if needed; the next start resumes the same cluster
     ///
     /// The default is quorate/dev in $XDG_STATE_HOME or ~/.local/state.
     #[arg(long, value_name = "DIR")]
     pub(crate) dir: Option<PathBuf>,
-    /// First port of a new cluster [default: free ports]
+    /// First port to use for a new cluster [default: any free ports]
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..))]
     pub(crate) base_port: Option<u16>,
-    /// Do not create the group Web
+    /// Do not create the demo group Web
     #[arg(long)]
     pub(crate) no_demo: bool,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct Serve {
-    /// The settings of this node; without the file the service waits until the machine becomes a node
+    /// Settings file of this node; if it does not exist, the service waits for the machine to become a node
     #[arg(long, value_name = "FILE", default_value = "/etc/quorate/node.toml")]
     pub(crate) settings: PathBuf,
-    /// Without settings: where the future node keeps its data
+    /// Data directory to use if there is no settings file yet
     #[arg(long, value_name = "DIR", default_value = "/var/lib/quorate")]
     pub(crate) state_dir: PathBuf,
-    /// Without settings: where the service listens for clients
+    /// Client socket to use if there is no settings file yet
     #[arg(long, value_name = "PATH", default_value = "/run/quorate/quorate.sock")]
     pub(crate) socket: PathBuf,
-    /// Without settings: where the service can be configured over the network
+    /// Address on which to wait for `quorate node add` if there is no settings file yet
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "[::]:3343")]
     pub(crate) listen: SocketAddr,
-    /// If this node starts the cluster, start no groups
+    /// Do not start any groups if this node starts the cluster
     ///
-    /// Like IgnorePersistentStateOnStartup=1, for one start: use it on every node that you start. The groups start with `quorate group online`, or at
-    /// the next start.
+    /// Acts like IgnorePersistentStateOnStartup=1 for a single start. Pass it on every node that you start. The groups
+    /// stay offline until you run `quorate group online` or the cluster starts again.
     #[arg(long)]
     pub(crate) ignore_persistent_state: bool,
-    /// How the log on stderr is written
+    /// Format of the log on stderr
     #[arg(long, value_enum, default_value_t = LogFormat::Human, value_name = "FORMAT")]
     pub(crate) log_format: LogFormat,
-    /// Stop when standard input ends, because the process that started the service is gone
+    /// Stop when standard input is closed, which means that the parent process has exited
     #[arg(long, hide = true)]
     pub(crate) stop_with_input: bool,
-    /// Take over from the program that this process ran before
+    /// Take over from the previous program in this process (hand-over)
     #[arg(long, hide = true)]
     pub(crate) successor: bool,
 }

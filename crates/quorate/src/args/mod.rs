@@ -1,4 +1,5 @@
-//! What can be typed. One file per noun; the help texts here are the man pages.
+//! Command-line syntax, with one file per top-level command. The doc comments here become the `--help` text, the man
+//! pages and docs/commands.md.
 
 pub(crate) mod access;
 pub(crate) mod configuration;
@@ -17,7 +18,7 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// The columns that help and tables fit into by default.
+/// Maximum width of the help text, in columns.
 const HELP_COLUMNS: usize = 100;
 
 const EXAMPLES: &str = "\
@@ -58,47 +59,48 @@ pub(crate) struct Cli {
 #[derive(Args, Clone, Debug)]
 #[command(next_help_heading = "Global options")]
 pub(crate) struct Global {
-    /// The cluster: a socket's path, HOST:PORT, the folder of a `quorate dev`, a file of `quorate access token`, or its name
+    /// Cluster to connect to: a socket path, HOST:PORT, a `quorate dev` directory, or the path or name of a `quorate
+    /// access token` file
     ///
-    /// Files with names are in ~/.config/quorate/clusters and /etc/quorate/clusters.
+    /// Token files are looked up by name in ~/.config/quorate/clusters and /etc/quorate/clusters.
     ///
-    /// The default is the service of this machine (/run/quorate/quorate.sock), or the `quorate dev` cluster of this user.
+    /// The default is this machine's service (/run/quorate/quorate.sock), or else this user's `quorate dev` cluster.
     #[arg(long, global = true, env = "QUORATE_CLUSTER", hide_env_values = true, value_name = "CLUSTER")]
     pub(crate) cluster: Option<String>,
-    /// Format of answers and errors
+    /// Output format for results and errors
     #[arg(short, long, global = true, value_enum, default_value_t = Format::Human, value_name = "FORMAT")]
     pub(crate) output: Format,
-    /// As `-o json`: its name in other programs
+    /// Same as `-o json`, for users of other tools
     #[arg(long, global = true, hide = true)]
     pub(crate) json: bool,
-    /// Answer with what the asked node knows: works without quorum, and may be outdated
+    /// Read the local state of the connected node; works without quorum, but may be stale
     #[arg(long, global = true)]
     pub(crate) local: bool,
-    /// Return as soon as a long operation has begun (997), not when it has ended
+    /// Return as soon as a long operation has started (code 997) instead of waiting for it
     #[arg(long, global = true)]
     pub(crate) no_wait: bool,
-    /// How long to wait for the end of a long operation: 30, 30s, 500ms, 5m
+    /// How long to wait for a long operation to finish: 30, 30s, 500ms, 5m
     #[arg(long, global = true, default_value = "5m", value_name = "TIME", value_parser = parse_duration)]
     pub(crate) timeout: Duration,
-    /// Why: shown with the events of the change, at most 512 characters
+    /// Reason for the change, shown with its events; up to 512 characters
     #[arg(long, global = true, value_name = "TEXT")]
     pub(crate) reason: Option<String>,
-    /// Show which groups the change would move, stop and start, and change nothing
+    /// Show which groups the change would move, stop or start, without changing anything
     #[arg(long, global = true, conflicts_with = "if_unchanged")]
     pub(crate) plan: bool,
-    /// Make the change only if it still does what `--plan` showed with this token
+    /// Make the change only if its effect still matches the `--plan` output that printed this token
     #[arg(long, global = true, value_name = "TOKEN")]
     pub(crate) if_unchanged: Option<String>,
-    /// The words behind `quorate`.
+    /// The raw arguments after `quorate`.
     #[arg(skip)]
     pub(crate) typed: Vec<String>,
-    /// The cluster, when a program has chosen it and not who typed the words.
+    /// Endpoint chosen by the calling code (the web page) instead of by the user.
     #[arg(skip)]
     pub(crate) endpoint: Option<client::Endpoint>,
-    /// The first change is made only if nothing has happened since this event.
+    /// Makes the first change conditional: it is applied only if nothing has happened since this event.
     #[arg(skip)]
     pub(crate) only_at: Option<u64>,
-    /// Where a plan goes that is not to be printed.
+    /// If set, receives the plan instead of standard output.
     #[arg(skip)]
     pub(crate) keep_plan: Option<crate::commands::PlanSlot>,
 }
@@ -111,128 +113,129 @@ impl Global {
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Format {
-    /// Sentences and tables
+    /// Text and tables
     Human,
-    /// Arrays for lists, one object for `show`; errors as objects on stderr
+    /// An array for lists, an object for `show`; errors are objects on stderr
     Json,
 }
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum Command {
-    /// The cluster itself: create, state, name, properties, leader
+    /// Manage the cluster itself: creation, state, name, properties, leader
     #[command(subcommand)]
     Cluster(topology::cluster::ClusterCommand),
-    /// Nodes: list, add, drain, resume, evict, reset
+    /// Manage nodes: list, add, drain, resume, evict, reset
     #[command(subcommand)]
     Node(topology::node::NodeCommand),
-    /// Groups: the unit that has an owner and fails over
+    /// Manage groups, the units of ownership and failover
     #[command(subcommand)]
     Group(workloads::group::GroupCommand),
-    /// Group sets: groups that start before or after others
+    /// Manage group sets, which control the order in which groups start
     #[command(subcommand)]
     GroupSet(workloads::group_set::GroupSetCommand),
-    /// Resources: what a group runs
+    /// Manage resources, which groups run
     #[command(subcommand)]
     Resource(workloads::resource::ResourceCommand),
-    /// Resource types
+    /// Manage resource types
     #[command(subcommand)]
     ResourceType(workloads::resource_type::ResourceTypeCommand),
-    /// Roles: a group with all that it needs, in one command
+    /// Create a role: a group with everything it needs, in one command
     #[command(subcommand)]
     Role(workloads::role::RoleCommand),
-    /// Affinity rules: which groups run together, and which apart
+    /// Manage affinity rules, which keep groups together or apart
     #[command(subcommand)]
     Affinity(workloads::affinity::AffinityCommand),
-    /// Fault domains: the sites, racks and chassis of the nodes
+    /// Manage fault domains: the sites, racks and chassis of the nodes
     #[command(subcommand)]
     FaultDomain(topology::fault_domain::FaultDomainCommand),
-    /// Networks: the subnets of the nodes, and their interfaces
+    /// Manage networks: the subnets and interfaces of the nodes
     #[command(subcommand)]
     Network(topology::network::NetworkCommand),
-    /// Disks that the nodes share
+    /// Manage shared disks
     #[command(subcommand)]
     Disk(storage::disk::DiskCommand),
-    /// Shared volumes: disks that every node has at the same path
+    /// Manage shared volumes: disks that every node mounts at the same path
     #[command(subcommand)]
     Volume(storage::volume::VolumeCommand),
-    /// Disks that DRBD replicates: which copy counts
+    /// Choose the authoritative replica of a DRBD disk
     #[command(subcommand)]
     Drbd(storage::drbd::DrbdCommand),
-    /// The cluster database: keys and values
+    /// Read and change the keys and values of the cluster database
     #[command(subcommand)]
     Db(db::DbCommand),
-    /// Who may read and who may change the cluster
+    /// Control who may read or change the cluster
     #[command(subcommand)]
     Access(access::AccessCommand),
-    /// Votes and witness; how to continue without a majority
+    /// Manage votes and the witness, or force quorum without a majority
     #[command(subcommand)]
     Quorum(topology::quorum::QuorumCommand),
-    /// Health faults: problems that monitors found
+    /// Manage health faults: problems reported by monitors
     #[command(subcommand)]
     Health(monitoring::health::HealthCommand),
-    /// Alerts: who is told of which events, and how
+    /// Manage alerts: who is notified of which events, and how
     #[command(subcommand)]
     Alert(monitoring::alert::AlertCommand),
-    /// Write the configuration as a file: groups with their resources and properties, rules, fault domains
+    /// Export the configuration as a file: groups with their resources and properties, affinity rules and fault domains
     Export(configuration::Export),
-    /// Change the cluster to match a file: completely, or not at all if a part is refused
+    /// Change the cluster to match a file; if any part is refused, nothing changes
     Apply(configuration::Apply),
     /// Show what applying a file would change
     Diff(configuration::Diff),
-    /// Show who changed the configuration, when, how and why
+    /// Show who changed the configuration, and when, how and why
     History(configuration::History),
-    /// Undo a change of the configuration
+    /// Undo a configuration change
     Revert(configuration::Revert),
     /// Show what happened, and why
     Events(monitoring::events::Events),
-    /// Answer in one line, for a monitoring system such as Icinga or Zabbix
+    /// Print a one-line status for a monitoring system such as Icinga or Zabbix
     #[command(after_help = monitoring::check::EXAMPLES)]
     Check(monitoring::check::Check),
-    /// Explain why something runs where it does, or does not run, and what helps
+    /// Explain why something runs where it does or is not running, and what to do about it
     Explain(monitoring::explain::Explain),
-    /// See what would happen if nodes failed, were drained or were stopped; `--plan` shows it for other commands
+    /// Show what would happen if nodes failed, were drained or were stopped; for other commands, use `--plan`
     #[command(subcommand)]
     Plan(plan::PlanCommand),
-    /// Show what is wrong in the cluster, and whether it has quorum
+    /// Show the cluster's problems and whether it has quorum
     Status {
-        /// For monitoring: exit status 0 only if everything runs as wanted
+        /// For monitoring: exit with status 0 only if everything is running as expected
         #[arg(long)]
         check: bool,
     },
-    /// Look for problems before they stop the cluster
+    /// Look for problems before they cause an outage
     ///
-    /// Checks disks, clocks, links, names, votes, and groups that only one node can run; on a machine that is no node yet, only the machine.
+    /// Checks disks, clocks, links, names and votes, and looks for groups that only one node can run. On a machine that
+    /// is not yet a node, it checks only that machine.
     Validate {
-        /// Exit status 0 only if nothing is found
+        /// Exit with status 0 only if no problems are found
         #[arg(long)]
         check: bool,
     },
-    /// Print the URL of the web page, which lets one browser in
+    /// Print a one-time URL that logs a browser in to the web page
     ///
-    /// The page has the rights of the user who runs the command. The URL works once, within ten minutes, on the machine of the node, or through a
-    /// tunnel to it.
+    /// The page has the rights of the user who runs this command. The URL works once, within ten minutes, on the node
+    /// itself or through a tunnel to it.
     Web,
     /// Run a whole cluster on this machine, in the foreground, without root
     Dev(dev::Dev),
     /// Run the cluster service of one node
     Serve(dev::Serve),
-    /// Print the completions for a shell
+    /// Print the completion script for a shell
     Completions {
         #[arg(value_enum)]
         shell: clap_complete::Shell,
     },
-    /// Write the man pages to a folder
+    /// Write the man pages to a directory
     Man {
-        /// Folder for quorate.1, quorate-group.1 and so on; created if needed
+        /// Directory for quorate.1, quorate-group.1 and so on; created if needed
         #[arg(long, value_name = "DIR")]
         dir: PathBuf,
     },
-    /// The web page that `quorate dev` runs as its demo
+    /// Run the demo web server of `quorate dev`
     #[command(hide = true)]
     DemoWeb(dev::DemoWeb),
 }
 
-/// `30`, `30s`, `500ms`, `5m`, `1h`.
+/// Parses a duration such as `30`, `30s`, `500ms`, `5m` or `1h`.
 fn parse_duration(text: &str) -> Result<Duration, String> {
     let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
     let number: u64 = digits.parse().map_err(|_| format!("{text:?} is not a time such as 30s, 500ms or 5m"))?;

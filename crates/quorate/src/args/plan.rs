@@ -1,23 +1,23 @@
-//! `quorate plan`: what would happen without a command of yours, and what `--plan` cannot say.
+//! Arguments of `quorate plan`: dry runs of failures and other scenarios that `--plan` cannot express.
 
 use clap::Subcommand;
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum PlanCommand {
-    /// Show which groups would move, and which would stop, if machines failed
+    /// Show which groups would move and which would stop if nodes failed
     ///
-    /// Several nodes fail at the same moment. Without a name, it shows the loss of each single node.
+    /// The named nodes are assumed to fail at the same time. With no names, shows the loss of each node in turn.
     NodeLoss {
         /// Names or IDs
         nodes: Vec<String>,
     },
-    /// Show what would happen if nodes were drained, one after the other
+    /// Show what would happen if nodes were drained one after another
     Drain {
         /// Names or IDs
         #[arg(required = true)]
         nodes: Vec<String>,
     },
-    /// Show what would happen if the services of nodes were stopped, one after the other
+    /// Show what would happen if the services of nodes were stopped one after another
     Stop {
         /// Names or IDs
         #[arg(required = true)]

@@ -1,4 +1,4 @@
-//! Setting properties: the same arguments for every kind of object.
+//! Arguments of the `set` and `properties` subcommands, shared by all kinds of object.
 
 use clap::{Args, ValueEnum};
 use model::property::Syntax;
@@ -6,16 +6,16 @@ use model::property::Syntax;
 #[derive(Args, Clone, Debug)]
 #[group(skip)]
 pub(crate) struct Set {
-    /// Properties and their new values; lists are separated by commas, or the property is given several times
+    /// Properties and their new values; for a list, separate the items with commas or repeat the property
     #[arg(required = true, value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
     pub(crate) assignments: Vec<Assignment>,
-    /// Only private properties [default: a common property of that name comes first]
+    /// Set only private properties [default: a common property with the same name takes precedence]
     #[arg(long)]
     pub(crate) private: bool,
     /// Reset the properties to their defaults; give only their names
     #[arg(long)]
     pub(crate) reset: bool,
-    /// Type of a new private property of your own
+    /// Type of a new, user-defined private property
     #[arg(long = "type", value_enum, value_name = "TYPE", requires = "private")]
     pub(crate) syntax: Option<ValueType>,
 }
@@ -23,7 +23,7 @@ pub(crate) struct Set {
 #[derive(Args, Clone, Copy, Debug)]
 #[group(skip)]
 pub(crate) struct Properties {
-    /// The private properties instead of the common ones
+    /// List the private properties instead of the common ones
     #[arg(long)]
     pub(crate) private: bool,
 }
@@ -31,12 +31,12 @@ pub(crate) struct Properties {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Assignment {
     pub(crate) name: String,
-    /// What stands after the first `=`; `None` without one.
+    /// The text after the first `=`, or `None` if there is no `=`.
     pub(crate) text: Option<String>,
 }
 
 impl Assignment {
-    /// Whether the value can only be meant as a number of 32 bits: `7000`, and not `007` or `7 Main Street`.
+    /// Returns true if the value is unambiguously a 32-bit number: `7000`, but not `007` or `7 Main Street`.
     pub(crate) fn is_number(&self) -> bool {
         let number = self.text.as_ref().and_then(|text| Some((text, text.parse::<u32>().ok()?.to_string())));
         number.is_some_and(|(text, number)| *text == number)
@@ -54,18 +54,18 @@ pub(crate) fn parse_assignment(argument: &str) -> Result<Assignment, String> {
     Ok(Assignment { name: name.to_owned(), text })
 }
 
-/// The types of values in the database.
+/// Value types of the cluster database.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ValueType {
     /// Text
     Sz,
-    /// Text with variables
+    /// Text with environment variables
     ExpandSz,
-    /// Texts, separated by commas
+    /// Comma-separated list of strings
     MultiSz,
-    /// Number of 32 bits, decimal or 0x
+    /// 32-bit number, in decimal or 0x hexadecimal
     Dword,
-    /// Number of 64 bits, decimal or 0x
+    /// 64-bit number, in decimal or 0x hexadecimal
     Qword,
     /// Bytes in hexadecimal
     Binary,

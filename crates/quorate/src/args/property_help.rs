@@ -1,4 +1,4 @@
-//! The property tables as help text, so that `set --help` is the reference.
+//! Renders the property tables as help text, so that `set --help` serves as the reference.
 
 use crate::args::HELP_COLUMNS;
 use crate::input::property_value;
@@ -7,17 +7,17 @@ use model::property::{self, Access, DefaultValue, Property, Range};
 use resource_types::{BUILT_IN_TYPES, BuiltInType};
 use std::fmt::Write;
 
-/// Where the description of a property starts.
+/// Column at which a property's description starts.
 const INDENT: usize = 6;
 
-/// The common properties of a kind of object.
+/// Returns the help text for the common properties of an object kind.
 pub(crate) fn common(kind: ObjectKind) -> String {
     let mut text = String::from("Properties:\n");
     append_properties(&mut text, property::table(kind));
     text
 }
 
-/// The common properties of resources, and the private ones of each built-in type.
+/// Returns the help text for the common properties of resources and the private properties of each built-in type.
 pub(crate) fn for_resource() -> String {
     let mut text = common(ObjectKind::Resource);
     for built_in in BUILT_IN_TYPES.iter().filter(|built_in| built_in.properties().next().is_some()) {
@@ -27,7 +27,8 @@ pub(crate) fn for_resource() -> String {
     text
 }
 
-/// Those that the command with this noun sets, with the private ones of every built-in type.
+/// Returns the writable property names for the top-level command `noun`. For resources, this includes the private
+/// properties of every built-in type.
 pub(crate) fn writable_names(noun: &str) -> &'static [&'static str] {
     let Some((_, kind)) = NOUNS.iter().find(|(known, _)| *known == noun) else { return &[] };
     let private = BUILT_IN_TYPES.iter().filter(|_| *kind == ObjectKind::Resource).flat_map(BuiltInType::properties);
@@ -35,11 +36,11 @@ pub(crate) fn writable_names(noun: &str) -> &'static [&'static str] {
     let mut writable_names: Vec<&'static str> = rows.map(|row| row.name).collect();
     writable_names.sort_unstable();
     writable_names.dedup();
-    // Once in a run of the program.
+    // Leaked only once per run of the program.
     writable_names.leak()
 }
 
-/// The word after `quorate` for a kind of object.
+/// Returns the top-level command for an object kind.
 pub(crate) fn noun(kind: ObjectKind) -> &'static str {
     NOUNS.iter().find(|(_, known)| *known == kind).map_or("cluster", |(noun, _)| noun)
 }
@@ -70,7 +71,7 @@ fn append_properties<'a>(text: &mut String, table: impl IntoIterator<Item = &'a 
     text.push('\n');
 }
 
-/// `DWORD, 0 to 600 s, default 60`.
+/// Summarizes a property's type, range and default: `DWORD, 0 to 600 s, default 60`.
 fn summary(property: &Property) -> String {
     let mut summary = property.syntax.name().to_owned();
     if property.range != Range::Any {
@@ -88,7 +89,7 @@ fn summary(property: &Property) -> String {
     summary
 }
 
-/// Breaks a text at blanks.
+/// Wraps text at spaces.
 fn wrap(text: &str, columns: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {

@@ -1,3 +1,5 @@
+//! Tests of the command-line definition, and of the commands quoted in refusals and in the manual.
+
 use super::*;
 use clap::error::ErrorKind;
 use clap::{ArgAction, CommandFactory};
@@ -38,7 +40,7 @@ fn global_options_are_accepted_anywhere() {
     }
 }
 
-/// What a shell makes of a command whose words are quoted.
+/// Splits a command line into arguments, honouring shell quoting.
 fn shell_words(line: &str) -> Vec<String> {
     let (mut words, mut word, mut quoted) = (Vec::new(), None::<String>, None);
     let mut characters = line.chars();
@@ -93,8 +95,8 @@ fn collect_pages(folder: &Path, pages: &mut Vec<PathBuf>) {
     }
 }
 
-/// The commands of a page, and which of them are only named: those between backticks may lack what a command needs. The others are lines of
-/// code, also behind a machine's name (`n1# `).
+/// Returns the commands on a page, each with a flag that is true for inline mentions. A mention between backticks may
+/// omit required arguments. The others are lines of code, possibly after a prompt (`n1# `).
 fn commands_in_page(page: &str) -> Vec<(&str, bool)> {
     let mut commands = Vec::new();
     for line in page.lines() {
@@ -107,7 +109,7 @@ fn commands_in_page(page: &str) -> Vec<(&str, bool)> {
         commands.push((code.split("  #").next().unwrap_or(code).trim_end(), false));
         commands.extend(line.split('`').skip(1).step_by(2).map(|named| (named, true)));
     }
-    // An ellipsis stands for any command.
+    // An ellipsis is a placeholder for any command.
     commands.retain(|(command, _)| command.starts_with("quorate ") && !command.contains("..."));
     commands
 }
@@ -118,14 +120,14 @@ fn commands_in_the_manual_parse() {
     let mut pages =
         ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"].map(|page| root.join(page)).to_vec();
     collect_pages(&root.join("docs"), &mut pages);
-    // Made of tables, which name commands without all that they need.
+    // These generated tables list commands without their required arguments.
     pages.retain(|page| !["commands.md", "properties.md"].iter().any(|generated| page.ends_with(generated)));
     let (mut count, mut errors) = (0, Vec::new());
     for page in pages {
         let text = std::fs::read_to_string(&page).unwrap().replace("\\\n", " ");
         for (command, is_inline) in commands_in_page(&text) {
             count += 1;
-            // What follows is the shell's.
+            // Ignore redirections and pipes.
             let end = command.find(" >").or_else(|| command.find(" | ")).unwrap_or(command.len());
             let words = shell_words(&command[..end]);
             let Err(error) = Cli::try_parse_from(words) else { continue };
@@ -142,7 +144,7 @@ fn commands_in_the_manual_parse() {
     assert!(count > 200, "{count} commands");
 }
 
-/// A row for each command: what is typed, and what it does.
+/// Appends a table row with the usage and summary of each leaf command.
 fn list_commands(command: &clap::Command, prefix: &str, page: &mut String) {
     let mut subcommands =
         command.get_subcommands().filter(|next| !next.is_hide_set() && next.get_name() != "help").peekable();
@@ -161,7 +163,7 @@ fn list_commands(command: &clap::Command, prefix: &str, page: &mut String) {
     let _ = writeln!(page, "| `{usage}` | {about} |");
 }
 
-/// docs/commands.md is made of the definition here: `UPDATE_DOCS=1` writes it.
+/// docs/commands.md is generated from this definition. Set `UPDATE_DOCS=1` to rewrite it.
 #[test]
 fn command_reference_is_up_to_date() {
     let program = Cli::command();

@@ -1,4 +1,4 @@
-//! `quorate access`.
+//! Implements `quorate access`.
 
 use super::Session;
 use crate::args::access::{AccessCommand as Arguments, AccountName};

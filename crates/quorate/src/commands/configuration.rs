@@ -1,7 +1,8 @@
-//! `quorate export`, `apply`, `diff`, `history` and `revert`.
+//! Implements `quorate export`, `apply`, `diff`, `history` and `revert`.
 //!
-//! What is to be reached is worked out here (`configuration`), from the cluster database as it is, and done as one command, which is refused when
-//! another change was made meanwhile. Then it is worked out again.
+//! The target configuration is computed here, with the `config-file` crate, from the current cluster database, and
+//! applied as one transaction. If another change was made in the meantime, the transaction is refused and the target is
+//! recomputed.
 
 use super::Session;
 use super::topology::cluster;
@@ -22,7 +23,7 @@ use resource_types::ocf::AgentName;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-/// Attempts, when other changes are made meanwhile.
+/// Maximum number of attempts when other changes keep intervening.
 const ATTEMPTS_MAX: usize = 5;
 
 pub(super) fn print_schema(output: &Output) -> Result<(), Failure> {
@@ -49,7 +50,7 @@ pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<(), Fail
     apply_source(session, &source, args.dry_run).await
 }
 
-/// A difference is answered by the exit status, so whatever else is refused has that of a wrong command.
+/// Exit status 1 means that there are differences, so refusals exit with the usage status instead.
 pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<(), Failure> {
     let found = async {
         let source = Source::read(args.file, args.prune)?;
@@ -116,7 +117,7 @@ pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<(), Fa
     apply_source(&Session { client, output: session.output, global: session.global }, &source, args.dry_run).await
 }
 
-/// The number of the change that `history` shows last.
+/// Returns the number of the last change that `history` shows.
 async fn latest_change(session: &Session<'_>) -> Result<Option<u64>, Failure> {
     let changes = session.client.changes(0, 0).await?;
     let current = session.client.configuration().await?;
@@ -126,7 +127,7 @@ async fn latest_change(session: &Session<'_>) -> Result<Option<u64>, Failure> {
     Ok(changes.iter().rev().find(is_visible).map(|change| change.number))
 }
 
-/// What a file is refused for because of what it says, and not because of what runs.
+/// Refusal codes caused by the content of a file rather than by the state of the cluster.
 const INVALID_FILE_CODES: &[Win32Code] = &[
     Win32Code::ERROR_INVALID_PARAMETER,
     Win32Code::ERROR_CIRCULAR_DEPENDENCY,
@@ -134,24 +135,24 @@ const INVALID_FILE_CODES: &[Win32Code] = &[
     Win32Code::ERROR_DEPENDENCY_TREE_TOO_COMPLEX,
 ];
 
-/// Where it is said what the configuration is to be.
+/// Source of the target configuration.
 enum Source {
     File {
         name: PathBuf,
         text: String,
         prune: bool,
     },
-    /// A change that is taken back.
+    /// The number of a change to revert.
     Change(u64),
 }
 
-/// What is to be done, and from where on.
+/// The steps to execute, and the revision they are based on.
 struct ApplyPlan {
     changes: Vec<ObjectDiff>,
     steps: Vec<PlannedCommand>,
-    /// Of the latest change that was known.
+    /// Number of the latest change when the plan was computed.
     base_change: u64,
-    /// Of the objects of a file, by the paths of their keys.
+    /// Positions of the objects in the file, by key path.
     positions: BTreeMap<String, Position>,
     unpruned: usize,
 }
@@ -162,7 +163,7 @@ impl Source {
     }
 
     async fn plan(&self, session: &Session<'_>) -> Result<ApplyPlan, Failure> {
-        // Read before the configuration, so that nothing in between is overlooked.
+        // Read before the configuration, so that no change in between is missed.
         let changes: Vec<Change> = match self {
             Source::File { .. } => session.client.changes(0, 1).await?,
             Source::Change(_) => session.client.changes(0, 0).await?,
@@ -202,7 +203,8 @@ impl Source {
         }
     }
 
-    /// With the line of the object that was refused. The changes stand above it, and none of them was made.
+    /// Converts a refusal to an error that names the line of the refused object. The changes were printed above it, and
+    /// none was applied.
     fn explain_refusal(&self, session: &Session<'_>, plan: &ApplyPlan, refusal: Refusal) -> Failure {
         if !session.output.is_json() {
             session.output.note("Nothing was changed, because the cluster refuses a part of it:");
@@ -213,7 +215,7 @@ impl Source {
         if let (Source::File { name, .. }, Some(position)) = (self, position) {
             refusal.message = format!("{}, line {}: {}", display_name(name), position.line, refusal.message);
         }
-        // What a step would try next is about a cluster that has the steps before it.
+        // The step's own suggestion assumes that the earlier steps were applied, so replace it.
         if let Source::File { name, .. } = self
             && INVALID_FILE_CODES.contains(&refusal.code)
         {
@@ -282,7 +284,7 @@ async fn apply_source(session: &Session<'_>, source: &Source, dry_run: bool) -> 
     }
 }
 
-/// Whether the cluster would take it.
+/// Checks whether the cluster would accept the transaction.
 async fn check_transaction(
     session: &Session<'_>,
     source: &Source,
@@ -295,7 +297,7 @@ async fn check_transaction(
     };
     let command = Command::Transaction(Transaction { steps, seen: None });
     match session.client.check(&command).await {
-        // The cluster learns what an agent is when it is first used.
+        // An OCF agent's resource type is registered only on first use.
         Err(refusal)
             if refusal.code == Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND
                 && refusal.step().and_then(|step| plan.steps.get(step)).is_some_and(is_agent) => {}

@@ -1,4 +1,4 @@
-//! `quorate db`.
+//! Implements `quorate db`.
 
 use super::{Session, db_batch};
 use crate::args::db::DbCommand as Arguments;
@@ -56,7 +56,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     }
 }
 
-/// The value in one step with the keys that are missing above it.
+/// Returns a batch that creates any missing keys and sets the value.
 fn set_value_steps(path: String, name: String, value: Value) -> Vec<BatchStep> {
     let set = BatchStep::SetValue { name, value };
     if path.is_empty() { vec![set] } else { vec![BatchStep::CreateKey { path }, set] }
@@ -72,7 +72,7 @@ fn key_view(key: client::Key) -> KeyView {
     }
 }
 
-/// The keys come each before those below it; a level of the tree is a part of the path more.
+/// Builds a tree from keys in pre-order. A key's depth is the number of components in its path.
 fn tree(name: String, keys: Vec<client::Key>) -> TreeView {
     let root_depth = keys.first().map_or(0, |key| path_depth(&key.path));
     let mut open = vec![TreeView { name, values: Vec::new(), keys: Vec::new() }];
@@ -91,7 +91,7 @@ fn tree(name: String, keys: Vec<client::Key>) -> TreeView {
     open.swap_remove(0)
 }
 
-/// Puts what is open at this depth and below it where it belongs.
+/// Attaches the open keys at `depth` and below to their parents.
 fn close_below(open: &mut Vec<TreeView>, depth: usize) {
     while open.len() > depth.max(1) {
         let Some(done) = open.pop() else { return };

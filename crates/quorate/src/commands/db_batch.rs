@@ -1,4 +1,4 @@
-//! The file of `quorate db batch`: a JSON array of steps.
+//! Parses the input of `quorate db batch`: a JSON array of steps.
 
 use crate::exit_status::Failure;
 use crate::input::{property_value, text_file};
@@ -68,7 +68,7 @@ fn step(step: Step) -> Result<BatchStep, Failure> {
     })
 }
 
-/// Numbers and texts are read as on the command line; a list is an array, so that an item may hold a comma.
+/// Parses numbers and strings as on the command line. A list is a JSON array, so its items may contain commas.
 fn value(named: &NamedValue) -> Result<Value, Failure> {
     let invalid = |what: &str| {
         let message = format!("The value of {} {what}", named.name);

@@ -1,4 +1,5 @@
-//! What each command does: one file per noun. All of them speak to the cluster through the `client` crate.
+//! Command implementations, with one file per top-level command. All of them reach the cluster through the `client`
+//! crate.
 
 mod access;
 mod configuration;
@@ -29,7 +30,7 @@ use client::{Client, Refusal, Reply};
 use model::Win32Code;
 pub(crate) use plan::PlanSlot;
 
-/// One run of the program against one cluster.
+/// Context of one command: the connection to the cluster, the output and the global options.
 pub(crate) struct Session<'a> {
     pub(crate) client: Client,
     pub(crate) output: &'a Output,
@@ -93,7 +94,8 @@ pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<
     result.map_err(|failure| if failure.refusal.next.is_empty() { failure.next(default_next) } else { failure })
 }
 
-/// What needs no cluster, or answers programs in its own way also when there is none. `None` for the rest.
+/// Runs the commands that need no cluster, or that report to programs in their own format even when the cluster is
+/// unreachable. Returns `None` for all others.
 fn run_without_session(command: &Command, global: &Global, output: &Output) -> Option<Result<(), Failure>> {
     Some(match command {
         Command::Events(Events { explain: Some(number), .. }) => {
@@ -112,7 +114,8 @@ fn run_without_session(command: &Command, global: &Global, output: &Output) -> O
     })
 }
 
-/// What to try after a refusal that says nothing of it itself: the list in which the right name stands.
+/// Returns the command to suggest after a refusal that has no suggestion of its own, usually the list that shows the
+/// valid names.
 fn default_next_command(command: &Command) -> &'static str {
     match command {
         Command::Group(_) => "quorate group list",
@@ -143,7 +146,7 @@ fn default_next_command(command: &Command) -> &'static str {
     }
 }
 
-/// What a change is answered with: most have nothing to say but that it was made.
+/// Result of a request that changes something. Most return `()`, which means that the change is complete.
 pub(crate) trait IntoReply {
     fn into_reply(self) -> Reply;
 }
@@ -161,7 +164,7 @@ impl IntoReply for Reply {
 }
 
 impl Session<'_> {
-    /// Above what a node tells without asking the others. `status` says it by itself.
+    /// Prints a warning above `--local` output if the node has no quorum. `status` prints its own.
     async fn warn_if_stale(&self, command: &Command) {
         if !self.global.local || self.output.is_json() || matches!(command, Command::Status { .. }) {
             return;
@@ -173,7 +176,7 @@ impl Session<'_> {
         }
     }
 
-    /// Makes a change, and answers that it was made.
+    /// Makes a change and reports it.
     pub(crate) async fn apply_change<A: IntoReply>(
         &self,
         change: impl Future<Output = Result<A, Refusal>>,
@@ -184,7 +187,8 @@ impl Session<'_> {
         Ok(())
     }
 
-    /// Answers that a change was made, or is under way: `sentence` says which, and the reply how far it is.
+    /// Reports that a change is complete or in progress. `sentence` describes the change, and `reply` says how far it
+    /// has got.
     pub(crate) fn report_done(&self, reply: Reply, sentence: impl Into<String>) {
         let sentence = sentence.into();
         let (code, message) = match reply {

@@ -1,7 +1,7 @@
-//! `quorate plan`, and what `--plan` and `--if-unchanged` make of every other command.
+//! Implements `quorate plan`, and the options `--plan` and `--if-unchanged` of the other commands.
 //!
-//! A command that only plans runs as always, but with a client that changes nothing and remembers what it was asked for. `--if-unchanged` plans
-//! the command once more, compares, and has it done only if nothing has happened since that look.
+//! With `--plan`, a command runs as usual, but its client records requests instead of executing them. `--if-unchanged`
+//! plans the command again, compares the result with the token, and executes it only if nothing has happened since.
 
 use super::Session;
 use crate::args::plan::PlanCommand;
@@ -23,13 +23,14 @@ use model::flags::DrainFlags;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-/// A busy cluster has something happen between a plan and the change more than once.
+/// Maximum number of attempts. On a busy cluster, events can occur between the plan and the change several times in a
+/// row.
 const ATTEMPTS_MAX: usize = 5;
 
-/// Where a plan goes that is not to be printed.
+/// Receives a plan that should not be printed.
 pub(crate) type PlanSlot = Rc<RefCell<Option<client::PlanView>>>;
 
-/// How a command sees the program and the cluster.
+/// Adapts the options, output and client of a command for `--plan` and `--if-unchanged`.
 pub(super) struct Planner<'a> {
     user_options: &'a Global,
     user_output: &'a Output,
@@ -39,7 +40,7 @@ pub(super) struct Planner<'a> {
 
 impl<'a> Planner<'a> {
     pub(super) fn new(user_options: &'a Global, user_output: &'a Output) -> Planner<'a> {
-        // Everything has come to rest in what a plan shows.
+        // A plan already shows the settled state, so there is nothing to wait for.
         let global = Global { no_wait: user_options.no_wait || user_options.plan, ..user_options.clone() };
         let output = if user_options.plan { user_output.muted() } else { user_output.clone() };
         Planner { user_options, user_output, global, output }
@@ -56,7 +57,7 @@ impl<'a> Planner<'a> {
         (&self.global, &self.output)
     }
 
-    /// After the command: what it would have done, if it only planned.
+    /// Called after the command. With `--plan`, reports what the command would have done.
     pub(super) async fn report_plan(&self, client: &Client, result: Result<(), Failure>) -> Result<(), Failure> {
         if !self.user_options.plan {
             return result;
@@ -75,14 +76,14 @@ impl<'a> Planner<'a> {
     }
 }
 
-/// The command line as it was typed, to do what was planned.
+/// Returns the original command line, changed to execute the plan.
 fn command_with_token(typed: &[String], token: &str) -> String {
     let mut words: Vec<&str> = typed.iter().map(String::as_str).filter(|word| *word != "--plan").collect();
     words.extend(["--if-unchanged", token]);
     shell::quorate(&words)
 }
 
-/// Refuses to plan what changes something else than the state of the cluster.
+/// Refuses to plan commands that change anything other than the cluster's state.
 pub(super) fn check_plannable(command: &Command, global: &Global) -> Result<(), Failure> {
     if (!global.plan && global.if_unchanged.is_none()) || can_be_planned(command) {
         return Ok(());
@@ -118,7 +119,7 @@ fn can_be_planned(command: &Command) -> bool {
     }
 }
 
-/// Has the command done if it would still do what was planned. Refuses ERROR_REVISION_MISMATCH.
+/// Executes the command if it would still do what was planned. Otherwise refuses with ERROR_REVISION_MISMATCH.
 pub(super) fn run_unchanged(token: &str, global: &Global, output: &Output) -> Result<(), Failure> {
     let Some((_, fingerprint)) = token.split_once('-') else {
         let message = format!("{token:?} is not what `--plan` has printed");
@@ -133,7 +134,7 @@ pub(super) fn run_unchanged(token: &str, global: &Global, output: &Output) -> Re
         };
         let executing = Global { if_unchanged: None, only_at: Some(plan.next_event), ..global.clone() };
         match super::run(reparse_command(global)?, &executing, output) {
-            // Something has happened in between: perhaps nothing that matters.
+            // Something happened in between, but it may be irrelevant. Plan again.
             Err(failure) if failure.refusal.code == Win32Code::ERROR_REVISION_MISMATCH => {}
             result => return result,
         }

@@ -1,4 +1,4 @@
-//! Properties, the same way for every kind of object.
+//! Implements the `set` and `properties` subcommands for all kinds of object.
 
 use super::Session;
 use crate::args::properties::{Assignment, Properties, Set, ValueType};
@@ -24,13 +24,13 @@ pub(super) async fn list(session: &Session<'_>, object: Object<'_>, which: Prope
     Ok(())
 }
 
-/// Does what `set` asks for; `of` is the object in a sentence.
+/// Applies the assignments in `set`. `label` names the object in the confirmation message.
 pub(super) async fn set(session: &Session<'_>, object: Object<'_>, set: &Set, label: &str) -> Result<(), Failure> {
     let parts = scoped_changes(session, object, set).await?;
     apply_changes(session, object, parts, confirmation(set, label)).await
 }
 
-/// Makes the changes, first asking of each part whether it will be accepted when there are two.
+/// Applies the changes. If there are both common and private ones, first checks that both will be accepted.
 pub(super) async fn apply_changes(
     session: &Session<'_>,
     object: Object<'_>,
@@ -52,17 +52,18 @@ pub(super) async fn apply_changes(
     Ok(())
 }
 
-/// Common and private properties are set by a command each.
+/// Changes grouped by scope, since common and private properties are set by separate commands.
 pub(super) type ScopedChanges = Vec<(PropertyScope, Vec<PropertyChange>)>;
 
-/// What `set` asks for, as the cluster takes it. A property that only the private ones have is one of them without `--private`.
+/// Converts `set` to property changes. A name that exists only among the private properties is treated as private even
+/// without `--private`.
 pub(super) async fn scoped_changes(
     session: &Session<'_>,
     object: Object<'_>,
     set: &Set,
 ) -> Result<ScopedChanges, Failure> {
     let common = property::table(object.kind());
-    // The name of a resource is no property that can be set, but that of a Network Name is.
+    // A resource's common `Name` is read-only, but a Network Name's private `Name` is writable.
     let is_common = |name: &str| {
         let can_be_set = |row: &Property| row.access != property::Access::ReadOnly;
         !set.private && property::find(common, name).is_some_and(can_be_set)
@@ -87,7 +88,7 @@ pub(super) async fn scoped_changes(
         {
             return Err(unknown_property_error(object, name, near));
         }
-        // An unknown one is asked for as a common one, and the cluster refuses it.
+        // An unknown property is sent as a common one, and the cluster refuses it.
         let scope = scope_of(is_private(name) && !is_common(name));
         let row = match scope {
             PropertyScope::Common => property::find(common, name),
@@ -121,7 +122,7 @@ fn unknown_property_error(object: Object<'_>, name: &str, near: &str) -> Failure
     Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next(next)
 }
 
-/// It is stored, because the application may look for it.
+/// Warns about an unknown property. It is stored anyway, because the application may use it.
 fn warn_unknown(session: &Session<'_>, name: &str, near: Option<&str>) {
     let near = near.map_or(String::new(), |near| format!("; did you mean {near}?"));
     session.output.warn(&format!(
@@ -129,7 +130,7 @@ fn warn_unknown(session: &Session<'_>, name: &str, near: Option<&str>) {
     ));
 }
 
-/// `row`: what the table says of the property, if it has that syntax.
+/// Builds one change. `row` is the property's table entry, which is used only if it has the given syntax.
 fn change(
     assignment: &Assignment,
     set: &Set,
@@ -160,15 +161,15 @@ fn change(
     Ok(PropertyChange { name: name.clone(), value })
 }
 
-/// The private properties that are set or that the type of the object defines, with the types of their values.
+/// The private properties that are set on an object or defined by its type, with their value types.
 #[derive(Default)]
 struct PrivateProperties {
     known: Vec<(String, Syntax)>,
-    /// Of a built-in type.
+    /// Table entries, if the type is built in.
     rows: Vec<&'static Property>,
-    /// The type is a built-in one: no other property means anything to it.
+    /// The type is built in, so it ignores any other property.
     is_exhaustive: bool,
-    /// The type is a library, and only that knows its properties.
+    /// The type is a library, and only the library knows its properties.
     accepts_any: bool,
 }
 
@@ -207,7 +208,7 @@ async fn private_properties(session: &Session<'_>, object: Object<'_>) -> Result
     Ok(private)
 }
 
-/// `Set Description and Priority of group Web`.
+/// Returns the confirmation message, such as `Set Description, Priority of group Web`.
 pub(super) fn confirmation(set: &Set, object: &str) -> String {
     let mut names: Vec<&str> = Vec::new();
     for assignment in &set.assignments {

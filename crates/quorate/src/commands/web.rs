@@ -1,4 +1,4 @@
-//! `quorate web`.
+//! Implements `quorate web`.
 
 use super::Session;
 use crate::exit_status::Failure;
@@ -7,11 +7,11 @@ use serde::Serialize;
 
 #[derive(Serialize)]
 struct PageView {
-    /// Works once, within ten minutes.
+    /// Login URL, valid once and for ten minutes.
     url: String,
-    /// The node that serves it.
+    /// The node that serves the page.
     node: String,
-    /// On another machine: what makes the URL lead to the node.
+    /// SSH command that makes the URL work on another machine.
     tunnel: Option<String>,
 }
 

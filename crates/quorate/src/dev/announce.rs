@@ -1,4 +1,4 @@
-//! What `quorate dev` tells the user: where the cluster is, what to try next, and what happens.
+//! Output of `quorate dev`: where the cluster is, what to try next, and what is happening.
 
 use super::directory::DevCluster;
 use crate::args::dev::Dev;
@@ -16,13 +16,13 @@ use std::path::{Path, PathBuf};
 pub(super) struct Announcer {
     output: Output,
     dir: PathBuf,
-    /// The beginning of a command that can be pasted: this program as it was started, and `--cluster` where it is needed.
+    /// Prefix for suggested commands: this program as it was invoked, plus `--cluster` if needed.
     command_prefix: String,
     /// The command that starts this cluster again.
     restart_command: String,
 }
 
-/// `dev -o json`: written once, when the cluster is ready.
+/// Output of `dev -o json`, written once when the cluster is ready.
 #[derive(Serialize)]
 struct ReadyView<'a> {
     dir: &'a Path,
@@ -32,7 +32,7 @@ struct ReadyView<'a> {
     group_state: Option<&'a str>,
     owner: Option<&'a str>,
     url: Option<&'a str>,
-    /// The web page of the cluster, for one browser.
+    /// One-time login URL of the cluster's web page.
     page: Option<&'a str>,
 }
 
@@ -51,7 +51,8 @@ impl Announcer {
             std::env::args_os().next().map_or("quorate".to_owned(), |word| word.to_string_lossy().into_owned());
         let program = shell_word(&program);
         let shown_dir = shell_word(&dir.display().to_string());
-        // Without --cluster a command finds this cluster only in its usual place, and only where there is no real one.
+        // Without --cluster, commands find this cluster only in the default directory, and only if there is no real
+        // service.
         let is_default = directory::default_dir().and_then(|default_dir| default_dir.canonicalize().ok()).as_deref()
             == Some(dir)
             && !Path::new(LOCAL_SOCKET).exists()
@@ -62,7 +63,7 @@ impl Announcer {
         Announcer { output, dir: dir.to_owned(), command_prefix, restart_command }
     }
 
-    /// One line for people; with `-o json`, beside the JSON.
+    /// Prints a human-readable line. With `-o json`, it goes to stderr.
     pub(super) fn line(&self, line: &str) {
         if self.output.is_json() { self.output.note(line) } else { self.output.print_line(line) }
     }
@@ -81,7 +82,7 @@ impl Announcer {
         self.line(&format!("Stopped. The same cluster starts again with: {}", self.restart_command));
     }
 
-    /// The cluster answers, and the demo is there as far as it came.
+    /// Reports that the cluster is ready, along with the state that the demo has reached.
     pub(super) async fn ready(
         &self,
         client: &Client,
@@ -94,7 +95,7 @@ impl Announcer {
             Some(Err(failure)) => (None, Some(failure)),
             None => (None, None),
         };
-        // It does not matter when another program has the port.
+        // Ignore the error if another program has the port.
         let page_url = client.open_page().await.ok();
         let view = ReadyView { page: page_url.as_deref(), ..ready_view(&self.dir, cluster, &nodes, demo.as_ref()) };
         self.output.print_result(&view, |page| {
@@ -129,7 +130,7 @@ impl Announcer {
         let mut text = String::from("Try, in another terminal:\n");
         let commands = self.commands(nodes, demo);
         let width = commands.iter().map(|(command, _)| command.chars().count()).max().unwrap_or(0);
-        // Remarks beside the commands only where the commands leave room for them.
+        // Print the remarks only if the commands leave room for them.
         let remarks = width <= 46;
         for (command, remark) in commands {
             if remarks && !remark.is_empty() {

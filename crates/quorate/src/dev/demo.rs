@@ -1,4 +1,4 @@
-//! The demo role: a group with a web page, made once and then left to the user.
+//! The demo role: a group with a web server, created once and then left to the user.
 
 use super::directory::DevCluster;
 use crate::exit_status::Failure;
@@ -17,11 +17,11 @@ const RESOURCE_TYPE: &str = "Generic Application";
 /// CLUSGROUP_TYPE GenericApplication.
 const GROUP_TYPE: u32 = 107;
 
-/// Told to the user if it takes longer; the cluster goes on.
+/// How long to wait for the demo. After that its current state is reported, and the cluster keeps trying.
 const ONLINE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Makes what is missing of the demo, and waits until it is online if it is meant to be. An interrupted start is made
-/// good by the next one; what the user has changed since stays.
+/// Creates any missing parts of the demo and, if it should be online, waits until it is. This repairs an interrupted
+/// start and keeps the user's later changes.
 pub(super) async fn ensure(client: &Client, cluster: &DevCluster, program: &Path) -> Result<GroupView, Failure> {
     let demo = &cluster.demo;
     match client.group(&demo.group).await {
@@ -74,7 +74,7 @@ async fn create_resource(client: &Client, cluster: &DevCluster) -> Result<Reply,
     client.execute(&Command::Resource(create)).await
 }
 
-/// The program may have been built in another place since the last start.
+/// Updates the command line, because the binary may have moved since the last start.
 async fn set_command_line(client: &Client, cluster: &DevCluster, program: &Path) -> Result<(), Refusal> {
     let program_word = shell_word(&program.display().to_string());
     let desired = [

@@ -1,4 +1,5 @@
-//! The folder of a `quorate dev` cluster: what is in it, and `cluster.json`, which makes a second start find the same cluster.
+//! Directory layout of a `quorate dev` cluster, including `cluster.json`, which lets a later start resume the same
+//! cluster.
 
 use crate::exit_status::Failure;
 use crate::shell::shell_word;
@@ -10,16 +11,16 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use uuid::Uuid;
 
-/// A Unix socket's path has no room for more (`sockaddr_un`).
+/// Maximum length of a Unix socket path (`sockaddr_un`).
 const SOCKET_PATH_BYTES_MAX: usize = 107;
 
 const CLUSTER_NAME: &str = "dev";
 
-/// `cluster.json`: everything that has to stay the same from one start to the next.
+/// Contents of `cluster.json`: everything that must stay the same across starts.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub(crate) struct DevCluster {
     pub(crate) name: String,
-    /// GUIDs: of the cluster and of its core objects.
+    /// GUID of the cluster. The next three fields are the GUIDs of its core objects.
     pub(crate) instance: String,
     pub(crate) cluster_group: String,
     pub(crate) available_storage: String,
@@ -34,20 +35,20 @@ pub(crate) struct DevNode {
     pub(crate) name: String,
     pub(crate) dir: PathBuf,
     pub(crate) socket: PathBuf,
-    /// On 127.0.0.1, TCP and UDP.
+    /// TCP and UDP port on 127.0.0.1.
     pub(crate) peer_port: u16,
-    /// Of the metrics. An earlier version gave it none.
+    /// Port for metrics. Absent in files written by earlier versions.
     #[serde(default)]
     pub(crate) web_port: Option<u16>,
 }
 
-/// The demo role, known by its ids, so that it may be renamed.
+/// The demo role, identified by IDs so that the user can rename it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub(crate) struct DevDemo {
-    /// GUIDs.
+    /// GUID of the group. `resource` is a GUID too.
     pub(crate) group: String,
     pub(crate) resource: String,
-    /// On 127.0.0.1, TCP.
+    /// TCP port on 127.0.0.1.
     pub(crate) port: u16,
 }
 
@@ -83,14 +84,14 @@ pub(super) fn loopback(port: u16) -> SocketAddr {
     SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), port)
 }
 
-/// The folder when none is named: `quorate/dev` below the user's state folder; `None` for a user without a home.
+/// Returns the default directory, `quorate/dev` in the user's state directory, or `None` if the user has no home.
 pub(crate) fn default_dir() -> Option<PathBuf> {
     let absolute = |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
     let state = absolute("XDG_STATE_HOME").or_else(|| absolute("HOME").map(|home| home.join(".local/state")))?;
     Some(state.join("quorate/dev"))
 }
 
-/// Makes the folder, for this user only: its sockets let others run programs as this user.
+/// Creates the directory with access for this user only, since its sockets would let others run programs as this user.
 pub(super) fn create_dir(dir: &Path) -> Result<PathBuf, Failure> {
     let to_failure =
         |error: std::io::Error| Failure::io(format!("The folder {} cannot be made", dir.display()), &error);
@@ -98,7 +99,7 @@ pub(super) fn create_dir(dir: &Path) -> Result<PathBuf, Failure> {
     dir.canonicalize().map_err(to_failure)
 }
 
-/// The cluster that an earlier start made in the folder.
+/// Loads the cluster that an earlier start created in the directory.
 pub(crate) fn load(dir: &Path) -> Result<Option<DevCluster>, Failure> {
     let path = dir.join("cluster.json");
     let text = match std::fs::read_to_string(&path) {
@@ -111,7 +112,7 @@ pub(crate) fn load(dir: &Path) -> Result<Option<DevCluster>, Failure> {
         Failure::refused(Win32Code::ERROR_INVALID_DATA, message)
             .next(format!("quorate dev --dir {}", shell_word(&dir.with_extension("new").display().to_string())))
     })?;
-    // The folder may have been moved since.
+    // The directory may have been moved since.
     for node in &mut cluster.nodes {
         node.dir = node_dir(dir, node.id);
         node.socket = socket(&node.dir);
@@ -119,7 +120,7 @@ pub(crate) fn load(dir: &Path) -> Result<Option<DevCluster>, Failure> {
     Ok(Some(cluster))
 }
 
-/// A new cluster with nodes 1, 2, ... on these ports.
+/// Describes a new cluster with nodes 1, 2, ... on the given ports.
 pub(super) fn new_cluster(dir: &Path, peer_ports: &[u16], demo_port: u16) -> DevCluster {
     let nodes = (1u32..).zip(peer_ports).map(|(id, peer_port)| {
         let dir = node_dir(dir, id);
@@ -136,7 +137,7 @@ pub(super) fn new_cluster(dir: &Path, peer_ports: &[u16], demo_port: u16) -> Dev
     }
 }
 
-/// Writes `cluster.json` and each node's folder with its `node.toml`.
+/// Writes `cluster.json` and each node's directory with its `node.toml`.
 pub(super) fn write(dir: &Path, cluster: &DevCluster) -> Result<(), Failure> {
     let is_new = cluster.nodes.iter().all(|node| !node.settings_file().exists());
     for node in &cluster.nodes {
@@ -154,7 +155,7 @@ pub(super) fn write(dir: &Path, cluster: &DevCluster) -> Result<(), Failure> {
     write_file(&dir.join("cluster.json"), &(text + "\n"))
 }
 
-/// Whole or not at all: a start that is interrupted must not cost the cluster its ids.
+/// Writes atomically, so that an interrupted start cannot lose the cluster's IDs.
 fn write_file(path: &Path, text: &str) -> Result<(), Failure> {
     let temporary = path.with_extension("new");
     std::fs::write(&temporary, text)

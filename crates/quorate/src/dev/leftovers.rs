@@ -1,18 +1,19 @@
-//! What an earlier `quorate dev` in the same folder may have left running.
+//! Kills processes that an earlier `quorate dev` in the same directory left running.
 //!
-//! Services, resource hosts, guards and applications all carry the folder of their node in their environment, handed down
-//! from the service that `dev` started, so the resource host's own way of finding them finds the services too.
+//! Services, resource hosts, guards and applications all inherit their node's directory in their environment from the
+//! service that `dev` started. So the resource host's search for leftovers finds the services too.
 
 use super::directory::{DevCluster, DevNode};
 use crate::exit_status::Failure;
 use model::Win32Code;
 
-/// In the environment of a service of `quorate dev` and of everything below it: the node's state folder.
+/// Environment variable with the node's state directory, set for each service of `quorate dev` and inherited by its
+/// descendants.
 pub(super) const NODE_DIR_VARIABLE: &str = "QUORATE_NODE_DIR";
 
-/// Ends whatever runs for these nodes. Answers how many processes there were. Blocks for as long as they take to end.
+/// Kills all processes of these nodes and returns their number. Blocks until they have exited.
 pub(super) fn kill_all(cluster: &DevCluster) -> Result<usize, Failure> {
-    // Side by side: each may have to wait for a guard.
+    // In parallel, since each node may have to wait for a guard.
     let killed: Vec<Result<usize, Failure>> = std::thread::scope(|scope| {
         let threads: Vec<_> = cluster.nodes.iter().map(|node| scope.spawn(|| kill_for_node(node))).collect();
         threads.into_iter().map(|thread| thread.join().expect("ending processes does not panic")).collect()

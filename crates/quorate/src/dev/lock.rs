@@ -1,4 +1,4 @@
-//! One `quorate dev` at a time in a folder.
+//! Lock that allows only one `quorate dev` per directory.
 
 use crate::exit_status::Failure;
 use model::Win32Code;
@@ -7,7 +7,7 @@ use std::fs::{File, OpenOptions};
 use std::io::{Read, Seek, SeekFrom, Write};
 use std::path::Path;
 
-/// Held while this lives; the kernel lets go of it when the process ends, however it ends.
+/// Held until dropped. The kernel releases it when the process exits for any reason.
 #[derive(Debug)]
 pub(super) struct DirectoryLock {
     _file: File,

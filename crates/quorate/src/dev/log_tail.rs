@@ -1,4 +1,5 @@
-//! Shows the warnings of the services: their logs go to files, so that a service can write to the end when `dev` is killed.
+//! Follows the services' log files and shows their warnings. The logs go to files so that a service can keep writing
+//! after `dev` is killed.
 
 use super::supervisor::DevEvent;
 use std::fs::File;
@@ -9,7 +10,7 @@ use tokio::sync::mpsc;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// An older log is kept beside a new one when it has grown to this.
+/// Size above which a log is rotated at startup.
 const LOG_BYTES_MAX: u64 = 16 * 1024 * 1024;
 
 /// Follows one log.
@@ -17,13 +18,13 @@ pub(super) struct LogTail {
     name: String,
     path: PathBuf,
     offset: u64,
-    /// The begin of a line whose end is not written yet.
+    /// An incomplete last line.
     partial: Vec<u8>,
     last: String,
 }
 
 impl LogTail {
-    /// From the present end of the log on.
+    /// Starts following at the current end of the log.
     pub(super) fn new(name: &str, path: PathBuf) -> LogTail {
         let size = std::fs::metadata(&path).map_or(0, |metadata| metadata.len());
         let offset = if size > LOG_BYTES_MAX && std::fs::rename(&path, path.with_extension("log.old")).is_ok() {
@@ -46,7 +47,7 @@ impl LogTail {
     }
 
     fn new_warnings(&mut self) -> Vec<String> {
-        // A log that cannot be read now is read the next time.
+        // Retry an unreadable log on the next poll.
         if self.read_more().is_err() {
             return Vec::new();
         }
@@ -55,7 +56,7 @@ impl LogTail {
         let lines = String::from_utf8_lossy(&lines).into_owned();
         let mut warnings = Vec::new();
         for warning in lines.lines().filter_map(parse_warning) {
-            // The same again and again is told once.
+            // Report consecutive duplicates only once.
             if warning != self.last {
                 self.last = warning.to_owned();
                 warnings.push(format!("{}: {warning}", self.name));
@@ -72,7 +73,7 @@ impl LogTail {
     }
 }
 
-/// What follows the level, when a line of the log is a warning or an error: `TIME WARN text`.
+/// Returns the message of a warning or error line, which has the form `TIME WARN text`.
 fn parse_warning(line: &str) -> Option<&str> {
     let (_time, rest) = line.split_once(' ')?;
     let (level, text) = rest.trim_start().split_once(' ')?;

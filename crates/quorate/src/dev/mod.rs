@@ -1,9 +1,10 @@
-//! `quorate dev`: a whole cluster on this machine, in the foreground, without root.
+//! `quorate dev`: runs a whole cluster on this machine, in the foreground, without root.
 //!
-//! It starts the same services that a real cluster has, each in a folder of its own, and does nothing that they could not do
-//! without it: kill it, and they stop; start it again in the same folder, and the same cluster is there.
+//! It starts the same services as a real cluster, each in its own directory, and does nothing that they could not do
+//! without it. If it is killed, they stop. Starting it again in the same directory resumes the same cluster.
 //!
-//! Start reading at [`run`]; [`folder`] is what stays, [`supervisor`] what runs, [`demo`] what the newcomer sees.
+//! Start reading at [`run`]. [`directory`] holds the persistent state, [`supervisor`] runs the services, and [`demo`]
+//! creates the demo role.
 
 mod announce;
 mod demo;
@@ -35,11 +36,11 @@ use tokio::time::{Instant, sleep};
 
 const DEFAULT_NODES: u32 = 3;
 
-/// A cluster that has not formed by then has a reason that its logs tell.
+/// Timeout for the cluster to form. If it expires, the logs show why.
 const FORM_TIMEOUT: Duration = Duration::from_secs(30);
 const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
-/// A service that stops when most others have stopped gets so long.
+/// Time that a service gets to stop once most of the others have stopped.
 const MINORITY_STOP_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(crate) fn run(dev: &Dev, output: &Output) -> Result<(), Failure> {
@@ -55,7 +56,7 @@ pub(crate) fn run(dev: &Dev, output: &Output) -> Result<(), Failure> {
     let (mut cluster, is_new) = load_or_create(&dir, dev)?;
     ports::assign_metrics_ports(&mut cluster)?;
     let announcer = Announcer::new(dev, &dir, output.clone());
-    // What is left of an earlier run holds the ports and the data.
+    // Leftovers of an earlier run would hold the ports and the data.
     let left_over = leftovers::kill_all(&cluster)?;
     if left_over > 0 {
         announcer
@@ -72,14 +73,15 @@ pub(crate) fn run(dev: &Dev, output: &Output) -> Result<(), Failure> {
         .map_err(|error| Failure::io("The program cannot be started", &error))?;
     let result = runtime.block_on(run_cluster(dev, &cluster, announcer));
     runtime.shutdown_background();
-    // Applications end with their hosts, and hosts with their services; this makes sure of it.
+    // Applications exit with their hosts, and hosts with their services. This makes sure that they have.
     leftovers::kill_all(&cluster)?;
-    // Nothing answers under the names any more, and the folder may be deleted before they are. Where they may not be removed there are none.
+    // Nothing serves the registered names any more, and the directory may be deleted before they are removed. Without
+    // permission to remove names, none were registered either.
     drop(service::forget_names(&cluster.instance));
     result
 }
 
-/// The cluster that is in the folder, or a new one; whether it is new.
+/// Returns the cluster in the directory or a new one, and whether it is new.
 fn load_or_create(dir: &Path, dev: &Dev) -> Result<(DevCluster, bool), Failure> {
     let Some(cluster) = directory::load(dir)? else {
         let nodes = dev.nodes.unwrap_or(DEFAULT_NODES) as u16;
@@ -108,7 +110,7 @@ fn load_or_create(dir: &Path, dev: &Dev) -> Result<(DevCluster, bool), Failure> 
 async fn run_cluster(dev: &Dev, cluster: &DevCluster, announcer: Announcer) -> Result<(), Failure> {
     let (desired_tx, desired_rx) = watch::channel(DesiredState::Run);
     let (events_tx, mut events_rx) = mpsc::unbounded_channel();
-    // Signals first: a Ctrl-C from now on stops what was started.
+    // Install the signal handlers first, so that Ctrl-C stops whatever is started below.
     let mut stop = StopSignals::new()?;
     let mut services = start_services(cluster, &desired_rx, &events_tx)?;
     let mut tasks = JoinSet::new();
@@ -133,7 +135,7 @@ async fn run_cluster(dev: &Dev, cluster: &DevCluster, announcer: Announcer) -> R
                     Err(failure) => { result = Err(failure); break; }
                 }
             },
-            // All have been evicted.
+            // All nodes have been evicted.
             _ = services.join_next(), if !services.is_empty() => if services.is_empty() { break },
         }
     }
@@ -145,8 +147,8 @@ async fn run_cluster(dev: &Dev, cluster: &DevCluster, announcer: Announcer) -> R
     result
 }
 
-/// All at once, in order. The last of them cannot tell the others that they stop, because no quorum is left to hear it: they
-/// are not waited for long. After a second Ctrl-C none is waited for.
+/// Stops all services gracefully and in parallel. The last ones cannot announce their stop because quorum is gone, so
+/// they get only a short time. A second Ctrl-C kills all of them at once.
 async fn stop_services(
     mut services: JoinSet<()>,
     nodes: usize,
@@ -192,7 +194,7 @@ fn own_program() -> Result<PathBuf, Failure> {
     std::env::current_exe().map_err(|error| Failure::io("The path of this program is not known", &error))
 }
 
-/// Waits until the cluster answers, makes the demo, and tells the user.
+/// Waits until the cluster responds, creates the demo, and tells the user.
 async fn bring_up(dev: &Dev, cluster: &DevCluster, announcer: &Announcer) -> Result<Client, Failure> {
     let deadline = Instant::now() + FORM_TIMEOUT;
     let client = loop {
@@ -211,7 +213,7 @@ async fn bring_up(dev: &Dev, cluster: &DevCluster, announcer: &Announcer) -> Res
     Ok(client)
 }
 
-/// Here services are killed to see what happens: a node is kept out for that only when QuarantineThreshold is set.
+/// Disables quarantine unless the user has set QuarantineThreshold, since users kill these services on purpose.
 async fn disable_quarantine(client: &Client) -> Result<(), Failure> {
     let properties = client.properties(Object::Cluster, PropertyScope::Common).await?;
     if properties.iter().any(|property| property.name == "QuarantineThreshold" && property.is_default) {
@@ -221,10 +223,10 @@ async fn disable_quarantine(client: &Client) -> Result<(), Failure> {
     Ok(())
 }
 
-/// A client, once every node of ours has joined; the user may have added others.
+/// Returns a client once all of our nodes have joined. The user may have added others.
 ///
-/// The cluster may still count a node's earlier life as a member, and call its groups online: each service is asked whether
-/// it is itself a member in the life that it has now.
+/// The cluster may still count a node's previous incarnation as a member and report its groups online, so each service
+/// is asked whether its current incarnation is a member.
 async fn connect_if_formed(cluster: &DevCluster) -> Result<Client, Failure> {
     let client = Client::connect(&connection::dev_endpoint(cluster)).await?.with_request_timeout(FORM_TIMEOUT);
     let nodes = client.nodes().await?;

@@ -1,4 +1,4 @@
-//! Tells of each change of owner in one line: `Web moved from n2 to n3 in 240 ms because ...`.
+//! Reports each change of owner in one line: `Web moved from n2 to n3 in 240 ms because ...`.
 
 use super::directory::DevCluster;
 use super::supervisor::DevEvent;
@@ -12,23 +12,23 @@ use tokio::time::sleep;
 
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
-/// A service that ended so long before a move has nothing to do with it.
+/// A service exit longer ago than this is not considered the cause of a move.
 const CAUSE_AGE_MAX: Duration = Duration::from_secs(15);
 
-/// The level of what is no warning and no error.
+/// Level of events that are neither warnings nor errors.
 const INFORMATION: &str = "Information";
 
-/// The latest end of a service that `dev` has seen: node and time.
+/// Node and time of the latest service exit that `dev` has seen.
 pub(super) type ServiceExit = Option<(u32, Instant)>;
 
-/// Follows the events of the cluster until it is aborted.
+/// Follows the cluster's events and reports moves until the task is aborted.
 pub(super) async fn reporter(
     client: Client,
     cluster: DevCluster,
     exits: watch::Receiver<ServiceExit>,
     reporter: mpsc::UnboundedSender<DevEvent>,
 ) {
-    // A watch that has ended is begun again: nodes come and go here.
+    // Restart the watch whenever it ends, since nodes come and go.
     while !reporter.is_closed() {
         let mut watcher =
             MoveWatcher { cluster: &cluster, exits: exits.clone(), events: reporter.clone(), known: BTreeMap::new() };
@@ -37,7 +37,7 @@ pub(super) async fn reporter(
     }
 }
 
-/// Where a group was seen last.
+/// Last known location of a group.
 struct GroupLocation {
     owner: String,
     owner_id: u32,
@@ -45,7 +45,7 @@ struct GroupLocation {
     pending_move: Option<PendingMove>,
 }
 
-/// The group has left its owner, or is not online there any more.
+/// A possible move in progress: the group has left its owner or is no longer online there.
 struct PendingMove {
     started_at: Instant,
     reason: Option<String>,
@@ -75,7 +75,7 @@ impl MoveWatcher<'_> {
     }
 
     fn update_group(&mut self, group: &GroupView, event: &EventView, arrived: Instant) {
-        // The groups that every cluster has run nothing that users need.
+        // Skip the core groups, which run no user workloads.
         if group.core || [&self.cluster.cluster_group, &self.cluster.available_storage].contains(&&group.id) {
             return;
         }
@@ -109,12 +109,13 @@ impl MoveWatcher<'_> {
     }
 }
 
-/// The groups that the event may have moved: all of them only when a node comes or goes, so that the events of a large cluster cost little.
+/// Returns the groups that the event may have moved. Only node events fetch all groups, which keeps the events of a
+/// large cluster cheap.
 async fn affected_groups(client: &Client, event: &EventView) -> Result<Vec<GroupView>, Refusal> {
     let group = match object_kind_from_wire(event.subject_kind) {
         Ok(ObjectKind::Node) => return client.groups().await,
         Ok(ObjectKind::Group) => client.group(&event.subject_id).await,
-        // One that fails takes its group with it. What else happens to resources is told of their groups too.
+        // A failed resource takes its group with it. Other resource events come with a group event.
         Ok(ObjectKind::Resource) if event.level != INFORMATION => match client.resource(&event.subject_id).await {
             Ok(resource) => client.group(&resource.group_id).await,
             Err(refusal) => Err(refusal),
@@ -123,7 +124,7 @@ async fn affected_groups(client: &Client, event: &EventView) -> Result<Vec<Group
     };
     match group {
         Ok(group) => Ok(vec![group]),
-        // Deleted since.
+        // The object has since been deleted.
         Err(Refusal { code: Win32Code::ERROR_GROUP_NOT_FOUND | Win32Code::ERROR_RESOURCE_NOT_FOUND, .. }) => {
             Ok(Vec::new())
         }
@@ -137,7 +138,7 @@ impl GroupLocation {
     }
 }
 
-/// What an event about the group gives as the reason, in its own words: `..., because the service on n1 died`.
+/// Extracts the reason from an event about the group: `..., because the service on n1 died`.
 fn move_reason(event: &EventView, group: &GroupView) -> Option<String> {
     let about_the_group =
         object_kind_from_wire(event.subject_kind) == Ok(ObjectKind::Group) && event.subject_id == group.id;

@@ -1,4 +1,4 @@
-//! Ports of a `quorate dev` cluster, on 127.0.0.1.
+//! Chooses and checks the ports of a `quorate dev` cluster on 127.0.0.1.
 
 use super::directory::{DevCluster, loopback};
 use crate::exit_status::Failure;
@@ -8,21 +8,20 @@ use std::net::{TcpListener, UdpSocket};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// Below the ports that the kernel gives to outgoing connections: one of those may be in use by anything when the cluster
-/// starts the next time.
+/// The range lies below the kernel's ephemeral ports, any of which could be in use at the cluster's next start.
 const PORT_MIN: u16 = 20_000;
 const PORT_MAX: u16 = 32_767;
 const BIND_TIMEOUT: Duration = Duration::from_secs(2);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// A port that is ours while this lives.
+/// A port that stays bound until this is dropped.
 struct BoundPort {
     port: u16,
     _tcp: TcpListener,
     _udp: UdpSocket,
 }
 
-/// Free ports: `count`, in a row from `base` when one is named.
+/// Returns `count` free ports, consecutive from `base` if it is given.
 pub(super) fn choose(count: u16, base: Option<u16>) -> Result<Vec<u16>, Failure> {
     if let Some(base) = base {
         let ports: Option<Vec<u16>> = (0..count).map(|offset| base.checked_add(offset)).collect();
@@ -51,7 +50,8 @@ pub(super) fn choose(count: u16, base: Option<u16>) -> Result<Vec<u16>, Failure>
     Ok(bound.iter().map(|bound| bound.port).collect())
 }
 
-/// Gives nodes that have none a port for metrics: behind the others, where those are free. It does not matter when one is taken later.
+/// Assigns a metrics port to each node that has none, right after the other ports if those are free. It is harmless if
+/// one is taken later.
 pub(super) fn assign_metrics_ports(cluster: &mut DevCluster) -> Result<(), Failure> {
     let node_ports = cluster.nodes.iter().flat_map(|node| [Some(node.peer_port), node.web_port]).flatten();
     let used: Vec<u16> = node_ports.chain([cluster.demo.port]).collect();
@@ -67,7 +67,7 @@ pub(super) fn assign_metrics_ports(cluster: &mut DevCluster) -> Result<(), Failu
     Ok(())
 }
 
-/// Whether the cluster's ports are free now.
+/// Checks that the cluster's ports are free.
 pub(super) fn check(cluster: &DevCluster, demo: bool) -> Result<(), Failure> {
     for node in &cluster.nodes {
         bind_with_retry(node.peer_port)
@@ -80,7 +80,7 @@ pub(super) fn check(cluster: &DevCluster, demo: bool) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Another program that looks for free ports may hold one for a moment.
+/// Binds a port with retries, since another program that scans for free ports may hold it briefly.
 fn bind_with_retry(port: u16) -> std::io::Result<BoundPort> {
     let started_at = Instant::now();
     loop {
@@ -103,7 +103,7 @@ fn port_in_use(port: u16, user: &str, error: &std::io::Error) -> Failure {
     Failure::refused(Win32Code::ERROR_CLUSTER_IPADDR_IN_USE, message).next(format!("ss -lntup 'sport = :{port}'"))
 }
 
-/// Two clusters made at the same moment should not look in the same place.
+/// Randomizes the search, so that two clusters created at the same time do not pick the same ports.
 fn random_offset() -> u16 {
     (uuid::Uuid::new_v4().as_u128() % u128::from(PORT_MAX - PORT_MIN)) as u16
 }

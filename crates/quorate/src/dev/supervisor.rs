@@ -1,4 +1,4 @@
-//! The services of `quorate dev`: each is started, started again when it ends, and stopped in order.
+//! Supervises the services of `quorate dev`: starts each, restarts it when it exits, and stops it gracefully.
 
 use super::directory::DevNode;
 use super::leftovers::NODE_DIR_VARIABLE;
@@ -11,13 +11,13 @@ use std::time::{Duration, Instant};
 use tokio::process::{Child, ChildStdin, Command};
 use tokio::sync::{mpsc, watch};
 
-/// As a service manager with `Restart=always` has it.
+/// Delay before a restart, as with systemd's `Restart=always`.
 const RESTART_DELAY: Duration = Duration::from_secs(1);
 
-/// What a service gets to stop in order.
+/// Time that a service gets to stop gracefully.
 const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// EX_TEMPFAIL: the service's incarnation has ended and it wants a new one.
+/// EX_TEMPFAIL: the service's incarnation has ended, and it asks to be restarted.
 const EXIT_RESTART: i32 = 75;
 
 /// EX_CONFIG: the cluster was shut down.
@@ -26,37 +26,37 @@ const EXIT_SHUT_DOWN: i32 = 78;
 /// EX_NOPERM: the node was evicted from the cluster.
 const EXIT_EVICTED: i32 = 77;
 
-/// What happened to a service.
+/// Event sent to the main loop of `dev`.
 #[derive(Debug)]
 pub(super) enum DevEvent {
     Exited {
         node: u32,
         at: Instant,
     },
-    /// A line for the user.
+    /// A line to print for the user.
     Line(String),
 }
 
-/// How far the stop has got.
+/// Desired state of the services. It only advances, in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum DesiredState {
     Run,
     Stop,
-    /// The user has no patience left.
+    /// Kill the services instead of waiting for them.
     Kill,
 }
 
-/// One node's service and what is told of it.
+/// Runs one node's service and reports what happens to it.
 pub(super) struct Supervisor {
     pub(super) node: DevNode,
-    /// This binary.
+    /// Path of this binary.
     pub(super) program: PathBuf,
     pub(super) desired: watch::Receiver<DesiredState>,
     pub(super) events: mpsc::UnboundedSender<DevEvent>,
 }
 
 impl Supervisor {
-    /// Returns when the service has been stopped.
+    /// Returns once the service has stopped for good.
     pub(super) async fn run(mut self) {
         while *self.desired.borrow() == DesiredState::Run {
             if !self.node.settings_file().exists() {
@@ -67,7 +67,7 @@ impl Supervisor {
                 return;
             }
             let delay = match self.start() {
-                // Its input stays open as long as we live: the service stops when it ends.
+                // Keep its stdin open while we run; the service stops when it is closed.
                 Ok((mut child, _input)) => {
                     match self.wait_for_exit(&mut child).await.and_then(|status| self.report_exit(status)) {
                         Some(delay) => delay,
@@ -98,14 +98,14 @@ impl Supervisor {
             .stdin(Stdio::piped())
             .stdout(log.try_clone()?)
             .stderr(log)
-            // Ctrl-C on the terminal is for `dev`, which stops the services in order.
+            // Use a separate process group, so that Ctrl-C reaches only `dev`, which stops the services gracefully.
             .process_group(0)
             .spawn()?;
         let input = child.stdin.take();
         Ok((child, input))
     }
 
-    /// `None` when it was stopped because that was wished.
+    /// Waits for the service to exit. Returns `None` if it was stopped on request.
     async fn wait_for_exit(&mut self, child: &mut Child) -> Option<ExitStatus> {
         tokio::select! {
             status = child.wait() => return Some(status.unwrap_or_default()),
@@ -116,9 +116,9 @@ impl Supervisor {
     }
 
     async fn stop(&mut self, child: &mut Child) {
-        // All nodes stop together, so that there is none to move groups to.
+        // SIGINT, because all nodes stop together and there is no node to move groups to.
         signal(child, Signal::INT);
-        // A stopped process would not notice.
+        // A suspended process would not handle the signal.
         signal(child, Signal::CONT);
         tokio::select! {
             _ = child.wait() => return,
@@ -128,12 +128,12 @@ impl Supervisor {
                 self.report(format!("{name}: the service does not stop within {} s and is killed", STOP_TIMEOUT.as_secs()));
             }
         }
-        // Already ended is as good.
+        // Ignore the error if it has already exited.
         let _ = child.start_kill();
         let _ = child.wait().await;
     }
 
-    /// Tells the user, and answers how long to wait before the next start; `None`: there is none.
+    /// Reports the exit to the user. Returns the delay before the restart, or `None` for no restart.
     fn report_exit(&self, status: ExitStatus) -> Option<Duration> {
         let _ = self.events.send(DevEvent::Exited { node: self.node.id, at: Instant::now() });
         let name = &self.node.name;
@@ -159,18 +159,18 @@ impl Supervisor {
     }
 
     fn report(&self, line: String) {
-        // The receiver is gone only when everything stops.
+        // The receiver is dropped only at shutdown.
         let _ = self.events.send(DevEvent::Line(line));
     }
 }
 
-/// Returns when it has come to `wish`, or when the sender is gone.
+/// Waits until the desired state has reached `state` or the sender is dropped.
 async fn wait_for_desired(desired: &mut watch::Receiver<DesiredState>, state: DesiredState) {
     let _ = desired.wait_for(|now| *now >= state).await;
 }
 
 fn signal(child: &Child, signal: Signal) {
-    // `id` is there until the end was waited for, so the number cannot be another process's.
+    // `id` returns `Some` only until the child is reaped, so the pid cannot belong to another process.
     if let Some(pid) = child.id().and_then(|id| Pid::from_raw(id.cast_signed())) {
         let _ = kill_process(pid, signal);
     }

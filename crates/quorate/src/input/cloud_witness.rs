@@ -1,8 +1,10 @@
-//! Where a cloud witness lies, as people write it, and what opens it: from the variables that the providers' own tools read.
+//! Parses the URL of a cloud witness, and reads its credentials from the environment variables that the providers' own
+//! tools use.
 
 use client::{CloudPlace, CloudSecret};
 
-/// `s3://BUCKET`, `az://ACCOUNT/CONTAINER`, or the URL of a container of Azure. `variable`: of the environment.
+/// Parses `s3://BUCKET`, `az://ACCOUNT/CONTAINER` or the URL of an Azure container. `variable` looks up an environment
+/// variable.
 pub(crate) fn parse_cloud_witness(
     url: &str,
     endpoint: Option<&str>,

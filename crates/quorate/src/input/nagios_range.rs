@@ -1,4 +1,5 @@
-//! Ranges of values that are well, as the plugins of Nagios take them: `10` for 0 to 10, `10:`, `~:10`, `10:20`, and `@10:20` for all but these.
+//! Ranges of acceptable values in Nagios plugin syntax: `10` for 0 to 10, `10:`, `~:10`, `10:20`, and `@10:20` for
+//! everything outside that range.
 
 use serde::{Serialize, Serializer};
 use std::fmt;
@@ -8,7 +9,7 @@ use std::str::FromStr;
 pub(crate) struct Range {
     from: f64,
     to: f64,
-    /// What is within is not well.
+    /// Inverts the range: values inside it raise the alarm.
     is_inverted: bool,
 }
 

@@ -1,13 +1,14 @@
-//! Values as they are typed and as they are shown.
+//! Parses property and database values from the command line, and formats them for display.
 
 use crate::exit_status::Failure;
 use model::property::{Property, Syntax, describe_range, parse_number};
 use model::{Value, Win32Code, from_hex, to_hex};
 
-/// Reads a value by its syntax. A list is given as several texts, or as one with commas (`\,` is a comma in an item).
+/// Parses a value according to its syntax. A list is given as several texts or as one with commas (`\,` is a literal
+/// comma).
 ///
-/// Refuses ERROR_CLUSTER_PROPERTY_DATA_TYPE_MISMATCH, and ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS for a number that its
-/// type cannot hold.
+/// Refuses with ERROR_CLUSTER_PROPERTY_DATA_TYPE_MISMATCH, or with ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS for a number
+/// too large for its type.
 pub(crate) fn parse(name: &str, syntax: Syntax, texts: &[&str]) -> Result<Value, Failure> {
     let single = || match texts {
         [text] => Ok(*text),
@@ -27,7 +28,8 @@ pub(crate) fn parse(name: &str, syntax: Syntax, texts: &[&str]) -> Result<Value,
     })
 }
 
-/// As [`parse`], of a property of which the table says what a number means: `24h` of a time, `yes` of a switch.
+/// Like [`parse`], but uses the property's table entry to accept units and keywords: `24h` for a duration, `yes` for a
+/// switch.
 pub(crate) fn parse_known(row: &Property, texts: &[&str]) -> Result<Value, Failure> {
     let is_number = matches!(row.syntax, Syntax::Dword | Syntax::Qword);
     match texts {
@@ -39,7 +41,7 @@ pub(crate) fn parse_known(row: &Property, texts: &[&str]) -> Result<Value, Failu
     }
 }
 
-/// The syntax of values of a type, by the type's name as the cluster gives it.
+/// Returns the syntax for a type name as the cluster reports it.
 pub(crate) fn syntax_of(type_name: &str) -> Option<Syntax> {
     let names = [
         ("SZ", Syntax::Sz),
@@ -56,7 +58,7 @@ pub(crate) fn syntax_of(type_name: &str) -> Option<Syntax> {
     names.into_iter().find(|(name, _)| name.eq_ignore_ascii_case(bare)).map(|(_, syntax)| syntax)
 }
 
-/// One line for people.
+/// Formats a value as one human-readable line.
 pub(crate) fn display(value: &Value) -> String {
     match value {
         Value::Sz(text) | Value::ExpandSz(text) => text.clone(),
@@ -85,7 +87,7 @@ fn items(text: &str) -> Vec<String> {
     items.into_iter().map(|item| item.trim().to_owned()).collect()
 }
 
-/// A DWORD in decimal or 0x; -1 is the largest, as the reference writes it.
+/// Parses a DWORD in decimal or 0x hexadecimal. As in the WSFC reference, -1 means the maximum.
 fn dword(name: &str, text: &str) -> Result<u32, Failure> {
     if let Some(negative) = text.strip_prefix('-')
         && let Ok(number) = negative.parse::<u32>()
@@ -109,10 +111,11 @@ fn number(text: &str) -> Option<u128> {
     }
 }
 
-/// From 1601 to 1970, in 100-nanosecond steps.
+/// Time from 1601 to 1970, in 100-nanosecond ticks.
 const FILE_TIME_EPOCH: i128 = 11_644_473_600 * 10_000_000;
 
-/// As [`file_time`] reads it; nothing for a time that never was, and the number for one that no calendar has.
+/// Formats a FILETIME in a form that [`file_time`] parses. Zero gives an empty string, and a time outside the calendar
+/// gives the raw number.
 pub(crate) fn display_file_time(ticks: u64) -> String {
     match jiff::Timestamp::from_nanosecond((i128::from(ticks) - FILE_TIME_EPOCH) * 100) {
         _ if ticks == 0 => String::new(),
@@ -121,7 +124,7 @@ pub(crate) fn display_file_time(ticks: u64) -> String {
     }
 }
 
-/// 100-nanosecond steps since 1601, as a number or as RFC 3339.
+/// Parses a FILETIME, given in RFC 3339 or as 100-nanosecond ticks since 1601.
 fn file_time(name: &str, text: &str) -> Result<u64, Failure> {
     if let Ok(time) = text.parse::<jiff::Timestamp>() {
         let ticks = time.as_nanosecond() / 100 + FILE_TIME_EPOCH;

@@ -1,11 +1,11 @@
-//! Text files that are named on the command line.
+//! Reads text files named on the command line.
 
 use crate::exit_status::Failure;
 use model::{Win32Code, saved_text};
 use std::io::Read;
 use std::path::Path;
 
-/// The text of a file, or of standard input for `-`. One in another encoding is refused by its line.
+/// Reads a file, or standard input for `-`. Text in an unsupported encoding is refused with the offending line.
 pub(crate) fn read(file: &Path) -> Result<String, Failure> {
     let mut bytes = Vec::new();
     let read = if file == Path::new("-") {

@@ -1,10 +1,10 @@
-//! Times as they are typed: `2h`, `yesterday`, `2026-01-31 14:00`. In UTC, in which events are shown.
+//! Parses times on the command line: `2h`, `yesterday`, `2026-01-31 14:00`. Times are in UTC, like those of events.
 
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp, ToSpan};
 
-/// A moment, or so long before now.
+/// Parses an absolute time, or a duration before now.
 pub(crate) fn parse(text: &str) -> Result<Timestamp, String> {
     parse_at(text, Timestamp::now())
 }
@@ -21,7 +21,7 @@ fn parse_at(text: &str, now: Timestamp) -> Result<Timestamp, String> {
     };
     let ago = || {
         let ago = text.strip_suffix("ago").unwrap_or(text).trim().trim_start_matches('-');
-        // 00:48:45 is a time of the day, and no 48 minutes.
+        // 00:48:45 is a time of day, not 48 minutes ago.
         let span = ago.parse::<Span>().ok().filter(|_| ago != text || !text.contains(':'))?;
         now.to_zoned(TimeZone::UTC).checked_sub(span).ok().map(|zoned| zoned.timestamp())
     };

@@ -1,14 +1,14 @@
-//! Keys for updates of the DNS (TSIG), in the files that the tools of name servers write: `tsig-keygen` and `ddns-confgen` of BIND, `keymgr` of Knot,
-//! and the one line `hmac-sha256:NAME:SECRET` that `nsupdate` and `kdig` take.
+//! Parses TSIG keys for DNS updates: the files written by BIND's `tsig-keygen` and `ddns-confgen` and by Knot's
+//! `keymgr`, and the one-line form `hmac-sha256:NAME:SECRET` that `nsupdate` and `kdig` accept.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use client::DnsKey;
 
-/// What the tools take for a key that does not say it.
+/// Algorithm that the tools assume if the key names none.
 const DEFAULT_ALGORITHM: &str = "hmac-sha256";
 
-/// An error says what is wrong with the text.
+/// Parses a key file. The error describes what is wrong with the text.
 pub(crate) fn parse(text: &str) -> Result<DnsKey, String> {
     let tokens = tokenize(text);
     let (name, algorithm, secret) = match tokens.as_slice() {
@@ -23,7 +23,7 @@ pub(crate) fn parse(text: &str) -> Result<DnsKey, String> {
     Ok(DnsKey { name, algorithm, secret })
 }
 
-/// Without comments and punctuation.
+/// Splits the text into tokens, dropping comments and punctuation.
 fn tokenize(text: &str) -> Vec<String> {
     let mut rest = String::with_capacity(text.len());
     let mut text = text;
@@ -32,7 +32,7 @@ fn tokenize(text: &str) -> Vec<String> {
         text = comment.split_once("*/").map_or("", |(_, after)| after);
     }
     rest.push_str(text);
-    // A secret may have slashes, and no spaces before them.
+    // A Base64 secret may contain slashes, but never a space before them.
     let line = |line: &'_ str| line.split('#').next().unwrap_or("").split(" //").next().unwrap_or("").to_owned();
     let lines = rest.lines().filter(|line| !line.trim_start().starts_with("//")).map(line);
     let is_separator = |c: char| c.is_whitespace() || matches!(c, '"' | '\'' | ';' | '{' | '}');
@@ -53,14 +53,14 @@ fn parse_line(line: &str) -> Result<KeyParts, String> {
     }
 }
 
-/// `key "NAME" { algorithm ...; secret ...; };`, or the same as YAML.
+/// Parses `key "NAME" { algorithm ...; secret ...; };` or its YAML equivalent.
 fn parse_statements(tokens: &[String]) -> Result<KeyParts, String> {
     let (mut name, mut algorithm, mut secret) = (String::new(), DEFAULT_ALGORITHM.to_owned(), None);
     let mut tokens = tokens.iter();
     while let Some(word) = tokens.next() {
         let mut value = || tokens.next().cloned().ok_or_else(format_error);
         match word.trim_end_matches(':').to_ascii_lowercase().as_str() {
-            // In YAML the dash of a list follows, and then `id`.
+            // In YAML, `key` is followed by a list dash and then `id`.
             "key" | "id" => name = value()?,
             "algorithm" => algorithm = value()?,
             "secret" if secret.is_some() => return Err("it has several keys: leave only the one to use".into()),

@@ -1,4 +1,4 @@
-//! Who may do what.
+//! Renders the access list.
 
 use super::{Cell, Column, Page, table};
 use crate::view::AccessEntryView;

@@ -1,4 +1,4 @@
-//! Changes of the configuration.
+//! Renders configuration changes and their history.
 
 use super::monitoring::event::short_time;
 use super::text::printable;
@@ -7,10 +7,10 @@ use crate::shell;
 use crate::view::{ChangeView, ChangedObjectView, ConfigurationView};
 use std::fmt::Write;
 
-/// Objects that a line of the history has.
+/// Maximum number of objects listed in a history row or in the restart hints.
 const OBJECTS_MAX: usize = 10;
 
-/// An object a line, its values below it.
+/// Renders one line per object, with its changed values below it.
 pub(crate) fn changed_objects(objects: &[ChangedObjectView]) -> String {
     let mut text = String::new();
     for object in objects {
@@ -27,7 +27,7 @@ pub(crate) fn changed_objects(objects: &[ChangedObjectView]) -> String {
     text
 }
 
-/// What became of it, and what is left to do.
+/// Renders the outcome of a change and what the user still has to do.
 pub(crate) fn configuration_page(view: &ConfigurationView) -> String {
     let mut text = printable(&view.message).into_owned();
     if view.code != 0 {
@@ -86,7 +86,7 @@ fn row(change: &ChangeView) -> Vec<Cell> {
     vec![Cell::number(change.number), Cell::new(short_time(&change.time)), Cell::new(who), Cell::new(parts.join("; "))]
 }
 
-/// `changed group Web (Priority: 2000 -> 3000)`.
+/// Formats an object's change on one line: `changed group Web (Priority: 2000 -> 3000)`.
 fn summarize(object: &ChangedObjectView) -> String {
     let values: Vec<String> = object.values.iter().map(|value| format!("{}: {}", value.name, value.text)).collect();
     let values = if values.is_empty() { String::new() } else { format!(" ({})", values.join(", ")) };

@@ -1,11 +1,11 @@
-//! Keys and values of the database.
+//! Renders keys and values of the cluster database.
 
 use super::text::{printable, truncate};
 use super::{Cell, Column, Page, table};
 use crate::view::{KeyView, TreeView, ValueView};
 use serde_json::Value as Json;
 
-/// Shown for the value without a name.
+/// Label for the unnamed value.
 const UNNAMED: &str = "(unnamed)";
 
 pub(crate) fn key_page(page: &Page, key: &KeyView) -> String {
@@ -21,7 +21,7 @@ pub(crate) fn key_page(page: &Page, key: &KeyView) -> String {
     table(page, &columns, &keys.chain(values).collect::<Vec<_>>())
 }
 
-/// The value alone, so that scripts can take it as it is; a list has a line for each item.
+/// Renders just the value, so that scripts can use it directly. A list has one line per item.
 pub(crate) fn value_page(value: &ValueView) -> String {
     match &value.value {
         Json::String(text) => text.clone(),

@@ -1,4 +1,4 @@
-//! Views as text for people: tables and lists of facts that fit the page whatever the names are.
+//! Renders views as human-readable tables and key-value lists that fit the page, however long the names are.
 
 mod access;
 mod configuration;
@@ -42,12 +42,12 @@ pub(crate) use workloads::resource::{
 };
 pub(crate) use workloads::role::role_plan_page;
 
-/// Several names in one cell.
+/// Joins names for one cell.
 fn names(list: &[String]) -> String {
     if list.is_empty() { "none".to_owned() } else { list.join(", ") }
 }
 
-/// A line for each; `otherwise` when there is none.
+/// Renders one line per item, or `fallback` if there are none.
 pub(crate) fn lines(list: &[String], fallback: &str) -> String {
     if list.is_empty() {
         return fallback.to_owned();
@@ -55,7 +55,7 @@ pub(crate) fn lines(list: &[String], fallback: &str) -> String {
     list.iter().map(|line| text::printable(line) + "\n").collect()
 }
 
-/// What may be missing.
+/// Returns the text, or `-` if it is absent.
 fn or_dash(text: Option<&str>) -> &str {
     text.unwrap_or("-")
 }

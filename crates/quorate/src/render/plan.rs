@@ -1,4 +1,4 @@
-//! `plan`: which groups move, stop and start, in order, and for how long.
+//! Renders a plan: which groups move, stop and start, in what order, and for how long.
 
 use super::text::{format_duration, printable};
 use super::{Cell, Column, Page, or_dash, table};

@@ -1,4 +1,4 @@
-//! Properties.
+//! Renders properties.
 
 use super::{Cell, Column, Page, table};
 use crate::input::property_value::display_file_time;

@@ -1,4 +1,4 @@
-//! StatusInformation in words.
+//! Describes the bits of the StatusInformation property.
 
 /// CLUSTER_NODE_STATUS.
 const NODE: &[(u64, &str)] = &[
@@ -41,7 +41,7 @@ const RESOURCE: &[(u64, &str)] = &[
     (0x200, "offline because another node owns its disk"),
 ];
 
-/// `None` when there is nothing to say.
+/// Returns `None` if no known bit is set.
 pub(super) fn of_node(bits: u32) -> Option<String> {
     describe_bits(NODE, bits.into())
 }

@@ -1,32 +1,32 @@
-//! Tables without lines. Widths are chosen here, wrapping and colour are done by comfy-table.
+//! Borderless tables. This module chooses the column widths; comfy-table does the wrapping and colouring.
 
 use super::text;
 use comfy_table::{Attribute, Color, ColumnConstraint, ContentArrangement, Width};
 
-/// Blanks between two columns.
+/// Number of spaces between columns.
 const GAP: usize = 2;
 
-/// The least that a free text is worth showing in.
+/// Minimum useful width of a free-text column.
 const TEXT_COLUMNS_MIN: usize = 18;
 
-/// What a table has to fit into.
+/// Width and colour support of the output.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Page {
-    /// `None`: whatever a line takes.
+    /// `None` means unlimited.
     pub(crate) columns: Option<usize>,
     pub(crate) colour: bool,
 }
 
-/// How a column gives way when the page is too narrow.
+/// How a column shrinks when the page is too narrow.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum ColumnKind {
-    /// Numbers and fixed words: keeps its width.
+    /// Numbers and keywords, which keep their width.
     Fixed,
-    /// Names: broken into lines.
+    /// Names, which are wrapped.
     Name,
-    /// Free text: cut with `…`.
+    /// Free text, which is truncated with `…`.
     Text,
-    /// A cause: gives way as a text does, and is never cut.
+    /// A cause, which shrinks like free text but is wrapped instead of truncated.
     Cause,
 }
 
@@ -69,12 +69,12 @@ impl Cell {
         Cell { text: number.to_string(), colour: None }
     }
 
-    /// A state in the colour of its kind: good, on its way, bad.
+    /// Returns a cell with a state, coloured as good, in transition or bad.
     pub(crate) fn state(state: &str) -> Cell {
         Cell::coloured_as(state, state)
     }
 
-    /// A text in the colour of a state or of an event's level.
+    /// Returns a cell with `content` in the colour of a state or an event level.
     pub(crate) fn coloured_as(state: &str, content: &str) -> Cell {
         let colour = match state {
             "Online" | "Up" => Some(Color::Green),
@@ -86,7 +86,7 @@ impl Cell {
     }
 }
 
-/// Rows under a line of titles. Columns that are empty in all rows and untitled take no room.
+/// Renders rows under a header line. Untitled columns that are empty in all rows take no room.
 pub(crate) fn table(page: &Page, columns: &[Column], rows: &[Vec<Cell>]) -> String {
     let titles: Vec<Cell> = columns.iter().map(|column| Cell::new(column.title)).collect();
     let mut all: Vec<&[Cell]> = rows.iter().map(Vec::as_slice).collect();
@@ -94,7 +94,7 @@ pub(crate) fn table(page: &Page, columns: &[Column], rows: &[Vec<Cell>]) -> Stri
     draw(page, columns, &all, true)
 }
 
-/// Names of facts on the left, facts on the right; long ones go on below themselves.
+/// Renders labels on the left and values on the right. Long values wrap within their column.
 pub(crate) fn key_values(page: &Page, key_values: &[(&str, Cell)]) -> String {
     let columns = [Column::fixed(""), Column::name("")];
     let rows: Vec<Vec<Cell>> = key_values.iter().map(|(name, value)| vec![Cell::new(name), value.clone()]).collect();
@@ -134,7 +134,7 @@ fn draw(page: &Page, columns: &[Column], rows: &[&[Cell]], has_header: bool) -> 
     table.lines().map(|line| line.trim_end().to_owned() + "\n").collect()
 }
 
-/// One whole line for each row.
+/// Renders each row on one line, without wrapping.
 fn draw_lines(rows: &[&[Cell]]) -> String {
     let widths = natural_widths(rows.first().map_or(0, |row| row.len()), rows);
     let line = |row: &&[Cell]| {
@@ -153,7 +153,7 @@ fn natural_widths(columns: usize, rows: &[&[Cell]]) -> Vec<usize> {
     (0..columns).map(|index| widest(index).unwrap_or(0).max(1)).collect()
 }
 
-/// Widths that fit the page together: texts give way first, then names, the widest first; fixed columns at last.
+/// Chooses widths that fit the page. Texts shrink first, then names, widest first; fixed columns shrink last.
 fn plan_widths(page_columns: usize, columns: &[Column], rows: &[&[Cell]]) -> Vec<usize> {
     let natural = natural_widths(columns.len(), rows);
     let available = page_columns.saturating_sub(GAP * columns.len().saturating_sub(1));
@@ -170,7 +170,7 @@ fn plan_widths(page_columns: usize, columns: &[Column], rows: &[&[Cell]]) -> Vec
     widths
 }
 
-/// Takes columns from the widest that may still give one, until the sum fits or none can.
+/// Shrinks the widest column that is above its minimum, until the total fits or no column can shrink.
 fn shrink(widths: &mut [usize], available: usize, min_width: impl Fn(usize) -> Option<usize>) {
     let mut sum: usize = widths.iter().sum();
     while sum > available {

@@ -1,4 +1,4 @@
-//! Every table fits 80 columns, whatever the names are.
+//! Tests that every table fits in 80 columns, whatever the names are.
 
 use super::*;
 use crate::view::{

@@ -1,14 +1,14 @@
-//! Text that comes from outside, made harmless for a terminal and measured in columns.
+//! Sanitizes untrusted text for a terminal, and measures it in columns.
 
 use std::borrow::Cow;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-/// Columns a line takes; of several lines the widest.
+/// Returns the display width of the widest line.
 pub(super) fn width(text: &str) -> usize {
     text.lines().map(UnicodeWidthStr::width).max().unwrap_or(0)
 }
 
-/// Names may hold control characters; a terminal must not obey them.
+/// Escapes control characters, which names may contain and a terminal must not interpret.
 pub(super) fn printable(text: &str) -> Cow<'_, str> {
     if !text.chars().any(is_unprintable) {
         return Cow::Borrowed(text);
@@ -24,7 +24,7 @@ pub(super) fn printable(text: &str) -> Cow<'_, str> {
     Cow::Owned(safe)
 }
 
-/// A length of time as users wait: `350 ms`, `12 s`, `25 min`, `7 h`. Longer times need no small units.
+/// Formats a duration: `350 ms`, `12 s`, `25 min`, `7 h`. Longer durations use coarser units.
 pub(super) fn format_duration(ms: u64) -> String {
     const UNITS: [(u64, u64, &str); 3] = [(36_000_000, 3_600_000, "h"), (600_000, 60_000, "min"), (1_000, 1_000, "s")];
     match UNITS.into_iter().find(|(from, ..)| ms >= *from) {
@@ -33,13 +33,13 @@ pub(super) fn format_duration(ms: u64) -> String {
     }
 }
 
-/// Control characters, and those that turn the direction of the line around.
+/// Returns true for control characters and bidirectional formatting characters.
 fn is_unprintable(character: char) -> bool {
     character.is_control()
         || matches!(character, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
-/// The text, or as much of it as fits before `…`.
+/// Truncates the text with `…` if it does not fit.
 pub(super) fn truncate(text: &str, columns: usize) -> String {
     if width(text) <= columns {
         return text.to_owned();

@@ -1,10 +1,10 @@
-//! Addresses and the network name of a role.
+//! Plans the addresses and network name of a role.
 
 use super::{PlannedResource, RolePlan, assignment};
 use crate::args::workloads::role::{Address, ClientAccess};
 use std::net::{IpAddr, Ipv4Addr};
 
-/// By what clients find it.
+/// Indexes of the resources through which clients reach the role.
 pub(super) struct AccessPoint {
     pub(super) addresses: Vec<usize>,
     name: Option<usize>,
@@ -27,7 +27,7 @@ pub(super) fn add(plan: &mut RolePlan, clients: &ClientAccess) -> AccessPoint {
 }
 
 impl AccessPoint {
-    /// What has to be online before something is served there; nothing without an address.
+    /// Returns the dependencies of a resource that serves clients; empty if the role has no address.
     pub(super) fn dependencies(&self) -> Vec<Vec<usize>> {
         let served = self.name.map_or_else(|| self.addresses.clone(), |name| vec![name]);
         [served].into_iter().filter(|list| !list.is_empty()).collect()
@@ -48,7 +48,7 @@ fn address_resource(name: String, Address { address, prefix }: Address) -> Plann
     }
 }
 
-/// From 1 bit on.
+/// Returns the subnet mask for a prefix length of at least 1.
 fn mask(bits: u8) -> Ipv4Addr {
     Ipv4Addr::from(u32::MAX << (32 - u32::from(bits)))
 }

@@ -1,4 +1,4 @@
-//! A file server: a File Share for each folder.
+//! Plans a file server, with one File Share per directory.
 
 use super::{PlannedResource, RolePlan, assignment, client_access, with_overrides};
 use crate::args::properties::Assignment;
@@ -33,7 +33,8 @@ pub(super) fn add(plan: &mut RolePlan, server: &FileServer, disk: Option<usize>)
         shares.push(plan.add(resource));
     }
     if server.protocol == Protocol::Nfs {
-        // A client that finds the address and not the export gets an error, where it should wait.
+        // Start the address after the exports. A client that reaches the address before the export exists gets an error
+        // instead of waiting.
         for address in access_point.addresses {
             plan.resources[address].dependencies = shares.iter().map(|share| vec![*share]).collect();
         }
@@ -56,7 +57,7 @@ fn properties(server: &FileServer, name: &str, path: &str) -> Vec<Assignment> {
     properties
 }
 
-/// `Data=/srv/data`, or `/srv/data` alone.
+/// Parses `Data=/srv/data` or just `/srv/data`.
 fn parse_share(share: &str) -> Result<(String, &str), Failure> {
     let (name, path) = match share.split_once('=') {
         Some((name, path)) if !name.contains('/') => (Some(name.to_owned()), path),

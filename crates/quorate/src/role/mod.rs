@@ -1,5 +1,5 @@
-//! What a role consists of, from the words that were typed: the objects of `quorate role create` before any of them exists. No cluster is asked
-//! here.
+//! Plans the group and resources of `quorate role create` from its arguments, before any of them exists. Does not
+//! contact the cluster.
 
 mod client_access;
 mod file_server;
@@ -25,11 +25,11 @@ pub(crate) struct PlannedResource {
     pub(crate) name: String,
     pub(crate) type_name: &'static str,
     pub(crate) properties: Vec<Assignment>,
-    /// What it needs: one of each list. They are named by their places in [`Plan::resources`].
+    /// Dependencies as indexes into [`RolePlan::resources`]. The resource needs at least one member of each inner list.
     pub(crate) dependencies: Vec<Vec<usize>>,
 }
 
-/// The objects of a role, in the order in which they are made.
+/// Returns the objects of a role, in creation order.
 pub(crate) fn plan(kind: &RoleKind) -> Result<RolePlan, Failure> {
     let role = role_of(kind);
     let mut plan = RolePlan { group: role.name.clone(), group_type: group_type(kind), resources: Vec::new() };
@@ -73,7 +73,8 @@ impl RolePlan {
         self.resources.len() - 1
     }
 
-    /// As `quorate resource depend` takes it, with what `name` calls each resource.
+    /// Returns the dependency expression for `quorate resource depend`. `name` maps a resource's index to its name or
+    /// ID.
     pub(crate) fn expression(&self, resource: &PlannedResource, name: impl Fn(usize) -> String) -> String {
         let one_of = |list: &Vec<usize>| {
             let names: Vec<String> = list.iter().map(|index| format!("[{}]", name(*index))).collect();
@@ -93,7 +94,7 @@ fn assignment(name: &str, value: &str) -> Assignment {
     Assignment { name: name.to_owned(), text: Some(value.to_owned()) }
 }
 
-/// The properties of what runs in a role: those that were typed win.
+/// Merges the workload's default properties with the user's, which take precedence.
 fn with_overrides(mut defaults: Vec<Assignment>, overrides: &[Assignment]) -> Vec<Assignment> {
     defaults.retain(|defaults| !overrides.iter().any(|overrides| model::fold::equals(&overrides.name, &defaults.name)));
     defaults.extend_from_slice(overrides);

@@ -1,8 +1,8 @@
-//! PostgreSQL as a Generic Application: all that it starts ends with the lease, so that another node need not wait for anything, which it would
-//! have to with an OCF agent.
+//! Plans PostgreSQL as a Generic Application. All of its processes then stop with the lease, so another node can take
+//! over without the wait that an OCF agent would require.
 //!
-//! Each node finds its server by the version of the data directory: Debian has the programs of several versions beside each other, and so have the
-//! packages of PostgreSQL for Red Hat.
+//! Each node picks the server binaries by the version of the data directory, since both Debian and PostgreSQL's Red Hat
+//! packages install several versions side by side.
 
 use super::assignment;
 use crate::args::properties::Assignment;
@@ -10,10 +10,11 @@ use crate::args::workloads::role::Database;
 use model::shell_word;
 
 const FIND_BINARIES: &str = "v=$(cat PG_VERSION) && PATH=/usr/lib/postgresql/$v/bin:/usr/pgsql-$v/bin:$PATH";
-/// On Debian the settings are not with the data.
+/// On Debian, the configuration is not in the data directory.
 const FIND_CONFIG: &str = "c=postgresql.conf && { [ -e $c ] || c=/etc/postgresql/$v/main/postgresql.conf; }";
-/// The postmaster.pid of a server begins with its process id; where it listens stands there too: a line with its port, and one with the folder of its
-/// socket. Another resource may have the data directory in use, and its server would answer.
+/// Health check. postmaster.pid holds the server's pid on line 1, its port on line 4 and its socket directory on
+/// line 5. The check first verifies that the server belongs to this resource, because another resource may be using the
+/// data directory, and its server would respond.
 const HEALTH_CHECK: &str = concat!(
     r#"grep -qzxF "QUORATE_RESOURCE_ID=$QUORATE_RESOURCE_ID" "/proc/$(sed -n 1p postmaster.pid)/environ" && "#,
     r#"pg_isready --quiet --host="$(sed -n 5p postmaster.pid)" --port="$(sed -n 4p postmaster.pid)""#,
@@ -36,7 +37,7 @@ pub(super) fn properties(database: &Database) -> Vec<Assignment> {
         assignment("Shell", "/bin/sh"),
         assignment("User", "postgres"),
         assignment("HealthCheck", &format!("{FIND_BINARIES} && {HEALTH_CHECK}")),
-        // SIGTERM would wait for the last client to go.
+        // SIGTERM would wait for the last client to disconnect.
         assignment("StopSignal", "SIGINT"),
         assignment("TerminateDelay", "60000"),
     ]

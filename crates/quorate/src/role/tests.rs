@@ -1,4 +1,4 @@
-//! From the typed words to the objects.
+//! Tests that map `quorate role create` arguments to the planned objects.
 
 use super::*;
 use crate::args::workloads::role::RoleCommand;
@@ -12,7 +12,7 @@ fn planned(args: &[&str]) -> Result<RolePlan, Failure> {
     plan(&kind)
 }
 
-/// `NAME: TYPE PROPERTY=VALUE ... after EXPRESSION`
+/// Formats each planned resource as `NAME: TYPE PROPERTY=VALUE ... after EXPRESSION`.
 fn lines(args: &[&str]) -> Vec<String> {
     let plan = planned(args).unwrap();
     let line = |resource: &PlannedResource| {

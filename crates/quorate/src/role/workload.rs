@@ -1,9 +1,9 @@
-//! What runs in a role of one resource.
+//! Plans the workload of a role that runs a single resource.
 
 use super::{PlannedResource, RolePlan, assignment, client_access, postgresql, role_of, with_overrides};
 use crate::args::workloads::role::RoleKind;
 
-/// Behind its address, and on its disk.
+/// Adds the role's addresses and its workload, which depends on them and on the disk.
 pub(super) fn add(plan: &mut RolePlan, kind: &RoleKind, disk: Option<usize>) {
     let access_point = clients_of(kind).map(|clients| client_access::add(plan, clients));
     let role = role_of(kind);
@@ -51,7 +51,7 @@ fn clients_of(kind: &RoleKind) -> Option<&crate::args::workloads::role::ClientAc
         RoleKind::Container(container) => Some(&container.clients),
         RoleKind::Database(database) => Some(&database.clients),
         RoleKind::FileServer(server) => Some(&server.clients),
-        // It has addresses of its own.
+        // A virtual machine has its own addresses.
         RoleKind::VirtualMachine(_) => None,
     }
 }

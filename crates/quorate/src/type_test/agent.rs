@@ -1,4 +1,4 @@
-//! The life of an OCF agent.
+//! Lifecycle test of an OCF agent.
 
 use super::{Contract, Expected, StepAction, TestStep, step};
 use crate::exit_status::Failure;
@@ -11,7 +11,7 @@ use resource_types::ocf::{
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Where the agent gives none.
+/// Timeout for actions for which the agent declares none.
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(60);
 const LIST_COMMAND: &str = "quorate resource-type list --agents";
 

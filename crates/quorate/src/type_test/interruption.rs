@@ -1,4 +1,4 @@
-//! Ctrl-C during a test. If it only ended this process, the tested service would run on where no cluster knows of it.
+//! Handles Ctrl-C during a test. If only this process exited, the tested service would keep running unmanaged.
 
 use super::leftovers;
 use crate::exit_status::Failure;
@@ -6,10 +6,11 @@ use crate::stop_signals::StopSignals;
 use rustix::process::Signal;
 use std::sync::{Mutex, PoisonError};
 
-/// Locked while the processes get their signal, so that the call which cleans up afterwards does not get it.
+/// Set by the first signal. Locked while the processes are being signalled, so that the cleanup call that follows is
+/// not hit.
 static INTERRUPTED: Mutex<bool> = Mutex::new(false);
 
-/// From now on a signal ends everything below this process, and so the step that is under way: the first one asks, each later one kills.
+/// Forwards stop signals to all descendants, which aborts the current step: SIGTERM the first time, SIGKILL after that.
 pub(super) fn watch() -> Result<(), Failure> {
     let to_failure = |error: std::io::Error| Failure::io("The test cannot be started", &error);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build().map_err(to_failure)?;

@@ -1,4 +1,5 @@
-//! The processes that a tested type leaves running: they come to this process when their parents end, and are found below it.
+//! Tracks the processes that a tested type leaves running. This process is their subreaper, so orphans remain its
+//! descendants.
 
 use resource_host::{own_children, own_descendants};
 use rustix::process::{Pid, Signal, WaitOptions, getpid, kill_process, set_child_subreaper, waitpid};
@@ -9,24 +10,24 @@ use std::time::{Duration, Instant};
 const KILL_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// From now on nothing gets away.
+/// Makes this process a subreaper, so that no descendant can escape.
 pub(super) fn become_subreaper() -> io::Result<()> {
     Ok(set_child_subreaper(Some(getpid()))?)
 }
 
-/// Reaps the ended ones, but not `but`, for which another one waits: until then they seem to be there.
+/// Reaps exited children, which would otherwise still appear to exist. Skips `except`, for which the caller is waiting.
 pub(super) fn reap(except: u32) {
     for child in own_children().unwrap_or_default() {
         if u32::try_from(child) != Ok(except)
             && let Some(pid) = Pid::from_raw(child)
         {
-            // An error means that another thread has.
+            // An error means that another thread has reaped it.
             let _ = waitpid(Some(pid), WaitOptions::NOHANG);
         }
     }
 }
 
-/// Whether there were any.
+/// Kills all descendants. Returns true if there were any.
 pub(super) fn kill_all() -> bool {
     let (started_at, mut found) = (Instant::now(), false);
     loop {
@@ -41,12 +42,12 @@ pub(super) fn kill_all() -> bool {
     }
 }
 
-/// What runs below this process for resource libraries.
+/// The descendants of this process that belong to resource libraries.
 #[derive(Default)]
 pub(super) struct LibraryProcesses {
     /// The processes that libraries run in.
     pub(super) libraries: Vec<i32>,
-    /// What those have started.
+    /// The processes that the libraries have started.
     pub(super) programs: Vec<i32>,
 }
 
@@ -79,7 +80,7 @@ fn parent(pid: i32) -> Option<i32> {
     status(pid, "PPid:")?.parse().ok()
 }
 
-/// Ended ones may still have to be reaped.
+/// Returns false for zombies too.
 pub(super) fn is_alive(pid: i32) -> bool {
     status(pid, "State:").is_some_and(|state| !state.starts_with('Z'))
 }
@@ -88,14 +89,14 @@ pub(super) fn kill(pids: &[i32]) {
     send(Signal::KILL, pids);
 }
 
-/// Reaps none of them: another thread may wait for one.
+/// Signals all descendants without reaping them, since another thread may be waiting for one.
 pub(super) fn signal_all(signal: Signal) {
     send(signal, &own_descendants().unwrap_or_default());
 }
 
 fn send(signal: Signal, pids: &[i32]) {
     for pid in pids.iter().copied().filter_map(Pid::from_raw) {
-        // It may have ended meanwhile.
+        // The process may have exited already.
         let _ = kill_process(pid, signal);
     }
 }

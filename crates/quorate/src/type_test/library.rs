@@ -1,5 +1,5 @@
-//! The life of a resource library. It has its properties from a cluster, and is called by a resource host: so there is a cluster of one node for the test,
-//! which goes with it. Each step is a command as a user gives it, or a fault.
+//! Lifecycle test of a resource library. A library gets its properties from a cluster and is called by a resource host,
+//! so the test runs a temporary one-node cluster. Each step is either an ordinary CLI command or an injected fault.
 
 use super::leftovers::{is_alive, kill, library_processes};
 use super::test_cluster::TestCluster;
@@ -9,31 +9,31 @@ use crate::output::Output;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-/// How often the library is asked whether its resource is alive.
+/// Interval of both health checks, in milliseconds.
 const CHECK_INTERVAL_MS: u32 = 200;
-/// Enough for both checks to be made several times.
+/// Time for which the resource must stay online, long enough for both checks to run several times.
 const STAY_ONLINE_DURATION: Duration = Duration::from_secs(2);
-/// After a fault: checks, the pause before a restart, and the start itself.
+/// Timeout for recovery from a fault, covering the checks, the restart delay and the start itself.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 const RESOURCE: &str = "Tested";
-/// The cluster restarts it only after a fault of the test. Otherwise a restart would hide a failure, or delay its report.
+/// Restarts are enabled only around injected faults. Otherwise a restart would hide a failure or delay its report.
 const NO_RESTART: &str = "RestartAction=0";
 const RESTART: &str = "RestartAction=1";
 
 enum LibraryAction {
-    /// A command about the resource.
+    /// Runs this `resource` subcommand.
     Command(&'static str),
-    /// It is online until both checks were made often.
+    /// Checks that the resource stays online through several health checks.
     StayOnline,
-    /// None of the programs that it had started is there.
+    /// Checks that none of the programs it started is still running.
     CheckNoLeftovers,
     /// Kills the process that the library runs in.
     KillProcess,
-    /// Kills the programs that it has started.
+    /// Kills the programs that the library has started.
     KillPrograms,
-    /// It is declared failed, so its end is the hard one.
+    /// Marks the resource as failed, so that it is terminated instead of stopped gracefully.
     Fail,
 }
 
@@ -107,7 +107,7 @@ const STEPS: &[LibraryStep] = &[
     },
 ];
 
-/// How many steps went wrong.
+/// Runs all steps and returns the number that failed.
 pub(super) fn run_steps(
     path: &str,
     type_name: Option<&str>,
@@ -144,7 +144,7 @@ pub(super) fn run_steps(
         };
         output.stream_item(&view, |_| format_step(&view));
         failures += usize::from(!good);
-        // Without a first start the others say nothing.
+        // The other steps are meaningless if the first start fails.
         if !good && number == 0 {
             break;
         }
@@ -152,7 +152,7 @@ pub(super) fn run_steps(
     Ok(failures)
 }
 
-/// `libgreeter.so` has the type `greeter`; libraries compare it without regard to case.
+/// Derives the type name from the file name: `libgreeter.so` gives `greeter`. Libraries compare it case-insensitively.
 fn type_name_of(file: &Path) -> String {
     let stem = file.file_stem().unwrap_or_default().to_string_lossy();
     stem.strip_prefix("lib").unwrap_or(&stem).to_owned()
@@ -177,7 +177,8 @@ fn create_resource(
     cluster.require(&set.collect::<Vec<_>>())
 }
 
-/// What came: good, or not. `programs` are those that it has started.
+/// Executes a step and returns its observed result, as `Err` if it failed. `programs` holds the pids of the programs
+/// that the library started.
 fn run_step(cluster: &TestCluster, step: &LibraryStep, programs: &mut Vec<i32>) -> Result<String, String> {
     match step.action {
         LibraryAction::Command(verb) => {
@@ -207,7 +208,7 @@ fn run_step(cluster: &TestCluster, step: &LibraryStep, programs: &mut Vec<i32>) 
     }
 }
 
-/// Waits until the resource has been started again, and is online.
+/// Injects `fault` and waits until the resource has been restarted and is online.
 fn inject_and_await_recovery(cluster: &TestCluster, fault: impl FnOnce()) -> Result<String, String> {
     cluster.try_run(&["resource", "set", RESOURCE, RESTART])?;
     let (before, started_at) = (cluster.online_attempt(RESOURCE), Instant::now());

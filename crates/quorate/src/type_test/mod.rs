@@ -1,7 +1,8 @@
-//! `quorate resource-type test`: takes a script, an agent or a library through the life of a resource on this machine, and says of each step what was
-//! expected, what came, and what to do.
+//! `quorate resource-type test`: runs a script, OCF agent or library through the lifecycle of a resource on this
+//! machine, and reports the expected result, the actual result and advice for each step.
 //!
-//! Scripts and agents are programs that are called ([`Contract`]); their steps are in `script` and `agent`. Those of libraries are in `library`.
+//! Scripts and agents are programs that are invoked ([`Contract`]); their steps are in `script` and `agent`. The steps
+//! for libraries are in `library`.
 
 mod agent;
 mod interruption;
@@ -20,7 +21,7 @@ use serde::Serialize;
 use std::path::Path;
 use std::time::Duration;
 
-/// What a resource type promises, and how it is called.
+/// Calling convention and expected behaviour of a kind of program.
 trait Contract {
     fn steps(&self) -> Vec<TestStep>;
     fn program(&self) -> &Path;
@@ -29,7 +30,7 @@ trait Contract {
     fn matches(&self, expected: Expected, status: i32) -> bool;
     fn describe_expected(&self, expected: Expected) -> &'static str;
     fn describe_status(&self, status: i32) -> String;
-    /// The call that ends everything of it.
+    /// Returns the action that stops everything the program started.
     fn cleanup_call(&self) -> &'static str;
 }
 
@@ -37,9 +38,9 @@ trait Contract {
 enum Expected {
     Done,
     Running,
-    /// The check has to see that nothing runs.
+    /// The health check must report that nothing is running.
     Stopped,
-    /// As `Stopped`, of a service that did not end by itself.
+    /// Like `Stopped`, but after the service was killed.
     Dead,
     Refused,
 }
@@ -47,7 +48,7 @@ enum Expected {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum StepAction {
     Call(&'static str),
-    /// Kills every process of it.
+    /// Kills all processes of the service.
     Kill,
 }
 
@@ -56,9 +57,9 @@ struct TestStep {
     action: StepAction,
     expected: Expected,
     advice: &'static str,
-    /// Without it the others say nothing.
+    /// If this step fails, the remaining ones are meaningless and are skipped.
     is_required: bool,
-    /// Only when there was something to kill.
+    /// Run this step only if the kill step found something to kill.
     is_after_kill: bool,
 }
 
@@ -76,7 +77,7 @@ impl TestStep {
     }
 }
 
-/// `resource-type test -o json`: one a line.
+/// Output of `resource-type test -o json`, one object per line.
 #[derive(Serialize, Debug)]
 struct StepView {
     step: &'static str,
@@ -90,7 +91,7 @@ struct StepView {
     advice: Option<&'static str>,
 }
 
-/// `type_name`: by which a library knows its type.
+/// Tests `subject`. `type_name` is the type to request from a library.
 pub(crate) fn run(
     subject: &str,
     type_name: Option<&str>,
@@ -142,7 +143,7 @@ fn parameters(given: &[Assignment]) -> Result<Vec<(String, String)>, Failure> {
     given.iter().map(pair).collect()
 }
 
-/// How many steps went wrong.
+/// Runs all steps and returns the number that failed.
 fn run_steps(contract: &dyn Contract, output: &Output) -> usize {
     let (mut failures, mut was_killed, mut was_started) = (0, false, false);
     for step in &contract.steps() {
@@ -166,9 +167,9 @@ fn run_steps(contract: &dyn Contract, output: &Output) -> usize {
             break;
         }
     }
-    // What ran before the test is not touched.
+    // Do not touch a service that was running before the test.
     if was_started && (failures > 0 || interruption::is_interrupted()) {
-        // Whatever it answers: the user has seen what is wrong.
+        // Ignore the result; the user has already seen what failed.
         let _ = call(contract, contract.cleanup_call());
     }
     failures

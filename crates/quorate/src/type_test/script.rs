@@ -1,4 +1,4 @@
-//! The life of a Generic Script (`crates/resources/resource-types/src/types/generic_script.rs`).
+//! Lifecycle test of a Generic Script (`crates/resources/resource-types/src/types/generic_script.rs`).
 
 use super::{Contract, Expected, StepAction, TestStep, step};
 use crate::exit_status::Failure;
@@ -6,7 +6,7 @@ use rustix::fs::{Access, access};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// PendingTimeout and DeadlockTimeout of a new resource.
+/// The default PendingTimeout and DeadlockTimeout of a resource.
 const PENDING_TIMEOUT: Duration = Duration::from_secs(180);
 const CALL_TIMEOUT: Duration = Duration::from_secs(300);
 

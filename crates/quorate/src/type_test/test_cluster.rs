@@ -1,4 +1,4 @@
-//! A cluster of one node on this machine, for as long as a test lasts: a `quorate dev` in a folder of its own.
+//! A temporary one-node cluster for the duration of a test: a `quorate dev` in its own directory.
 
 use crate::exit_status::Failure;
 use model::Win32Code;
@@ -22,11 +22,11 @@ pub(super) struct TestCluster {
 impl TestCluster {
     pub(super) const GROUP: &'static str = "Tested";
 
-    /// Ready when this returns, with a group.
+    /// Starts the cluster and creates a group. The cluster is ready when this returns.
     pub(super) fn create() -> Result<TestCluster, Failure> {
         let to_failure = |error: std::io::Error| Failure::io("A cluster for the test cannot be made", &error);
         let program = std::env::current_exe().map_err(to_failure)?;
-        // Not named by the pid: a test that was killed has left its folder, and its pid comes again.
+        // Use a random name rather than the pid: a killed test leaves its directory behind, and pids are reused.
         let dir = std::env::temp_dir().join(format!("quorate-test-{:08x}", uuid::Uuid::new_v4().as_fields().0));
         std::fs::DirBuilder::new().mode(0o700).create(&dir).map_err(to_failure)?;
         let mut command = Command::new(&program);
@@ -51,7 +51,7 @@ impl TestCluster {
         command.arg("--cluster").arg(&self.dir).args(args).stdin(Stdio::null()).output()
     }
 
-    /// A command, and why it was not done.
+    /// Runs a CLI command, and returns its error message if it fails.
     pub(super) fn try_run(&self, args: &[&str]) -> Result<(), String> {
         match self.run(args) {
             Ok(output) if output.status.success() => Ok(()),
@@ -60,7 +60,7 @@ impl TestCluster {
         }
     }
 
-    /// What the test itself needs.
+    /// Runs a setup command that the test cannot continue without.
     pub(super) fn require(&self, args: &[&str]) -> Result<(), Failure> {
         self.try_run(args).map_err(|why| Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, why))
     }
@@ -69,20 +69,20 @@ impl TestCluster {
         serde_json::from_slice(&self.run(&[&["-o", "json"], args].concat()).ok()?.stdout).ok()
     }
 
-    /// Which start of the resource it is that has brought it online; `None` while it is not.
+    /// Returns the attempt number of the resource's current start, or `None` while it is not online.
     pub(super) fn online_attempt(&self, resource: &str) -> Option<u64> {
         let shown = self.json(&["resource", "show", resource])?;
         shown["attempt"].as_u64().filter(|_| shown["state"] == "Online")
     }
 
-    /// The last line in its log.
+    /// Returns the last line of the resource's log.
     pub(super) fn last_log_line(&self, resource: &str) -> Option<String> {
         let log = self.run(&["resource", "log", resource, "--lines", "1"]).ok()?;
         String::from_utf8_lossy(&log.stdout).lines().next().filter(|line| !line.is_empty()).map(str::to_owned)
     }
 }
 
-/// A command may say what it begins before it says why that has failed.
+/// Extracts the error from stderr, which may begin with progress messages.
 fn error_message(stderr: &[u8]) -> String {
     let stderr = String::from_utf8_lossy(stderr);
     let error = stderr.lines().find_map(|line| line.strip_prefix("error: "));
@@ -92,7 +92,7 @@ fn error_message(stderr: &[u8]) -> String {
 impl Drop for TestCluster {
     fn drop(&mut self) {
         if let Some(pid) = i32::try_from(self.cluster.id()).ok().and_then(Pid::from_raw) {
-            // In order, as Ctrl-C does.
+            // Stop it gracefully, as Ctrl-C does.
             let _ = kill_process(pid, Signal::INT);
         }
         let started_at = Instant::now();

@@ -1,11 +1,11 @@
-//! `access list`.
+//! JSON output of `access list` and `access token`.
 
 use client::{AccessEntry, AccessKind, AccountNames};
 use serde::Serialize;
 
 #[derive(Serialize, Debug)]
 pub(crate) struct AccessEntryView {
-    /// The name that this machine has for it, or its SID.
+    /// The account's name on this machine, or its SID.
     pub(crate) account: String,
     pub(crate) sid: String,
     /// `allow` or `deny`.
@@ -14,13 +14,13 @@ pub(crate) struct AccessEntryView {
     pub(crate) rights: String,
 }
 
-/// `access token`.
+/// Output of `access token`.
 #[derive(Serialize, Debug)]
 pub(crate) struct AccessTokenView {
     /// `key:NAME`.
     pub(crate) account: String,
     pub(crate) sid: String,
-    /// What to save on the other machine.
+    /// Contents of the token file to save on the other machine.
     pub(crate) file: String,
 }
 

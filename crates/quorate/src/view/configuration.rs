@@ -1,4 +1,4 @@
-//! `apply`, `diff`, `revert` and `history`.
+//! JSON output of `apply`, `diff`, `revert` and `history`.
 
 use client::{AccountNames, Change, Fate};
 use config_file::{DisplayedValue, ObjectDiff, ValueDiff};
@@ -7,19 +7,19 @@ use model::Win32Code;
 use serde::Serialize;
 use serde_json::Value as Json;
 
-/// What is changed, and what became of it.
+/// The changed objects and the outcome of the change.
 #[derive(Serialize, Debug)]
 pub(crate) struct ConfigurationView {
-    /// 0, or a success with a message: 997 and 5024.
+    /// 0, or an informational success code: 997 or 5024.
     pub(crate) code: u32,
     pub(crate) name: &'static str,
     pub(crate) message: String,
     /// Number of the change that was made.
     pub(crate) change: Option<u64>,
     pub(crate) objects: Vec<ChangedObjectView>,
-    /// Resources that run and take what is new when they are restarted.
+    /// Running resources that must be restarted for the change to take effect.
     pub(crate) to_restart: Vec<String>,
-    /// Settings and objects that the file could have and does not; they stay.
+    /// Number of settings and objects that the file omits and that were kept.
     pub(crate) left: usize,
 }
 
@@ -38,12 +38,12 @@ impl ConfigurationView {
 
 #[derive(Serialize, Clone, Debug)]
 pub(crate) struct ChangedObjectView {
-    /// As `subject_kind` of events.
+    /// Same values as `subject_kind` of events.
     pub(crate) kind: String,
     pub(crate) name: String,
-    /// Of a resource, where it is known.
+    /// Group of a resource, if known.
     pub(crate) group: Option<String>,
-    /// changed, made, deleted.
+    /// `changed`, `made` (created) or `deleted`.
     pub(crate) fate: &'static str,
     pub(crate) values: Vec<ChangedValueView>,
 }
@@ -51,10 +51,10 @@ pub(crate) struct ChangedObjectView {
 #[derive(Serialize, Clone, Debug)]
 pub(crate) struct ChangedValueView {
     pub(crate) name: String,
-    /// null: there was nothing.
+    /// Null if there was no value.
     pub(crate) before: Option<Json>,
     pub(crate) after: Option<Json>,
-    /// For people: `2000 -> 3000`.
+    /// Human-readable form: `2000 -> 3000`.
     #[serde(skip)]
     pub(crate) text: String,
 }
@@ -92,18 +92,18 @@ impl ChangedValueView {
     }
 }
 
-/// A change as it is kept.
+/// A recorded change.
 #[derive(Serialize, Debug)]
 pub(crate) struct ChangeView {
     pub(crate) number: u64,
     /// RFC 3339, UTC.
     pub(crate) time: String,
-    /// Who made it: a name of this machine, or the SID of an account that it does not know.
+    /// Requester's account: its name on this machine, or its SID if it is unknown here.
     pub(crate) account: Option<String>,
-    /// The node on which it was made, or the address from which it was.
+    /// Node or remote address from which the change was requested.
     pub(crate) machine: Option<String>,
     pub(crate) reason: Option<String>,
-    /// It was so large that it is kept without its values, and cannot be taken back.
+    /// True if the change was too large to record with its values, so it cannot be reverted.
     pub(crate) cut: bool,
     pub(crate) objects: Vec<ChangedObjectView>,
 }

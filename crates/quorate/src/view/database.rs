@@ -1,4 +1,4 @@
-//! `db`.
+//! JSON output of `db`.
 
 use super::value_json;
 use model::Value;
@@ -22,16 +22,16 @@ impl ValueView {
 #[derive(Serialize, Debug)]
 pub(crate) struct KeyView {
     pub(crate) path: String,
-    /// Names of the keys below it.
+    /// Names of the subkeys.
     pub(crate) keys: Vec<String>,
     pub(crate) values: Vec<ValueView>,
     /// RFC 3339, UTC.
     pub(crate) last_write: String,
-    /// It has a security descriptor of its own.
+    /// True if the key has its own security descriptor.
     pub(crate) own_security: bool,
 }
 
-/// `db tree`: a key with everything below it.
+/// Output of `db tree`: a key with everything below it.
 #[derive(Serialize, Debug)]
 pub(crate) struct TreeView {
     pub(crate) name: String,

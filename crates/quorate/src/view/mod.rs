@@ -1,6 +1,6 @@
-//! The JSON of `-o json`: one struct per object, with the field names that scripts rely on.
+//! The JSON output of `-o json`: one struct per object, with the field names that scripts rely on.
 //!
-//! A field is never renamed or removed; readers ignore fields they do not know. [`tests`] fixes the names.
+//! Fields are never renamed or removed, and readers ignore unknown fields. [`tests`] pins the names.
 
 mod access;
 mod configuration;
@@ -40,10 +40,10 @@ pub(crate) use workloads::role::RolePlanView;
 use model::Win32Code;
 use serde::Serialize;
 
-/// What a command that changes something answers when there is no object to show.
+/// Result of a command that changes something and has no object to show.
 #[derive(Serialize, Debug)]
 pub(crate) struct DoneView {
-    /// 0, or a success with a message: 997 and 5024.
+    /// 0, or an informational success code: 997 or 5024.
     pub(crate) code: u32,
     pub(crate) name: &'static str,
     pub(crate) message: String,
@@ -55,7 +55,7 @@ impl DoneView {
     }
 }
 
-/// The wire's empty text is no text.
+/// Maps protobuf's empty string to `None`.
 fn text_or_none(text: String) -> Option<String> {
     (!text.is_empty()).then_some(text)
 }

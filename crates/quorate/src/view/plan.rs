@@ -1,4 +1,4 @@
-//! `plan`, and every command with `--plan`.
+//! JSON output of `plan` and of every command with `--plan`.
 
 use super::monitoring::event::{CandidateView, EventView};
 use super::text_or_none;
@@ -8,18 +8,18 @@ use serde::Serialize;
 
 #[derive(Serialize, Clone, Debug)]
 pub(crate) struct PlanView {
-    /// The nodes that are left have no majority: everything stops.
+    /// True if the remaining nodes have no majority, so everything stops.
     pub(crate) quorum_lost: bool,
-    /// In the order in which it begins.
+    /// Affected groups, in the order in which their changes begin.
     pub(crate) groups: Vec<PlannedGroupView>,
-    /// Milliseconds until everything is at rest; null when it is not known how long a resource takes.
+    /// Milliseconds until the cluster settles; null if a resource's start or stop time is unknown.
     pub(crate) duration_ms: Option<u64>,
     pub(crate) at_rest: bool,
-    /// What would be recorded.
+    /// Events that would be recorded.
     pub(crate) events: Vec<EventView>,
-    /// For `--if-unchanged`; null for what is no command.
+    /// Token for `--if-unchanged`; null for a scenario that is not a command.
     pub(crate) token: Option<String>,
-    /// What does it, as long as it would do the same.
+    /// Command that executes the plan, provided that its effect is still the same.
     pub(crate) command: Option<String>,
 }
 
@@ -27,19 +27,20 @@ pub(crate) struct PlanView {
 pub(crate) struct PlannedGroupView {
     pub(crate) id: String,
     pub(crate) name: String,
-    /// created, deleted, moves, restarts, starts, stops, goes (and does not run), changes.
+    /// `created`, `deleted`, `moves`, `restarts`, `starts`, `stops`, `goes` (changes owner without running) or
+    /// `changes`.
     pub(crate) effect: String,
-    /// Its node before and after.
+    /// Owner before the change. `to` is the owner after it.
     pub(crate) from: Option<String>,
     pub(crate) to: Option<String>,
     pub(crate) state_before: Option<String>,
     pub(crate) state_after: Option<String>,
     pub(crate) begins_ms: u64,
-    /// How long it does not run, or takes to start; null when that has no end, or is not known.
+    /// Downtime or start time; null if it is permanent or unknown.
     pub(crate) lasts_ms: Option<u64>,
-    /// Why it does not run afterwards although it is to.
+    /// Reason why the group would not run afterwards although it should.
     pub(crate) because: Option<String>,
-    /// Nodes that do not take it then.
+    /// Nodes that would not accept the group.
     pub(crate) refused: Vec<CandidateView>,
     pub(crate) resources: Vec<PlannedResourceView>,
 }
@@ -52,12 +53,12 @@ pub(crate) struct PlannedResourceView {
     pub(crate) restarts: bool,
 }
 
-/// The loss of one node.
+/// Effect of losing one node.
 #[derive(Serialize, Clone, Debug)]
 pub(crate) struct LossView {
     pub(crate) node: String,
     pub(crate) quorum_lost: bool,
-    /// Groups that go on elsewhere.
+    /// Number of groups that continue on other nodes.
     pub(crate) moves: u32,
     pub(crate) stops: Vec<PlannedGroupView>,
 }

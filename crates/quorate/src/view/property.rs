@@ -1,4 +1,4 @@
-//! `properties`, and values in JSON.
+//! JSON output of `properties`, and the JSON form of values.
 
 use super::text_or_none;
 use model::Value;
@@ -15,13 +15,13 @@ pub(crate) struct PropertyView {
     pub(crate) default: Json,
     pub(crate) is_default: bool,
     pub(crate) read_only: bool,
-    /// In words.
+    /// Human-readable description of the valid range.
     pub(crate) range: Option<String>,
     pub(crate) unit: Option<String>,
     pub(crate) meaning: Option<String>,
 }
 
-/// A property as it came from the cluster, its values decoded.
+/// A property from the cluster, with its values decoded.
 pub(crate) struct DecodedProperty {
     pub(crate) property: client::PropertyView,
     pub(crate) value: Option<Value>,
@@ -29,7 +29,7 @@ pub(crate) struct DecodedProperty {
 }
 
 impl DecodedProperty {
-    /// A value of a type that this program does not know is shown as none.
+    /// Treats a value of an unknown type as absent.
     pub(crate) fn new(mut property: client::PropertyView) -> DecodedProperty {
         let value = property.value.take().and_then(|value| value_from_wire(value).ok());
         let default = property.default_value.take().and_then(|value| value_from_wire(value).ok());
@@ -54,7 +54,7 @@ impl From<DecodedProperty> for PropertyView {
     }
 }
 
-/// Numbers as numbers, lists as arrays, bytes in hexadecimal.
+/// Converts a value to JSON: numbers as numbers, lists as arrays, and bytes in hexadecimal.
 pub(crate) fn value_json(value: &Value) -> Json {
     match value {
         Value::Sz(text) | Value::ExpandSz(text) => Json::from(text.as_str()),

@@ -1,4 +1,4 @@
-//! The names of fields in JSON are an interface: a change here breaks scripts.
+//! Pins the JSON field names. They are a public interface, and changing one breaks scripts.
 
 use super::*;
 use client as wire;

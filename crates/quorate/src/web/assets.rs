@@ -1,4 +1,4 @@
-//! The files of the page, which are a part of this program.
+//! Static files of the web page, embedded in the binary.
 
 use axum::Router;
 use axum::http::header::CONTENT_TYPE;

@@ -1,4 +1,5 @@
-//! Questions of the page: command lines without `quorate`, answered as with `-o json`.
+//! Handles `POST /ask`: runs a command line from the web page, given without `quorate`, and responds as `-o json`
+//! would.
 
 use crate::args::monitoring::events::Events;
 use crate::args::monitoring::health::HealthCommand;
@@ -24,7 +25,7 @@ use clap::Parser;
 use service::WebSession;
 
 pub(super) async fn handle(Extension(visit): Extension<WebSession>, body: Bytes) -> Response {
-    // A command runs on a thread of its own, as it does when it is typed.
+    // Run the command on its own thread, as on the command line.
     let task = tokio::task::spawn_blocking(move || match run_command(visit, &body) {
         Ok(text) => (StatusCode::OK, text),
         Err(failure) => {
@@ -44,14 +45,14 @@ fn run_command(visit: WebSession, body: &[u8]) -> Result<String, Failure> {
     let Cli { command, global } = Cli::try_parse_from(line).map_err(|error| usage::to_failure(&error, &typed))?;
     check_allowed(&command, &global)?;
     let endpoint = Some(super::endpoint(visit));
-    // What becomes of a change is told by `live`.
+    // The page learns the outcome of a change from `live`.
     let global = Global { typed, endpoint, no_wait: true, ..global };
     let (output, captured) = Output::captured();
     commands::run(command, &global, &output)?;
     Ok(captured.take())
 }
 
-/// Refuses commands that the page does not have, and changes without a plan.
+/// Refuses commands that the page does not offer, and changes without a plan.
 fn check_allowed(command: &Command, global: &Global) -> Result<(), Failure> {
     let is_planned = global.plan || global.if_unchanged.is_some();
     if is_read_only(command) || (is_planned && is_allowed_change(command)) {
@@ -60,7 +61,7 @@ fn check_allowed(command: &Command, global: &Global) -> Result<(), Failure> {
     Err(Failure::usage("The page does not do this; type the command on a node").next("quorate --help"))
 }
 
-/// Commands that change nothing and read no file of this machine.
+/// Returns true for commands that change nothing and read no local file.
 fn is_read_only(command: &Command) -> bool {
     match command {
         Command::Events(Events { follow, .. }) => !follow,
@@ -83,7 +84,8 @@ fn is_read_only(command: &Command) -> bool {
     }
 }
 
-/// What an administrator may have to do at once; `verbs.js` of the page has the same list. Everything else is typed.
+/// Returns true for the changes that an administrator may need to make urgently. The page's `verbs.js` has the same
+/// list. Everything else requires the command line.
 fn is_allowed_change(command: &Command) -> bool {
     match command {
         Command::Group(command) => matches!(

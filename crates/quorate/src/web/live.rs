@@ -1,8 +1,9 @@
-//! What happens, as it happens: everything once, and then each change, a line of JSON each. It costs nothing when nobody looks.
+//! Handles `GET /live`: streams the whole state and then each change to the web page, as lines of JSON. Costs nothing
+//! while no page is open.
 //!
-//! Members of a line: `service` (a beginning: everything follows), `nodes`, `groups` and `events` (what is new or changed), `gone` and `gone_nodes` (ids),
-//! `quorum`, `problems`, `networks`, `interfaces`, `findings` (each whole), `complete` (the beginning is over), `there` (nothing has changed,
-//! and the service is there).
+//! Keys of a line: `service` (starts the stream; the whole state follows); `nodes`, `groups` and `events` (new or
+//! changed items); `gone` and `gone_nodes` (IDs of deleted groups and nodes); `quorum`, `problems`, `networks`,
+//! `interfaces` and `findings` (each sent whole); `complete` (ends the initial state); `there` (heartbeat).
 
 use crate::exit_status::Failure;
 use crate::view::{
@@ -24,21 +25,21 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, interval, sleep, timeout_at};
 use tokio_stream::wrappers::ReceiverStream;
 
-/// Between two lines about groups. The first change after a rest is told at once, and then what changes within this time together: a move is a dozen
-/// notifications.
+/// Minimum interval between group updates. The first change after a quiet period is sent at once and later ones are
+/// batched, since one move causes a dozen notifications.
 const GROUP_BATCH_INTERVAL: Duration = Duration::from_millis(30);
-/// The same for nodes, votes and networks, which cost more questions.
+/// The same interval for nodes, votes and networks, which need more queries.
 const CLUSTER_BATCH_INTERVAL: Duration = Duration::from_millis(100);
-/// What nobody is notified of is looked at as often: who leads, and whether there is a majority.
+/// Poll interval for what has no notifications: the leader and quorum.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
-/// `quorate validate` keeps what it has found for a minute.
+/// Interval for refreshing the findings, which `quorate validate` caches for a minute.
 const VALIDATION_INTERVAL: Duration = Duration::from_secs(60);
-/// Of so many groups all are asked for at once.
+/// If more groups than this have changed, all groups are fetched in one query.
 const SINGLE_QUERIES_MAX: usize = 500;
 const GROUPS_PER_LINE: usize = 500;
 const INITIAL_EVENTS: u32 = 200;
 const QUEUED_LINES_MAX: usize = 16;
-/// What is about groups, and what is about everything else. A new group is a change of the cluster.
+/// Object types watched for groups, and for everything else. A new group is notified as a change of the cluster.
 const GROUP_OBJECT_TYPES: &[u32] = &[object_type::CLUSTER, object_type::GROUP, object_type::RESOURCE];
 const CLUSTER_OBJECT_TYPES: &[u32] =
     &[object_type::CLUSTER, object_type::NETWORK, object_type::NETWORK_INTERFACE, object_type::NODE];
@@ -56,11 +57,11 @@ pub(super) async fn handle(Extension(visit): Extension<WebSession>) -> Response 
     ([(CONTENT_TYPE, "application/x-ndjson")], Body::from_stream(ReceiverStream::new(receiver))).into_response()
 }
 
-/// Until nobody looks any more, or something may have been missed: then the page begins again. Where groups run is what people wait for, so it waits for
-/// no other question.
+/// Streams until the page disconnects or a change may have been missed, in which case the page reconnects. Users wait
+/// to see where groups run, so group updates never wait for other queries.
 async fn follow(visit: WebSession, lines: &Lines) -> Result<(), Refusal> {
     let account = visit.account();
-    // It goes on without quorum, with what this node knows.
+    // Local consistency keeps the stream running without quorum.
     let client = Client::connect(&super::endpoint(visit)).await?.with_consistency(Consistency::Local);
     let (group_watch, cluster_watch) =
         (client.watch(GROUP_OBJECT_TYPES).await?, client.watch(CLUSTER_OBJECT_TYPES).await?);
@@ -81,7 +82,7 @@ async fn follow(visit: WebSession, lines: &Lines) -> Result<(), Refusal> {
     }
 }
 
-/// Answers the number of the last one.
+/// Sends the most recent events and returns the sequence number of the last one.
 async fn send_recent_events(client: &Client, lines: &Lines, names: &AccountNames) -> Result<u64, Refusal> {
     let newest = client.events(&EventsQuery { after_sequence: 0, limit: INITIAL_EVENTS, subject: None }).await?;
     let last = newest.last().map_or(0, |event| event.sequence);
@@ -98,7 +99,7 @@ async fn stream_events(client: &Client, lines: &Lines, names: &AccountNames, aft
     }
 }
 
-/// What may go wrong: the disks of all nodes are tried for that, so nothing waits for it.
+/// Sends validation findings. Validation probes the disks of all nodes, so nothing else waits for it.
 async fn stream_findings(client: &Client, lines: &Lines) -> Result<(), Refusal> {
     let mut last = None;
     loop {
@@ -114,7 +115,7 @@ async fn stream_findings(client: &Client, lines: &Lines) -> Result<(), Refusal> 
     }
 }
 
-/// Nobody looks any more.
+/// Returns the error for a page that has disconnected.
 fn page_closed() -> Refusal {
     Refusal::new(Win32Code::ERROR_CANCELLED, "The page was closed")
 }
@@ -124,7 +125,7 @@ async fn send(lines: &Lines, key: &str, value: &impl Serialize) -> Result<(), Re
     lines.send(Ok(Bytes::from(format!("{{\"{key}\":{value}}}\n")))).await.map_err(|_| page_closed())
 }
 
-/// With what comes until then, and what is there already in any case.
+/// Collects `first` and the notifications that arrive before `until`. Those already queued are always included.
 async fn collect_batch(first: Notification, from: &mut Watch, until: Instant) -> Result<Vec<Notification>, Refusal> {
     let mut all = vec![first];
     while let Ok(notification) = timeout_at(until, from.next()).await {
@@ -133,14 +134,14 @@ async fn collect_batch(first: Notification, from: &mut Watch, until: Instant) ->
     Ok(all)
 }
 
-/// With what stands about it in `status`.
+/// A view, together with what `status` reports about the object.
 #[derive(Serialize)]
 struct Row<T> {
     #[serde(flatten)]
     view: T,
     problem: Option<Problem>,
     held: Option<Held>,
-    /// A resource of the group is in maintenance mode.
+    /// True if a resource of the group is in maintenance mode.
     maintenance: bool,
 }
 
@@ -159,7 +160,7 @@ impl From<client::NodeView> for Row<NodeView> {
     }
 }
 
-/// Tells of groups.
+/// Streams group updates.
 struct GroupStream<'a> {
     client: &'a Client,
     lines: &'a Lines,
@@ -178,7 +179,7 @@ impl GroupStream<'_> {
         }
     }
 
-    /// By their ids.
+    /// Sends the groups with these IDs, and the IDs of those that were deleted.
     async fn send_changed(&self, changed_ids: BTreeSet<String>) -> Result<(), Refusal> {
         let (mut found, mut deleted) = (Vec::new(), Vec::new());
         if changed_ids.len() > SINGLE_QUERIES_MAX {
@@ -209,11 +210,11 @@ impl GroupStream<'_> {
     }
 }
 
-/// Tells of nodes, votes, networks, and what is wrong with the cluster itself.
+/// Streams nodes, votes, networks and cluster-wide problems.
 struct ClusterStream<'a> {
     client: &'a Client,
     lines: &'a Lines,
-    /// As they were told last.
+    /// The nodes as last sent.
     nodes: BTreeMap<u32, client::NodeView>,
     last_sent: BTreeMap<&'static str, Json>,
 }
@@ -256,7 +257,7 @@ impl ClusterStream<'_> {
             let ids: BTreeSet<&str> = node_notifications.map(|it| it.object_id.as_str()).collect();
             let mut nodes = Vec::new();
             for id in ids {
-                // One that is gone is noticed with the cluster, which has changed too.
+                // A deleted node is detected through the accompanying change of the cluster.
                 nodes.extend(self.client.node(id).await);
             }
             self.send_nodes(nodes).await?;
@@ -273,7 +274,7 @@ impl ClusterStream<'_> {
     async fn heartbeat(&mut self) -> Result<(), Refusal> {
         let cluster = self.client.cluster().await?;
         let leads = |node: &client::NodeView| node.is_leader && node.name == cluster.leader;
-        // Without a majority nobody is notified of anything, and it matters who is heard.
+        // Without quorum there are no notifications, and it matters which nodes are reachable.
         if !cluster.quorum || !self.nodes.values().any(leads) {
             self.send_all_nodes().await?;
         }
@@ -292,9 +293,9 @@ impl ClusterStream<'_> {
         self.send_nodes(all).await
     }
 
-    /// Those that are not as they were told last.
+    /// Sends the nodes that have changed since they were last sent.
     async fn send_nodes(&mut self, nodes: Vec<client::NodeView>) -> Result<(), Refusal> {
-        // What changes all the time is of no use there.
+        // Drop the fields that change constantly.
         let steady = |node: &client::NodeView| client::NodeView {
             lease_remaining_ms: None,
             last_contact_ms: None,
@@ -310,7 +311,7 @@ impl ClusterStream<'_> {
         if changed.is_empty() { Ok(()) } else { send(self.lines, "nodes", &changed).await }
     }
 
-    /// The votes, and what is wrong that is neither a group's nor a node's.
+    /// Sends the votes, and the problems that belong to neither a group nor a node.
     async fn send_cluster(&mut self) -> Result<(), Refusal> {
         let cluster = self.client.cluster().await?;
         let nodes: Vec<client::NodeView> = self.nodes.values().cloned().collect();
@@ -331,7 +332,7 @@ impl ClusterStream<'_> {
         self.send_if_changed("interfaces", json!(interfaces.map(NetworkInterfaceView::from).collect::<Vec<_>>())).await
     }
 
-    /// What is told whole, if it is not as it was.
+    /// Sends a whole value, unless it is unchanged.
     async fn send_if_changed(&mut self, key: &'static str, value: Json) -> Result<(), Refusal> {
         if self.last_sent.get(key) == Some(&value) {
             return Ok(());

@@ -1,7 +1,8 @@
-//! The web page: one more output of this program. It asks with the command lines that people type, and is told what changes. The service checks
-//! who is let in, and connects each visitor to the client API under his own account (docs/decisions/0026-web-page.md).
+//! Backend of the web page, which is one more front end of this program: it sends the command lines that users type and
+//! receives a stream of changes. The service authenticates visitors and connects each to the client API under their own
+//! account (docs/decisions/0026-web-page.md).
 //!
-//! Start reading at [`ask`] and [`live`]; the page itself is in `web/` of this crate.
+//! Start reading at [`command`] and [`live`]. The page itself is in this crate's `web/` directory.
 
 mod assets;
 mod command;
@@ -21,7 +22,7 @@ pub(crate) fn page() -> Page {
     }
 }
 
-/// The client API, with the rights of the visitor.
+/// Returns an endpoint for the client API with the visitor's rights.
 fn endpoint(visit: WebSession) -> Endpoint {
     Endpoint::within(move || visit.open())
 }

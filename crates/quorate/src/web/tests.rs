@@ -1,4 +1,4 @@
-//! The page of a large cluster, in Chromium: 64 nodes with 8,000 groups, served by the code of the service.
+//! Tests the web page in Chromium against a large cluster, 64 nodes with 8,000 groups, served by the real service code.
 
 use client::{Client, Endpoint};
 use cluster_state::State;
@@ -20,7 +20,7 @@ fn guid(kind: u8, number: u32) -> Guid {
     Guid(bytes)
 }
 
-/// An application that needs an address.
+/// Creates a group with an application that depends on an address.
 fn create_group(state: &mut State, number: u32) -> String {
     let role = ROLES[number as usize % ROLES.len()];
     let name = format!("{role} {}", 1 + number / ROLES.len() as u32);
@@ -38,7 +38,7 @@ fn create_group(state: &mut State, number: u32) -> String {
     name
 }
 
-/// A disk that all nodes have.
+/// Creates a shared volume.
 fn create_volume(state: &mut State) -> String {
     let (id, name, disk) = (GroupId(guid(3, 1)), "Volume1".to_owned(), "Disk 1".to_owned());
     apply_ok(
@@ -70,7 +70,7 @@ fn page_handles_a_large_cluster() {
     let url = runtime.block_on(async {
         let client = Client::connect(&Endpoint::unix(&cluster.socket)).await.unwrap();
         loop {
-            // It is bound beside everything else.
+            // The web port is bound concurrently, so retry.
             if let Ok(url) = client.open_page().await {
                 return url;
             }

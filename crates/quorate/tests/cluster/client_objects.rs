@@ -1,4 +1,5 @@
-//! The safe Rust client's objects against three services: the example of its documentation, and what it promises of objects.
+//! Tests the object API of the Rust client against three services: the documented example, and the guarantees of its
+//! handles.
 
 #[path = "../../../client/examples/tour.rs"]
 #[allow(dead_code, reason = "its main is for users")]
@@ -27,7 +28,7 @@ async fn client_objects_work_against_a_cluster() {
     nodes_are_drained(&cluster).await;
 }
 
-/// As items, which have what is asked for and no more.
+/// Checks that an items query returns exactly the requested fields.
 async fn groups_are_listed_with_properties(cluster: &Cluster, group: &Group) {
     let client = cluster.client();
     let query = ItemsQuery {
@@ -46,7 +47,8 @@ async fn groups_are_listed_with_properties(cluster: &Cluster, group: &Group) {
     let owner = group.owner().await.unwrap();
     assert_eq!((&item.name[..], &item.owner[..], item.core), ("Shop", &owner.name().await.unwrap()[..], false));
 
-    // Of one node, groups and interfaces alone; properties of one kind alone; and something has to be asked for.
+    // A node filter applies only to groups and interfaces, properties only to a single kind, and at least one kind is
+    // required.
     let of_node = |node: &str| ItemsQuery { node: Some(node.into()), ..query.clone() };
     let of_owner = client.items(&of_node(owner.id())).await.unwrap();
     assert!(of_owner.items.iter().any(|item| item.id == group.id()));
@@ -73,7 +75,7 @@ async fn handles_keep_their_identity(cluster: &Cluster) {
     resource.set_private("CommandLine", Some("sleep 1000".into())).await.unwrap();
     assert_eq!(resource.private("commandline").await.unwrap(), Some(Value::Sz("sleep 1000".into())));
 
-    // Renamed, it is the same; another one with its old name is not.
+    // A handle follows its object through a rename, and not a new object with the old name.
     group.rename("Store").await.unwrap();
     let other = cluster.create_group("Shop").await.unwrap();
     assert_eq!(group.name().await.unwrap(), "Store");
@@ -82,7 +84,7 @@ async fn handles_keep_their_identity(cluster: &Cluster) {
     assert_eq!(resource.group().await.unwrap().id(), other.id());
     assert!(group.resources().await.unwrap().is_empty());
 
-    // Typed properties: set, read, and their default again.
+    // Typed properties can be set, read and reset to their default.
     assert_eq!(other.get(properties::group::PRIORITY).await.unwrap(), 2000);
     other.set(properties::group::PRIORITY, 3000_u32).await.unwrap();
     other.set(properties::group::DESCRIPTION, "what is sold").await.unwrap();
@@ -94,7 +96,7 @@ async fn handles_keep_their_identity(cluster: &Cluster) {
     let refused = other.set(properties::group::PRIORITY, 5000_u32).await.unwrap_err();
     assert_eq!(refused.code, Win32Code::ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS);
 
-    // A stream tells what happens, in order.
+    // A notification stream reports changes in order.
     let mut notifications = cluster.notifications(&[client::object_type::RESOURCE]).await.unwrap();
     other.online().await.unwrap();
     resource.wait_for(ResourceState::Online, DEADLINE).await.unwrap();
@@ -105,7 +107,7 @@ async fn handles_keep_their_identity(cluster: &Cluster) {
         last = notification.index;
     }
 
-    // What was deleted leads nowhere.
+    // Handles of deleted objects return errors.
     let deleted = other.clone();
     other.destroy().await.unwrap();
     while deleted.state().await.is_ok() {

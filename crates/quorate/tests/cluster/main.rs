@@ -1,7 +1,7 @@
-//! The program as its users meet it: commands, and clusters of real services on this machine. One program, because linking it takes longer than most
-//! of its tests.
+//! End-to-end tests of the `quorate` binary: commands, and clusters of real services on this machine. They form one
+//! test binary because linking takes longer than most of the tests.
 
-// The example of the Rust client has that name for it.
+// The Rust client's example uses this name for the crate.
 extern crate client as quorate_client;
 
 mod cli;

@@ -1,4 +1,4 @@
-//! Metrics, alerts and checks, as those who watch a cluster use them.
+//! Tests metrics, health endpoints, `quorate check`, alerts and traces from the side of a monitoring system.
 
 use crate::support::{DEADLINE, DevCluster, kill, run, stderr, stdout, wait_until};
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
@@ -14,7 +14,7 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::{Arc, Mutex};
 
-/// What a node answers on its port for metrics: status and text.
+/// Sends an HTTP GET to a node's web port, and returns the status and body.
 fn get(dev: &DevCluster, node: usize, path: &str) -> Option<(u16, String)> {
     let cluster = std::fs::read_to_string(dev.dir.join("cluster.json")).expect("the cluster is there");
     let cluster: Json = serde_json::from_str(&cluster).expect("it is JSON");
@@ -28,7 +28,7 @@ fn get(dev: &DevCluster, node: usize, path: &str) -> Option<(u16, String)> {
     Some((head.split(' ').nth(1)?.parse().ok()?, text.to_owned()))
 }
 
-/// Takes what is posted to this path: the bodies that came.
+/// Starts an HTTP server that accepts POSTs to `path`. Returns its URL and the bodies received.
 fn start_http_receiver(path: &'static str) -> (String, Arc<Mutex<Vec<Json>>>) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let url = format!("http://{}{path}", listener.local_addr().expect("bound"));
@@ -43,7 +43,7 @@ fn start_http_receiver(path: &'static str) -> (String, Arc<Mutex<Vec<Json>>>) {
     (url, received)
 }
 
-/// Until the caller hangs up.
+/// Serves one connection until the client closes it.
 fn receive(mut stream: TcpStream, path: &str, bodies: &Mutex<Vec<Json>>) -> Option<()> {
     let mut reader = BufReader::new(stream.try_clone().ok()?);
     loop {
@@ -115,7 +115,7 @@ fn metrics_health_and_check_report_cluster_state() {
     assert!(stdout(&nowhere).starts_with("QUORATE CRITICAL - "));
 }
 
-/// Events that a webhook was told of, by sequence number, in their order.
+/// Returns the sequence numbers of the events that the webhook received, in order of arrival.
 fn events(bodies: &Mutex<Vec<Json>>) -> Vec<u64> {
     bodies.lock().unwrap().iter().filter_map(|body| body["event"]["sequence"].as_u64()).collect()
 }
@@ -136,7 +136,7 @@ fn failover_alert_is_sent_once_across_leader_changes() {
     dev.json(&["alert", "test", "hook"]);
     assert!(bodies.lock().unwrap().iter().any(|body| body["alert"] == "hook" && body["event"].is_null()));
 
-    // The owner leads, so that another one has to tell.
+    // Make the owner the leader, so that a new leader has to send the alert.
     let owner = dev.owner("Web").expect("it is online");
     dev.json(&["cluster", "transfer-leader", &owner]);
     kill(dev.service_pid(&owner), rustix::process::Signal::KILL);
@@ -144,7 +144,7 @@ fn failover_alert_is_sent_once_across_leader_changes() {
     wait_until("both are told", DEADLINE, || (!events(&bodies).is_empty() && !delivered().is_empty()).then_some(()));
     assert!(delivered().starts_with("file Web\n"), "{}", delivered());
 
-    // Another leader goes on behind what was told.
+    // The next leader resumes after the last delivered event.
     let other = wait_until("another node owns it", DEADLINE, || dev.owner("Web").filter(|now| *now != owner));
     wait_until("all nodes are up", DEADLINE, || {
         let nodes = dev.try_json(&["node", "list"])?;
@@ -159,13 +159,13 @@ fn failover_alert_is_sent_once_across_leader_changes() {
     });
     let recorded: Vec<u64> = log.as_array().unwrap().iter().filter_map(|line| line["event"].as_u64()).collect();
     assert!(recorded.windows(2).all(|pair| pair[0] < pair[1]), "{log:#}");
-    // No service died during a delivery of it.
+    // No service died during a delivery, so there are no duplicates.
     assert_eq!(delivered().lines().count(), 2, "{}", delivered());
     let hooks = events(&bodies);
     assert!(hooks.windows(2).all(|pair| pair[0] < pair[1]), "nothing is told twice: {hooks:?}");
 }
 
-/// The phases of a failover, decoded by the types that OpenTelemetry makes of its protocol.
+/// Decodes the failover's phases with OpenTelemetry's own protocol types.
 #[test]
 fn failover_is_exported_as_otlp_trace() {
     let dir = tempfile::tempdir().unwrap();
@@ -200,14 +200,14 @@ fn failover_is_exported_as_otlp_trace() {
     let [root] = root[..] else { panic!("{spans:?}") };
     assert_eq!((root.trace_id.len(), root.span_id.len(), root.kind), (16, 8, SpanKind::Internal as i32));
     assert!(phases.iter().all(|phase| phase.parent_span_id == root.span_id && phase.span_id != root.span_id));
-    // One phase after the other makes the whole.
+    // The phases are contiguous and cover the root span exactly.
     let times = |span: &Span| (span.start_time_unix_nano, span.end_time_unix_nano);
     let intervals: Vec<(u64, u64)> = phases.iter().map(|phase| times(phase)).collect();
     assert!(intervals.len() > 2 && intervals.windows(2).all(|pair| pair[0].1 == pair[1].0), "{intervals:?}");
     assert_eq!((intervals[0].0, intervals[intervals.len() - 1].1), times(root));
 }
 
-/// A server for SMTP, which keeps what comes in a folder. It ends with the test.
+/// An SMTP server that stores incoming mail in a directory. Killed on drop.
 struct MailServer {
     address: String,
     process: Child,
@@ -219,7 +219,7 @@ impl Drop for MailServer {
     }
 }
 
-/// Nothing where it is not installed.
+/// Starts the SMTP server. Skips and returns `None` if it is not installed.
 fn mail_server(dir: &Path) -> Option<MailServer> {
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
     let mut server = Command::new(lab::program_or_skip("aiosmtpd")?);
@@ -277,7 +277,7 @@ fn failed_alert_delivery_is_reported() {
     assert_eq!(dev.json(&["alert", "list"]), serde_json::json!([]));
 }
 
-/// A port that another program has is no reason not to run.
+/// The service runs even if another program has its web port.
 #[test]
 fn service_runs_while_web_port_is_in_use() {
     let dir = tempfile::tempdir().unwrap();

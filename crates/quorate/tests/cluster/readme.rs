@@ -1,4 +1,4 @@
-//! The first screen of the README, as a user types it who has one machine.
+//! Runs the quick start of the README, as a user with a single machine would.
 
 use crate::support::terminal::Terminal;
 use crate::support::{DEADLINE, DevCluster, wait_until};

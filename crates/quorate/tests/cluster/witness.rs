@@ -1,4 +1,5 @@
-//! Two nodes and a directory on a share: any one of the three may be lost.
+//! Tests quorum with real services: file share and cloud witnesses, dynamic quorum, the second vote of a two-node
+//! cluster, and forced quorum.
 
 #[allow(dead_code, reason = "the places are tried elsewhere")]
 #[path = "../../../daemon/witness/tests/places/kinds.rs"]
@@ -34,7 +35,8 @@ fn wait_online_at(services: &Services, node: u32) {
     });
 }
 
-/// The node that used the witness's vote gives it back when the other one is up again; only then does the cluster survive the next loss.
+/// Waits until the witness's vote is free. The node that used it returns it once the other node is back; only then can
+/// the cluster survive another loss.
 fn wait_for_free_witness(share: &Path) {
     wait_until("the witness's vote is free", DEADLINE, || witness_is_free(share).then_some(()));
 }
@@ -54,7 +56,8 @@ fn witness_lets_either_node_fail_in_turn() {
     }
 }
 
-/// Without a witness one of the two has a second vote: the other one may be lost, and that one may go in order.
+/// Without a witness, one of two nodes has a second vote. The cluster survives a crash of the other node, and a
+/// graceful stop of this one.
 #[test]
 fn second_vote_breaks_tie_without_witness() {
     let dir = tempfile::tempdir().unwrap();
@@ -92,7 +95,7 @@ fn dynamic_quorum_shrinks_five_nodes_to_one() {
             (left == 5 - lost as usize && (left == 1 || quorum["losses_left"].as_u64()? >= 1)).then_some(())
         });
         wait_until("the group is online", DEADLINE, || (group(&services, 5)?["state"] == "Online").then_some(()));
-        // The leader may have needed it to change the votes.
+        // The leader may have needed the witness to change the votes.
         if lost < 4 {
             wait_for_free_witness(share.path());
         }
@@ -191,7 +194,7 @@ fn quarantine_ends_when_no_other_node_is_up() {
     wait_online_at(&services, 2);
 }
 
-/// All nodes know one another's keys, so that each recognizes the others when they come back.
+/// Waits until all nodes know each other's keys, so that they recognize each other after a restart.
 fn wait_for_keys(services: &Services, nodes: usize) {
     wait_until("the keys are known", DEADLINE, || {
         let keys = services.try_json(1, &["db", "get", "Cryptography\\Signing"])?;
@@ -205,13 +208,13 @@ fn run_force(services: &Services, node: u32, more: &[&str]) -> Output {
     crate::support::run(&arguments)
 }
 
-/// The node is stopped, and the others are thought to be off.
+/// Forces quorum on a stopped node, asserting with `--others-are-off` that the other nodes are off.
 fn force(services: &Services, node: u32) {
     let forced = run_force(services, node, &["--others-are-off"]);
     assert!(forced.status.success(), "{}", crate::support::stderr(&forced));
 }
 
-/// They are started again as if nothing had happened.
+/// Starts the nodes that forced quorum left behind, and asserts that they exit without becoming members.
 fn assert_exit_without_joining(services: &mut Services, left_behind: &[u32]) {
     let join_count = |services: &Services, id| services.log(id).matches("this node is a member of the cluster").count();
     let before: Vec<usize> = left_behind.iter().map(|id| join_count(services, *id)).collect();
@@ -223,7 +226,7 @@ fn assert_exit_without_joining(services: &mut Services, left_behind: &[u32]) {
     }
 }
 
-/// Two of three nodes are thought to be lost, and come back together: a majority that no longer counts.
+/// Two of three nodes are presumed lost and then return together. Their majority no longer counts.
 #[test]
 fn majority_left_behind_by_forced_quorum_runs_nothing() {
     let dir = tempfile::tempdir().unwrap();
@@ -237,16 +240,16 @@ fn majority_left_behind_by_forced_quorum_runs_nothing() {
     services.node(1).start();
     wait_online_at(&services, 1);
     assert_exit_without_joining(&mut services, &[2, 3]);
-    // Nor later, when the other one is away.
+    // They also refuse to run later, while the forced node is down.
     services.node(1).kill_all();
     assert_exit_without_joining(&mut services, &[2, 3]);
-    // What only it has is kept.
+    // A reset preserves the log, which may have entries that no other node has.
     let settings = services.files(2).join("node.toml");
     let reset = crate::support::run(&["node", "reset", "--force", "--settings", settings.to_str().unwrap()]);
     assert!(crate::support::stdout(&reset).contains("Its log is kept in "), "{reset:?}");
 }
 
-/// The node with the second vote is gone for good: the other one goes on, and takes it in again as a new one.
+/// The node with the second vote is lost for good. The other node forces quorum and evicts it.
 #[test]
 fn forced_quorum_recovers_from_lost_majority() {
     let dir = tempfile::tempdir().unwrap();
@@ -273,14 +276,14 @@ fn forced_quorum_recovers_from_lost_majority() {
     let properties = services.json(left, &["cluster", "properties"]);
     let forced = properties.as_array().unwrap().iter().find(|it| it["name"] == "FixQuorum").expect("it is listed");
     assert_eq!(forced["value"], 1, "until a majority is there");
-    // What is left of the old cluster has its majority, and still runs nothing: it is told before it leads.
+    // The old node has a majority of the old votes but still runs nothing: it is notified before it can lead.
     assert_exit_without_joining(&mut services, &[tie_breaker]);
     let lost = format!("n{tie_breaker}");
     services.json(left, &["node", "evict", &lost]);
     assert_eq!(services.json(left, &["node", "list"]).as_array().unwrap().len(), 1);
 }
 
-/// Somebody has forced both sides of a cut: two clusters, which never become one.
+/// Forcing quorum on both sides of a partition creates two clusters, which never merge.
 #[test]
 fn two_forced_sides_never_merge_and_report_it() {
     let dir = tempfile::tempdir().unwrap();

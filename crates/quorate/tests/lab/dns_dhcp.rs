@@ -1,5 +1,5 @@
-//! A role that is found by its name, at an address from DHCP, by a load balancer too: with BIND and dnsmasq on the client's machine. Needs Debian's
-//! packages: `./check full ignored` installs them and runs this.
+//! Tests a role with a DHCP address, a DNS name and a load balancer probe port, against BIND and dnsmasq on the client
+//! machine. Requires Debian packages: `./check full ignored` installs them and runs this.
 
 use crate::fixture::DEADLINE;
 use lab::quorate::{Cluster, GROUP};
@@ -12,7 +12,7 @@ const SERVER: &str = "10.77.0.250";
 const DNS_PORT: &str = "5300";
 const PROBE_PORT: &str = "7790";
 
-/// Ends with the test.
+/// A server process on the client machine. Killed on drop.
 struct Server(Child);
 
 impl Drop for Server {
@@ -35,7 +35,7 @@ fn stdout_if_ok(command: &mut Command) -> Option<String> {
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
-/// Two zones that take updates with the key in the file.
+/// Starts BIND with a forward and a reverse zone, which accept updates signed with a new key that is written to `key`.
 fn start_bind(lab: &Lab, key: &Path) -> Server {
     let dir = lab.dir();
     fs::write(key, stdout_if_ok(Command::new("tsig-keygen").arg("quorate")).expect("a key")).unwrap();
@@ -69,7 +69,7 @@ fn dig(lab: &Lab, query: &[&str]) -> Option<String> {
     stdout_if_ok(lab.client("dig").args([server.as_str(), "-p", DNS_PORT, "+short"]).args(query))
 }
 
-/// The nodes that a load balancer would take for the owner.
+/// Returns the nodes that accept connections on the probe port, which a load balancer would treat as the owner.
 fn nodes_with_open_probe_port(lab: &Lab) -> Vec<&'static str> {
     let accepts = |node: &&str| {
         let connect = format!("exec 3<>/dev/tcp/10.77.0.{}/{PROBE_PORT}", lab.node(node).number());

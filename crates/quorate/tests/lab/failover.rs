@@ -1,4 +1,5 @@
-//! The owner of an address fails in every way there is, and a client sees one owner at a time. bench/failover measures how long that takes.
+//! Tests failover of a role with an IP address under process, power and network faults: clients see only one owner at a
+//! time. bench/failover measures the durations.
 
 use crate::fixture::{RoleFixture, assert_single_owner, start_fixture};
 use lab::quorate::{Address, GROUP};
@@ -9,7 +10,7 @@ fn cluster() -> Option<RoleFixture> {
     start_fixture(None, Address::Resource)
 }
 
-/// Strikes the owner, sees another one take over, repairs, and sees no second outage.
+/// Injects `fault` on the owner, asserts that another node takes over, and that `repair` causes no second outage.
 fn assert_failover(fixture: &RoleFixture, owner_leads: bool, fault: impl FnOnce(&str), repair: impl FnOnce(&str)) {
     let owner = fixture.settle_with_leader(owner_leads);
     let observed = fixture.inject(&owner, fault, |node| node != owner);
@@ -24,14 +25,14 @@ fn assert_failover(fixture: &RoleFixture, owner_leads: bool, fault: impl FnOnce(
     assert_eq!(healed.path(), after, "no second outage: {healed:?}");
 }
 
-/// With the owner leading the cluster, and with another node leading.
+/// Runs the failover check twice: with the owner as a follower, and as the leader.
 pub fn assert_failover_as_follower_and_leader(fixture: &RoleFixture, fault: impl Fn(&str), repair: impl Fn(&str)) {
     for owner_leads in [false, true] {
         assert_failover(fixture, owner_leads, &fault, &repair);
     }
 }
 
-/// What is left of the old life lets go by itself; a service manager starts the next one.
+/// Kills any remaining daemons on the node and restarts its service, as a service manager would.
 pub fn restart_service(fixture: &RoleFixture, owner: &str) {
     fixture.lab.node(owner).kill_at_once(|process| fixture.cluster.is_daemon(process));
     fixture.cluster.start(&fixture.lab, owner);
@@ -49,7 +50,7 @@ fn fails_over_when_service_is_killed() {
 fn fails_over_when_service_and_host_are_killed() {
     let Some(fixture) = cluster() else { return };
     let both = |process: &Process| fixture.cluster.is_service(process) || fixture.cluster.is_resource_host(process);
-    // A service manager has no part in it: the next life would clean up what the guard is about to.
+    // Kill the supervisor too, or a restarted service would do the cleanup that the guard is meant to do.
     let kill = |owner: &str| fixture.lab.node(owner).kill_at_once(|process| both(process) || is_supervisor(process));
     assert_failover_as_follower_and_leader(&fixture, kill, |owner| restart_service(&fixture, owner));
 }
@@ -92,7 +93,7 @@ fn fails_over_when_owner_is_isolated() {
     assert_failover_as_follower_and_leader(&fixture, cut, |owner| fixture.lab.heal(owner, Networks::Both));
 }
 
-/// It could not report that something died, nor be told to start anything.
+/// The owner's heartbeats pass, but it could neither report a failure nor be told to start anything.
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn fails_over_when_only_heartbeats_pass() {
@@ -116,7 +117,7 @@ fn fails_over_when_both_links_go_down() {
     assert_failover_as_follower_and_leader(&fixture, down, |owner| fixture.lab.heal(owner, Networks::Both));
 }
 
-/// Writes go on too.
+/// Writes keep working too.
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn heartbeat_network_loss_causes_no_failover() {
@@ -155,7 +156,7 @@ fn fails_over_when_client_link_goes_down() {
     assert_failover_as_follower_and_leader(&fixture, down, |owner| fixture.lab.heal(owner, Networks::Client));
 }
 
-/// Its adapter sees nothing; the other nodes do.
+/// The owner's adapter keeps its carrier; only the other nodes can detect the fault.
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn fails_over_when_isolated_from_clients_only() {
@@ -232,7 +233,7 @@ fn failover_under_packet_loss_keeps_single_owner() {
     assert_single_owner(&fixture.outage_since(from));
 }
 
-/// What starts the service again.
+/// Matches the supervisor that restarts the service.
 fn is_supervisor(process: &Process) -> bool {
     process.arguments.get(1).is_some_and(|argument| argument == "keep")
 }

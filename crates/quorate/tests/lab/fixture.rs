@@ -1,4 +1,5 @@
-//! The building blocks: a cluster in a lab with a role online, its probe, and one measured fault.
+//! The shared test fixture: a cluster in a lab with a role online, a probe on that role, and measurement of a fault's
+//! effect.
 
 use lab::quorate::{Address, Cluster, Profile};
 use lab::{Lab, Lease, NODES, Outage, Probe, Skip, monotonic_ns, outage, wait};
@@ -6,17 +7,17 @@ use std::path::Path;
 use std::sync::{Condvar, Mutex};
 use std::time::Duration;
 
-/// The longest that a test waits for something that has to happen.
+/// Timeout for anything that a test expects to happen.
 pub const DEADLINE: Duration = Duration::from_secs(60);
-/// How long one and the same owner answers without a pause before it counts as settled.
+/// Time for which one owner must respond without interruption to count as settled.
 const STEADY: Duration = Duration::from_millis(500);
 
-/// How many labs run at once. Their probes and heartbeats never pause, so more of them would only slow each other down.
+/// Maximum number of concurrent labs. Their probes and heartbeats never pause, so more would only slow each other down.
 const LABS_MAX: usize = 3;
 static LABS: Mutex<usize> = Mutex::new(0);
 static LAB_ENDED: Condvar = Condvar::new();
 
-/// The right to run a lab that counts as so many.
+/// A semaphore permit to run a lab, holding this many of the `LABS_MAX` slots.
 struct Permit(usize);
 
 impl Permit {
@@ -33,23 +34,23 @@ impl Drop for Permit {
     }
 }
 
-/// Three services, the role online, and a client that asks all the time.
+/// A cluster with the role online and a client that probes it continuously.
 pub struct RoleFixture {
-    // In the order of their end.
+    // Fields are dropped in this order.
     pub probe: Probe,
     pub cluster: Cluster,
     pub lab: Lab,
     _permit: Permit,
 }
 
-/// Nothing, with a line that says why, where there can be no lab.
+/// Starts a fixture with three nodes. Skips and returns `None` if no lab can be created.
 pub fn start_fixture(profile: Option<Profile>, address: Address) -> Option<RoleFixture> {
     start_fixture_with(NODES.len(), address, |lab, cluster| {
         profile.map_or(Ok(()), |profile| cluster.set_profile(lab, profile))
     })
 }
 
-/// As [`served`], by so many nodes, and with what is to be done before there is a role.
+/// Like [`start_fixture`], with `nodes` nodes, and a `prepare` step that runs before the role is created.
 pub fn start_fixture_with(
     nodes: usize,
     address: Address,
@@ -58,7 +59,7 @@ pub fn start_fixture_with(
     start(Permit::acquire(1), nodes, address, prepare)
 }
 
-/// As [`served`], while no other lab runs: for a test whose probes take the whole machine.
+/// Like [`start_fixture`], while no other lab runs. For tests whose probes need the whole machine.
 pub fn start_exclusive_fixture(address: Address) -> Option<RoleFixture> {
     start(Permit::acquire(LABS_MAX), NODES.len(), address, |_, _| Ok(()))
 }
@@ -72,7 +73,7 @@ fn start(
     let lab = Lab::with_nodes_or_skip(nodes)?;
     let cluster =
         Cluster::bootstrap(&lab, Path::new(env!("CARGO_BIN_EXE_quorate"))).unwrap_or_else(|error| panic!("{error}"));
-    // Root's heartbeats have real-time priority, so root tests the product's default.
+    // With real-time priority for heartbeats, which root has, test the product's default lease.
     if lab.real_time_prefix().is_empty() {
         Lease::Short.set(|arguments| cluster.json_any(&lab, arguments).map(drop));
     }
@@ -85,7 +86,7 @@ fn start(
 }
 
 impl RoleFixture {
-    /// Waits until all nodes are members, the role is online and its owner answers steadily. Answers the owner.
+    /// Waits until all nodes are members, the role is online and its owner responds steadily. Returns the owner.
     pub fn settle(&self) -> String {
         wait::until("the role is served and all nodes take part", DEADLINE, || {
             if !self.cluster.is_settled(&self.lab) {
@@ -95,7 +96,8 @@ impl RoleFixture {
         })
     }
 
-    /// Makes the owner the leader, or another node. Answers the owner.
+    /// Like [`RoleFixture::settle`], then makes the owner the leader or not, according to `owner_leads`. Returns the
+    /// owner.
     pub fn settle_with_leader(&self, owner_leads: bool) -> String {
         let owner = self.settle();
         let leader = self.cluster.leader(&self.lab).expect("a settled cluster has a leader");
@@ -107,12 +109,13 @@ impl RoleFixture {
         owner
     }
 
-    /// A node that is not this one.
+    /// Returns a node other than `node`.
     pub fn other(&self, node: &str) -> &'static str {
         NODES.into_iter().find(|other| *other != node).expect("there are three")
     }
 
-    /// Does something to the owner, and looks until the role is served steadily by a node that is accepted.
+    /// Injects `fault` on the owner and waits until a node that passes `accept` serves the role steadily. Returns what
+    /// the probe saw.
     pub fn inject(&self, owner: &str, fault: impl FnOnce(&str), accept: impl Fn(&str) -> bool) -> Outage {
         let from = monotonic_ns();
         fault(owner);
@@ -125,12 +128,12 @@ impl RoleFixture {
         observed
     }
 
-    /// What has been seen since this instant (CLOCK_MONOTONIC).
+    /// Returns what the probe has seen since `from_ns` (CLOCK_MONOTONIC).
     pub fn outage_since(&self, from_ns: u64) -> Outage {
         outage(&self.probe.responses(), 0, from_ns, monotonic_ns())
     }
 
-    /// The owner, if it alone has answered without a pause for a while.
+    /// Observes the role for `STEADY`, and returns the owner if it alone responded, with less than 100 ms lost.
     fn steady(&self) -> Option<String> {
         let owner = self.probe.responder(0)?;
         let from = monotonic_ns();
@@ -141,7 +144,7 @@ impl RoleFixture {
     }
 }
 
-/// No client was ever answered by two owners.
+/// Asserts that two owners never responded at the same time.
 pub fn assert_single_owner(observed: &Outage) {
     assert_eq!((observed.dual_responses, observed.late_responses), (0, 0), "two owners answered: {observed:?}");
 }

@@ -1,4 +1,4 @@
-//! What an address is on its node: many of them, of both families, lost and refused.
+//! Tests IP address resources: gates, conflicts, DHCP, IPv6, removal by other programs, and failover of many addresses.
 
 use crate::fixture::{DEADLINE, RoleFixture, assert_single_owner, start_exclusive_fixture, start_fixture};
 use lab::quorate::{ADDRESS, Address, GROUP};
@@ -12,7 +12,7 @@ fn resource_show(fixture: &RoleFixture, resource: &str) -> serde_json::Value {
     fixture.cluster.json_any(&fixture.lab, &["resource", "show", resource]).unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// The nodes whose kernel has the address.
+/// Returns the nodes whose kernel has the address.
 fn holders(lab: &Lab, address: &str) -> Vec<&'static str> {
     let has = |node: &&str| {
         let listed = lab.node(node).run("ip", &["-o", "addr", "show"]).unwrap_or_default();
@@ -31,7 +31,7 @@ fn status_shows_gate_kind() {
     assert!(status.contains(form), "{status}");
 }
 
-/// Without root there is no BPF.
+/// Returns whether the lab runs as root. BPF is unavailable otherwise.
 fn lab_is_root() -> bool {
     rustix::process::geteuid().is_root()
 }
@@ -53,11 +53,11 @@ fn conflicting_or_off_subnet_address_fails() {
     assert_eq!(holders(&fixture.lab, "10.77.0.250"), Vec::<&str>::new());
 }
 
-/// It is restarted on each node, and only the first start there waits long for a server.
+/// The resource is restarted on each node, and only the first start on a node waits long for a server.
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn dhcp_restart_fails_fast_without_server() {
-    /// How long the first start waits.
+    /// Time that the first start waits for a DHCP server.
     const DISCOVERY_MS: i64 = 5_000;
     let Some(fixture) = start_fixture(None, Address::Resource) else { return };
     let json = |arguments: &[&str]| fixture.cluster.json(&fixture.lab, "n1", arguments);
@@ -91,12 +91,12 @@ fn ipv6_address_moves_with_its_group() {
     }
 }
 
-/// Takes the address off behind the cluster's back, as a program does that manages the interface.
+/// Removes the address behind the cluster's back, as a network manager might.
 fn remove_address(fixture: &RoleFixture, owner: &str) {
     fixture.lab.node(owner).run("ip", &["addr", "del", "10.77.0.100/32", "dev", "eth0"]).expect("it is there");
 }
 
-/// What was told of the group's failures.
+/// Returns the failure events of the address resource.
 fn failures(fixture: &RoleFixture) -> Vec<String> {
     let events = fixture.cluster.json_any(&fixture.lab, &["events", "--for", &format!("resource:{ADDRESS}")]).unwrap();
     let texts = events.as_array().unwrap().iter().map(ToString::to_string);
@@ -211,7 +211,7 @@ fn hundred_addresses_fail_over_together() {
     }
 }
 
-/// A group of a hundred addresses and one application that answers on all of them.
+/// Creates a group with all `addresses` and one application that responds on them, online on `owner`.
 fn create_address_group(fixture: &RoleFixture, owner: &str, addresses: &[SocketAddr]) {
     let json = |arguments: &[&str]| {
         fixture.cluster.json(&fixture.lab, owner, arguments).unwrap_or_else(|error| panic!("{error}"))

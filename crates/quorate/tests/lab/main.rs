@@ -1,7 +1,8 @@
-//! Machines that fail, and a client that watches: three services in a lab of namespaces, asserted from the client's side.
+//! System tests that inject machine and network faults into a cluster in a namespace lab, and assert what a client
+//! sees.
 //!
-//! `cluster.rs` brings everything up and measures what a fault did; the other modules are the faults. Needs namespaces: root, or a
-//! machine where an ordinary user may make them.
+//! `fixture.rs` sets everything up and measures the effect of a fault; the other modules contain the tests. Requires
+//! root, or a machine that allows unprivileged user namespaces.
 
 mod dns_dhcp;
 mod failover;

@@ -1,5 +1,5 @@
-//! PostgreSQL under its real agent, with its address, in three machines that share its folder. Needs Debian's packages:
-//! `./check full ignored` installs them and runs this.
+//! Tests PostgreSQL under its real OCF agent, with an IP address, on three nodes that share its data directory.
+//! Requires Debian packages: `./check full ignored` installs them and runs this.
 
 use crate::fixture::DEADLINE;
 use lab::postgres::{CommitReport, CommitWriter};
@@ -24,7 +24,7 @@ impl Database {
         let newest = versions.flatten().map(|entry| entry.path()).max().expect("in some version");
         let home = lab.dir().join("postgres");
         fs::create_dir(&home).unwrap();
-        // The account of the server has to get through.
+        // The server's account needs to traverse this directory.
         fs::set_permissions(lab.dir(), Permissions::from_mode(0o711)).unwrap();
         run_ok(Command::new("chown").arg("postgres").arg(&home));
         let database = Database { data_dir: home.join("data"), log: home.join("log") };
@@ -48,7 +48,7 @@ impl Database {
         ]
     }
 
-    /// What its log has of the ends of the server.
+    /// Counts the shutdowns and crash recoveries in the server's log.
     fn shutdown_counts(&self) -> ShutdownCounts {
         let log = fs::read_to_string(&self.log).unwrap_or_default();
         let count = |text: &str| log.matches(text).count();
@@ -61,16 +61,16 @@ impl Database {
     }
 }
 
-/// How often the server ended in which way.
+/// Counts of the ways in which the server has stopped.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct ShutdownCounts {
-    /// It was told to end in order, also with clients connected.
+    /// Fast shutdown requests: an orderly stop even with clients connected.
     fast: usize,
-    /// It was told to drop everything.
+    /// Immediate shutdown requests: an abort without a checkpoint.
     immediate: usize,
-    /// It has written everything.
+    /// Completed shutdowns.
     finished: usize,
-    /// The next one began with what a killed one had left.
+    /// Crash recoveries after the server was killed.
     recovered: usize,
 }
 

@@ -1,4 +1,5 @@
-//! Two nodes and a directory on a share, and five nodes that are lost one after the other: each has its witness, and clients see one owner.
+//! Tests quorum with a file share witness: two nodes under various faults, and five nodes that fail one by one. Clients
+//! must see only one owner.
 
 use crate::failover::{assert_failover_as_follower_and_leader, restart_service};
 use crate::fixture::{DEADLINE, RoleFixture, assert_single_owner, start_fixture_with};
@@ -8,13 +9,13 @@ use serde_json::Value as Json;
 use std::path::Path;
 use std::time::Duration;
 
-/// Where all nodes have the disk that is the share.
+/// Mount point of the witness's disk on all nodes.
 const SHARE: &str = "/var/lib/witness";
 const BACKUP: &str = "/var/lib/witness-backup";
-/// A leader looks at a witness that it does not need each minute.
+/// Timeout for the leader to notice a change. It polls a witness that it does not need only once a minute.
 const WITNESS_POLL_TIMEOUT: Duration = Duration::from_secs(150);
 
-/// Two nodes that have mounted the same disk. Needs root.
+/// Starts two nodes that mount the same disk as their witness. Requires root.
 fn two_nodes() -> Option<RoleFixture> {
     lab::root_or_skip("mount a disk")?;
     start_fixture_with(2, Address::Resource, |lab, cluster| {
@@ -24,7 +25,7 @@ fn two_nodes() -> Option<RoleFixture> {
     })
 }
 
-/// The disk is that of node 1, which has it again by itself when it starts.
+/// Mounts the witness's disk on a node. The disk belongs to n1, which mounts it automatically at boot.
 fn mount(lab: &lab::Lab, node: &str) {
     let image = lab.node("n1").files().join("disk");
     let image = image.to_str().expect("the lab's folder has a plain name");
@@ -35,7 +36,7 @@ fn mount(lab: &lab::Lab, node: &str) {
     mounted.unwrap_or_else(|error| panic!("{error}"));
 }
 
-/// By any node that answers.
+/// Returns `quorum show` from any node that responds.
 fn quorum(fixture: &RoleFixture) -> Option<Json> {
     fixture.cluster.json_any(&fixture.lab, &["quorum", "show"]).ok()
 }
@@ -46,7 +47,8 @@ fn wait_for_witness_vote(fixture: &RoleFixture) {
     });
 }
 
-/// The test restores the share only then, which makes it the least dangerous case (witness 8).
+/// Waits until the witness's vote is free. The test restores the share only then, which is the least dangerous case
+/// (witness 8).
 fn wait_for_free_witness(fixture: &RoleFixture) {
     wait_for_witness_vote(fixture);
     let share = format!("/proc/{}/root{SHARE}", fixture.lab.node("n1").pid().expect("it is on"));
@@ -84,7 +86,7 @@ fn two_nodes_with_witness_survive_each_fault() {
     );
 }
 
-/// Both reach the clients and the witness: one of them has the role, and it is one all the time.
+/// Both nodes reach the clients and the witness, but only one of them owns the role at any time.
 #[test]
 fn partitioned_nodes_keep_single_owner() {
     let Some(fixture) = two_nodes() else { return };
@@ -101,17 +103,18 @@ fn partitioned_nodes_keep_single_owner() {
     }
 }
 
-/// Its answers take up to a third of a second, and two of them are needed.
+/// Each response from the witness takes up to a third of a second, and two are needed.
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn failover_works_with_slow_witness() {
     let Some(fixture) = two_nodes() else { return };
-    // The last node needs them within its lease, also while others use the disk. Otherwise the cluster starts again, and the group waits for its node.
+    // The surviving node needs both responses within its lease, even while others use the disk. Otherwise the cluster
+    // restarts, and the group waits for its old node.
     let profile = Profile { delay_ms: 1_000, threshold: 4 };
     fixture.cluster.set_profile(&fixture.lab, profile).unwrap_or_else(|error| panic!("{error}"));
     let set = |condition| fixture.lab.node("n1").set_disk(condition).unwrap_or_else(|error| panic!("{error}"));
     let owner = fixture.settle_with_leader(true);
-    // Node 1 keeps the disk.
+    // The disk belongs to n1, so n2 has to be the node that fails.
     if owner == "n1" {
         fixture.cluster.json(&fixture.lab, "n2", &["group", "move", lab::quorate::GROUP, "n2"]).unwrap();
     }
@@ -125,12 +128,13 @@ fn failover_works_with_slow_witness() {
     fixture.settle();
 }
 
-/// Lost, emptied, or another one in its place: nothing moves, and when the witness is there again, each node may be lost again.
+/// The witness is rolled back or wiped. No group moves, and once the witness is back, the cluster again survives the
+/// loss of either node.
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn cluster_survives_witness_data_loss() {
     let Some(fixture) = two_nodes() else { return };
-    // All that is waited for here is counted in leases.
+    // Every wait in this test is a multiple of the lease, so shorten it.
     fixture
         .cluster
         .set_profile(&fixture.lab, Profile { delay_ms: 100, threshold: 4 })
@@ -139,7 +143,8 @@ fn cluster_survives_witness_data_loss() {
         let script = format!("cd {SHARE} && {script}");
         fixture.lab.node("n1").run("sh", &["-c", &script]).unwrap_or_else(|error| panic!("{error}"))
     };
-    // The leader may create and remove a draft at any moment, so only records are copied, and a whole folder is only renamed.
+    // The leader may create and remove a draft at any moment, so copy only records, and only ever rename a whole
+    // directory.
     wait_for_free_witness(&fixture);
     on_share(&format!("mkdir {BACKUP} && cp -a --parents quorate-*/0* {BACKUP}"));
     assert_power_loss_failover(&fixture);
@@ -165,7 +170,7 @@ fn cluster_survives_witness_data_loss() {
     assert_power_loss_failover(&fixture);
 }
 
-/// Votes follow the nodes, and the last one has the witness.
+/// Dynamic quorum removes the votes of lost nodes, and the last node survives with the witness.
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn role_survives_losing_four_of_five_nodes_in_turn() {

@@ -1,5 +1,6 @@
-//! A file server of real Samba in three machines that share its folders: a client copies a file of 100 MB while the server moves, and while its
-//! node dies. Needs Debian's packages: `./check full ignored` installs them and runs this.
+//! Tests a file server role with real Samba on three nodes that share its directories. A client copies a 100 MB file
+//! while the role moves and while the owner's service is killed. Requires Debian packages: `./check full ignored`
+//! installs them and runs this.
 
 use crate::fixture::DEADLINE;
 use lab::quorate::{Cluster, GROUP};
@@ -20,7 +21,7 @@ fn run_ok(command: &mut Command) -> String {
     String::from_utf8(output.stdout).expect("text")
 }
 
-/// Commands to a share, of a client on another machine.
+/// Runs smbclient commands against a share from the client machine.
 fn smbclient(lab: &Lab, share: &str, commands: &str) -> Output {
     let mut client = lab.client("timeout");
     client.args(["60", "smbclient", "--timeout=20", "--user", &format!("root%{PASSWORD}")]);
@@ -28,7 +29,7 @@ fn smbclient(lab: &Lab, share: &str, commands: &str) -> Output {
     client.stdin(Stdio::null()).output().expect("smbclient is installed")
 }
 
-/// Copies until it succeeds, and answers after how many tries.
+/// Retries the copy until it succeeds, and returns the number of tries.
 fn copy(lab: &Lab, commands: &str) -> usize {
     let mut tries = 0;
     wait::until("the file is copied", DEADLINE * 5, || {
@@ -37,7 +38,7 @@ fn copy(lab: &Lab, commands: &str) -> usize {
     })
 }
 
-/// The same users and passwords on every node, as an administrator sees to it.
+/// Creates the same Samba user and password on every node, as an administrator would.
 fn add_user(lab: &Lab) {
     for node in lab.nodes() {
         let script =
@@ -92,7 +93,7 @@ fn smb_copy_of_100_mb_survives_failover() {
             while !stop.load(Ordering::Relaxed) {
                 max_tries = max_tries.max(copy(&lab, &commands));
                 copied.fetch_add(1, Ordering::Relaxed);
-                // A file that was said to be copied is whole, on both sides.
+                // A copy that was reported as successful is complete on both sides.
                 assert!(fs::read(data.join("big")).unwrap() == content, "the server's file is not whole");
                 assert!(fs::read(local.join("back")).unwrap() == content, "the client's file is not whole");
             }

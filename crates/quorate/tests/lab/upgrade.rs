@@ -1,17 +1,17 @@
-//! The owner of an address becomes another program again and again, and a client does not notice.
+//! Tests that repeated in-place upgrades (`node hand-over`) of an address's owner are invisible to clients.
 
 use crate::fixture::{RoleFixture, assert_single_owner, start_fixture};
 use lab::quorate::Address;
 use lab::{Process, monotonic_ns};
 
-/// Hand-overs in a row. More: `QUORATE_HAND_OVERS=100`.
+/// Default number of consecutive hand-overs. Override it with, for example, `QUORATE_HAND_OVERS=100`.
 const HAND_OVERS: u32 = 10;
 
 fn hand_over_count() -> u32 {
     std::env::var("QUORATE_HAND_OVERS").ok().and_then(|value| value.parse().ok()).unwrap_or(HAND_OVERS)
 }
 
-/// Hosts and applications: all that must stay the same.
+/// Returns the pids of all processes on the node except the service. A hand-over must not change them.
 fn hosted_pids(fixture: &RoleFixture, node: &str) -> Vec<u32> {
     let is_hosted = |process: &Process| !fixture.cluster.is_service(process);
     fixture

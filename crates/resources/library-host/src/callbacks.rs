@@ -1,4 +1,5 @@
-//! What the library may call. A resource's handle is its number here; a handle that is null or of no resource is told so, and changes nothing.
+//! Callbacks that the library may call. A resource's handle is its number in this process. A null or unknown handle
+//! gets an error and has no effect.
 
 use crate::resource::Resource;
 use crate::{control, find_resource, format_message, send};
@@ -10,7 +11,7 @@ use std::slice;
 use std::sync::Arc;
 
 unsafe extern "C" {
-    /// In `log_event.c`, because it is variadic.
+    /// Defined in `log_event.c`, because it is variadic.
     pub(crate) fn quorate_log_event(resource: Handle, level: i32, format: Text, ...);
 }
 
@@ -41,16 +42,16 @@ fn from_handle(resource: Handle) -> Option<Arc<Resource>> {
     find_resource(u32::try_from(resource.addr()).ok()?)
 }
 
-/// For libraries of version 1.
+/// `SetResourceStatus` callback for version 1 libraries.
 pub(crate) unsafe extern "C" fn set_resource_status(resource: Handle, status: *const ResourceStatus) -> u32 {
-    // SAFETY: null, or a report that lives as long as the call.
+    // SAFETY: `status` is null or valid for the duration of the call.
     let Some(status) = (unsafe { status.as_ref() }) else { return exit::CONTINUE };
     let ResourceStatus { state, check_point, event, .. } = *status;
     report(resource, event, Status { state, check_point, application_code: 0 })
 }
 
 unsafe extern "C" fn set_resource_status_ex(resource: Handle, status: *const ResourceStatusEx) -> u32 {
-    // SAFETY: as above.
+    // SAFETY: `status` is null or valid for the duration of the call.
     let Some(status) = (unsafe { status.as_ref() }) else { return exit::CONTINUE };
     let ResourceStatusEx { state, check_point, event, application_code, .. } = *status;
     report(resource, event, Status { state, check_point, application_code })
@@ -81,7 +82,8 @@ fn send_for_handle(resource: Handle, message: from_library::Message) -> u32 {
     DONE
 }
 
-/// Defines callbacks that have nothing to do on Linux: dumps, traces, and states that only the administration tools of Windows show.
+/// Defines no-op callbacks for features that Linux lacks: dumps, traces, and states that only the Windows
+/// administration tools show.
 macro_rules! without_effect {
     ($($name:ident($($argument:ty),*);)*) => {$(
         unsafe extern "C" fn $name($(_: $argument),*) -> u32 {
@@ -101,20 +103,21 @@ without_effect! {
     no_trace_watchdog(Handle, u64);
 }
 
-/// How many arguments a text of `LogEvent` asks for.
+/// Returns the number of arguments that a `LogEvent` format string takes.
 #[unsafe(no_mangle)]
 unsafe extern "C" fn quorate_log_arguments(format: Text) -> usize {
-    // SAFETY: null, or a text that ends in a zero.
+    // SAFETY: `format` is null or NUL-terminated.
     format_message::arguments(unsafe { format_message::wide_slice(format) })
 }
 
-/// `LogEvent`, when its arguments are read.
+/// Implements `LogEvent` after the C code has collected the variadic arguments.
 #[unsafe(no_mangle)]
 unsafe extern "C" fn quorate_log(resource: Handle, level: i32, format: Text, arguments: *const u64, count: usize) {
-    // SAFETY: the text as above; so many arguments were read, each of the kind that the text says.
+    // SAFETY: `format` is null or NUL-terminated. `arguments` has `count` elements, each of the type that `format`
+    // specifies.
     let text =
         unsafe { format_message::format(format_message::wide_slice(format), slice::from_raw_parts(arguments, count)) };
-    // Null during `Startup`, and for what concerns the type.
+    // The handle is null during `Startup` and for messages about the resource type.
     let number = from_handle(resource).map_or(0, |resource| resource.number);
     for line in text.lines().filter(|line| !line.is_empty()) {
         send(number, from_library::Message::Log(Log { level, text: line.to_owned() }));

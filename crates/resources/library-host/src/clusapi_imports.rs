@@ -1,5 +1,5 @@
-//! The functions of clusapi that the library itself is linked with. A handle is a number that only the same copy of libclusapi understands, so
-//! the key that `Open` gets is opened by that one.
+//! The clusapi functions that the library is linked against. A handle is valid only in the copy of libclusapi that
+//! created it, so the key passed to `Open` must be opened through the library's copy.
 
 use crate::library::export;
 use crate::{format_message, lock};
@@ -10,9 +10,9 @@ use std::ptr::{null, null_mut, without_provenance_mut};
 use std::sync::Mutex;
 use std::time::Duration;
 
-/// KEY_ALL_ACCESS.
+/// Access mask for full access to a key.
 const KEY_ALL_ACCESS: u32 = 0xF003F;
-/// Where the private properties of a resource are, below its own key.
+/// Subkey of a resource's key that holds its private properties.
 const PARAMETERS: &str = "Parameters";
 
 type OpenCluster = unsafe extern "C" fn(Text) -> Handle;
@@ -31,9 +31,9 @@ pub(crate) struct ClusterApi {
     close_key: CloseKey,
     last_error: GetLastError,
     wait: WaitForSingleObject,
-    /// Where the service of this node listens.
+    /// Socket path of this node's service.
     socket: Vec<u16>,
-    /// The number of the database's root key, once it is open.
+    /// Handle of the cluster database's root key, or 0 until it is opened.
     root: Mutex<usize>,
 }
 
@@ -52,16 +52,17 @@ impl ClusterApi {
         })
     }
 
-    /// Opens the key of a resource by its path. Libraries expect that there is a key for its properties, also when none is set.
+    /// Opens a resource's key by path. Also creates its `Parameters` subkey, which libraries expect even if no property
+    /// is set.
     pub(crate) fn open_resource(&self, path: &str) -> Result<Handle, Win32Code> {
         let (path, mut key) = (format_message::to_wide(path), null_mut());
-        // SAFETY: texts end in a zero, and the key's place is there.
+        // SAFETY: the path is NUL-terminated and `key` is a valid out pointer.
         match unsafe { (self.open_key)(self.root()?, path.as_ptr(), KEY_ALL_ACCESS, &raw mut key) } {
             0 => {}
             code => return Err(Win32Code(code.cast_unsigned())),
         }
         let (parameters, mut subkey) = (format_message::to_wide(PARAMETERS), null_mut());
-        // SAFETY: as above; null asks for nothing.
+        // SAFETY: as above. The null pointers are optional arguments.
         unsafe {
             (self.create_key)(key, parameters.as_ptr(), 0, KEY_ALL_ACCESS, null_mut(), &raw mut subkey, null_mut())
         };
@@ -72,9 +73,9 @@ impl ClusterApi {
     fn root(&self) -> Result<Handle, Win32Code> {
         let mut root = lock(&self.root);
         if *root == 0 {
-            // An older service did not say where it listens.
+            // An older service does not send its socket path.
             let socket = if self.socket.len() > 1 { self.socket.as_ptr() } else { null() };
-            // SAFETY: a text that ends in a zero; null leads to null.
+            // SAFETY: `socket` is null or NUL-terminated. A null cluster handle yields a null key.
             let key = unsafe { (self.cluster_key)((self.open_cluster)(socket), KEY_ALL_ACCESS) };
             if key.is_null() {
                 return Err(self.last_error());
@@ -85,22 +86,22 @@ impl ClusterApi {
     }
 
     pub(crate) fn close_key(&self, key: Handle) {
-        // SAFETY: it takes a number.
+        // SAFETY: the handle is only a number and is not dereferenced.
         unsafe { (self.close_key)(key) };
     }
 
-    /// Of the calling thread.
+    /// Returns the calling thread's last error code.
     pub(crate) fn last_error(&self) -> Win32Code {
-        // SAFETY: it takes nothing.
+        // SAFETY: the function takes no arguments.
         Win32Code(unsafe { (self.last_error)() })
     }
 
-    /// Waits for an event: whether it was signalled; `None` when there is no such event any more.
+    /// Waits for an event and returns whether it was signalled, or `None` if the event no longer exists.
     pub(crate) fn wait(&self, event: usize, timeout: Duration) -> Option<bool> {
         const SIGNALLED: u32 = 0;
         const TIMED_OUT: u32 = Win32Code::WAIT_TIMEOUT.0;
         let milliseconds = u32::try_from(timeout.as_millis()).unwrap_or(u32::MAX);
-        // SAFETY: it takes numbers.
+        // SAFETY: both arguments are plain numbers.
         match unsafe { (self.wait)(without_provenance_mut(event), milliseconds) } {
             SIGNALLED => Some(true),
             TIMED_OUT => Some(false),

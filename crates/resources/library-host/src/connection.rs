@@ -1,4 +1,4 @@
-//! The frames of `library.proto`, as threads read and write them.
+//! Blocking reads and writes of length-prefixed `library.proto` messages.
 
 use host_proto::library::{FromLibrary, ToLibrary, from_library};
 use prost::Message;
@@ -6,7 +6,7 @@ use std::io::{self, Read, Write};
 
 const MESSAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
 
-/// `None` when the other side has closed between two messages.
+/// Reads one message. Returns `None` if the peer closed the connection between two messages.
 pub(crate) fn read_message(from: &mut impl Read) -> io::Result<Option<ToLibrary>> {
     let mut length = [0; 4];
     if from.read(&mut length[..1])? == 0 {

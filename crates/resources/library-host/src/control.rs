@@ -1,4 +1,5 @@
-//! Control codes that the library is asked: it answers at once, or says that it will (versions 3 and 4).
+//! Passes control codes to the library. It replies synchronously or, with table versions 3 and 4, later through a
+//! callback.
 
 use crate::library::{Either, Library};
 use crate::resource::Resource;
@@ -11,23 +12,23 @@ use std::ffi::c_void;
 use std::ptr::null_mut;
 use std::sync::Mutex;
 
-/// What a library may fill for one answer.
+/// Maximum size of the output buffer for one control call.
 const OUTPUT_BYTES_MAX: u32 = 1024 * 1024;
 
-/// A call whose answer is not there yet. The library may have pointers to all of it but the first two.
+/// A control call that has not completed. The library may hold pointers into `input`, `output` and `size`.
 struct Pending {
     resource: u32,
     call: u64,
     input: Vec<u8>,
     output: Vec<u8>,
-    /// One number; a box would not let others point into it.
+    /// A single number. It is in a `Vec` because a `Box` must not be aliased by raw pointers.
     size: Vec<u32>,
 }
 
-/// The first is the context of the next call.
+/// The context id for the next call, and the pending calls by context id.
 static PENDING: Mutex<(i64, BTreeMap<i64, Pending>)> = Mutex::new((1, BTreeMap::new()));
 
-/// Where the library finds input and room.
+/// Raw pointers to the buffers of a pending call, as passed to the library.
 struct Buffers {
     context: i64,
     input: (*mut c_void, u32),
@@ -35,7 +36,7 @@ struct Buffers {
     size: *mut u32,
 }
 
-/// Keeps the buffers until the call has ended.
+/// Registers a pending call, which owns its buffers until it completes.
 fn register_call(resource: u32, call: u64, control: Control) -> Buffers {
     let capacity = control.room.min(OUTPUT_BYTES_MAX);
     let (input, output) = (control.input.to_vec(), vec![0; capacity as usize]);
@@ -52,7 +53,8 @@ fn register_call(resource: u32, call: u64, control: Control) -> Buffers {
     Buffers { context, input, output, size }
 }
 
-/// Answers with what the library has written. A context that is unknown, or was ended already, is not.
+/// Completes a call and sends the library's output to the host. Returns `false` if the context is unknown or already
+/// completed.
 fn finish(context: i64, code: u32) -> bool {
     let Some(pending) = lock(&PENDING).1.remove(&context) else { return false };
     let Pending { resource, call, mut output, size, .. } = pending;
@@ -64,25 +66,25 @@ fn finish(context: i64, code: u32) -> bool {
     true
 }
 
-/// EndControlCall and EndTypeControlCall.
+/// Implements `EndControlCall` and `EndTypeControlCall`.
 pub(crate) unsafe extern "C" fn end(context: i64, code: u32) -> u32 {
     if finish(context, code) { 0 } else { Win32Code::ERROR_INVALID_PARAMETER.number() }
 }
 
-/// The caller sets no time limit here.
+/// Handles a request for more time. Only validates the context, because this process enforces no timeout.
 pub(crate) unsafe extern "C" fn extend(context: i64, _milliseconds: u32) -> u32 {
     let is_known = lock(&PENDING).1.contains_key(&context);
     if is_known { 0 } else { Win32Code::ERROR_INVALID_PARAMETER.number() }
 }
 
-/// Without a function for it everything is done by default.
+/// Result for a library without a control function. It makes the cluster apply its default handling.
 const NOT_HANDLED: u32 = Win32Code::ERROR_INVALID_FUNCTION.0;
 
 pub(crate) fn call_resource(library: &Library, resource: &Resource, call: u64, control: Control) {
     let (code, id) = (control.code, resource.id());
     let Buffers { context, input, output, size } = register_call(resource.number, call, control);
     let mut is_async: Truth = 0;
-    // SAFETY: the resource is open, and the buffers are kept until the call has ended.
+    // SAFETY: the resource is open, and the buffers live until the call completes.
     let result = unsafe {
         match library.functions.resource_control {
             None => NOT_HANDLED,
@@ -101,7 +103,7 @@ pub(crate) fn call_type(library: &Library, call: u64, control: Control) {
     let (code, name) = (control.code, library.type_name.as_ptr());
     let Buffers { context, input, output, size } = register_call(0, call, control);
     let mut is_async: Truth = 0;
-    // SAFETY: the name ends in a zero, and the buffers are kept until the call has ended.
+    // SAFETY: the name is NUL-terminated, and the buffers live until the call completes.
     let result = unsafe {
         match library.functions.type_control {
             None => NOT_HANDLED,
@@ -116,7 +118,7 @@ pub(crate) fn call_type(library: &Library, call: u64, control: Control) {
     }
 }
 
-/// Tells the type something that has no answer. The answer has the number of no call, so it is dropped.
+/// Sends a control code to the resource type and ignores the result. The reply has call number 0, so the host drops it.
 pub(crate) fn notify_type(library: &Library, code: u32) {
     call_type(library, 0, Control { code, ..Control::default() });
 }

@@ -1,22 +1,23 @@
-//! Texts of 16-bit units, and those with placeholders as FormatMessage takes them: `%1`, `%2!u!`, `%3!ws!`, `%4!08lx!`.
+//! UTF-16 strings, and formatting of `FormatMessage` placeholders such as `%1`, `%2!u!`, `%3!ws!` and `%4!08lx!`.
 
 use std::ffi::{CStr, c_char};
 use std::slice;
 
-/// With the zero at its end.
+/// Encodes a string as NUL-terminated UTF-16.
 pub(crate) fn to_wide(text: &str) -> Vec<u16> {
     text.encode_utf16().chain([0]).collect()
 }
 
-/// Without the zero. Null is empty.
+/// Returns a UTF-16 string without its terminator. A null pointer yields an empty string.
 ///
 /// # Safety
-/// Null, or a text that ends in a zero and lives as long as it is used.
+///
+/// `text` must be null, or NUL-terminated and valid for `'a`.
 pub(crate) unsafe fn wide_slice<'a>(text: *const u16) -> &'a [u16] {
     if text.is_null() {
         return &[];
     }
-    // SAFETY: the caller's promise.
+    // SAFETY: guaranteed by the caller.
     unsafe {
         let length = (0..).take_while(|index| *text.add(*index) != 0).count();
         slice::from_raw_parts(text, length)
@@ -26,11 +27,11 @@ pub(crate) unsafe fn wide_slice<'a>(text: *const u16) -> &'a [u16] {
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum Segment {
     Text(String),
-    /// An argument, from 1, and how it is written.
+    /// A placeholder: the 1-based argument number and its format.
     Insert(usize, FormatSpec),
 }
 
-/// What stands between the exclamation marks, as printf has it.
+/// A printf format specification, written between the exclamation marks of a placeholder.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct FormatSpec {
     left: bool,
@@ -39,16 +40,16 @@ struct FormatSpec {
     sign: bool,
     width: usize,
     precision: Option<usize>,
-    /// `h`, `l`, `w`, `ll`, `I64`.
+    /// Length modifier, such as `h`, `l`, `w`, `ll` or `I64`.
     size: String,
     kind: char,
 }
 
-/// A width that no log needs more of.
+/// Upper limit for width and precision. No log line needs more.
 const WIDTH_MAX: usize = 1024;
 
 impl FormatSpec {
-    /// `None` for what printf does not know, which then stays as it is.
+    /// Returns `None` for an invalid printf specification, which is then printed literally.
     fn parse(text: &str) -> Option<FormatSpec> {
         let body = text.trim_start_matches(['-', '+', ' ', '#', '0']);
         let flags = &text[..text.len() - body.len()];
@@ -78,7 +79,7 @@ impl FormatSpec {
         })
     }
 
-    /// A LONG of Windows has 32 bits.
+    /// Returns whether the argument has 64 bits. `l` does not count, because a Windows LONG has 32 bits.
     fn is_64_bit(&self) -> bool {
         ["ll", "I", "I64", "j", "t", "z"].contains(&self.size.as_str())
     }
@@ -98,12 +99,13 @@ impl FormatSpec {
     }
 
     /// # Safety
-    /// The argument is of the kind that the style says.
+    ///
+    /// `value` must be of the type that this specification names.
     unsafe fn write(&self, value: u64) -> String {
         let is_narrow = self.kind == 'S' || self.size == "h";
         let text = match self.kind {
             's' | 'S' if value == 0 => "(null)".to_owned(),
-            // SAFETY: the caller's promise: it is a text that ends in a zero.
+            // SAFETY: the caller guarantees that `value` points to a NUL-terminated string.
             's' | 'S' if is_narrow => {
                 unsafe { CStr::from_ptr(pointer::<c_char>(value)) }.to_string_lossy().into_owned()
             }
@@ -123,7 +125,7 @@ impl FormatSpec {
     }
 }
 
-/// What a library has passed as an argument.
+/// Converts an argument passed by the library back to a pointer.
 fn pointer<T>(value: u64) -> *const T {
     std::ptr::with_exposed_provenance(value as usize)
 }
@@ -137,7 +139,8 @@ fn pad(text: &str, width: usize, with: char, left: bool) -> String {
     }
 }
 
-/// `%0` ends the text, `%n` ends a line, and any other character after `%` stands for itself.
+/// Splits a format string into text and placeholders. `%0` ends the text, `%n` is a newline, and any other character
+/// after `%` is literal.
 fn segments(format: &[u16]) -> Vec<Segment> {
     let format = String::from_utf16_lossy(format);
     let (mut segments, mut text, mut rest) = (Vec::new(), String::new(), format.as_str());
@@ -170,7 +173,7 @@ fn segments(format: &[u16]) -> Vec<Segment> {
     segments
 }
 
-/// How many arguments a text asks for.
+/// Returns the number of arguments that a format string takes.
 pub(crate) fn arguments(format: &[u16]) -> usize {
     let argument_number =
         |segment: &Segment| if let Segment::Insert(argument_number, _) = segment { *argument_number } else { 0 };
@@ -178,11 +181,12 @@ pub(crate) fn arguments(format: &[u16]) -> usize {
 }
 
 /// # Safety
-/// Each argument is of the kind that the text says.
+///
+/// Each argument must be of the type that `format` specifies.
 pub(crate) unsafe fn format(format: &[u16], arguments: &[u64]) -> String {
     let write = |segment: Segment| match segment {
         Segment::Text(text) => text,
-        // SAFETY: the caller's promise.
+        // SAFETY: guaranteed by the caller.
         Segment::Insert(number, spec) => {
             arguments.get(number - 1).map_or_else(String::new, |value| unsafe { spec.write(*value) })
         }
@@ -195,11 +199,12 @@ mod tests {
     use super::*;
 
     /// # Safety
-    /// As [`format`].
+    ///
+    /// Same as [`format`].
     unsafe fn formatted(text: &str, arguments: &[u64]) -> String {
         let text: Vec<u16> = text.encode_utf16().collect();
         assert_eq!(super::arguments(&text), arguments.len(), "{text:?}");
-        // SAFETY: the caller's promise.
+        // SAFETY: guaranteed by the caller.
         unsafe { format(&text, arguments) }
     }
 
@@ -208,7 +213,7 @@ mod tests {
         let (wide, narrow) = (to_wide("Größe"), c"narrow");
         let (wide, narrow) = (wide.as_ptr().expose_provenance() as u64, narrow.as_ptr().expose_provenance() as u64);
         let garbage = 0xdead_beef_0000_0000;
-        // SAFETY: texts where texts are written.
+        // SAFETY: every string placeholder gets a valid string pointer or null.
         unsafe {
             assert_eq!(formatted("plain 100%%, %r%n", &[]), "plain 100%, r\n");
             assert_eq!(formatted("%1 is %2!u!.", &[wide, garbage | 7]), "Größe is 7.");

@@ -1,18 +1,20 @@
-//! `quorate resource-library`: the process in which a resource library runs, apart from the resource host, so that a library that crashes or
-//! hangs takes nothing with it but its own resources.
+//! `quorate resource-library`: the process that loads a resource library. It is separate from the resource host, so a
+//! library that crashes or hangs takes down only its own resources.
 //!
-//! The resource host starts it, and tells it over a socket which entry points to call (`host-proto`, `library.proto`). Each resource has a
-//! thread, which makes its calls one after the other; only `Terminate` comes on another one, because it may overlap them.
+//! The resource host starts it and requests entry point calls over a socket (`host-proto`, `library.proto`). Each
+//! resource has a thread that makes its calls in sequence. Only `Terminate` runs on another thread, because it may
+//! overlap them.
 //!
-//! Never here: time limits, what a failure leads to, and any other decision. The resource host has them, and kills this process.
+//! Out of scope: timeouts, failure handling and all other decisions. The resource host makes those, and kills this
+//! process.
 //!
 //! Start reading at [`library`], then [`resource`], then [`callbacks`].
 //!
 //! # Safety
 //!
-//! All `unsafe` here is for one of two reasons. A function of the library is called: it is of the type that the contract gives it
-//! (`resource-contract`), and what it is given lives as long as the contract asks for. Or the library has called, and keeps the contract in turn. A
-//! library that does not can break this process, which is there for that.
+//! All `unsafe` code here is of two kinds. Calls into the library rely on each function having the type that the ABI
+//! specifies (`resource-abi`), and keep the arguments alive as long as the ABI requires. Callbacks from the library
+//! rely on it following the ABI. A library that does not can crash this process, which exists to contain that.
 
 mod callbacks;
 mod clusapi_imports;
@@ -33,7 +35,7 @@ use std::os::unix::net::UnixStream;
 use std::process::ExitCode;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
-/// What the whole process shares, because the callbacks have nothing but the number of a resource.
+/// Process-wide state. It is global because callbacks receive only a resource number.
 struct Host {
     out: Mutex<UnixStream>,
     resources: Mutex<BTreeMap<u32, Arc<Resource>>>,
@@ -41,12 +43,12 @@ struct Host {
 
 static HOST: OnceLock<Host> = OnceLock::new();
 
-/// Nothing here can be half done when a thread panics.
+/// Locks a mutex and ignores poisoning: a panic cannot leave any of this state half updated.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Tells the resource host. It may be gone: then this process ends.
+/// Sends a message to the resource host. Errors are ignored: if the host is gone, this process exits.
 fn send(resource: u32, message: from_library::Message) {
     if let Some(host) = HOST.get() {
         let _ = connection::write_message(&mut *lock(&host.out), resource, message);
@@ -57,20 +59,20 @@ fn find_resource(resource: u32) -> Option<Arc<Resource>> {
     lock(&HOST.get()?.resources).get(&resource).map(Arc::clone)
 }
 
-/// Argument: the name of a socket in the directory where the process starts.
+/// Runs the subcommand. Its only argument is the name of a socket in the initial working directory.
 pub fn run(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
     let Some(socket_name) = arguments.next() else { return ExitCode::FAILURE };
     if let Err(error) = serve(&socket_name) {
         eprintln!("the resource host cannot be understood: {error}");
     }
-    // SAFETY: it only ends the process. Threads of the library may run, so nothing of it is cleaned up under them.
+    // SAFETY: this only exits the process. It skips exit handlers because library threads may still be running.
     unsafe { libc::_exit(0) }
 }
 
-/// Ends when the resource host closes the connection.
+/// Handles requests until the resource host closes the connection.
 fn serve(socket_name: &OsStr) -> io::Result<()> {
     let mut host = UnixStream::connect(socket_name)?;
-    // Whatever directory that was can go.
+    // Do not keep the initial working directory busy.
     std::env::set_current_dir("/")?;
     let shared = Host { out: Mutex::new(host.try_clone()?), resources: Mutex::default() };
     HOST.set(shared).map_err(|_| io::Error::other("a process has one host"))?;
@@ -89,7 +91,7 @@ fn serve(socket_name: &OsStr) -> io::Result<()> {
     Ok(())
 }
 
-/// Loads the library. It stays for as long as the process.
+/// Loads the library and reports the result. The library stays loaded until the process exits.
 fn load_library(call: u64, load: &Load) -> Option<&'static Library> {
     let (library, returned) = match Library::load(load) {
         Ok(library) => (Some(&*Box::leak(Box::new(library))), Returned { call, ..Returned::default() }),

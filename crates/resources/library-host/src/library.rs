@@ -1,4 +1,4 @@
-//! A loaded library: what it exports, and the functions of its table, whatever version that has.
+//! Loads a resource library and reads its exports and its function table, of any supported version.
 
 use crate::callbacks::{CALLBACKS, quorate_log_event, set_resource_status};
 use crate::clusapi_imports::ClusterApi;
@@ -18,7 +18,7 @@ use resource_abi::{
 use std::ffi::CStr;
 use std::ptr::{null, null_mut};
 
-/// Why a library cannot be used.
+/// Error from loading a library.
 pub(crate) struct LoadError {
     pub(crate) code: Win32Code,
     pub(crate) message: String,
@@ -28,11 +28,11 @@ pub(crate) struct Library {
     pub(crate) type_name: Vec<u16>,
     pub(crate) functions: Functions,
     pub(crate) set_environment: Option<SetEnvironment>,
-    /// `None` when the library is not linked with libclusapi.
+    /// `None` if the library is not linked against libclusapi.
     pub(crate) cluster: Option<ClusterApi>,
 }
 
-/// The functions of a table. What differs between the versions is an alternative.
+/// The library's entry points. Those whose signature depends on the table version are an [`Either`].
 #[derive(Clone, Copy)]
 pub(crate) struct Functions {
     pub(crate) open: Either<Open, OpenV2>,
@@ -43,7 +43,7 @@ pub(crate) struct Functions {
     pub(crate) looks_alive: Alive,
     pub(crate) is_alive: Alive,
     pub(crate) cancel: Option<Cancel>,
-    /// `None`: everything by default.
+    /// `None` if the library leaves all control codes to the default handling.
     pub(crate) resource_control: Option<Either<ResourceControl, BeginResourceControl>>,
     pub(crate) type_control: Option<Either<TypeControl, BeginTypeControl>>,
 }
@@ -55,9 +55,9 @@ pub(crate) enum Either<First, Later> {
 }
 
 impl Library {
-    /// Loads the file, asks it for its table, and tells the type that it starts.
+    /// Loads the file, fetches its function table and notifies the resource type that it is starting.
     pub(crate) fn load(load: &Load) -> Result<Library, LoadError> {
-        // SAFETY: the library's own initializers run, for which it is loaded.
+        // SAFETY: loading runs the library's initializers, which is intended.
         let file = unsafe { File::open(Some(load.path.as_str()), RTLD_NOW | RTLD_LOCAL) }.map_err(|error| {
             let message = format!("the library {} cannot be loaded: {}", load.path, reason(&error));
             LoadError { code: Win32Code::ERROR_FILE_NOT_FOUND, message }
@@ -69,10 +69,10 @@ impl Library {
         })?;
         let set_environment = export::<SetEnvironment>(&file, SET_ENVIRONMENT);
         let cluster = ClusterApi::resolve(&file, &load.socket);
-        // Its code is used until the process ends.
+        // Never unload the library: its code is in use until the process exits.
         std::mem::forget(file);
         let library = Library { type_name, functions, set_environment, cluster };
-        // The cluster runs already. What the library answers changes nothing.
+        // The cluster is already running, so the library's replies are ignored.
         for code in [RESOURCE_TYPE_STARTING_PHASE1, RESOURCE_TYPE_STARTING_PHASE2] {
             control::notify_type(&library, code);
         }
@@ -80,22 +80,22 @@ impl Library {
     }
 }
 
-/// What the loader says, without this program's words around it.
+/// Returns the dynamic loader's own message, without the text that wraps it.
 fn reason(error: &libloading::Error) -> String {
     std::error::Error::source(error).map_or_else(|| error.to_string(), ToString::to_string)
 }
 
-/// An exported function of the library, or of those that it is linked with.
+/// Looks up a function exported by the library or by one of its dependencies.
 pub(crate) fn export<Function: Copy>(file: &File, name: &CStr) -> Option<Function> {
-    // SAFETY: a library that exports the name gives it the type that the contract has for it.
+    // SAFETY: a library that exports this name must give it the type that the ABI specifies.
     unsafe { file.get::<Option<Function>>(name) }.ok().and_then(|function| *function)
 }
 
-/// Calls `StartupEx`, or `Startup` where there is no other.
+/// Fetches the function table from `StartupEx`, or from `Startup` if the library has no `StartupEx`.
 fn functions(file: &File, type_name: &[u16]) -> Result<Functions, LoadError> {
     let mut table: *const Head = null();
     let code = if let Some(startup) = export::<StartupEx>(file, STARTUP_EX) {
-        // SAFETY: as the contract has it; the callbacks are static.
+        // SAFETY: the arguments follow the ABI, and the callbacks are static.
         unsafe { startup(type_name.as_ptr(), VERSION_1, VERSION_4, &raw const CALLBACKS, &raw mut table) }
     } else if let Some(startup) = export::<Startup>(file, STARTUP) {
         // SAFETY: as above.
@@ -110,17 +110,18 @@ fn functions(file: &File, type_name: &[u16]) -> Result<Functions, LoadError> {
         let code = Win32Code(code);
         return Err(LoadError { code, message: format!("its startup function answered {code}") });
     }
-    // SAFETY: null, or the table that the library just gave, which stays.
+    // SAFETY: `table` is null or the table that the library just returned, which stays valid.
     unsafe { read_table(table) }.map_err(|message| LoadError { code: Win32Code::ERROR_REVISION_MISMATCH, message })
 }
 
 /// # Safety
-/// Null, or a table of the version and size that it says.
+///
+/// `table` must be null or point to a table of the version and size that its header declares.
 unsafe fn read_table(table: *const Head) -> Result<Functions, String> {
     if table.is_null() {
         return Err("it gave no table of functions".into());
     }
-    // SAFETY: the caller's promise, for each line; the size is compared before the functions are read.
+    // SAFETY: guaranteed by the caller. `checked` verifies the size before any function pointer is read.
     unsafe {
         match (*table).version {
             VERSION_1 => functions_v1(checked(table)?),
@@ -133,15 +134,16 @@ unsafe fn read_table(table: *const Head) -> Result<Functions, String> {
 }
 
 /// # Safety
-/// As [`read_table`].
+///
+/// Same as [`read_table`], and `table` must not be null.
 unsafe fn checked<'a, Functions>(table: *const Head) -> Result<&'a Functions, String> {
-    // SAFETY: the caller's promise.
+    // SAFETY: guaranteed by the caller.
     let size = unsafe { (*table).size } as usize;
     if size != size_of::<Functions>() {
         let expected = size_of::<Functions>();
         return Err(format!("its table of functions says that it has {size} bytes, and its version has {expected}"));
     }
-    // SAFETY: as above.
+    // SAFETY: guaranteed by the caller, and the size matches.
     Ok(unsafe { &(*table.cast::<Table<Functions>>()).functions })
 }
 
@@ -149,7 +151,7 @@ fn needed<Function>(function: Option<Function>, name: &str) -> Result<Function, 
     function.ok_or_else(|| format!("its table of functions has no {name}"))
 }
 
-/// How a version's table is read; what is not named is the same in all of them.
+/// Defines one reader for each table version. The parameters name the entries that differ between versions.
 macro_rules! versions {
     ($($read:ident: $of:ident, $entries:ident, $cancel:ident $resource_control:ident $type_control:ident;)*) => {$(
         fn $read(of: &$of) -> Result<Functions, String> {
@@ -184,9 +186,10 @@ versions! {
 
 impl Functions {
     /// # Safety
-    /// Name and key live until `close`.
+    ///
+    /// `name` and `key` must stay valid until `close`.
     pub(crate) unsafe fn open(&self, name: *const u16, key: Handle, handle: Handle) -> Handle {
-        // SAFETY: the caller's promise.
+        // SAFETY: guaranteed by the caller.
         unsafe {
             match self.open {
                 Either::First(open) => open(name, key, handle),
@@ -195,13 +198,14 @@ impl Functions {
         }
     }
 
-    /// With the event that tells of a failure, or null.
+    /// Calls `Online`. Returns its result and the event that signals a failure, which may be null.
     ///
     /// # Safety
-    /// The resource is open.
+    ///
+    /// The resource must be open.
     pub(crate) unsafe fn online(&self, resource: Handle) -> (u32, Handle) {
         let mut event = null_mut();
-        // SAFETY: the caller's promise.
+        // SAFETY: guaranteed by the caller.
         let code = unsafe {
             match self.online {
                 Either::First(online) => online(resource, &raw mut event),
@@ -212,9 +216,10 @@ impl Functions {
     }
 
     /// # Safety
-    /// The resource is open.
+    ///
+    /// The resource must be open.
     pub(crate) unsafe fn offline(&self, resource: Handle) -> u32 {
-        // SAFETY: the caller's promise.
+        // SAFETY: guaranteed by the caller.
         unsafe {
             match self.offline {
                 Either::First(offline) => offline(resource),
@@ -243,7 +248,7 @@ mod tests {
             type_control: None,
         };
         let table = Table { head: Head { size, version }, functions: of };
-        // SAFETY: a whole table.
+        // SAFETY: the table is complete.
         unsafe { read_table((&raw const table).cast()) }
     }
 

@@ -1,4 +1,4 @@
-//! One resource of the library: a thread that makes its calls one after the other.
+//! One resource of the library, with the thread that calls its entry points in sequence.
 
 use crate::library::Library;
 use crate::{HOST, control, format_message, lock, send};
@@ -13,10 +13,10 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread::Builder;
 use std::time::Duration;
 
-/// How long a thread may go on that follows an event which is no longer wanted.
+/// Interval at which a thread that waits for a failure event checks whether that event is still current.
 const EVENT_POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// What the thread is to do.
+/// A command for the resource's thread.
 pub(crate) enum Command {
     Open(Open),
     Entry(Entry),
@@ -26,16 +26,16 @@ pub(crate) enum Command {
 pub(crate) struct Resource {
     library: &'static Library,
     pub(crate) number: u32,
-    /// What the library knows it by; null before `Open` has returned.
+    /// The library's id for the resource. Null until `Open` has returned.
     id: AtomicPtr<c_void>,
-    /// `Terminate` was called since the last `Online` or `Offline`.
+    /// Set if `Terminate` was called since the last `Online` or `Offline`.
     terminated: AtomicBool,
-    /// Counts what ends the meaning of an event: a new start, and every end.
+    /// Incremented by every `Online`, `Offline` and `Terminate`, each of which makes earlier failure events obsolete.
     generation: AtomicU64,
     commands: Sender<(u64, Command)>,
 }
 
-/// What `Open` was given, which lives until `Close`.
+/// The arguments passed to `Open`, which must live until `Close`.
 struct OpenArgs {
     name: Vec<u16>,
     key: Handle,
@@ -54,25 +54,25 @@ impl Resource {
         resource
     }
 
-    /// To be done when all is done that came before it.
+    /// Queues a command behind those already submitted.
     pub(crate) fn submit(&self, call: u64, command: Command) {
-        // After `Close` no call waits for an answer.
+        // Sending fails only after `Close`, when no caller waits for a reply.
         let _ = self.commands.send((call, command));
     }
 
-    /// Calls `Terminate` at once, whatever is under way.
+    /// Calls `Terminate` immediately, even if another call is in progress.
     pub(crate) fn terminate(self: Arc<Resource>, call: u64) {
         self.terminated.store(true, Ordering::SeqCst);
         self.generation.fetch_add(1, Ordering::SeqCst);
         let terminate = move || {
-            // SAFETY: it is open, and is not closed before this has returned.
+            // SAFETY: the resource is open, and is not closed before this call returns.
             unsafe { (self.library.functions.terminate)(self.id()) };
             self.reply(call, 0);
         };
         Builder::new().name("terminate".into()).spawn(terminate).expect("a thread starts");
     }
 
-    /// Whether everything of the resource has to end.
+    /// Returns whether the library must stop all work on this resource.
     pub(crate) fn is_terminated(&self) -> bool {
         self.terminated.load(Ordering::SeqCst)
     }
@@ -109,7 +109,7 @@ impl Resource {
             let variables: Vec<CString> =
                 open.environment.iter().filter_map(|variable| CString::new(variable.as_str()).ok()).collect();
             let list: Vec<*const c_char> = variables.iter().map(|text| text.as_ptr()).chain([null()]).collect();
-            // SAFETY: a list that ends in null.
+            // SAFETY: the list is null-terminated.
             unsafe { set(handle, list.as_ptr()) };
         }
         if let Some(cluster) = &self.library.cluster {
@@ -119,7 +119,7 @@ impl Resource {
             })?;
         }
         args.name = format_message::to_wide(&open.name);
-        // SAFETY: name and key are kept until `Close`.
+        // SAFETY: the name and the key live until `Close`.
         let id = unsafe { self.library.functions.open(args.name.as_ptr(), args.key, handle) };
         self.id.store(id, Ordering::SeqCst);
         if !id.is_null() {
@@ -133,7 +133,7 @@ impl Resource {
 
     fn call_entry_point(self: &Arc<Self>, entry: Entry) -> u32 {
         let (functions, id) = (&self.library.functions, self.id());
-        // SAFETY: it is open: the resource host asks for nothing before.
+        // SAFETY: the resource is open, because the resource host requests no other call before `Open`.
         unsafe {
             match entry {
                 Entry::Online => {
@@ -150,14 +150,14 @@ impl Resource {
                 }
                 Entry::LooksAlive => u32::from((functions.looks_alive)(id) != 0),
                 Entry::IsAlive => u32::from((functions.is_alive)(id) != 0),
-                // There are no flags yet.
+                // No flags are defined yet.
                 Entry::Cancel => functions.cancel.map_or(0, |cancel| cancel(id, 0)),
                 Entry::Close | Entry::Terminate => Win32Code::ERROR_INVALID_FUNCTION.number(),
             }
         }
     }
 
-    /// Tells when an event is signalled that the library has given for a failure. Null is none.
+    /// Watches the library's failure event and notifies the host when it is signalled. Does nothing for a null event.
     pub(crate) fn watch_event(self: &Arc<Self>, event: Handle) {
         let (this, event, current_generation) =
             (Arc::clone(self), event.addr(), self.generation.load(Ordering::SeqCst));

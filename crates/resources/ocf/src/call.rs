@@ -1,4 +1,4 @@
-//! One call of a program, with a limit to its time and to what it may say.
+//! Runs one action of an agent, with a timeout and a cap on its output.
 
 use rustix::fs::{MemfdFlags, memfd_create};
 use rustix::process::{Pid, Signal, kill_process_group};
@@ -10,7 +10,7 @@ use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
-/// The longest description of Debian's agents has 70 kB.
+/// Maximum size of stdout and of stderr. The largest metadata among Debian's agents is 70 kB.
 const OUTPUT_BYTES_MAX: u64 = 1024 * 1024;
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
@@ -19,13 +19,13 @@ pub struct AgentCall<'a> {
     pub argument: &'a str,
     pub variables: &'a [(String, String)],
     pub timeout: Duration,
-    /// Called again and again with the id of the process while it runs.
+    /// Called with the PID on every poll while the process runs.
     pub on_poll: &'a dyn Fn(u32),
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CallOutput {
-    /// `None`: it did not end in time, and was killed with what it had started in its process group.
+    /// `None` if the call timed out and its process group was killed.
     pub status: Option<ExitStatus>,
     pub stdout: String,
     pub stderr: String,
@@ -33,9 +33,9 @@ pub struct CallOutput {
 }
 
 impl AgentCall<'_> {
-    /// Background processes that it leaves keep running.
+    /// Runs the program and waits for it to exit. Background processes that it started keep running.
     pub fn run(&self) -> io::Result<CallOutput> {
-        // Files, because a service that it leaves running may hold a pipe open forever.
+        // Use files, not pipes: a daemon that the agent leaves running could hold a pipe open forever.
         let [stdout, stderr] = [output_file()?, output_file()?];
         let mut command = Command::new(self.program);
         command.arg(self.argument).envs(self.variables.iter().map(|(name, value)| (name, value))).current_dir("/");
@@ -57,7 +57,7 @@ impl AgentCall<'_> {
             let output_too_large =
                 outputs.iter().any(|file| file.metadata().is_ok_and(|file| file.len() > OUTPUT_BYTES_MAX));
             if timed_out || output_too_large {
-                // An error means that nothing is left of it.
+                // An error means that the process group is already gone.
                 let _ = kill_process_group(Pid::from_child(child), Signal::KILL);
                 child.wait()?;
                 return match output_too_large {
@@ -74,7 +74,7 @@ fn output_file() -> io::Result<File> {
     Ok(File::from(memfd_create("output", MemfdFlags::CLOEXEC)?))
 }
 
-/// The beginning, as much as is shown.
+/// Returns the first `OUTPUT_BYTES_MAX` bytes of the file as text.
 fn read_output(file: &File) -> io::Result<String> {
     let length = file.metadata()?.len().min(OUTPUT_BYTES_MAX) as usize;
     let mut bytes = vec![0; length];

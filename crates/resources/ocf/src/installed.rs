@@ -1,4 +1,4 @@
-//! The agents of this machine.
+//! Lists the agents installed on this machine.
 
 use crate::MetadataError;
 use crate::unsupported::check_allowed;
@@ -7,16 +7,16 @@ use std::path::Path;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// An agent, and what is known of it.
+/// Summary of one installed agent.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct InstalledAgent {
     pub agent: AgentName,
     pub description: String,
-    /// Why no cluster can run it.
+    /// The reason why the cluster cannot run this agent, if any.
     pub refused: Option<String>,
 }
 
-/// All there are, in the order of their names. Each is asked what it is, as many at a time as the machine has processors.
+/// Returns all installed agents, sorted by name. Reads their metadata in parallel, with one worker per CPU.
 pub fn installed() -> Vec<InstalledAgent> {
     let agents = agent_names();
     let (next, found) = (AtomicUsize::new(0), Mutex::new(Vec::new()));
@@ -52,7 +52,7 @@ fn agent_names() -> Vec<AgentName> {
     let mut agent_names = Vec::new();
     for provider in files_in(&root) {
         for name in files_in(&root.join(&provider)) {
-            // Others are no agents: helpers and backups have such names.
+            // Files whose names do not parse are helpers or backups, not agents.
             agent_names.extend(AgentName::parse(&format!("ocf:{provider}:{name}")).ok());
         }
     }

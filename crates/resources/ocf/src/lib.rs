@@ -1,9 +1,10 @@
-//! The OCF agents that are installed on this machine: which there are, what they say of themselves, and which of them no cluster of this version can
-//! run.
+//! Discovers the OCF agents installed on this machine, reads their metadata, and decides which of them this version of
+//! the cluster cannot run.
 //!
-//! Never here: running a resource, which is the resource host's, and what the cluster remembers of an agent, which is the service's.
+//! Out of scope: running a resource (the resource host does that) and storing an agent's metadata in the cluster (the
+//! service does that).
 //!
-//! Start reading at [`read`].
+//! Start reading at [`read_metadata`].
 
 mod call;
 mod installed;
@@ -19,18 +20,18 @@ use resource_types::ocf::{ActionVariables, AgentName, action_variables, agent_va
 use std::io;
 use std::time::Duration;
 
-/// The slowest agents are interpreters that load libraries.
+/// Timeout for `meta-data`. The slowest agents are interpreted and load many libraries.
 const META_DATA_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Why there is nothing to read.
+/// Error from reading an agent's metadata.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum MetadataError {
     NotInstalled,
-    /// In words.
+    /// The agent exists but gave no usable metadata. Holds the error message.
     Invalid(String),
 }
 
-/// What an agent says of itself. Runs its `meta-data`.
+/// Runs the agent's `meta-data` action and parses its output.
 pub fn read_metadata(agent: &AgentName) -> Result<AgentMetadata, MetadataError> {
     let path = agent.path();
     if let Err(error) = std::fs::metadata(&path) {
@@ -48,7 +49,7 @@ pub fn read_metadata(agent: &AgentName) -> Result<AgentMetadata, MetadataError> 
     let outcome = call.run().map_err(|error| invalid(error.to_string()))?;
     match outcome.status {
         None => Err(invalid(format!("`meta-data` did not end within {} s", META_DATA_TIMEOUT.as_secs()))),
-        // Some end with another status, and have said everything.
+        // Some agents print complete metadata and still exit with a non-zero status.
         Some(status) if outcome.stdout.trim().is_empty() => {
             Err(invalid(format!("`meta-data` wrote nothing; {status}")))
         }

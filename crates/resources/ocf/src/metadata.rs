@@ -1,4 +1,4 @@
-//! What an agent says of itself: the XML of its `meta-data` (ra-api-1.dtd).
+//! Parses the XML that an agent's `meta-data` action prints (ra-api-1.dtd).
 
 use roxmltree::{Document, Node, ParsingOptions};
 use std::time::Duration;
@@ -6,15 +6,15 @@ use std::time::Duration;
 const RELOAD: &str = "reload";
 const RELOAD_AGENT: &str = "reload-agent";
 
-/// More than any agent has, and little enough for every node to keep.
+/// Maximum number of parameters: more than any real agent has, but few enough to store on every node.
 const PARAMETERS_MAX: usize = 500;
 const XML_NODES_MAX: u32 = 100_000;
-/// A text beyond it is cut: it is shown in a list.
+/// Descriptions are truncated to this length because they are shown in lists.
 const DESCRIPTION_CHARS_MAX: usize = 300;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AgentMetadata {
-    /// In a line.
+    /// One-line description.
     pub description: String,
     pub parameters: Vec<Parameter>,
     pub actions: Vec<Action>,
@@ -25,12 +25,12 @@ pub struct Parameter {
     pub name: String,
     pub description: String,
     pub value_type: ValueType,
-    /// Empty for none.
+    /// Empty if there is no default.
     pub default: String,
     pub required: bool,
     /// No other resource may have the same value.
     pub unique: bool,
-    /// The agent takes a change while the service runs, by [`AgentMetadata::reload_action`].
+    /// The parameter can be changed while the service runs, through [`AgentMetadata::reload_action`].
     pub reloadable: bool,
 }
 
@@ -50,7 +50,7 @@ pub struct Action {
 }
 
 impl AgentMetadata {
-    /// An error says what is missing.
+    /// Parses and validates the XML. The error message says what is invalid or missing.
     pub fn parse(text: &str) -> Result<AgentMetadata, String> {
         let text = text.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
         let options = ParsingOptions { allow_dtd: true, nodes_limit: XML_NODES_MAX, ..ParsingOptions::default() };
@@ -61,7 +61,7 @@ impl AgentMetadata {
         }
         let all = |tag: &'static str| root.descendants().filter(move |node| node.has_tag_name(tag));
         let actions: Vec<Action> = all("action").filter_map(action).collect();
-        // Since version 1.1 an agent says it of each parameter; before, what did not have to be unique was meant.
+        // Since OCF 1.1, agents mark each reloadable parameter. Before that, `unique="0"` implied reloadable.
         let reloadable_marker = match actions.iter().any(|action| action.name == RELOAD_AGENT) {
             true => ("reloadable", "1"),
             false => ("unique", "0"),
@@ -82,18 +82,18 @@ impl AgentMetadata {
         self.actions.iter().any(|action| action.name == name)
     }
 
-    /// By which it takes changed parameters while the service runs.
+    /// Returns the action that applies changed parameters to a running service, if the agent has one.
     pub fn reload_action(&self) -> Option<&'static str> {
         [RELOAD_AGENT, RELOAD].into_iter().find(|name| self.has_action(name))
     }
 
-    /// The longest that it gives for these actions.
+    /// Returns the longest timeout that the agent recommends for any of these actions.
     pub fn timeout(&self, names: &[&str]) -> Option<Duration> {
         let actions = self.actions.iter().filter(|action| names.contains(&action.name.as_str()));
         actions.filter_map(|action| action.timeout).max()
     }
 
-    /// The deepest check that is to be repeated, and how often; depth 0 has none beside it.
+    /// Returns the deepest recurring `monitor` action with a depth above 0, if any.
     pub fn thorough_check(&self) -> Option<&Action> {
         let checks = self.actions.iter().filter(|action| action.name == "monitor" && action.depth > 0);
         checks.filter(|action| action.interval.is_some()).max_by_key(|action| action.depth)
@@ -120,7 +120,7 @@ fn parameter(node: Node<'_, '_>, (reload, expected): (&str, &str)) -> Option<Par
         },
         default: attribute("default").to_owned(),
         required: is_set("required"),
-        // Version 1.1 names a group of parameters that are unique together.
+        // OCF 1.1 can also name a group of parameters that must be unique together.
         unique: is_set("unique") || node.has_attribute("unique-group"),
         reloadable: node.attribute(reload) == Some(expected),
     })
@@ -136,7 +136,7 @@ fn action(node: Node<'_, '_>) -> Option<Action> {
     })
 }
 
-/// `20s`, `20`, `500ms`, `2min`, `2m`, `1h`.
+/// Parses a duration such as `20s`, `20`, `500ms`, `2min`, `2m` or `1h`.
 fn parse_duration(text: &str) -> Option<Duration> {
     let text = text.trim();
     let (digits, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
@@ -150,7 +150,8 @@ fn parse_duration(text: &str) -> Option<Duration> {
     Some(Duration::from_millis(digits.parse::<u64>().ok()?.checked_mul(unit_ms)?))
 }
 
-/// The short text, or the first paragraph of the long one where the short one only repeats the name.
+/// Returns the short description, or the first paragraph of the long one if the short one is empty or only repeats the
+/// name.
 fn description(node: Node<'_, '_>, name: &str) -> String {
     let text = |tag: &str| {
         let found = node.children().find(|child| child.has_tag_name(tag));

@@ -1,15 +1,15 @@
-//! Agents that no cluster of this version runs, and what takes their place.
+//! The agents that this version of the cluster refuses to run, and the resource types that replace them.
 
 use crate::metadata::AgentMetadata;
 use resource_types::ADDRESS_TYPES;
 use resource_types::ocf::AgentName;
 
-/// Why an agent cannot be a resource.
+/// The reason why an agent cannot be used as a resource.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct UnsupportedAgent {
-    /// A sentence.
+    /// A complete sentence for the user.
     pub why: String,
-    /// The resource type that takes its place.
+    /// The resource type to use instead.
     pub replacement: Option<&'static str>,
 }
 
@@ -23,7 +23,7 @@ const IPV4_TYPE: &str = ADDRESS_TYPES[0];
 const IPV6_TYPE: &str = ADDRESS_TYPES[1];
 const ADDRESS_REASON: &str = "an address outlives the processes of a node, so it needs more than a lease, and the cluster has a resource type of its own for it";
 
-/// Of the provider `heartbeat`, which is Debian's package `resource-agents`.
+/// Unsupported agents of the `heartbeat` provider (Debian's package `resource-agents`).
 const UNSUPPORTED: &[UnsupportedGroup] = &[
     UnsupportedGroup { why: ADDRESS_REASON, replacement: Some(IPV4_TYPE), agents: &["IPaddr", "IPaddr2", "VIPArip"] },
     UnsupportedGroup { why: ADDRESS_REASON, replacement: Some(IPV6_TYPE), agents: &["IPv6addr"] },
@@ -80,7 +80,7 @@ const UNSUPPORTED: &[UnsupportedGroup] = &[
     },
 ];
 
-/// They can be promoted and also run as one instance that is not.
+/// Promotable agents that also work as a single, unpromoted instance.
 const SINGLE_INSTANCE_CAPABLE: &[&str] = &["SAPInstance", "db2", "mysql", "pgsql", "redis"];
 
 pub fn check_allowed(agent: &AgentName, definition: &AgentMetadata) -> Result<(), UnsupportedAgent> {

@@ -1,4 +1,4 @@
-//! What the host gives a library: functions that it may call (CLRES_CALLBACK_FUNCTION_TABLE), and the reports that they take.
+//! The callbacks that the host provides to a library (CLRES_CALLBACK_FUNCTION_TABLE), and their status structures.
 
 use crate::{Handle, Text, Truth};
 
@@ -26,17 +26,17 @@ pub struct ResourceStatusEx {
 
 pub type SetResourceStatus = unsafe extern "C" fn(Handle, *const ResourceStatus) -> u32;
 pub type SetResourceStatusEx = unsafe extern "C" fn(Handle, *const ResourceStatusEx) -> u32;
-/// Level, and a text with placeholders as FormatMessage takes them, for the arguments that follow.
+/// Takes a handle, a log level, a `FormatMessage` format string and its arguments.
 pub type LogEvent = unsafe extern "C" fn(Handle, i32, Text, ...);
 pub type SetLockedMode = unsafe extern "C" fn(Handle, Truth, u32) -> u32;
 pub type SetLockedModeEx = unsafe extern "C" fn(Handle, Truth, u32, u32) -> u32;
-/// Kind of failure, and the application's own code.
+/// Takes a handle, the failure type and an application-specific error code.
 pub type SignalFailure = unsafe extern "C" fn(Handle, i32, u32) -> u32;
-/// A property list and its bytes.
+/// Takes a handle, a property list and its size in bytes.
 pub type SetNodeLocalProperties = unsafe extern "C" fn(Handle, *const u8, u32) -> u32;
-/// Context and result.
+/// Completes an asynchronous control call. Takes its context and its result.
 pub type EndControl = unsafe extern "C" fn(i64, u32) -> u32;
-/// Context and milliseconds.
+/// Requests more time for an asynchronous control call. Takes its context and the time in milliseconds.
 pub type ExtendControl = unsafe extern "C" fn(i64, u32) -> u32;
 pub type RaiseTypeNotification = unsafe extern "C" fn(Text, *const u8, u32) -> u32;
 pub type ChangeResourceProcess = unsafe extern "C" fn(Handle, Text, u32, Truth) -> u32;
@@ -46,7 +46,7 @@ pub type RequestDump = unsafe extern "C" fn(Handle, Truth, u32) -> u32;
 pub type SetTracePolicy = unsafe extern "C" fn(Handle, u32) -> u32;
 pub type ArmTraceWatchdog = unsafe extern "C" fn(Handle, u64) -> u32;
 
-/// CLRES_CALLBACK_FUNCTION_TABLE. A host of Quorate sets all of them.
+/// CLRES_CALLBACK_FUNCTION_TABLE. Quorate's host sets every entry.
 #[repr(C)]
 #[derive(Clone, Copy)]
 pub struct Callbacks {

@@ -1,8 +1,8 @@
-//! The contract between a resource library and the process that loads it: exports, tables of functions,
-//! callbacks and numbers, as C has them.
+//! The C ABI between a resource library and the process that loads it: exports, function tables, callbacks and
+//! constants.
 //!
-//! The headers for C are made of the metadata of Windows; a test of `clusapi` compares this crate with the same metadata. The library host
-//! reads these tables, and `quorate-resource` writes them.
+//! The C headers are generated from the Windows metadata, and a test in `clusapi` compares this crate with the same
+//! metadata. The library host reads these tables, and `quorate-resource` fills them in.
 //!
 //! Start reading at [`Startup`] and [`StartupEx`], then [`tables`], then [`callbacks`].
 
@@ -13,14 +13,15 @@ pub mod tables;
 
 use core::ffi::{CStr, c_char, c_void};
 
-/// HANDLE, HKEY and the pointer that a library knows a resource by.
+/// A HANDLE, an HKEY, or a library's id for a resource.
 pub type Handle = *mut c_void;
-/// A text of 16-bit units that ends in a zero.
+/// A NUL-terminated UTF-16 string.
 pub type Text = *const u16;
-/// BOOL.
+/// The Win32 BOOL.
 pub type Truth = i32;
 
-/// The first function that a library of version 1 is asked: type, lowest and highest version, callbacks, and where the table is wanted.
+/// Startup function of a version 1 library. Takes the type name, the lowest and highest supported version, two
+/// callbacks and an out pointer for the function table.
 pub type Startup = unsafe extern "C" fn(
     Text,
     u32,
@@ -29,24 +30,25 @@ pub type Startup = unsafe extern "C" fn(
     callbacks::LogEvent,
     *mut *const tables::Head,
 ) -> u32;
-/// As [`Startup`], with all callbacks.
+/// Like [`Startup`], but takes the full callback table.
 pub type StartupEx = unsafe extern "C" fn(Text, u32, u32, *const callbacks::Callbacks, *mut *const tables::Head) -> u32;
 
 pub const STARTUP: &CStr = c"Startup";
 pub const STARTUP_EX: &CStr = c"StartupEx";
 
-/// Not in the contract of Windows. A library that exports it is told the variables of an attempt (`NAME=value`, UTF-8, the last one null)
-/// before each `Open`: a process that several resources share has no environment of its own for each.
+/// Optional Quorate extension that Windows does not have. Before each `Open` it receives the attempt's environment
+/// variables (a null-terminated array of UTF-8 `NAME=value` strings), because resources that share a process cannot
+/// each have their own environment.
 pub type SetEnvironment = unsafe extern "C" fn(Handle, *const *const c_char);
 pub const SET_ENVIRONMENT: &CStr = c"QuorateSetResourceEnvironment";
 
-/// Versions of the table.
+/// Function table versions.
 pub const VERSION_1: u32 = 0x100;
 pub const VERSION_2: u32 = 0x200;
 pub const VERSION_3: u32 = 0x300;
 pub const VERSION_4: u32 = 0x400;
 
-/// CLUSTER_RESOURCE_STATE, as far as a library reports it.
+/// The CLUSTER_RESOURCE_STATE values that a library reports.
 pub mod state {
     pub const ONLINE: i32 = 2;
     pub const OFFLINE: i32 = 3;
@@ -63,14 +65,14 @@ pub mod level {
     pub const SEVERE: i32 = 3;
 }
 
-/// RESOURCE_EXIT_STATE: what a report is answered.
+/// RESOURCE_EXIT_STATE: the host's reply to a status report.
 pub mod exit {
     pub const CONTINUE: u32 = 0;
-    /// Everything of the resource has to end now.
+    /// The library must stop all work on the resource now.
     pub const TERMINATE: u32 = 1;
 }
 
-/// Control codes that the host sends by itself.
+/// Control codes that the host sends on its own initiative.
 pub mod control {
     pub const RESOURCE_TYPE_STARTING_PHASE1: u32 = 0x0250_0036;
     pub const RESOURCE_TYPE_STARTING_PHASE2: u32 = 0x0250_003A;

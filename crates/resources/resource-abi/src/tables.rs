@@ -1,18 +1,19 @@
-//! What a library gives the host: a head, and behind it the functions of its version (CLRES_FUNCTION_TABLE).
+//! The function table that a library returns to the host (CLRES_FUNCTION_TABLE): a header, followed by the functions of
+//! its version.
 
 use crate::{Handle, Text, Truth};
 use core::ffi::c_void;
 
-/// What every table begins with.
+/// The header of every function table.
 #[repr(C)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Head {
-    /// Of the functions alone.
+    /// Size of the functions in bytes, excluding the header.
     pub size: u32,
     pub version: u32,
 }
 
-/// A table as a library has it.
+/// A complete function table, as laid out in the library.
 #[repr(C)]
 pub struct Table<Functions> {
     pub head: Head,
@@ -25,33 +26,34 @@ impl<Functions> Table<Functions> {
     }
 }
 
-/// Name, key and handle of a resource; the answer is null or what the library knows it by.
+/// Takes the resource's name, key and handle. Returns the library's id for the resource, or null on failure.
 pub type Open = unsafe extern "C" fn(Text, Handle, Handle) -> Handle;
 pub type OpenV2 = unsafe extern "C" fn(Text, Handle, Handle, u32) -> Handle;
 pub type Close = unsafe extern "C" fn(Handle);
-/// The second argument is where an event may be put that tells of a failure.
+/// The library may store an event in the second argument, and signal it when the resource fails.
 pub type Online = unsafe extern "C" fn(Handle, *mut Handle) -> u32;
 pub type OnlineV2 = unsafe extern "C" fn(Handle, *mut Handle, u32, *const u8, u32, u32) -> u32;
 pub type Offline = unsafe extern "C" fn(Handle) -> u32;
-/// The second argument is the name of the node that the resource goes to, if it is known.
+/// The second argument is the name of the destination node, if known.
 pub type OfflineV2 = unsafe extern "C" fn(Handle, Text, u32, *const u8, u32, u32) -> u32;
 pub type Terminate = unsafe extern "C" fn(Handle);
-/// LooksAlive and IsAlive.
+/// Signature of `LooksAlive` and `IsAlive`.
 pub type Alive = unsafe extern "C" fn(Handle) -> Truth;
 pub type QuorumLost = unsafe extern "C" fn(Handle);
 pub type Arbitrate = unsafe extern "C" fn(Handle, QuorumLost) -> u32;
 pub type Release = unsafe extern "C" fn(Handle) -> u32;
 pub type Cancel = unsafe extern "C" fn(Handle, u32) -> u32;
 
-/// Code, input, room for the output, and where the number of its bytes is wanted.
+/// Takes the resource, the control code, the input buffer, the output buffer and an out pointer for the output size.
 pub type ResourceControl = unsafe extern "C" fn(Handle, u32, *mut c_void, u32, *mut c_void, u32, *mut u32) -> u32;
 pub type TypeControl = unsafe extern "C" fn(Text, u32, *mut c_void, u32, *mut c_void, u32, *mut u32) -> u32;
-/// As above, then a context, and where the library says that it goes on after it has returned.
+/// Like [`ResourceControl`], plus a context and an out flag that the library sets if it completes the call
+/// asynchronously.
 pub type BeginResourceControl =
     unsafe extern "C" fn(Handle, u32, *mut c_void, u32, *mut c_void, u32, *mut u32, i64, *mut Truth) -> u32;
 pub type BeginTypeControl =
     unsafe extern "C" fn(Text, u32, *mut c_void, u32, *mut c_void, u32, *mut u32, i64, *mut Truth) -> u32;
-/// As above, with the token of a user.
+/// Like [`BeginResourceControl`], plus a user token.
 pub type BeginResourceControlAsUser =
     unsafe extern "C" fn(Handle, Handle, u32, *mut c_void, u32, *mut c_void, u32, *mut u32, i64, *mut Truth) -> u32;
 pub type BeginTypeControlAsUser =

@@ -1,4 +1,4 @@
-//! Waiting for a descriptor to be ready: one of the kernel's own kinds, such as a timer or a process, or one that is seldom waited for.
+//! Async readiness for raw descriptors: special ones such as timerfds and pidfds, and those that rarely block.
 
 use rustix::io::Errno;
 use std::io;
@@ -6,7 +6,7 @@ use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
 use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 
-/// Must be called within the runtime.
+/// Registers a descriptor for read readiness. Must be called inside the runtime.
 pub(crate) fn watch(descriptor: OwnedFd) -> io::Result<AsyncFd<OwnedFd>> {
     watch_for(descriptor, Interest::READABLE)
 }
@@ -16,8 +16,9 @@ fn watch_for<Descriptor: AsRawFd>(descriptor: Descriptor, interest: Interest) ->
     AsyncFd::with_interest(descriptor, interest)
 }
 
-/// A non-blocking descriptor that the runtime only watches from the first time that it is not ready. What a health check has to say is mostly there when
-/// it is asked for, and then nothing wakes the host for it. There may be one of these for a descriptor at a time.
+/// A non-blocking descriptor that is registered with the runtime only when it first would block. The output of a health
+/// check is usually ready when it is read, so the host needs no wakeup for it. At most one of these may exist for a
+/// descriptor at a time.
 pub(crate) struct LazyAsyncFd<'a> {
     descriptor: BorrowedFd<'a>,
     interest: Interest,
@@ -29,7 +30,7 @@ impl<'a> LazyAsyncFd<'a> {
         LazyAsyncFd { descriptor, interest, watched: None }
     }
 
-    /// Reads or writes as soon as that does not block.
+    /// Runs a read or write operation as soon as it does not block.
     pub(crate) async fn when_ready<T>(
         &mut self,
         mut operation: impl FnMut(BorrowedFd<'a>) -> io::Result<T>,

@@ -1,4 +1,4 @@
-//! The service's side: starts a host and holds the two connections to it.
+//! Used by the service to start a resource host and to hold the two connections to it.
 
 use crate::subcommands;
 use model::{BootTime, Incarnation};
@@ -12,20 +12,21 @@ use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-/// A host that was just started: it waits for Hello.
+/// A newly started host, which is waiting for Hello.
 pub struct Launched {
-    /// To be waited for. It outlives the service: it sees the socket close.
+    /// The host process, which the caller must reap. It outlives the service and notices that the socket closes.
     pub child: Child,
-    /// Length-delimited [`host_proto::host::ToHost`] and [`host_proto::host::FromHost`]; see [`crate::wire`]. Non-blocking.
+    /// Non-blocking socket for length-delimited [`host_proto::host::ToHost`] and [`host_proto::host::FromHost`]
+    /// messages. See [`crate::wire`].
     pub socket: UnixStream,
     pub lease: LeaseSender,
 }
 
-/// Tells the host how long the node's lease runs.
+/// Sends lease renewals to the host.
 pub struct LeaseSender(OwnedFd);
 
 impl LeaseSender {
-    /// The writing end of a running host's pipe, from a predecessor that was this process.
+    /// Wraps the write end of a running host's lease pipe, inherited in a hand-over.
     pub fn from_pipe(pipe: OwnedFd) -> LeaseSender {
         LeaseSender(pipe)
     }
@@ -38,7 +39,7 @@ impl LeaseSender {
         self.0.as_fd()
     }
 
-    /// Never waits. A host that has not read the last few thousand renewals misses this one.
+    /// Sends a new expiry without blocking. If the host has a few thousand unread renewals, this one is dropped.
     pub fn send(&self, until: BootTime) -> io::Result<()> {
         match rustix::io::write(&self.0, &until.0.to_le_bytes()) {
             Ok(_) | Err(Errno::AGAIN) => Ok(()),
@@ -47,13 +48,13 @@ impl LeaseSender {
     }
 }
 
-/// Starts `quorate resource-host` from the program that runs now. `state_dir` must exist and be the same path as in Hello,
-/// once it is made canonical, for [`crate::leftovers::end`] to find it later.
+/// Starts `quorate resource-host` from the running binary. `state_dir` must exist and, once canonicalized, equal the
+/// path in Hello, so that `leftovers::clean_up` can find the host later.
 pub fn launch(state_dir: &Path, incarnation: Incarnation) -> io::Result<Launched> {
     launch_program(&subcommands::own_program()?, state_dir, incarnation)
 }
 
-/// As [`launch`], for a program other than the caller's that understands the same subcommands.
+/// Like [`launch`], but runs another binary that has the same subcommands.
 pub fn launch_program(program: &Path, state_dir: &Path, incarnation: Incarnation) -> io::Result<Launched> {
     let state_dir: PathBuf = std::fs::canonicalize(state_dir)?;
     let (socket, child_end) = UnixStream::pair()?;

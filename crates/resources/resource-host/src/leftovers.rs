@@ -1,5 +1,5 @@
-//! The remains of earlier lives of a node: hosts, guards and applications that a service finds on its machine before it
-//! joins (leases 10).
+//! Cleans up after earlier incarnations of a node. The service calls this before it joins, to kill any hosts, guards
+//! and applications still on its machine (leases 10).
 
 use crate::network::addresses::gate_name;
 use crate::process::cgroup::{Cgroup, JOURNAL};
@@ -17,14 +17,15 @@ use std::path::{Path, PathBuf};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// Guards and subreapers that see their host die end the rest themselves, knowing more than can be found here; they get so long.
+/// Time that guards and subreapers get to clean up by themselves after their host dies. They know of more processes
+/// than can be found here.
 const GUARD_GRACE_PERIOD: Duration = Duration::from_secs(1);
 const CLEANUP_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 #[derive(Debug)]
 pub enum CleanupError {
-    /// These processes do not end.
+    /// These processes did not exit in time.
     StillRunning(Vec<i32>),
     Io(io::Error),
 }
@@ -49,11 +50,11 @@ impl From<io::Error> for CleanupError {
     }
 }
 
-/// Kills every process of an earlier life of the node with this directory and waits until none is left, at most ten
-/// seconds. Returns their pids. Blocks.
+/// Kills every process of an earlier incarnation of the node with this state directory, and blocks until all are gone,
+/// for at most ten seconds. Returns their pids.
 ///
-/// Found are processes that carry the directory in their environment, and those in the cgroups of the journal. The
-/// caller and the processes above it are never touched.
+/// Processes are found by the state directory in their environment, and by the cgroups in the journal. The caller and
+/// its ancestors are never killed.
 pub fn clean_up(state_dir: &Path) -> Result<Vec<i32>, CleanupError> {
     let state_dir = canonical(&std::path::absolute(state_dir)?)?;
     let marker = EnvMarker { node_dir: &state_dir, incarnation: None };
@@ -65,7 +66,7 @@ pub fn clean_up(state_dir: &Path) -> Result<Vec<i32>, CleanupError> {
     let started_at = Instant::now();
     loop {
         let found: Vec<i32> = marker.find()?.into_iter().filter(|pid| !spared.contains(pid)).collect();
-        // Each of them, also when one was found.
+        // Use `count` rather than `any`, so that every service is killed.
         let services_left = services.iter().filter(|service| service.kill()).count();
         if found.is_empty() && services_left == 0 && !cgroups.iter().any(Cgroup::populated) {
             break;
@@ -74,7 +75,7 @@ pub fn clean_up(state_dir: &Path) -> Result<Vec<i32>, CleanupError> {
             return Err(CleanupError::StillRunning(found));
         }
         for cgroup in &cgroups {
-            // The next round tries again.
+            // The next round retries.
             let _ = cgroup.kill();
         }
         for pid in found {
@@ -90,7 +91,7 @@ pub fn clean_up(state_dir: &Path) -> Result<Vec<i32>, CleanupError> {
     }
     remove_addresses(&state_dir)?;
     for service in &services {
-        // It is created again when something starts there.
+        // The cgroup is recreated when something starts in it.
         let _ = Cgroup::at(service.group.clone()).remove();
         service.delete_record(&state_dir)?;
     }
@@ -100,7 +101,8 @@ pub fn clean_up(state_dir: &Path) -> Result<Vec<i32>, CleanupError> {
     }
 }
 
-/// As the processes know it. The directory may be lost, with or without those above it.
+/// Returns the canonical path, as it appears in the processes' environment. Works even if the directory or some of its
+/// ancestors no longer exist.
 fn canonical(path: &Path) -> io::Result<PathBuf> {
     match (fs::canonicalize(path), path.parent(), path.file_name()) {
         (Err(error), Some(parent), Some(name)) if error.kind() == io::ErrorKind::NotFound => {
@@ -110,7 +112,7 @@ fn canonical(path: &Path) -> io::Result<PathBuf> {
     }
 }
 
-/// Addresses that were put on by an earlier life, and then their gates, which shut by themselves long ago.
+/// Removes the addresses that an earlier incarnation added, and then their gates, which closed by themselves long ago.
 fn remove_addresses(state_dir: &Path) -> io::Result<()> {
     if journal::is_empty(state_dir) {
         return Ok(());
@@ -128,7 +130,7 @@ fn recorded_cgroups(journal: &Path) -> io::Result<Vec<Cgroup>> {
     }
 }
 
-/// A line that a crash cut short names nothing of ours.
+/// Parses a journal line. Rejects a line that a crash truncated, because it would name a cgroup that is not ours.
 fn recorded_cgroup(line: &str) -> Option<Cgroup> {
     let path = PathBuf::from(line);
     let digits = path.file_name()?.to_str()?.strip_prefix("quorate-")?;
@@ -141,7 +143,7 @@ fn is_guard_or_subreaper(pid: i32) -> bool {
     procfs::arguments(pid).get(1).is_some_and(|argument| names.contains(&&argument[..]))
 }
 
-/// This process and those above it.
+/// Returns the pids of this process and its ancestors.
 fn self_and_ancestors() -> BTreeSet<i32> {
     let mut pids = BTreeSet::from([getpid().as_raw_pid()]);
     let mut next = getppid().map(|pid| pid.as_raw_pid());

@@ -1,16 +1,21 @@
-//! The resource host: a process of its own that runs the resources of one node for one life of its service, and lets go
-//! of them by itself when the service dies or the lease ends (docs/decisions/0002-leases.md, points 7 to 9).
+//! The resource host: a separate process that runs a node's resources for one incarnation of its service. It releases
+//! them on its own when the service dies or the lease expires (docs/decisions/0002-leases.md, points 7 to 9).
 //!
-//! Six internal subcommands of the one program: `resource-host`; `resource-guard`, which ends everything if the host is killed;
-//! `resource-subreaper`, which runs applications and ends all that they leave; `resource-library`, in which a resource library runs
-//! (`library-host`); `resource-disk`, which asks disks (`disk`); and `resource-volume`, which serves a shared volume (`volume`). None but the last
-//! two needs root.
+//! The crate provides six internal subcommands of the `quorate` binary. Only the last two need root.
 //!
-//! Never here: policy (the cluster decides what runs where), and more threads than the main one and the `keeper`.
+//! - `resource-host` runs the resources.
+//! - `resource-guard` kills everything if the host is killed.
+//! - `resource-subreaper` runs applications and kills whatever they leave behind.
+//! - `resource-library` loads a resource library (`library-host`).
+//! - `resource-disk` accesses disks (`block-device`).
+//! - `resource-volume` serves a shared volume (`shared-volume`).
 //!
-//! For the service: [`launch`] starts a host, [`wire`] is its protocol, [`released`] its last word, [`remains`] cleans up
-//! after an earlier life. To read the host itself start at `host`, then `monitor`, `process`, `children` and `subreaper`, `addresses` and
-//! `keeper`, `services`, `disks`, then `releasing` and `guard`.
+//! Out of scope: policy (the cluster decides what runs where). The only long-lived threads are the main thread and the
+//! keeper.
+//!
+//! The service uses [`launch`] to start a host, [`wire`] to talk to it, [`released`] to verify its release message, and
+//! [`leftovers`] to clean up after an earlier incarnation. To read the host itself, start at `host`, then `monitor`,
+//! `process`, `network`, `services`, `storage` and `lease`.
 
 mod async_fd;
 mod host;
@@ -40,16 +45,16 @@ pub use subcommands::{disk_command, installed_program};
 
 use std::process::ExitCode;
 
-/// The version of the protocol between a service and its host. A host stays as old as it is while its service becomes newer programs:
-/// a service speaks every version of [`PROTOCOLS`].
+/// Version of the protocol between a service and its host. A host keeps running while its service is upgraded, so a
+/// service supports every version in [`PROTOCOLS`].
 pub const PROTOCOL: u32 = 1;
 pub const PROTOCOLS: &[u32] = &[1];
 
-/// Asks a program what it understands, without starting anything: see [`versions`].
+/// Flag that makes the binary print the versions it supports and exit. See [`versions`].
 pub const VERSIONS_FLAG: &str = "--versions";
 
-/// Runs the internal subcommand that this process was started for; `None` when it was started for something else. To be
-/// called first thing in `main`: before threads, signal handlers and open files.
+/// Runs the internal subcommand named on the command line, or returns `None` if there is none. Call it first in `main`,
+/// before creating threads, installing signal handlers or opening files.
 pub fn dispatch() -> Option<ExitCode> {
     let mut arguments = std::env::args_os().skip(1);
     match arguments.next()?.to_str()? {

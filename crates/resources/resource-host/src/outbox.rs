@@ -1,4 +1,5 @@
-//! What waits to be sent to the service. Reports are never lost; lines of output are, when the service does not read.
+//! Queue of messages for the service. Reports are never dropped; log lines are, if the service does not read them in
+//! time.
 
 use crate::wire::encode_frame;
 use bytes::Bytes;
@@ -26,7 +27,7 @@ impl Outbox {
         self.filled.notify_one();
     }
 
-    /// A line of an application, or of the host itself when `resource` is empty.
+    /// Queues a log line of an application, or of the host itself if `resource` is empty.
     pub(crate) fn log(&self, resource: &[u8], stream: Stream, line: &str) {
         if self.log_bytes.get() > LOG_BYTES_MAX {
             self.logs_dropped.set(self.logs_dropped.get() + 1);
@@ -39,7 +40,7 @@ impl Outbox {
         self.push_log(resource, stream, line);
     }
 
-    /// The host's own words.
+    /// Queues a log line of the host itself.
     pub(crate) fn log_host(&self, line: &str) {
         self.log(&[], Stream::Host, line);
     }
@@ -61,13 +62,13 @@ impl Outbox {
         Some(frame)
     }
 
-    /// Nothing more will be sent: [`Outbox::deliver`] ends when it has sent what is there.
+    /// Closes the queue. [`Outbox::deliver`] returns once it has sent the remaining messages.
     pub(crate) fn close(&self) {
         self.closed.set(true);
         self.filled.notify_one();
     }
 
-    /// Sends everything as it comes; ends when this is closed, or when the service cannot be reached any more.
+    /// Sends messages as they are queued, until the queue is closed or the service is unreachable.
     pub(crate) async fn deliver(&self, mut to: impl AsyncWrite + Unpin) {
         loop {
             while let Some(frame) = self.next() {

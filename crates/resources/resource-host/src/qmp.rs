@@ -1,4 +1,4 @@
-//! Talks with QEMU by the QEMU Machine Protocol, or with the agent in one of its guests: a line of JSON for each command, and one for its answer.
+//! Client for the QEMU Machine Protocol and the QEMU guest agent. Each command and each response is one line of JSON.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -6,10 +6,10 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines, 
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 
-/// All that it says until it has answered a command. What a processor can do takes 10 KB.
+/// Maximum number of bytes read up to and including one response. A list of CPU features takes 10 KB.
 const RESPONSE_BYTES_MAX: u64 = 256 * 1024;
 
-/// QEMU has one at a time at each socket.
+/// A QMP connection. QEMU serves only one at a time on each socket.
 pub struct QmpConnection {
     socket: PathBuf,
     lines: Lines<BufReader<Take<OwnedReadHalf>>>,
@@ -24,7 +24,7 @@ impl QmpConnection {
         Ok(QmpConnection { socket: socket.to_owned(), lines, writing })
     }
 
-    /// Answers with the line that has the answer. Greetings and events come between the answers.
+    /// Sends a command and returns the response line. Skips greetings and events.
     pub async fn execute(&mut self, line: &str) -> Result<String, String> {
         self.lines.get_mut().get_mut().set_limit(RESPONSE_BYTES_MAX);
         let failure = |error: io::Error| io_failure(&self.socket, &error);

@@ -1,4 +1,5 @@
-//! What a lease and a client's address depend on comes before other work, where the system permits it.
+//! Real-time priority and memory locking, where the system permits them, for the threads that leases and client
+//! addresses depend on.
 
 use rustix::mm::{MlockAllFlags, mlockall};
 use rustix::thread::CapabilitySet;
@@ -7,11 +8,11 @@ use thread_priority::unix::{
 };
 use thread_priority::{ThreadPriority, ThreadPriorityValue};
 
-/// Above ordinary real-time work, below the kernel's own threads.
+/// SCHED_FIFO priority: above ordinary real-time work, below the kernel's own threads.
 const PRIORITY: u8 = 40;
 
-/// Whether the thread now has real-time priority (`sched(7)`, SCHED_FIFO). Without the right to it (CAP_SYS_NICE or
-/// RLIMIT_RTPRIO) everything works, only later on a busy machine.
+/// Gives the calling thread real-time priority (`sched(7)`, SCHED_FIFO), and returns whether that succeeded. Without
+/// the privilege (CAP_SYS_NICE or RLIMIT_RTPRIO) everything still works, but with more latency on a busy machine.
 pub fn set_thread_priority() -> bool {
     let Ok(priority) = ThreadPriorityValue::try_from(PRIORITY) else { return false };
     set_thread_priority_and_policy(
@@ -22,11 +23,11 @@ pub fn set_thread_priority() -> bool {
     .is_ok()
 }
 
-/// Keeps this process's memory in memory, so that a page that was swapped out does not cost a lease. Only with the right to lock
-/// without limit (CAP_IPC_LOCK): under a limit, allocations would fail once it is reached. Whether it was locked.
+/// Locks this process's memory, so that a swapped-out page cannot cost a lease, and returns whether that succeeded.
+/// Requires the privilege to lock without limit (CAP_IPC_LOCK), because allocations would fail once a limit is reached.
 pub fn lock_memory() -> bool {
     let unlimited = rustix::thread::capabilities(None)
         .is_ok_and(|capabilities| capabilities.effective.contains(CapabilitySet::IPC_LOCK));
-    // Pages are locked as they come to be used.
+    // With ONFAULT, pages are locked when they are first used.
     unlimited && mlockall(MlockAllFlags::CURRENT | MlockAllFlags::FUTURE | MlockAllFlags::ONFAULT).is_ok()
 }

@@ -1,5 +1,5 @@
-//! The host's last word: "everything I ran is gone, and I start nothing again" (leases 8, 9). Signed, so that only the
-//! host of that incarnation can say it.
+//! The release message, in which a host declares that everything it ran is gone and that it will start nothing again
+//! (leases 8, 9). It is signed, so that only the host of that incarnation can send it.
 
 use host_proto::host::{ReleasedBody, ReleasedDatagram};
 use model::{Epoch, GroupId, Guid, Incarnation, NodeId, ReleaseCause, Released};
@@ -9,21 +9,21 @@ use std::fmt;
 
 /// The first byte of the datagram.
 pub const DATAGRAM_TYPE: u8 = b'R';
-/// The first byte of the answer that stops the repetition.
+/// The first byte of the acknowledgement, which stops the retransmissions.
 pub const ACKNOWLEDGEMENT_TYPE: u8 = b'r';
 
 /// Largest payload of a UDP datagram over IPv4.
 const DATAGRAM_BYTES_MAX: usize = 65_507;
 const GROUP_BYTES: usize = 24;
 
-/// What was received: not to be believed before [`SignedReleased::verify`].
+/// A signed release message. Do not trust a received one before [`SignedReleased::verify`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SignedReleased {
     pub released: Released,
     datagram: ReleasedDatagram,
 }
 
-/// Not such a datagram.
+/// Error for data that is not a valid release message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Malformed;
 
@@ -35,12 +35,13 @@ impl fmt::Display for Malformed {
 
 impl std::error::Error for Malformed {}
 
-/// The key that an incarnation gives when it joins: 32 bytes, from its 32-byte seed. `None` for a seed of another length.
+/// Derives the 32-byte public key that an incarnation registers when it joins. Returns `None` unless the seed has 32
+/// bytes.
 pub fn public_key(seed: &[u8]) -> Option<[u8; 32]> {
     key_pair(seed)?.public_key().as_ref().try_into().ok()
 }
 
-/// Signs with the seed that the host was given. `None` for a seed of another length than 32 bytes.
+/// Signs a release with the host's seed. Returns `None` unless the seed has 32 bytes.
 pub fn sign(released: &Released, seed: &[u8]) -> Option<SignedReleased> {
     let body = encode_body(released);
     let signature = key_pair(seed)?.sign(&body).as_ref().to_vec();
@@ -48,13 +49,13 @@ pub fn sign(released: &Released, seed: &[u8]) -> Option<SignedReleased> {
     Some(SignedReleased { released: released.clone(), datagram })
 }
 
-/// Reads a datagram with its type byte.
+/// Decodes a datagram, including its type byte.
 pub fn decode(datagram: &[u8]) -> Result<SignedReleased, Malformed> {
     let encoded = datagram.strip_prefix(&[DATAGRAM_TYPE]).ok_or(Malformed)?;
     from_message(ReleasedDatagram::decode(encoded).map_err(|_| Malformed)?)
 }
 
-/// Reads what [`host_proto::host::Finished`] carries.
+/// Decodes the release message in a [`host_proto::host::Finished`].
 pub fn from_message(datagram: ReleasedDatagram) -> Result<SignedReleased, Malformed> {
     let body = ReleasedBody::decode(datagram.body.clone()).map_err(|_| Malformed)?;
     if !body.groups.len().is_multiple_of(GROUP_BYTES) {
@@ -71,12 +72,13 @@ pub fn from_message(datagram: ReleasedDatagram) -> Result<SignedReleased, Malfor
 }
 
 impl SignedReleased {
-    /// Whether the incarnation that joined with `public_key` said this.
+    /// Returns whether the incarnation that joined with `public_key` signed this message.
     pub fn verify(&self, public_key: &[u8]) -> bool {
         UnparsedPublicKey::new(&ED25519, public_key).verify(&self.datagram.body, &self.datagram.signature).is_ok()
     }
 
-    /// The datagram, or `None` when there are too many groups for one (about 2,700): then the peers wait for the lease.
+    /// Encodes the datagram. Returns `None` if there are too many groups for one (about 2,700); the peers then wait for
+    /// the lease to expire.
     pub fn to_datagram(&self) -> Option<Vec<u8>> {
         let mut datagram = vec![DATAGRAM_TYPE];
         datagram.extend_from_slice(&self.datagram.encode_to_vec());
@@ -87,7 +89,8 @@ impl SignedReleased {
         self.datagram.clone()
     }
 
-    /// The answer of a node whose applied state shows the release. Only who has the datagram can make it.
+    /// Returns the acknowledgement that a node sends once it has applied the release. Only a recipient of the datagram
+    /// can construct it.
     pub fn acknowledgement(&self) -> Vec<u8> {
         let mut datagram = vec![ACKNOWLEDGEMENT_TYPE];
         datagram.extend_from_slice(&self.datagram.signature);
@@ -95,7 +98,8 @@ impl SignedReleased {
     }
 }
 
-/// The seed alone makes the key: `ring` then cannot check it against a public key, and has nothing to check.
+/// Derives the key pair from the seed alone. It is "unchecked" because there is no separate public key for `ring` to
+/// compare with.
 fn key_pair(seed: &[u8]) -> Option<Ed25519KeyPair> {
     Ed25519KeyPair::from_seed_unchecked(seed).ok()
 }

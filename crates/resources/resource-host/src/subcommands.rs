@@ -1,4 +1,4 @@
-//! The one program and its internal subcommands.
+//! The names of the internal subcommands, and the path of the binary that runs them.
 
 use block_device::DiskOperation;
 use std::io;
@@ -12,21 +12,22 @@ pub(crate) const LIBRARY: &str = "resource-library";
 pub(crate) const DISK: &str = "resource-disk";
 pub(crate) const VOLUME: &str = "resource-volume";
 
-/// The program that is installed now where this one was: another one after an upgrade.
+/// Returns the path that this binary was started from. After an upgrade it holds the new binary.
 pub fn installed_program() -> io::Result<PathBuf> {
     let path = std::env::current_exe()?;
-    // The kernel writes `PATH (deleted)` for a replaced file.
+    // The kernel reports `PATH (deleted)` for a replaced file.
     let replaced = path.to_str().and_then(|path| path.strip_suffix(" (deleted)"));
     Ok(replaced.map_or_else(|| path.clone(), PathBuf::from))
 }
 
-/// The program that runs now, even when an upgrade has replaced the file: host, guard and subreapers must be of one version.
+/// Returns a path to the running binary, even if an upgrade has replaced the file. Host, guard and subreapers must run
+/// the same version.
 pub(crate) fn own_program() -> io::Result<PathBuf> {
     let path = std::env::current_exe()?;
     Ok(if path.exists() { path } else { PathBuf::from("/proc/self/exe") })
 }
 
-/// The process that asks the disks of this machine, for other programs than the resource host.
+/// Builds a `resource-disk` command, for callers other than the resource host.
 pub fn disk_command(order: &DiskOperation) -> io::Result<Command> {
     let mut command = Command::new(own_program()?);
     command.arg(DISK).args(order.to_args());

@@ -1,5 +1,5 @@
-//! What a program understands of a running host and of a service's memory: asked before a service becomes that program, when
-//! everything can still be left as it is.
+//! The host protocols, hand-over formats and functional levels that a binary supports. A service queries the new binary
+//! before a hand-over, while it can still back out.
 
 use crate::{PROTOCOLS, VERSIONS_FLAG, subcommands};
 use model::level::SUPPORTED_VERSIONS;
@@ -10,12 +10,12 @@ use std::path::Path;
 use std::process::{Command, ExitCode, Stdio};
 use std::time::{Duration, Instant};
 
-/// A program that has not answered by then does not come up in time either.
+/// Timeout for the query. A binary that takes longer would not start in time either.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
-/// Longer answers are of something else.
+/// Maximum size of the output. Anything longer is not a version list.
 const OUTPUT_BYTES_MAX: u64 = 4_096;
-/// The words before the numbers.
+/// The keys that start the lines of the output.
 const HOST_PROTOCOLS: &str = "host-protocols";
 const MEMORY_FORMS: &str = "memory-forms";
 const LEVELS: &str = "levels";
@@ -24,7 +24,7 @@ const LEVELS: &str = "levels";
 pub struct Versions {
     pub host_protocols: Vec<u32>,
     pub hand_over_formats: Vec<u32>,
-    /// Functional levels, major << 16 | minor.
+    /// Functional levels, printed as major << 16 | minor.
     pub levels: VersionRange,
 }
 
@@ -37,7 +37,7 @@ impl fmt::Display for Versions {
     }
 }
 
-/// Of this program.
+/// Returns the versions that this binary supports.
 pub fn supported() -> Versions {
     Versions {
         host_protocols: PROTOCOLS.to_vec(),
@@ -46,7 +46,7 @@ pub fn supported() -> Versions {
     }
 }
 
-/// The subcommand.
+/// Implements `resource-host --versions`.
 pub(crate) fn print() -> ExitCode {
     match io::stdout().write_all(supported().to_string().as_bytes()) {
         Ok(()) => ExitCode::SUCCESS,
@@ -54,7 +54,7 @@ pub(crate) fn print() -> ExitCode {
     }
 }
 
-/// Lines that this version does not know are left out.
+/// Parses the output of `--versions`, and ignores unknown lines.
 fn parse(text: &str) -> Option<Versions> {
     let numbers = |key: &str| {
         let line = text.lines().find_map(|line| line.strip_prefix(key))?;
@@ -65,7 +65,7 @@ fn parse(text: &str) -> Option<Versions> {
     Some(Versions { host_protocols: numbers(HOST_PROTOCOLS)?, hand_over_formats: numbers(MEMORY_FORMS)?, levels })
 }
 
-/// Runs the program at this path, and waits for its answer. An older one than the first that knows the question is an error.
+/// Runs the binary at `path` and returns the versions that it supports. Fails for a binary that predates the flag.
 pub fn query(path: &Path) -> io::Result<Versions> {
     let mut command = Command::new(path);
     command.arg(subcommands::HOST).arg(VERSIONS_FLAG).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());

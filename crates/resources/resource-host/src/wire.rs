@@ -1,4 +1,4 @@
-//! The frames between a service and its host: a big-endian u32 length, then one protobuf message.
+//! Message framing between a service and its host: a big-endian u32 length, followed by one protobuf message.
 
 use bytes::{Buf, Bytes, BytesMut};
 use prost::Message;
@@ -6,13 +6,13 @@ use std::fmt;
 use std::io;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
-/// Largest message, without its length.
+/// Maximum size of a message, excluding the length prefix.
 pub const MESSAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
 
-/// Why the other side cannot be understood. The connection is of no more use.
+/// Error from reading a message. The connection is unusable afterwards.
 #[derive(Debug)]
 pub enum WireError {
-    /// Longer than [`MESSAGE_BYTES_MAX`].
+    /// The message is longer than [`MESSAGE_BYTES_MAX`].
     TooLong(usize),
     Malformed(prost::DecodeError),
     Io(io::Error),
@@ -30,7 +30,8 @@ impl fmt::Display for WireError {
 
 impl std::error::Error for WireError {}
 
-/// The message with its length in front. Panics when it is longer than [`MESSAGE_BYTES_MAX`], which no sender makes.
+/// Encodes a message with its length prefix. Panics if it is longer than [`MESSAGE_BYTES_MAX`], which no sender
+/// produces.
 pub fn encode_frame(message: &impl Message) -> Bytes {
     let length = message.encoded_len();
     assert!(length <= MESSAGE_BYTES_MAX, "a message of {length} bytes was to be sent");
@@ -45,7 +46,7 @@ pub async fn write_message(to: &mut (impl AsyncWrite + Unpin), message: &impl Me
     to.write_all(&encode_frame(message)).await
 }
 
-/// Reads messages one by one. [`FrameReader::next`] may be dropped and called again without losing anything.
+/// Reads messages one at a time. [`FrameReader::next`] is cancel safe.
 pub struct FrameReader<R> {
     from: R,
     buffer: BytesMut,
@@ -56,17 +57,17 @@ impl<R: AsyncRead + Unpin> FrameReader<R> {
         FrameReader { from, buffer: BytesMut::new() }
     }
 
-    /// Goes on where another reader stopped, which had read this much and not understood it yet.
+    /// Resumes where another reader stopped. `unread` is the data that it had buffered but not decoded.
     pub fn resume(from: R, unread: &[u8]) -> FrameReader<R> {
         FrameReader { from, buffer: BytesMut::from(unread) }
     }
 
-    /// For [`FrameReader::resume`].
+    /// Returns the buffered data, for [`FrameReader::resume`].
     pub fn unread(&self) -> &[u8] {
         &self.buffer
     }
 
-    /// The next message; `None` when the other side is gone. What it did not say to its end counts as not said.
+    /// Returns the next message, or `None` if the peer is gone. An incomplete last message is discarded.
     pub async fn next<M: Message + Default>(&mut self) -> Result<Option<M>, WireError> {
         loop {
             if let Some(frame) = self.take_frame()? {
@@ -75,7 +76,8 @@ impl<R: AsyncRead + Unpin> FrameReader<R> {
             match self.from.read_buf(&mut self.buffer).await {
                 Ok(0) => return Ok(None),
                 Ok(_) => {}
-                // It had not read everything when it ended. The kernel tells that after all that it said itself.
+                // The peer exited with unread data. The kernel reports that only after delivering everything that the
+                // peer sent.
                 Err(error) if error.kind() == io::ErrorKind::ConnectionReset => return Ok(None),
                 Err(error) => return Err(WireError::Io(error)),
             }
@@ -140,7 +142,7 @@ mod tests {
         }
     }
 
-    /// It was killed while it wrote, and before it had read what it was sent.
+    /// The peer is killed in the middle of a write, with unread data in its socket.
     #[tokio::test(flavor = "current_thread")]
     async fn complete_messages_of_a_dead_peer_are_delivered() {
         let (mut near, mut far) = tokio::net::UnixStream::pair().unwrap();

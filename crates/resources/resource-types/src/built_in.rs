@@ -1,4 +1,5 @@
-//! What a built-in resource type is: its name, its properties, and what the cluster has to know of it.
+//! The static description of a built-in resource type: its name, its properties and everything else that the cluster
+//! needs to know about it.
 
 use crate::ResourceType;
 use crate::leftover::{Leftover, LeftoverRule};
@@ -16,7 +17,7 @@ pub enum ResourceClass {
 }
 
 impl ResourceClass {
-    /// The number of WSFC's interface.
+    /// Returns the numeric value that the WSFC API uses.
     pub fn number(self) -> u32 {
         match self {
             ResourceClass::Unknown => 0,
@@ -33,38 +34,40 @@ pub const CAN_BE_QUORUM: u32 = 1;
 #[derive(Clone, Copy, Debug)]
 pub struct BuiltInType {
     pub name: &'static str,
-    /// The DllName property: what a resource host runs for resources of this type.
+    /// The DllName property, which selects the code that a resource host runs for this type.
     pub implementation: &'static str,
-    /// A new instance of it.
+    /// Creates an instance for one attempt.
     pub create: fn() -> Box<dyn ResourceType>,
-    /// The functional level since which clusters have it.
+    /// The functional level that introduced the type.
     pub level: u16,
-    /// The private properties of its resources, in the order of their names.
+    /// The private properties of its resources, sorted by name.
     pub private: &'static [Property],
-    /// Private properties that its implementation looks for and the cluster does not know: nothing is checked or listed before it is set.
+    /// Private properties that the implementation reads but the cluster does not know: they are neither validated nor
+    /// listed until they are set.
     pub optional: &'static [Property],
     pub class: ResourceClass,
     pub subclass: u32,
     /// CLUS_CHAR_* bits.
     pub characteristics: u32,
-    /// The class of provider that the type asks for; see [`BuiltInType::needed_provider`].
+    /// The class of provider that the type requires; see [`BuiltInType::needed_provider`].
     pub required_class: Option<ResourceClass>,
     pub looks_alive_poll_interval_ms: u32,
     pub is_alive_poll_interval_ms: u32,
-    /// It comes online without the provider that it asks for too, and then only holds its name.
+    /// The resource also comes online without its required provider, and then only holds its name.
     pub name_only: bool,
-    /// Private properties that an online resource takes at once.
+    /// Private properties that can be changed while the resource is online.
     pub reconfigurable: &'static [&'static str],
-    /// Control codes that an online resource carries out.
+    /// Control codes that an online resource executes.
     pub controls: &'static [u32],
-    /// What its resources may leave on a node whose processes are gone. It has no default: a wrong one would run something twice.
+    /// The rule for what a resource may leave on a node after its processes are gone. There is no default, because a
+    /// wrong one would let a resource run twice.
     pub leftover: LeftoverRule,
-    /// It can go to another node while it runs ([`ResourceType::receive`]).
+    /// The type supports live migration ([`ResourceType::receive`]).
     pub migrates: bool,
 }
 
 impl BuiltInType {
-    /// What holds of most.
+    /// Returns a description with the defaults that suit most types.
     pub(crate) const fn new(
         name: &'static str,
         implementation: &'static str,
@@ -92,36 +95,38 @@ impl BuiltInType {
         }
     }
 
-    /// What it starts may run where the resource host cannot end it, as by `systemctl start`: only its `terminate` does.
+    /// Returns true if the type may start something that the resource host cannot kill, as with `systemctl start`, and
+    /// that only its `terminate` stops.
     pub fn may_outlive_host(&self) -> bool {
         !matches!(self.leftover, LeftoverRule::Always(Leftover::Nothing))
     }
 
-    /// Every private property that has an effect.
+    /// Returns all private properties that have an effect, including the optional ones.
     pub fn properties(&self) -> impl Iterator<Item = &'static Property> + use<> {
         self.private.iter().chain(self.optional)
     }
 
-    /// The class of which a resource must have a provider before it comes online. A type that only holds its name needs
-    /// none: `Cluster Name` is made with the cluster, before the cluster has an address.
+    /// Returns the class of provider that a resource must have before it comes online. A type that only holds its name
+    /// needs none: `Cluster Name` is created with the cluster, before the cluster has an address.
     pub fn needed_provider(&self) -> Option<ResourceClass> {
         if self.name_only { None } else { self.required_class }
     }
 }
 
-/// A built-in type by its name, in any case.
+/// Looks up a built-in type by name, ignoring case.
 pub fn find(name: &str) -> Option<&'static BuiltInType> {
-    // As it is written nearly always; decisions about thousands of resources ask.
+    // Fast path for the usual exact spelling: decisions about thousands of resources call this.
     let exact = crate::BUILT_IN_TYPES.iter().find(|known| known.name == name);
     exact.or_else(|| crate::BUILT_IN_TYPES.iter().find(|known| fold::equals(known.name, name)))
 }
 
-/// What a resource host runs for resources of a type: the built-in type, or that of an agent (`ocf:heartbeat:pgsql`).
+/// Returns the type that a resource host runs for this type name: a built-in type, or the OCF type for an agent
+/// (`ocf:heartbeat:pgsql`).
 pub fn implementation(type_name: &str) -> Option<&'static BuiltInType> {
     if AgentName::is_agent_type(type_name) { Some(&ocf::TYPE) } else { find(type_name) }
 }
 
-/// The private properties of a resource type known to this version; none of any other type.
+/// Returns the private properties of a built-in type, or none for any other type.
 pub fn private_properties(type_name: &str) -> &'static [Property] {
     find(type_name).map_or(&[], |known| known.private)
 }

@@ -1,5 +1,6 @@
-//! What a resource may leave on its node when every process that its resource host has started there has ended. The host goes by it when it lets go,
-//! and the cluster when the node has fallen silent. Each type declares it ([`LeftoverRule`]); docs/resource-types.md has the table.
+//! Classifies what a resource may leave on its node after all processes that its resource host started have exited. The
+//! host uses this when it releases its resources, and the cluster when a node stops responding. Each type declares a
+//! [`LeftoverRule`]; docs/resource-types.md has the table.
 
 use crate::built_in::implementation;
 use model::property::Property;
@@ -10,34 +11,35 @@ use model::{Value, Version};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Leftover {
     Nothing,
-    /// What does no harm to the next owner: an export, to which clients find no way without the group's address; a disk, from which the next owner
-    /// keeps this node. `terminate` ends it, and no other node waits for that.
+    /// State that cannot harm the next owner: an export that clients cannot reach without the group's address, or a
+    /// disk from which the next owner fences this node. `terminate` removes it, but no other node waits for that.
     Fenced,
-    /// What others run for it, as after `systemctl start`: only `terminate` ends it, and other nodes wait as long as that may take.
+    /// Something that another daemon runs, as after `systemctl start`. Only `terminate` stops it, and other nodes wait
+    /// for as long as that may take.
     Service,
-    /// What the kernel holds and only one node may have, such as a mounted file system. Other nodes wait until `terminate` has ended it or the
-    /// machine is off, however long that takes.
+    /// Kernel state that only one node may have, such as a mounted file system. Other nodes wait indefinitely, until
+    /// `terminate` has removed it or the machine is off.
     Exclusive,
 }
 
-/// How a type finds the leftover of one of its resources.
+/// Determines the leftover of a type's resources.
 #[derive(Clone, Copy, Debug)]
 pub enum LeftoverRule {
     Always(Leftover),
-    /// `apply` uses the answer, so it must not change within a functional level.
+    /// Computed from the resource's settings. `apply` uses the result, so it must not change within a functional level.
     Depends(fn(&ResourceSettings<'_>) -> Leftover),
 }
 
-/// What the leftover of a resource may depend on.
+/// The inputs on which a resource's leftover may depend.
 pub struct ResourceSettings<'a> {
     pub type_name: &'a str,
-    /// Of the cluster.
+    /// The cluster's functional level.
     pub level: u32,
-    /// A private property by its name.
+    /// Looks up a private property by name.
     pub property: &'a dyn Fn(&str) -> Option<&'a Value>,
 }
 
-/// The private property by which an administrator declares the leftover of a script or an agent.
+/// The private property with which an administrator declares the leftover of a script or an agent.
 pub const LEFTOVER: &str = "Leftover";
 pub(crate) const LEFTOVER_PROPERTY: Property = text(
     LEFTOVER,
@@ -58,7 +60,7 @@ impl ResourceSettings<'_> {
         self.level >= version.level.into()
     }
 
-    /// Empty when it is not set.
+    /// Returns a trimmed text property, or an empty string if it is not set.
     pub(crate) fn text(&self, name: &str) -> &str {
         match (self.property)(name) {
             Some(Value::Sz(text) | Value::ExpandSz(text)) => text.trim(),
@@ -70,7 +72,7 @@ impl ResourceSettings<'_> {
         (self.property)(switch) == Some(&Value::Dword(0))
     }
 
-    /// What [`LEFTOVER`] says. A mistyped word counts as the strictest one.
+    /// Returns the leftover that [`LEFTOVER`] declares. An unrecognized value counts as the strictest one.
     pub(crate) fn declared(&self) -> Option<Leftover> {
         let word = Some(self.text(LEFTOVER)).filter(|word| !word.is_empty() && self.has_level(Version::THIRD))?;
         Some(Leftover::parse(word).unwrap_or(Leftover::Exclusive))
@@ -78,14 +80,14 @@ impl ResourceSettings<'_> {
 }
 
 impl Leftover {
-    /// A value of [`LEFTOVER`].
+    /// Parses a value of [`LEFTOVER`].
     pub fn parse(word: &str) -> Option<Leftover> {
         let words = [("none", Leftover::Nothing), ("service", Leftover::Service), ("exclusive", Leftover::Exclusive)];
         words.into_iter().find(|(known, _)| known.eq_ignore_ascii_case(word.trim())).map(|(_, leftover)| leftover)
     }
 
-    /// How long `terminate` may take when a node lets go; 0 when it is not to be called. It is always called for
-    /// what may harm others, whatever the private property TerminateTimeout says.
+    /// Returns the timeout for `terminate` when a node releases its resources, or 0 if it should not be called. It is
+    /// always called for a leftover that may harm others, regardless of the private property TerminateTimeout.
     pub fn terminate_limit_ms(self, terminate_timeout: Option<&Value>, deadlock_timeout_ms: u32) -> u32 {
         let limit_ms = terminate_limit_ms(terminate_timeout, deadlock_timeout_ms);
         match self {
@@ -102,7 +104,7 @@ mod tests {
     use super::*;
     use Leftover::{Exclusive, Fenced, Nothing, Service};
 
-    /// At levels 2 and 3. A value of `0` is a number.
+    /// Checks the leftover at levels 2 and 3. The value `0` is passed as a number.
     #[track_caller]
     fn check(type_name: &str, set: &[(&str, &str)], expected: [Leftover; 2]) {
         let value = |text: &str| if text == "0" { Value::Dword(0) } else { Value::Sz(text.into()) };

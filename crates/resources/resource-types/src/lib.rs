@@ -1,9 +1,10 @@
-//! The built-in resource types, one file in `types/` each, and the contract between a type and the resource host.
+//! The built-in resource types, one file each in `types/`, and the contract between a type and the resource host.
 //!
-//! The cluster and its clients read what a type is ([`BuiltInType`]); a resource host calls what it does ([`ResourceType`]).
+//! The cluster and its clients read a type's description ([`BuiltInType`]). The resource host calls its entry points
+//! ([`ResourceType`]).
 //!
-//! Never here: policy (when to start, restart or move is the cluster's decision), the protocol to the service, and the means by which
-//! processes are started and addresses put on, which the host lends a type by its [`Context`].
+//! Out of scope: policy (the cluster decides when to start, restart or move), the protocol to the service, and how
+//! processes are started or addresses added, which the host provides through the [`Context`].
 //!
 //! Start reading at [`ResourceType`], then [`context`], then `types/generic_application.rs`.
 
@@ -50,80 +51,83 @@ pub use types::{MACHINE_MEMORY, MACHINE_MIGRATION, VIRTUAL_MACHINE};
 use model::{Value, Win32Code};
 use std::pin::Pin;
 
-/// An entry point under way. Everything of a host runs on one thread.
+/// The future of an entry point. It is not `Send`, because a host runs all resources on one thread.
 pub type Call<'a, T> = Pin<Box<dyn Future<Output = T> + 'a>>;
 
-/// What a resource type does for one attempt of one resource.
+/// The entry points of a resource type, for one attempt of one resource.
 ///
-/// Order: `open`, `online`, polling, then `offline` or `terminate`, then `close`. The host never has two entry points of
-/// an attempt under way at once. `terminate` may cut off any of them: the host drops the call under way first, and a
-/// process that the call had started and not kept is killed with it. After `offline` and after `terminate` the host
-/// ends every process that is left of the attempt, so a type needs to do only what is better done gently.
+/// The order is `open`, `online`, polling, then `offline` or `terminate`, then `close`. The host never runs two entry
+/// points of an attempt at once. `terminate` may interrupt any of them: the host first drops the pending call, which
+/// kills every process that the call has started and not kept. After `offline` and after `terminate` the host kills all
+/// remaining processes of the attempt, so a type only needs to do what is better done gracefully.
 ///
-/// The host gives each call at most DeadlockTimeout, and `online` and `offline` at most PendingTimeout of silence between two
-/// calls of [`Context::progress`].
+/// The host limits each call to DeadlockTimeout. During `online` and `offline`, at most PendingTimeout may pass between
+/// two calls of [`Context::progress`].
 pub trait ResourceType {
-    /// Reads the properties and checks them. Changes nothing that others can see.
+    /// Reads and validates the properties. Has no externally visible effect.
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>>;
 
-    /// Makes the resource usable.
+    /// Brings the resource online.
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>>;
 
-    /// Prepares to go on with what runs on another node, and runs none of it. After `open`; if it comes, `online` goes on with it.
+    /// Prepares this node as the target of a live migration, without running the workload yet. Called after `open`; if
+    /// the migration succeeds, `online` resumes the workload.
     fn receive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
         let failure = Failure::new(Win32Code::ERROR_INVALID_FUNCTION, "the type cannot move while it runs");
         Box::pin(async { Err(failure) })
     }
 
-    /// Stops it in order.
+    /// Stops the resource gracefully.
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>>;
 
-    /// `online` was cut off, and what it has begun is no longer wanted. `terminate` follows.
+    /// Called when `online` was interrupted and what it started is no longer wanted. `terminate` follows.
     fn cancel<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
         Box::pin(async {})
     }
 
-    /// Stops it at once. After a failure something of it may be left where the host cannot end it.
+    /// Stops the resource immediately. If this fails, something may be left that the host cannot kill.
     fn terminate<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>>;
 
-    /// The cheap check, each LooksAlivePollInterval; a failure leads to `is_alive` at once.
+    /// The cheap check, run every LooksAlivePollInterval. A failure triggers `is_alive` at once.
     fn looks_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>>;
 
-    /// The thorough check, each IsAlivePollInterval; a failure fails the resource.
+    /// The thorough check, run every IsAlivePollInterval. A failure fails the resource.
     fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>>;
 
-    /// Frees what `open` took.
+    /// Frees what `open` acquired.
     fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()>;
 
-    /// Whether an online resource can change to these private properties without a restart.
+    /// Returns true if the online resource can switch to these private properties without a restart.
     fn can_reconfigure(&self, _context: &Context, _properties: &[(String, Value)]) -> bool {
         false
     }
 
-    /// Takes over private properties that [`ResourceType::can_reconfigure`] has allowed. A failure does not fail the resource: they count at the next start.
+    /// Applies private properties that [`ResourceType::can_reconfigure`] has accepted. A failure does not fail the
+    /// resource; the properties then apply at the next start.
     fn reconfigure<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async { Ok(()) })
     }
 
-    /// Ends when the online resource is seen to have failed, without being asked. A type that has this is not polled by
-    /// `looks_alive`, unless that tells more. May be dropped and called again at any time.
+    /// Returns a future that resolves when the online resource fails, if the type can detect that without polling. The
+    /// host then skips `looks_alive` unless [`ResourceType::needs_looks_alive`] is true. The future may be dropped and
+    /// requested again at any time.
     fn watch_failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
         None
     }
 
-    /// Carries out a control code that is among those of its type ([`BuiltInType::controls`]).
+    /// Executes one of the type's control codes ([`BuiltInType::controls`]).
     fn control<'a>(&'a mut self, _context: &'a Context, _code: u32, _input: &'a [u8]) -> Call<'a, Result<(), Failure>> {
         let failure = Failure::new(Win32Code::ERROR_INVALID_FUNCTION, "the type does not know this control code");
         Box::pin(async { Err(failure) })
     }
 
-    /// Whether `looks_alive` tells more than `failure`.
+    /// Returns true if `looks_alive` detects failures that `watch_failure` does not.
     fn needs_looks_alive(&self) -> bool {
         false
     }
 }
 
-/// Why a call failed, in words for people, with the code that WSFC would give.
+/// Error from an entry point: a message for the user, with the code that WSFC would return.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Failure {
     pub code: Win32Code,

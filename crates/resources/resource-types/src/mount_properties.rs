@@ -1,4 +1,4 @@
-//! The properties that types with file systems have in common: where those are mounted, and how.
+//! Properties shared by the types that mount file systems: mount points, mount options and the file system check.
 
 use crate::context::disk::{FileSystemCheck, MountSpec};
 use crate::context::start::Start;
@@ -14,7 +14,7 @@ pub(crate) const RUN_CHECK: Property = dword(
 );
 pub(crate) const MOUNT_OPTIONS: Property = text("MountOptions", "options of `mount`: noatime,discard");
 
-/// Without what is there no machine runs; folders below them are free.
+/// System directories that must not be mounted over. Their subdirectories are allowed.
 const SYSTEM_DIRECTORIES: &[&str] = &[
     "/", "/bin", "/boot", "/dev", "/etc", "/home", "/lib", "/lib64", "/proc", "/root", "/run", "/sbin", "/sys", "/tmp",
     "/usr", "/var", "/var/lib", "/var/log",
@@ -32,7 +32,7 @@ pub(crate) fn options(start: &Start) -> String {
     start.text(MOUNT_OPTIONS.name).trim().to_owned()
 }
 
-/// What MountPoints says.
+/// Parses and validates the MountPoints property.
 pub(crate) fn mounts(items: &[String]) -> Result<Vec<MountSpec>, String> {
     let mounts = items.iter().map(|item| parse_mount(item)).collect::<Result<Vec<_>, _>>()?;
     let is_duplicate = |mount: &MountSpec| {
@@ -45,7 +45,7 @@ pub(crate) fn mounts(items: &[String]) -> Result<Vec<MountSpec>, String> {
     }
 }
 
-/// `/srv/data`, or `2=/srv/log` for partition 2.
+/// Parses one item: `/srv/data`, or `2=/srv/log` for partition 2.
 fn parse_mount(item: &str) -> Result<MountSpec, String> {
     let (partition, directory) = match item.trim().split_once('=') {
         Some((number, directory)) if !number.starts_with('/') => {
@@ -59,7 +59,7 @@ fn parse_mount(item: &str) -> Result<MountSpec, String> {
     if !directory.starts_with('/') || components.clone().any(|component| [".", ".."].contains(&component)) {
         return Err(format!("MountPoints: `{directory}` is no whole path, such as /srv/data"));
     }
-    // As the kernel shows it.
+    // Normalize the path to the form in which the kernel lists it.
     let directory = if components.peek().is_none() {
         "/".to_owned()
     } else {

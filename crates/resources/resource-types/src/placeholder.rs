@@ -1,9 +1,10 @@
-//! Resources that only stand for what the services do themselves, as they do with a Cloud Witness. They are Online as soon as they are sound.
+//! Placeholder resources, which only represent work that the services do themselves, such as a Cloud Witness. They are
+//! Online as soon as their properties are valid.
 
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 
-/// With what is wrong with its properties, if anything is.
+/// A resource that does nothing except validate its properties with the given function.
 pub(crate) struct Placeholder(pub(crate) fn(&Context) -> Result<(), String>);
 
 fn succeed<'a>() -> Call<'a, Result<(), Failure>> {

@@ -1,10 +1,10 @@
-//! Waits for several things at once.
+//! Waits for the first of several futures.
 
 use crate::Call;
 use std::future::poll_fn;
 use std::task::Poll;
 
-/// Ends as the first of the calls that ends; the others are dropped.
+/// Returns the result of the first call that completes, and drops the others.
 pub(crate) async fn first_of<T>(mut calls: Vec<Call<'_, T>>) -> T {
     poll_fn(|context| {
         let completed = calls.iter_mut().find_map(|call| match call.as_mut().poll(context) {

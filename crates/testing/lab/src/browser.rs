@@ -1,12 +1,12 @@
-//! Scripts that use a web page in Chromium, as people do.
+//! Runs Playwright scripts that drive a web page in Chromium.
 
 use crate::programs::{Skip, find};
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-/// Runs a script of Node.js to its end. What it prints is printed, and handed on line by line: it may ask for something. Skipped where a program is
-/// missing.
+/// Runs a Node.js script to completion. Each line of its output is printed and passed to `on_line`, so the script can
+/// ask the test to do something. Skips if a required program is missing.
 ///
 /// # Panics
 ///
@@ -25,7 +25,7 @@ pub fn run_script(path: &Path, variables: &[(&str, &str)], mut on_line: impl FnM
     assert!(status.success(), "{}: {status}", path.display());
 }
 
-/// Where Chromium is.
+/// Checks that Node.js and Playwright are installed, and returns the path of Chromium.
 fn find_chromium(dir: &Path) -> Result<std::path::PathBuf, Skip> {
     find("node")?;
     if !dir.join("node_modules/playwright-core").exists() {

@@ -1,7 +1,7 @@
-//! A node's own small disk for one folder, which can be full, slow or hang.
+//! A small private disk for one directory of a node, which can be made full, slow or hung.
 //!
-//! A process that waits for a disk that hangs cannot be killed. So a process of its own, with a mount of its own, freezes the file system and thaws it,
-//! whatever becomes of the node and of this program.
+//! A process that is blocked on a hung disk cannot be killed. So a separate process with its own mount freezes and
+//! thaws the file system, whatever happens to the node or to the test.
 
 use crate::programs::{Skip, find, tool};
 use std::io::{BufRead, BufReader, Write};
@@ -9,21 +9,21 @@ use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-/// How a disk does its work.
+/// The simulated condition of a disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DiskCondition {
     Healthy,
-    /// Nothing more can be written to it.
+    /// No space is left.
     Full,
-    /// It hangs for most of the time.
+    /// Frozen for most of the time.
     Slow,
-    /// It answers nothing. After a minute it goes on by itself.
+    /// Frozen. Thaws by itself after a minute.
     Hung,
 }
 
 #[derive(Debug)]
 pub(crate) struct Disk {
-    /// Where the node has it.
+    /// Mount point inside the node.
     pub mount_point: String,
     pub image: PathBuf,
     controller: Child,
@@ -31,7 +31,7 @@ pub(crate) struct Disk {
 }
 
 impl Disk {
-    /// `files` is the node's folder.
+    /// Creates the image in `files`, the node's directory, and starts the process that controls it.
     pub fn create(files: &Path, mount_point: &str) -> Result<Disk, Skip> {
         let failed = |error: std::io::Error| Skip(format!("a disk for {mount_point}: {error}"));
         let (image, private_mount) = (files.join("disk"), files.join("disk.mounted"));
@@ -41,7 +41,7 @@ impl Disk {
             .arg(tool()?)
             .arg("disk")
             .args([&image, &private_mount])
-            // As with holders: it has to tidy up after Ctrl-C.
+            // Like the holders, it has to survive Ctrl-C in order to clean up.
             .process_group(0)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())

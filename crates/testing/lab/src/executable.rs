@@ -1,13 +1,13 @@
-//! Programs and scripts that a test puts in place and then runs.
+//! Installs programs and scripts that a test then runs.
 //!
-//! Another process writes them. If the test did so itself, another of its threads that starts a program at that moment would pass the
-//! file on, still open for writing, and the kernel runs no such file (ETXTBSY).
+//! A child process writes the files. If the test wrote them itself, a concurrent fork on another thread could inherit
+//! the descriptor while it is open for writing, and executing the file would fail with ETXTBSY.
 
 use std::io::Write;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-/// Writes a script that anybody may run. Whatever had this name keeps running.
+/// Writes a script with mode 755. Processes that run an earlier file of that name are unaffected.
 pub fn write_script(path: &Path, text: &str) {
     let mut command = install(Path::new("/dev/stdin"), path);
     let mut child = command.stdin(Stdio::piped()).spawn().expect("install is part of every system");
@@ -15,7 +15,7 @@ pub fn write_script(path: &Path, text: &str) {
     assert!(child.wait().expect("it is ours").success(), "{} cannot be written", path.display());
 }
 
-/// Copies a program, as a package does: whatever had this name keeps running.
+/// Copies a program as a package manager would. Processes that run an earlier file of that name are unaffected.
 pub fn copy_program(from: &Path, to: &Path) {
     let status = install(from, to).status().expect("install is part of every system");
     assert!(status.success(), "{} cannot be copied to {}", from.display(), to.display());

@@ -1,4 +1,5 @@
-//! A fake S3 server with one bucket, which misbehaves as real ones do. It knows the three requests of a witness, and checks no signature.
+//! A fake S3 server with one bucket, which can misbehave as real ones do. It implements the three requests that a
+//! witness uses and does not check signatures.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -10,14 +11,14 @@ use std::time::Duration;
 
 pub const NAME: &str = "votes";
 
-/// How the server behaves, and what it has seen.
+/// The server's injected faults, request count and stored objects.
 #[derive(Default)]
 pub struct Behavior {
-    /// It overwrites an object in spite of `If-None-Match`.
+    /// Overwrite existing objects despite `If-None-Match`.
     pub ignores_conditions: bool,
-    /// For the next writes: the status, and whether the object is stored all the same.
+    /// Scripted results of the next writes: the HTTP status, and whether the object is stored anyway.
     pub failures: VecDeque<(u16, bool)>,
-    /// So many requests in a hundred get 503.
+    /// Percentage of requests that fail with 503.
     pub failure_percent: u8,
     pub latency_ms: Option<RangeInclusive<u64>>,
     pub requests: usize,
@@ -32,7 +33,7 @@ impl FakeBucket {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Never returns.
+    /// Serves requests forever.
     pub fn serve(&self, listener: &TcpListener) {
         for stream in listener.incoming().flatten() {
             let bucket = self.clone();
@@ -43,7 +44,7 @@ impl FakeBucket {
 
     fn serve_request(&self, mut stream: TcpStream) -> io::Result<()> {
         let request = Request::read(&stream)?;
-        // Half of the time passes on the way there, half on the way back.
+        // Spend half of the latency on the request and half on the response.
         let one_way = Duration::from_millis(self.behavior().latency_ms.clone().map_or(0, fastrand::u64)) / 2;
         thread::sleep(one_way);
         let (status, body) = self.behavior().respond(request);

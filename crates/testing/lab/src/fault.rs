@@ -1,4 +1,5 @@
-//! What can be broken, and mended again. Nothing here asks the nodes: a fault is done to them.
+//! Injects and heals faults: link loss, isolation, power loss, packet loss and frozen processes. All are applied from
+//! outside, without the node's cooperation.
 
 use crate::lab::Lab;
 use crate::process::Process;
@@ -8,12 +9,12 @@ use rustix::process::Signal;
 use std::fmt::Write;
 use std::time::Duration;
 
-/// The client's name where a fault takes the name of a machine.
+/// Machine name of the client, for faults that take one.
 pub const CLIENT: &str = "client";
 
 const DEADLINE: Duration = Duration::from_secs(10);
 
-/// Which network a fault is about.
+/// The networks that a fault affects.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Networks {
     Client,
@@ -32,14 +33,15 @@ impl Networks {
 }
 
 /// # Panics
-/// All of these do when the kernel refuses: a fault that did not happen must not pass for one that was survived.
+/// All of these panic if the kernel rejects the change: a fault that never happened must not count as survived.
 impl Lab {
-    /// The machine's cable is pulled: its interface loses its carrier.
+    /// Pulls the machine's cable: its interface loses carrier.
     pub fn link_down(&self, machine: &str, networks: Networks) {
         self.configure_ports(machine, networks, |port, _| format!("link set {port} down"));
     }
 
-    /// The machine is cut off and cannot see it: its ports leave their bridges, and its interfaces keep their carrier.
+    /// Isolates the machine without a local symptom: its switch ports leave their bridges, but its interfaces keep
+    /// carrier.
     pub fn isolate(&self, machine: &str, networks: Networks) {
         self.configure_ports(machine, networks, |port, _| format!("link set {port} nomaster"));
     }
@@ -57,19 +59,19 @@ impl Lab {
         self.switch.ip(&lines).unwrap_or_else(|error| panic!("{machine}: {error}"));
     }
 
-    /// The node loses its power. It is cut off an instant before it ends, because a dying kernel would say goodbye for its
-    /// programs (closed connections), which a machine without power does not.
+    /// Cuts the node's power. It is isolated first, because the kernel would otherwise close the connections of its
+    /// killed processes, which a machine without power cannot do.
     pub fn power_off(&self, node: &str) {
         self.isolate(node, Networks::Both);
         self.node(node).kill();
     }
 
-    /// The node starts again, with the files it had and no process. It is plugged in as it was at first.
+    /// Boots the node again, with its files intact, no processes, and its original network connections.
     pub fn power_on(&self, node: &str) {
         assert!(!self.node(node).is_on(), "{node} is on");
         for port in [format!("c-{node}"), format!("h-{node}")] {
-            // The kernel keeps the old network for as long as a dead program's connection waits to be acknowledged (`tcp(7)`,
-            // `tcp_orphan_retries`), and with it the old cables.
+            // The kernel keeps the old network namespace, and its veth pairs, while an orphaned connection still waits
+            // for an acknowledgement (`tcp(7)`, `tcp_orphan_retries`).
             wait::until("the old cables are gone", DEADLINE, || {
                 let _ = self.switch.run("ip", &["link", "delete", &port]);
                 self.switch.run("ip", &["link", "show", &port]).is_err().then_some(())
@@ -78,10 +80,10 @@ impl Lab {
         self.node(node).start(&self.switch).unwrap_or_else(|error| panic!("{node}: {error}"));
     }
 
-    /// Each packet that crosses the switch is lost with this probability, in per cent; 0 is none. Needs `nft`.
+    /// Drops this percentage of the packets that cross the switch, at random; 0 disables loss. Requires `nft`.
     pub fn set_packet_loss(&self, percent: u8) -> Result<(), Skip> {
         assert!(percent <= 100, "{percent} % is more than all");
-        // `add` before `delete`: the table need not be there.
+        // `add` before `delete`, because the table may not exist.
         let mut rules = String::from("add table bridge lab; delete table bridge lab;");
         if percent > 0 {
             let _ = write!(
@@ -93,12 +95,12 @@ impl Lab {
         self.switch.run("nft", &[&rules]).map(|_| ())
     }
 
-    /// SIGSTOP to each process of the node that is picked. Pid 1 goes on.
+    /// Sends SIGSTOP to the node's processes that match `filter`, except pid 1, and returns them.
     pub fn freeze(&self, node: &str, filter: impl Fn(&Process) -> bool) -> Vec<Process> {
         self.node(node).signal(Signal::STOP, filter)
     }
 
-    /// SIGCONT to everything on the node.
+    /// Sends SIGCONT to all processes of the node.
     pub fn thaw(&self, node: &str) {
         self.node(node).signal(Signal::CONT, |_| true);
     }

@@ -1,4 +1,4 @@
-//! A process that holds namespaces open, and lives for as long as we hold a pipe to it.
+//! A process that keeps a set of namespaces alive for as long as its stdin pipe stays open.
 
 use crate::programs::{Skip, find, run};
 use crate::wait;
@@ -11,21 +11,22 @@ use std::time::Duration;
 const START_TIMEOUT: Duration = Duration::from_secs(20);
 const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// What `unshare` is told for each kind of machine.
+/// The kind of machine, which determines the namespaces to create.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum MachineKind {
-    /// The first one: everything else is made inside its user namespace, where there is one.
+    /// Created first. If the lab has a user namespace, the switch owns it and all other machines are created inside it.
     Switch,
-    /// A network of its own, nothing else.
+    /// A network namespace only.
     Client,
-    /// A machine: its first process is pid 1, and with it everything ends. Its boot clock is so many seconds ahead of the host's.
+    /// A full machine: the holder is pid 1, and all its processes die with it. Its boot clock is `clock_ahead` seconds
+    /// ahead of the host's.
     Node { clock_ahead: i64 },
 }
 
 #[derive(Debug)]
 pub(crate) struct Holder {
     child: Child,
-    /// The first process inside, as the host numbers it.
+    /// Host pid of the first process inside the namespaces.
     pid: u32,
     kind: MachineKind,
     /// Whether there is a user namespace to enter.
@@ -33,7 +34,7 @@ pub(crate) struct Holder {
 }
 
 impl Holder {
-    /// `within` is the switch, for all but the switch itself.
+    /// Starts a holder and waits until it is ready. `within` is the switch, or `None` for the switch itself.
     pub(crate) fn start(
         kind: MachineKind,
         in_user_namespace: bool,
@@ -63,9 +64,9 @@ impl Holder {
             command.args(["--uts", "--ipc", "--mount-proc"]);
         }
         command.arg("--").arg(tool).arg("hold").args(hold);
-        // Kept open: its end is the holder's end, however this program ends.
+        // Stdin stays open: the holder exits at EOF, however this process terminates.
         let mut child = command
-            // A signal to the test's process group (Ctrl-C) is not for it: it has to tidy up.
+            // It must survive a signal to the test's process group (Ctrl-C) in order to clean up.
             .process_group(0)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -88,7 +89,7 @@ impl Holder {
         self.pid
     }
 
-    /// A command that runs in all its namespaces. The working directory is `/`.
+    /// Returns a command that runs in all of the holder's namespaces, with `/` as its working directory.
     pub(crate) fn command(&self, program: impl AsRef<std::ffi::OsStr>) -> Command {
         let mut command = Command::new(find("nsenter").unwrap_or_else(|_| "nsenter".into()));
         if self.in_user_namespace {
@@ -129,18 +130,18 @@ impl Holder {
         run(self.command(find(program)?).args(arguments))
     }
 
-    /// SIGKILL to the first process inside. With a pid namespace nothing inside outlives it.
+    /// Sends SIGKILL to the first process inside. In a pid namespace, this kills all other processes too.
     pub(crate) fn kill(&mut self) {
-        // Once it has ended, for example because the node was killed before, any other process may have its number.
+        // If it has already exited, for example because the node was killed earlier, its pid may have been reused.
         let is_running = matches!(self.child.try_wait(), Ok(None));
         if let Some(pid) = Pid::from_raw(self.pid.cast_signed()).filter(|_| is_running) {
-            // It may have ended by itself just now.
+            // It may have exited just now.
             let _ = kill_process(pid, Signal::KILL);
         }
         self.wait();
     }
 
-    /// Lets it end in its own time, by the end of the pipe.
+    /// Closes the holder's stdin and waits for it to clean up and exit.
     pub(crate) fn stop(&mut self) {
         drop(self.child.stdin.take());
         self.wait();
@@ -155,7 +156,7 @@ impl Holder {
     }
 }
 
-/// `unshare --fork` has one child: pid 1 of the new namespace.
+/// Returns the only child of `unshare --fork`: pid 1 of the new namespace.
 fn only_child(parent: u32) -> Result<u32, Skip> {
     wait::within(START_TIMEOUT, || {
         let children = std::fs::read_to_string(format!("/proc/{parent}/task/{parent}/children")).ok()?;

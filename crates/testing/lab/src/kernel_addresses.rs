@@ -1,5 +1,5 @@
-//! Which nodes have an address in their kernel. Only for information: an address may be there and kept silent by a gate, and
-//! one that is there answers as long as its machine does.
+//! Tracks which nodes have an IP address configured in their kernel. Informational only: a configured address may be
+//! silenced by a gate, and otherwise responds for as long as its machine does.
 
 use crate::lab::Lab;
 use crate::probe::monotonic_ns;
@@ -11,15 +11,15 @@ use std::time::Duration;
 
 const INTERVAL: Duration = Duration::from_millis(10);
 
-/// From this instant on these nodes had the address.
+/// The nodes that had the address from a given time on.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AddressHolders {
-    /// CLOCK_MONOTONIC.
+    /// Time of the change (CLOCK_MONOTONIC).
     pub since_ns: u64,
     pub nodes: Vec<&'static str>,
 }
 
-/// Looks every 10 ms.
+/// Polls all nodes for an address every 10 ms and records the changes.
 pub struct KernelAddresses {
     changes: Arc<Mutex<Vec<AddressHolders>>>,
     stop: Arc<AtomicBool>,
@@ -27,7 +27,7 @@ pub struct KernelAddresses {
 }
 
 impl KernelAddresses {
-    /// Watches the nodes in their present lives: after a node was powered on again a new one is needed.
+    /// Starts watching the nodes that are on. A node that is powered on later needs a new watcher.
     pub fn watch(lab: &Lab, address: IpAddr) -> KernelAddresses {
         let nodes: Vec<(&'static str, u32)> =
             lab.nodes().iter().filter_map(|node| Some((node.name(), node.pid()?))).collect();
@@ -53,7 +53,7 @@ impl KernelAddresses {
         self.changes.lock().expect("nobody panics with it").clone()
     }
 
-    /// Milliseconds in the window at which more than one node had it.
+    /// Returns the milliseconds in the window during which more than one node had the address.
     pub fn duplicate_ms(&self, from_ns: u64, to_ns: u64) -> u64 {
         let changes = self.changes();
         let ends = changes.iter().skip(1).map(|next| next.since_ns).chain([u64::MAX]);
@@ -72,7 +72,7 @@ impl Drop for KernelAddresses {
     }
 }
 
-/// Reads the tables of the network that process `pid` lives in (`proc_pid_net(5)`).
+/// Returns whether `address` is local in the network namespace of process `pid` (`proc_pid_net(5)`).
 fn is_local(pid: u32, address: IpAddr) -> bool {
     match address {
         IpAddr::V4(address) => std::fs::read_to_string(format!("/proc/{pid}/net/fib_trie"))
@@ -85,7 +85,7 @@ fn is_local(pid: u32, address: IpAddr) -> bool {
     }
 }
 
-/// A leaf is `|-- ADDRESS` and below it `/32 host LOCAL`.
+/// Looks for a local address in `fib_trie`: a line `|-- ADDRESS`, followed by `/32 host LOCAL`.
 fn fib_has_local(trie: &str, address: &str) -> bool {
     let mut lines = trie.lines();
     while let Some(line) = lines.next() {

@@ -1,4 +1,4 @@
-//! The lab as a whole: made, and removed whatever happens.
+//! Creates the lab, and tears it down whatever happens to the test.
 
 use crate::holder::{Holder, MachineKind};
 use crate::node::Node;
@@ -7,50 +7,51 @@ use crate::topology::{self, ALL_NODES, NODES};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// How the lab gets the right to make namespaces.
+/// The source of the privileges that the lab needs to create namespaces.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Privilege {
-    /// No user namespace: real-time priorities and all kinds of kernel objects work.
+    /// Real root, without a user namespace: real-time priorities and all kernel objects are available.
     Root,
-    /// Any user, where the machine permits it.
+    /// A user namespace, which works for any user if the machine allows it.
     UserNamespace,
 }
 
-/// Three nodes, or as many as were asked for, their switch and the clients. When it is dropped nothing of it is left.
+/// A set of nodes (three by default) with their switch and clients. Dropping it removes everything.
 #[derive(Debug)]
 pub struct Lab {
     dir: PathBuf,
     privilege: Privilege,
     nodes: Vec<Node>,
     client: Holder,
-    /// d1, d2, d3: see [`crate::Probe`].
+    /// The clients d1, d2, ..., each pinned to one node: see [`crate::Probe`].
     pub(crate) direct_clients: Vec<Holder>,
     pub(crate) switch: Holder,
 }
 
 impl Lab {
-    /// A lab without a user namespace for root, with one for other users; or the reason why there can be none.
+    /// Creates a lab of three nodes, in a user namespace unless running as root. The error says what this machine
+    /// lacks.
     pub fn new() -> Result<Lab, Skip> {
         Lab::with_nodes(NODES.len())
     }
 
-    /// As [`Lab::new`], with so many nodes: n1, n2 and so on.
+    /// Like [`Lab::new`], with `count` nodes named n1, n2 and so on.
     ///
     /// # Panics
-    /// When these are none, or more than five.
+    /// If `count` is zero or greater than five.
     pub fn with_nodes(count: usize) -> Result<Lab, Skip> {
         let is_root = rustix::process::geteuid().is_root();
         Lab::create(if is_root { Privilege::Root } else { Privilege::UserNamespace }, count)
     }
 
-    /// A lab for a test, or `None` after [`crate::skip()`].
+    /// Creates a lab for a test, or calls [`crate::skip()`] and returns `None`.
     pub fn new_or_skip() -> Option<Lab> {
         Lab::with_nodes_or_skip(NODES.len())
     }
 
-    /// As [`Lab::new_or_skip`], with so many nodes.
+    /// Like [`Lab::new_or_skip`], with `count` nodes.
     pub fn with_nodes_or_skip(count: usize) -> Option<Lab> {
-        // A build without the tool is a mistake of the caller, not a lack of this machine.
+        // A missing helper binary is a build mistake, not a reason to skip.
         tool().unwrap_or_else(|error| panic!("{error}"));
         crate::or_skip(Lab::with_nodes(count))
     }
@@ -69,7 +70,7 @@ impl Lab {
         let dir = tempfile::Builder::new().prefix("quorate-lab-").tempdir().map_err(|e| Skip(e.to_string()))?;
         let text = dir.path().to_str().ok_or_else(|| Skip("the temporary folder's name is no text".to_owned()))?;
         let switch = Holder::start(MachineKind::Switch, in_user_namespace, None, &["switch", text])?;
-        // From here on the switch's holder removes the folder: it may have files that only it may remove.
+        // From here on the switch's holder removes the directory, which may contain files that only it can delete.
         let dir = dir.keep();
         switch.ip(&topology::switch_commands())?;
         let client = start_client(&switch, in_user_namespace, "client", "10.77.0.250", "fd77::fa")?;
@@ -92,8 +93,10 @@ impl Lab {
         self.privilege
     }
 
+    /// Returns the node with this name.
+    ///
     /// # Panics
-    /// When there is no node of this name.
+    /// If there is no such node.
     pub fn node(&self, name: &str) -> &Node {
         self.nodes.iter().find(|node| node.name() == name).unwrap_or_else(|| panic!("there is no node {name}"))
     }
@@ -102,7 +105,8 @@ impl Lab {
         &self.nodes
     }
 
-    /// A command in the client's network (10.77.0.250, fd77::fa). It shares everything else with the host.
+    /// Returns a command that runs in the client's network namespace (10.77.0.250, fd77::fa) and shares everything else
+    /// with the host.
     pub fn client(&self, program: &str) -> Command {
         self.client.command(program)
     }
@@ -111,13 +115,13 @@ impl Lab {
         &self.client
     }
 
-    /// What to put before a program that shall run at a real-time priority, where that is permitted; else nothing.
+    /// Returns the command prefix that runs a program at real-time priority, or nothing if that is not permitted.
     pub fn real_time_prefix(&self) -> &'static [&'static str] {
-        // The priority is a right in the host, which no process has in a user namespace (`sched(7)`).
+        // Real-time priority needs a privilege on the host, which no process in a user namespace has (`sched(7)`).
         if self.privilege == Privilege::Root { permitted_real_time() } else { &[] }
     }
 
-    /// The lab's own folder. The same path in all nodes, and gone with the lab.
+    /// Returns the lab's temporary directory. It has the same path on all nodes and is removed with the lab.
     pub fn dir(&self) -> &Path {
         &self.dir
     }
@@ -139,7 +143,7 @@ impl Drop for Lab {
 }
 
 impl Lab {
-    /// The ends of the daemons' logs, for a test that failed.
+    /// Prints the last lines of every daemon's log, for a failed test.
     fn print_logs(&self) {
         const LINES: usize = 60;
         for node in &self.nodes {

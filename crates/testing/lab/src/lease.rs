@@ -1,11 +1,12 @@
-//! How long the leases of a tested cluster are.
+//! Lease durations for clusters under test.
 
 use crate::services::DEADLINE;
 use crate::wait;
 use std::fmt::Display;
 use std::process::Output;
 
-/// The product's default of one second does not survive a busy machine without real-time priority, so tests choose a longer one.
+/// A lease duration for tests. The product's default of one second does not survive a busy machine without real-time
+/// priority.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Lease {
     /// 30 s, for tests in which no lease is meant to expire.
@@ -25,10 +26,11 @@ impl Lease {
         }
     }
 
-    /// Sets this lease with `run`, which runs `quorate` with the given arguments. Call it once, on a new cluster: a shorter
-    /// lease takes effect only after twice the longer one.
+    /// Sets this lease through `run`, which runs `quorate` with the given arguments. Call it once, on a new cluster: a
+    /// shorter lease takes effect only after twice the longer one has passed.
     ///
-    /// The command is retried, because until it succeeds the cluster has the default lease, which a busy machine may lose.
+    /// The command is retried, because until it succeeds the cluster has the default lease, which may expire on a busy
+    /// machine.
     pub fn set<E: Display>(self, mut run: impl FnMut(&[&str]) -> Result<(), E>) {
         let threshold = format!("SameSubnetThreshold={}", self.ms() / Lease::HEARTBEAT_MS);
         let mut last_error = String::new();
@@ -36,7 +38,7 @@ impl Lease {
         assert!(wait::within(DEADLINE, attempt).is_some(), "the lease was not set within {DEADLINE:?}: {last_error}");
     }
 
-    /// As [`Lease::set`], with a function that returns the command's output.
+    /// Like [`Lease::set`], for a function that returns the command's `Output`.
     pub fn set_with_output(self, mut run: impl FnMut(&[&str]) -> Output) {
         self.set(|arguments| {
             let output = run(arguments);

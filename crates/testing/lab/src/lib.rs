@@ -1,16 +1,17 @@
-//! A lab on one machine: nodes (three unless told otherwise), a client network and a heartbeat network, and clients, made of Linux namespaces. System tests
-//! and benches bring their daemons up in it, break something, and ask the client's probe what a user would have seen.
+//! A test lab on one machine, built from Linux namespaces: nodes (three by default), a client network, a heartbeat
+//! network and clients. System tests and benchmarks start their daemons in it, inject a fault, and use a client-side
+//! probe to measure what a user would have seen.
 //!
-//! It never leaves its namespaces: no global name, no address of the host, no file outside its temporary folder, so that two
-//! labs run beside each other, also without root (then in a user namespace). It ends with the program that made it, even when
-//! that one is killed: each holder process waits for the end of a pipe. It knows nothing of our other crates; Quorate is
-//! brought up by its binary like any other daemon.
+//! A lab uses no global names, no host addresses and no files outside its temporary directory, so several can run side
+//! by side. Without root it runs in a user namespace. It goes away with the process that created it, even if that
+//! process is killed, because every holder process exits when its stdin pipe closes. It depends on no other crate of
+//! this workspace: Quorate is started through its binary, like any other daemon.
 //!
-//! Start reading at [`Lab`] (the machines and their faults), then [`Probe`] (what the client sees) and [`outage`] (what that means). Tests that need no
-//! namespaces have [`Services`]. A test that lacks something on this machine calls [`skip()`].
+//! Start with [`Lab`] (machines and faults), then [`Probe`] (records responses) and [`outage`] (analyzes them). Tests
+//! that need no namespaces use [`Services`]. A test whose prerequisites are missing calls [`skip()`].
 //!
-//! Needs the programs `unshare`, `nsenter` (util-linux) and `ip` (iproute2), for loss and cuts `nft` (nftables),
-//! for disks `mkfs.ext4` (e2fsprogs) and a loop device.
+//! Requires `unshare` and `nsenter` (util-linux) and `ip` (iproute2). Packet loss and partitions also need `nft`
+//! (nftables); disks need `mkfs.ext4` (e2fsprogs) and a loop device.
 
 pub mod browser;
 mod disk;

@@ -1,16 +1,17 @@
-//! Tests that run in a network namespace of their own, without a whole lab.
+//! Runs a single test in its own network namespace, without a full lab.
 
 use crate::programs::{Skip, find, run};
 use std::io::Write;
 use std::process::Command;
 
-/// Set in the process that runs the body of a test.
+/// Environment variable that marks the child process, which runs the test body.
 const INSIDE_VARIABLE: &str = "QUORATE_TEST_IN_NAMESPACE";
 
-/// Runs `body` in a new network namespace: the test program starts itself there with only `test`. Skipped where no namespace can be made.
+/// Runs `body` in a new network namespace by re-executing the test binary there with `test` as its filter. Skips if no
+/// namespace can be created.
 ///
 /// # Panics
-/// If the test fails there.
+/// If the test fails in the namespace.
 pub fn in_network_namespace(test: &str, body: impl FnOnce()) {
     if std::env::var_os(INSIDE_VARIABLE).is_some() {
         return body();
@@ -27,7 +28,8 @@ pub fn in_network_namespace(test: &str, body: impl FnOnce()) {
     }
 }
 
-/// The command that makes the namespace, if it works here. Without root, a user namespace gives the right to it.
+/// Returns the command that creates the namespace, after checking that it works. Without root it also creates a user
+/// namespace.
 fn unshare() -> Result<Command, Skip> {
     find("ip")?;
     let program = find("unshare")?;

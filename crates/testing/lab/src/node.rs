@@ -1,4 +1,4 @@
-//! One machine: what runs in it and how it is started.
+//! One machine of the lab: its boot, files, processes and optional disk.
 
 use crate::disk::{Disk, DiskCondition};
 use crate::holder::{Holder, MachineKind};
@@ -16,9 +16,9 @@ use std::time::Duration;
 
 const DEADLINE: Duration = Duration::from_secs(10);
 
-/// A node of the lab, on or off. Its `/etc`, `/var/lib` and `/var/log` start as the host's, and what is written there is its own
-/// and outlives [`crate::Lab::power_off`]; `/run` and `/dev/shm` are empty at each start. Everything else is the host's, whose
-/// root file system it can only read, except for the temporary folder.
+/// A node of the lab, powered on or off. Its `/etc`, `/var/lib` and `/var/log` are overlays on the host's: writes are
+/// private and survive [`crate::Lab::power_off`]. `/run` and `/dev/shm` are empty at each boot. Everything else is the
+/// host's root file system, which is read-only except for the temporary directory.
 #[derive(Debug)]
 pub struct Node {
     name: &'static str,
@@ -27,7 +27,7 @@ pub struct Node {
     in_user_namespace: bool,
     holder: Mutex<Option<Holder>>,
     disk: Mutex<Option<Disk>>,
-    /// What its boot clock is ahead of the host's, in seconds.
+    /// Offset of the node's boot clock from the host's, in seconds.
     clock_ahead: AtomicI64,
 }
 
@@ -48,12 +48,13 @@ impl Node {
         self.name
     }
 
-    /// From 1.
+    /// Returns the node's number, starting at 1.
     pub fn number(&self) -> u8 {
         self.number
     }
 
-    /// The node's own folder in the lab's: logs of what was spawned. The same path inside and outside.
+    /// Returns the node's directory in the lab, which holds the logs of its daemons. The path is the same inside and
+    /// outside the node.
     pub fn files(&self) -> &Path {
         &self.files
     }
@@ -62,21 +63,21 @@ impl Node {
         self.holder().is_some()
     }
 
-    /// A command that runs in all its namespaces, with `/` as its working directory. The process that is started enters the
-    /// namespaces and waits there: a signal to it does not reach the program. For daemons there is [`Node::spawn`].
+    /// Returns a command that runs in all of the node's namespaces, with `/` as its working directory. The spawned
+    /// process is `nsenter`, which waits for the program and does not forward signals. Use [`Node::spawn`] for daemons.
     ///
     /// # Panics
-    /// When the node is off.
+    /// If the node is off.
     pub fn command(&self, program: impl AsRef<OsStr>) -> Command {
         self.holder().as_ref().unwrap_or_else(|| panic!("{} is off", self.name)).command(program)
     }
 
-    /// Runs a command to its end: what it printed, or what it complained of.
+    /// Runs a command to completion. Returns its stdout, or its stderr as the error.
     pub fn run(&self, program: &str, arguments: &[&str]) -> Result<String, Skip> {
         crate::programs::run(self.command(program).args(arguments))
     }
 
-    /// Writes a file as the node sees it, with the folders above it.
+    /// Writes a file inside the node, creating parent directories as needed.
     pub fn write(&self, path: &str, content: &str) -> Result<(), Skip> {
         use std::io::Write;
         let failed = |error: std::io::Error| Skip(format!("{path} on {}: {error}", self.name));
@@ -90,10 +91,10 @@ impl Node {
         if status.success() { Ok(()) } else { Err(Skip(format!("{path} on {} cannot be written", self.name))) }
     }
 
-    /// Starts a daemon that belongs to the node: its parent is the node's pid 1. Its output is appended to [`Node::log`].
+    /// Starts a daemon as a child of the node's pid 1. Its output is appended to [`Node::log`].
     ///
     /// # Panics
-    /// When the program cannot be started.
+    /// If the program cannot be started.
     pub fn spawn(&self, log: &str, command: &[&str]) -> Process {
         let tool = tool().expect("there is a lab, so there is its program");
         let output = self
@@ -109,10 +110,10 @@ impl Node {
             panic!("{}: {command:?}: {}", self.name, String::from_utf8_lossy(&output.stderr).trim());
         });
         wait::until("a spawned process is seen", DEADLINE, || {
-            // Its parent goes on as soon as the old program is gone, a moment before the new one has its name and arguments.
+            // The parent resumes during `execve`, a moment before the new program has its name and arguments.
             let is_spawned = |process: &Process| process.pid_inside == pid_inside && !process.arguments.is_empty();
             let found = self.processes().into_iter().find(is_spawned);
-            // It may have ended already; its log says why.
+            // It may have exited already; its log says why.
             found.or_else(|| {
                 (!self.is_alive(pid_inside)).then(|| Process {
                     pid: 0,
@@ -128,17 +129,17 @@ impl Node {
         self.run("test", &["-d", &format!("/proc/{pid_inside}")]).is_ok()
     }
 
-    /// The file that takes the output of a daemon.
+    /// Returns the path of a daemon's log file.
     pub fn log(&self, log: &str) -> PathBuf {
         self.files.join(format!("{log}.log"))
     }
 
-    /// All its processes but pid 1; none when it is off.
+    /// Returns all of the node's processes except pid 1; empty if the node is off.
     pub fn processes(&self) -> Vec<Process> {
         self.pid().map(process::in_namespace_of).unwrap_or_default()
     }
 
-    /// Sends a signal to each process that is picked, and answers which these were.
+    /// Sends `signal` to the processes that match `filter`, and returns them.
     pub fn signal(&self, signal: Signal, filter: impl Fn(&Process) -> bool) -> Vec<Process> {
         let matching: Vec<Process> = self.processes().into_iter().filter(filter).collect();
         for process in &matching {
@@ -147,7 +148,8 @@ impl Node {
         matching
     }
 
-    /// SIGKILL to all that are picked, as if at one instant: they are stopped first, so that none sees another one die.
+    /// Kills the processes that match `filter` as if at the same instant: all are stopped first, so that none sees
+    /// another die.
     pub fn kill_at_once(&self, filter: impl Fn(&Process) -> bool) {
         let matching = self.signal(Signal::STOP, filter);
         for process in &matching {
@@ -155,24 +157,27 @@ impl Node {
         }
     }
 
-    /// The host's number of its pid 1; `None` when it is off.
+    /// Returns the host pid of the node's pid 1, or `None` if the node is off.
     pub fn pid(&self) -> Option<u32> {
         self.holder().as_ref().map(Holder::pid)
     }
 
-    /// Gives it a disk of its own for what is at `place`, in this life and in all later ones. Needs root.
+    /// Mounts a private disk at `mount_point`, now and after every later boot. Requires root.
     pub fn add_disk(&self, mount_point: &str) -> Result<(), Skip> {
         *self.disk() = Some(Disk::create(&self.files, mount_point)?);
         self.mount_disk()
     }
 
+    /// Sets the condition of the node's private disk.
+    ///
     /// # Panics
-    /// When it has no disk of its own.
+    /// If the node has no private disk.
     pub fn set_disk(&self, condition: DiskCondition) -> Result<(), Skip> {
         self.disk().as_mut().unwrap_or_else(|| panic!("{} has no disk of its own", self.name)).set(condition)
     }
 
-    /// From its next start on its boot clock is so far ahead of the host's, or behind it (`time_namespaces(7)`). Needs root.
+    /// Sets the offset of the node's boot clock from the host's, effective from its next boot (`time_namespaces(7)`).
+    /// The offset may be negative. Requires root.
     pub fn set_clock_ahead(&self, seconds: i64) {
         self.clock_ahead.store(seconds, Ordering::Relaxed);
     }
@@ -195,7 +200,7 @@ impl Node {
         self.holder.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Makes its namespaces and plugs it in.
+    /// Creates the node's namespaces and connects it to the switch.
     pub(crate) fn start(&self, switch: &Holder) -> Result<(), Skip> {
         std::fs::create_dir_all(&self.files).map_err(|error| Skip(error.to_string()))?;
         let files = self.files.to_str().ok_or_else(|| Skip("the temporary folder's name is no text".to_owned()))?;
@@ -219,7 +224,7 @@ impl Node {
         }
     }
 
-    /// For the end of the lab: nothing keeps the disk any more.
+    /// Releases the private disk when the lab is torn down.
     pub(crate) fn remove_disk(&self) {
         drop(self.disk().take());
     }

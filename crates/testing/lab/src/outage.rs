@@ -1,77 +1,77 @@
-//! What the probe's records mean: how long no node answered, which answered when, and whether two did.
+//! Analyzes the probe's records: how long no node responded, which node responded when, and whether two did at once.
+//! Performs no I/O.
 //!
-//! Pure: records in, figures out.
-//!
-//! An **owner** is a node under an epoch. It owns from the first to the last request that it answered, by the time of *sending*, on
-//! whichever stream: so a slow answer does not make a node an owner for longer. Programs that know no epoch (0) own until they have not
-//! answered for [`SILENCE_NS`]. While two owners own, there is **dual** time.
+//! An **owner** is a node together with an epoch. Its ownership lasts from the first to the last request that it
+//! answered, on any stream. Requests count by the time they were *sent*, so a slow response does not extend an
+//! ownership. For programs without epochs (epoch 0), an ownership ends after [`SILENCE_NS`] without a response. Time in
+//! which two ownerships overlap is **dual** time.
 
 use std::collections::BTreeMap;
 
-/// An owner without an epoch that was silent for this long has ended; what it answers later is another ownership.
+/// Silence that ends an ownership without an epoch. Later responses from that node start a new ownership.
 pub const SILENCE_NS: u64 = 100_000_000;
-/// A pause between two answers that is longer than this is lost time: three requests in a row.
+/// A gap between two responses counts as lost time if it is longer than this: three missed requests in a row.
 pub const LOST_NS: u64 = 20_000_000;
-/// An answer that took longer than this was kept somewhere.
+/// A response that took at least this long was held up somewhere.
 pub const LATE_NS: u64 = 20_000_000;
 
-/// The client that asked.
+/// The client that sent a request.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Stream {
     /// An ordinary client.
     Client,
-    /// The client that reaches only the node of this number.
+    /// The client that reaches only the node with this number.
     Direct(u8),
 }
 
-/// One answered request. Times are of CLOCK_MONOTONIC.
+/// A response recorded by the probe. Times are CLOCK_MONOTONIC.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ProbeResponse {
     pub stream: Stream,
-    /// Which of the probe's targets, from 0.
+    /// Index into the probe's targets.
     pub target: usize,
     pub sequence: u64,
     pub sent_ns: u64,
     pub received_ns: u64,
-    /// Empty when it is not known, which is so for an ordinary client's ping.
+    /// The responding node. Empty if unknown, as for a ping from the ordinary client.
     pub node: String,
     pub epoch: u64,
 }
 
-/// From the first to the last request that this owner answered.
+/// The period from the first to the last request that one owner answered.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Ownership {
     pub node: String,
     pub epoch: u64,
     pub from_ns: u64,
     pub to_ns: u64,
-    /// When its first answer was received.
+    /// Time at which its first response was received.
     pub first_received_ns: u64,
 }
 
-/// What happened to one target in a window.
+/// Availability and ownership of one target during a time window.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Outage {
-    /// The longest time between two answers that the client received, the edges of the window included.
+    /// Longest time between two responses to the client. The edges of the window count as responses.
     pub longest_gap_ms: f64,
-    /// Sum of the pauses longer than [`LOST_NS`].
+    /// Sum of the gaps longer than [`LOST_NS`].
     pub lost_ms: f64,
     /// No node answered the client in the last 200 ms of the window.
     pub down_at_end: bool,
-    /// Time in the window in which two owned.
+    /// Time in the window during which two nodes were owners.
     pub dual_ms: f64,
-    /// Answers received in the window from an owner, to requests that were sent when a later owner had begun to answer. 0 means
-    /// that no two owned, not even for an instant.
+    /// Responses received in the window from an old owner, to requests sent after a later owner had started to respond.
+    /// Zero means that there were never two owners, not even for an instant.
     pub dual_responses: usize,
-    /// Answers of an owner that arrived in the window, after [`LATE_NS`] or more, when a later owner had been heard: such as those that were
-    /// stuck in a frozen program.
+    /// Responses from an old owner that took at least [`LATE_NS`] and arrived in the window after a later owner had
+    /// responded; for example, those stuck in a frozen program.
     pub late_responses: usize,
-    /// The nodes that answered in the window or just before it, in the order of their beginning.
+    /// The owners that responded in the window or just before it, ordered by start.
     pub owners: Vec<Ownership>,
 }
 
 impl Outage {
-    /// `n1>n2`: the nodes that answered.
+    /// Returns the sequence of responding nodes, such as `n1>n2`.
     pub fn path(&self) -> String {
         let mut names: Vec<&str> = self.owners.iter().map(|owner| owner.node.as_str()).collect();
         names.dedup();
@@ -79,8 +79,8 @@ impl Outage {
     }
 }
 
-/// When a node that is accepted first answered the client's request for this target, sent at `from_ns` or later (ns, the time of
-/// receipt): for many addresses that come back one after the other.
+/// Returns when the client first received a response for `target` from a node that passes `accept`, counting only
+/// requests sent at or after `from_ns`. Used to time many addresses that come back one by one.
 pub fn first_response_ns(
     responses: &[ProbeResponse],
     target: usize,
@@ -96,28 +96,29 @@ pub fn first_response_ns(
     responses.iter().filter(is_match).map(|response| response.received_ns).min()
 }
 
-/// The last request that this node answered before or at `to_ns`, on any stream (ns, the time of sending): for a gate, which has to
-/// end the traffic by an instant.
+/// Returns the send time of the last request, sent at or before `to_ns` on any stream, that `node` answered. Used to
+/// check that a gate stopped the traffic by its deadline.
 pub fn last_answered_request_ns(responses: &[ProbeResponse], target: usize, node: &str, to_ns: u64) -> Option<u64> {
     let is_match =
         |response: &&ProbeResponse| response.target == target && response.node == node && response.sent_ns <= to_ns;
     responses.iter().filter(is_match).map(|response| response.sent_ns).max()
 }
 
-/// The window begins at a fault and ends when its consequences are over. `target` counts from 0.
+/// Analyzes one target, given by its index, in a window that starts at a fault and ends after the recovery.
 pub fn outage(responses: &[ProbeResponse], target: usize, from_ns: u64, to_ns: u64) -> Outage {
     let of_target = || responses.iter().filter(move |response| response.target == target);
     let mut received: Vec<u64> =
         of_target().filter(|response| response.stream == Stream::Client).map(|response| response.received_ns).collect();
     received.sort_unstable();
-    // The last answer before the fault is where the gap begins.
+    // The gap starts at the last response before the fault.
     let before = received.iter().copied().filter(|at| *at < from_ns && at + SILENCE_NS > from_ns).max();
     let inside = received.iter().copied().filter(|at| (from_ns..=to_ns).contains(at));
     let points: Vec<u64> = [before.unwrap_or(from_ns)].into_iter().chain(inside).chain([to_ns]).collect();
     let gaps = || points.windows(2).map(|pair| pair[1] - pair[0]);
     let last = points[points.len() - 2];
 
-    // All answers that were ever received decide which node owned: else an old one that was stuck would look like a first one.
+    // Derive ownerships from all responses, including those before the window. Otherwise a delayed response from an old
+    // owner would look like a new ownership.
     let all: Vec<&ProbeResponse> = of_target().filter(|response| response.received_ns <= to_ns).collect();
     let mut owners = ownerships(&all);
     let inside = || all.iter().filter(|response| response.received_ns >= from_ns);
@@ -169,7 +170,7 @@ fn ownerships(responses: &[&ProbeResponse]) -> Vec<Ownership> {
     owners
 }
 
-/// Time in the window covered by owners of more than one node.
+/// Returns the time in the window during which the ownerships of different nodes overlap.
 fn dual_ns(owners: &[Ownership], start_ns: u64, end_ns: u64) -> u64 {
     let mut overlaps: Vec<(u64, u64)> = Vec::new();
     for (index, owner) in owners.iter().enumerate() {
@@ -185,7 +186,7 @@ fn dual_ns(owners: &[Ownership], start_ns: u64, end_ns: u64) -> u64 {
     total
 }
 
-/// The ownership that the answer belongs to, as a place in the list.
+/// Returns the index of the ownership that a response belongs to.
 fn ownership_index(response: &ProbeResponse, owners: &[Ownership]) -> Option<usize> {
     owners.iter().position(|owner| {
         owner.node == response.node
@@ -194,7 +195,8 @@ fn ownership_index(response: &ProbeResponse, owners: &[Ownership]) -> Option<usi
     })
 }
 
-/// Another process of the same node is another owner only by its epoch, and needs no gate: it is the same machine.
+/// Returns the later ownerships of other nodes. A new process on the same node differs only by its epoch and needs no
+/// gate, since it is the same machine.
 fn later_owners(index: usize, owners: &[Ownership]) -> impl Iterator<Item = &Ownership> {
     owners[index + 1..].iter().filter(move |owner| owner.node != owners[index].node)
 }
@@ -213,14 +215,14 @@ fn is_late(response: &ProbeResponse, owners: &[Ownership]) -> bool {
         && ownership_index(response, owners).is_some_and(|index| later_owners(index, owners).any(supersedes))
 }
 
-/// An epoch is never taken back: its owner has replaced the earlier ones for good. Without epochs the earlier one is the owner
-/// again when the later one has ended.
+/// Returns the time until which `owner` supersedes earlier owners. With epochs that is forever. Without them, the
+/// earlier owner is valid again once the later one has stopped.
 fn supersedes_until(owner: &Ownership) -> u64 {
     if owner.epoch > 0 { u64::MAX } else { owner.to_ns }
 }
 
-/// How many of the ordinary client's requests since `from_ns` were never answered, although later ones were. Unlike a gap, it does not grow when the
-/// machine is slow.
+/// Counts the ordinary client's requests since `from_ns` that got no response although later ones did. Unlike a gap,
+/// this count does not grow on a slow machine.
 pub fn count_unanswered(responses: &[ProbeResponse], from_ns: u64) -> u64 {
     let of_client =
         responses.iter().filter(|response| response.stream == Stream::Client && response.sent_ns >= from_ns);
@@ -233,10 +235,10 @@ mod tests {
     use super::*;
 
     const MS: u64 = 1_000_000;
-    /// Far from zero, so that nothing before it is out of range.
+    /// Start time, far enough from zero that earlier times do not underflow.
     const T0: u64 = 10_000 * MS;
 
-    /// Answers to requests sent every 5 ms from `from` up to, not including, `to` (ms after T0), each after 0.2 ms.
+    /// Returns responses to requests sent every 5 ms in `from..to` (ms after `T0`), each with a latency of 0.2 ms.
     fn responses(stream: Stream, node: &str, epoch: u64, from: u64, to: u64) -> Vec<ProbeResponse> {
         (from..to)
             .step_by(5)
@@ -263,7 +265,7 @@ mod tests {
     #[test]
     fn clean_failover_has_one_gap_and_no_overlap() {
         let result = analyze(vec![client("n1", 1, 0, 1000), client("n2", 2, 1400, 3000)], 1000, 3000);
-        // From the answer to 995 to the answer to 1400.
+        // From the response to request 995 until the response to request 1400.
         assert!((result.longest_gap_ms - 405.0).abs() < 0.01, "{result:?}");
         assert!((result.lost_ms - 405.0).abs() < 0.01);
         assert_eq!((result.dual_responses, result.late_responses, result.dual_ms), (0, 0, 0.0));
@@ -289,14 +291,14 @@ mod tests {
             3000,
         );
         assert_eq!(result.dual_responses, 1);
-        // Under one epoch it has owned all the time.
+        // With an epoch, n1 counts as an owner for the whole time.
         assert!((result.dual_ms - 803.0).abs() < 0.01, "{result:?}");
         let result = analyze(
             vec![client("n1", 0, 0, 1000), client("n2", 0, 1200, 3000), client("n1", 0, 2003, 2013)],
             1000,
             3000,
         );
-        // Without epochs it is a third owner, which began when the second one went on.
+        // Without epochs it is a third ownership, which started during the second.
         assert!((result.dual_ms - 5.0).abs() < 0.01, "{result:?}");
         assert!(result.dual_responses > 0);
     }
@@ -327,7 +329,7 @@ mod tests {
         }
         let result = analyze(vec![client("n1", 1, 0, 1000), client("n2", 2, 1200, 3000), stuck.clone()], 1000, 3000);
         assert_eq!((result.dual_responses, result.late_responses), (0, 10), "{result:?}");
-        // No other node has answered when they arrive: the program was slow, that is all.
+        // No other node has responded when they arrive, so the program was merely slow.
         let result = analyze(vec![client("n1", 1, 0, 1000), stuck], 1000, 3000);
         assert_eq!(result.late_responses, 0);
     }

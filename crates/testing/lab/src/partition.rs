@@ -1,18 +1,18 @@
-//! Networks that are cut in any shape: what the switch drops on its way from one node to another.
+//! Network partitions of any shape, implemented as drop rules on the switch.
 
 use crate::lab::Lab;
 use crate::programs::Skip;
 use std::fmt::Write;
 
-/// Which packets are dropped.
+/// The packets that a cut drops.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Traffic {
     All,
-    /// As by a firewall; heartbeats pass.
+    /// TCP only, as a firewall might; heartbeats still pass.
     Tcp,
 }
 
-/// One direction between two nodes, on both networks.
+/// Blocks one direction between two nodes, on both networks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Cut<'a> {
     pub from: &'a str,
@@ -21,9 +21,9 @@ pub struct Cut<'a> {
 }
 
 impl Lab {
-    /// These cuts in place of the earlier ones; none heals the network. Machines cannot see them. Needs `nft`.
+    /// Replaces all cuts with `cuts`; an empty list heals the partition. The nodes keep their carrier. Requires `nft`.
     pub fn cut(&self, cuts: &[Cut<'_>]) -> Result<(), Skip> {
-        // `add` before `delete`: the table need not be there.
+        // `add` before `delete`, because the table may not exist.
         let mut rules = String::from("add table bridge cuts; delete table bridge cuts;");
         if !cuts.is_empty() {
             rules += "add table bridge cuts; add chain bridge cuts forward { type filter hook forward priority 0; };";

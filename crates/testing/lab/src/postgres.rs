@@ -1,4 +1,5 @@
-//! What a PostgreSQL server has to keep: numbers, one transaction each, which are compared in the end with what is there. Needs `psql` and `pgbench`.
+//! A durability check for PostgreSQL: inserts numbers, one per transaction, and finally verifies that every
+//! acknowledged number is in the database. Requires `psql` and `pgbench`.
 
 use crate::wait;
 use std::collections::BTreeSet;
@@ -8,32 +9,32 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
-/// Enough commits to see that writing goes on.
+/// Number of further commits that shows that writes have resumed.
 const PROGRESS_COMMITS: usize = 200;
 
-/// How a program is started where the clients are.
+/// Builds a command that runs a program on the client machine.
 pub type ClientCommand<'a> = &'a (dyn Fn(&str) -> Command + Sync);
 
 pub struct CommitWriter<'a> {
     client: ClientCommand<'a>,
     connection: String,
     stop: AtomicBool,
-    /// The numbers, and when the commit of each was acknowledged.
+    /// The committed numbers, each with the time of its acknowledgement.
     acknowledged: Mutex<Vec<(Instant, u64)>>,
 }
 
-/// What came of all writing.
+/// Result of comparing the acknowledged commits with the database.
 pub struct CommitReport {
     pub acknowledged: usize,
-    /// Also such whose answer got lost.
+    /// Rows in the database, including commits whose acknowledgement was lost.
     pub stored: usize,
     pub lost: Vec<u64>,
 }
 
 impl<'a> CommitWriter<'a> {
-    /// Makes the tables in a database that has neither.
+    /// Creates the test table and the pgbench tables, which must not exist yet.
     pub fn create(client: ClientCommand<'a>, host: &str) -> CommitWriter<'a> {
-        // Clients soon give up a server that is gone without a word.
+        // Make clients give up quickly on a server that vanishes without closing the connection.
         let timeouts =
             "connect_timeout=2 tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1 keepalives_count=2";
         let connection = format!("host={host} user=postgres {timeouts}");
@@ -49,7 +50,7 @@ impl<'a> CommitWriter<'a> {
         psql
     }
 
-    /// Writes, and has the server write other things too, for as long as `meanwhile` runs.
+    /// Runs the writer and a pgbench background load until `meanwhile` returns.
     pub fn write_during<T>(&self, meanwhile: impl FnOnce() -> T) -> T {
         std::thread::scope(|scope| {
             scope.spawn(|| self.write());
@@ -60,7 +61,8 @@ impl<'a> CommitWriter<'a> {
         })
     }
 
-    /// Connects again as often as its server goes. No number is tried twice: of one that was not acknowledged it is not known whether it is kept.
+    /// Inserts numbers until stopped, reconnecting whenever the server goes away. No number is retried, because an
+    /// unacknowledged one may or may not have been committed.
     fn write(&self) {
         let mut numbers = 0..;
         while !self.stop.load(Ordering::Relaxed) {
@@ -71,7 +73,7 @@ impl<'a> CommitWriter<'a> {
             let mut responses = BufReader::new(client.stdout.take().expect("piped")).lines();
             while !self.stop.load(Ordering::Relaxed) {
                 let number: u64 = numbers.next().expect("there are enough");
-                // It prints the number when the whole transaction has succeeded.
+                // psql prints the number only after the whole transaction has succeeded.
                 let sent = writeln!(input, "insert into kept values ({number}) returning number;");
                 let Some(Ok(response)) = sent.ok().and_then(|()| responses.next()) else { break };
                 assert_eq!(response, number.to_string());
@@ -99,7 +101,7 @@ impl<'a> CommitWriter<'a> {
         wait::until("writing goes on", deadline, || (self.acknowledged().len() >= goal).then_some(()));
     }
 
-    /// The longest time without an acknowledged commit since then.
+    /// Returns the longest time without an acknowledged commit since `since`.
     pub fn gap_since(&self, since: Instant) -> Duration {
         let acknowledged = self.acknowledged();
         let times: Vec<Instant> = acknowledged.iter().map(|(at, _)| *at).filter(|at| *at >= since).collect();
@@ -107,7 +109,7 @@ impl<'a> CommitWriter<'a> {
         before.zip(&times).map(|(before, after)| *after - before).max().expect("writing went on")
     }
 
-    /// Compares with what the server has now.
+    /// Compares the acknowledged commits with the current contents of the database.
     pub fn check(&self) -> CommitReport {
         let stored = run_ok(self.psql().args(["-c", "select number from kept"]));
         let stored: BTreeSet<u64> = stored.lines().map(|line| line.parse().expect("a number")).collect();

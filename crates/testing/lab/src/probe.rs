@@ -1,7 +1,8 @@
-//! The client's probe: four streams of requests, one every 5 ms each.
+//! The client-side probe: one request stream from the ordinary client and one per node, each sending every 5 ms.
 //!
-//! The client asks as every client does, through its neighbour table. The direct clients d1, d2, d3 have the hardware address of
-//! one node each by heart, so that two nodes that would answer at one moment are both seen, whichever the network believes in.
+//! The ordinary client resolves addresses through its neighbour table, like any client. Each direct client (d1, d2,
+//! ...) has a permanent neighbour entry for one node's MAC address. So if two nodes would respond at the same time,
+//! both are seen, whichever one the network routes to.
 
 use crate::lab::Lab;
 use crate::outage::{ProbeResponse, Stream};
@@ -18,31 +19,32 @@ use std::time::Duration;
 /// Time between two requests of one stream to one target.
 const INTERVAL_US: u64 = 5_000;
 
-/// Runs until it is dropped.
+/// A running probe. Dropping it stops all streams.
 pub struct Probe {
     streams: Vec<(Stream, PathBuf, Child)>,
 }
 
-/// Now, on the clock that all records are made with.
+/// Returns the current CLOCK_MONOTONIC time, which all records use.
 pub fn monotonic_ns() -> u64 {
     let now = rustix::time::clock_gettime(rustix::time::ClockId::Monotonic);
     now.tv_sec as u64 * 1_000_000_000 + now.tv_nsec as u64
 }
 
 impl Probe {
-    /// Asks all these addresses. Returns at once; [`Probe::wait_for_owner`] waits for the first answers.
+    /// Starts sending requests to all `targets`. Returns immediately; [`Probe::wait_for_owner`] waits for the first
+    /// responses.
     pub fn start(lab: &Lab, targets: &[SocketAddr]) -> Result<Probe, Skip> {
         Probe::start_every(lab, targets, INTERVAL_US)
     }
 
-    /// As [`Probe::start`] with another interval, for many targets.
+    /// Like [`Probe::start`] with a custom interval, for many targets.
     pub fn start_every(lab: &Lab, targets: &[SocketAddr], interval_us: u64) -> Result<Probe, Skip> {
         let targets: Vec<(IpAddr, String)> = targets.iter().map(|target| (target.ip(), target.to_string())).collect();
         Probe::start_streams(lab, &targets, interval_us)
     }
 
-    /// Pings these addresses: the kernel answers, also when all programs of its machine are frozen. Which node answered is known of
-    /// the direct clients only.
+    /// Starts pinging `targets`. The kernel responds even if all processes on its machine are frozen. Only the direct
+    /// clients can tell which node responded.
     pub fn start_pings(lab: &Lab, targets: &[IpAddr], interval_us: u64) -> Result<Probe, Skip> {
         let targets: Vec<(IpAddr, String)> = targets.iter().map(|target| (*target, target.to_string())).collect();
         Probe::start_streams(lab, &targets, interval_us)
@@ -63,7 +65,7 @@ impl Probe {
             }
             let file = fresh_file(lab, stream);
             let mut command = match lab.real_time_prefix().split_first() {
-                // Found in the host: a client shares its files.
+                // Look it up on the host: clients share the host's file system.
                 Some((chrt, arguments)) => {
                     let mut prefixed = holder.command(find(chrt)?);
                     prefixed.args(arguments).arg(tool()?);
@@ -73,14 +75,14 @@ impl Probe {
             };
             command.arg("probe").arg(&file).arg(interval_us.to_string());
             command.args(targets.iter().map(|(_, target)| target));
-            // Kept open: its end is the probe's end.
+            // Stdin stays open: the probe exits at EOF.
             let child = command.stdin(Stdio::piped()).spawn().map_err(|error| Skip(error.to_string()))?;
             streams.push((stream, file, child));
         }
         Ok(Probe { streams })
     }
 
-    /// Everything recorded so far, by the time of receipt.
+    /// Returns all responses so far, ordered by time of receipt.
     pub fn responses(&self) -> Vec<ProbeResponse> {
         let mut responses: Vec<ProbeResponse> =
             self.streams.iter().flat_map(|(stream, file, _)| read(*stream, file)).collect();
@@ -88,23 +90,23 @@ impl Probe {
         responses
     }
 
-    /// The node that answered the client's latest request to this target, if that was in the last 100 ms.
+    /// Returns the node that sent the client's latest response for `target`, if it arrived in the last 100 ms.
     pub fn responder(&self, target: usize) -> Option<String> {
         self.responders().remove(&target)
     }
 
-    /// As [`Probe::responder`], by target. Costs the same however long the client has been asking.
+    /// Like [`Probe::responder`], for all targets. The cost does not grow with the probe's running time.
     pub fn responders(&self) -> BTreeMap<usize, String> {
         const FRESH_NS: u64 = 100_000_000;
         let (stream, file, _) = &self.streams[0];
-        // From before the reading, which takes its time.
+        // Take the time first, because reading the file is slow.
         let now = monotonic_ns();
         let latest = parse_lines(*stream, &tail(file).unwrap_or_default());
         let fresh = latest.into_iter().filter(|response| now < response.received_ns + FRESH_NS);
         fresh.map(|response| (response.target, response.node)).collect()
     }
 
-    /// Waits until the client gets its answers from a node that is accepted.
+    /// Waits until the client gets responses from a node that passes `accept`, and returns that node.
     pub fn wait_for_owner(&self, deadline: Duration, accept: impl Fn(&str) -> bool) -> Option<String> {
         wait::within(deadline, || self.responder(0).filter(|node| accept(node)))
     }
@@ -128,7 +130,7 @@ fn fresh_file(lab: &Lab, stream: Stream) -> PathBuf {
     lab.dir().join(format!("probe-{name}-{}", uuid::Uuid::new_v4()))
 }
 
-/// Lines as `lab probe` writes them. A last line that is not whole is left out.
+/// Parses a file written by `lab probe`, ignoring an incomplete last line.
 fn read(stream: Stream, file: &std::path::Path) -> Vec<ProbeResponse> {
     parse_lines(stream, &std::fs::read_to_string(file).unwrap_or_default())
 }
@@ -138,7 +140,7 @@ fn parse_lines(stream: Stream, text: &str) -> Vec<ProbeResponse> {
     complete.lines().filter_map(|line| parse(stream, line)).collect()
 }
 
-/// The last lines of a file that grows: far more than a probe writes in 100 ms.
+/// Returns the last lines of a growing file: far more than a probe writes in 100 ms.
 fn tail(file: &std::path::Path) -> std::io::Result<String> {
     const BYTES: u64 = 256 * 1024;
     let mut file = std::fs::File::open(file)?;
@@ -146,7 +148,7 @@ fn tail(file: &std::path::Path) -> std::io::Result<String> {
     file.seek(SeekFrom::Start(start))?;
     let mut text = String::new();
     file.read_to_string(&mut text)?;
-    // The first line is whole only at the start of the file.
+    // The first line is incomplete unless the read began at the start of the file.
     let first = if start == 0 { 0 } else { text.find('\n').map_or(text.len(), |end| end + 1) };
     Ok(text.split_off(first))
 }

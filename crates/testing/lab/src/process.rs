@@ -1,4 +1,4 @@
-//! Processes of a node, seen from the host.
+//! Finds and signals processes from the host, including those inside a node.
 
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs;
@@ -7,31 +7,31 @@ use std::path::Path;
 /// A process inside a node.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Process {
-    /// As the host numbers it.
+    /// Pid on the host.
     pub pid: u32,
-    /// As the node itself numbers it.
+    /// Pid in the node's pid namespace.
     pub pid_inside: u32,
-    /// At most 15 bytes (`proc_pid_comm(5)`).
+    /// Process name, at most 15 bytes (`proc_pid_comm(5)`).
     pub name: String,
     /// The command line, program first.
     pub arguments: Vec<String>,
 }
 
 impl Process {
-    /// The process may be gone.
+    /// Sends a signal. Does nothing if the process has exited.
     pub fn signal(&self, signal: Signal) {
         kill(self.pid, signal);
     }
 }
 
-/// The process may be gone.
+/// Sends a signal to `pid`. Does nothing if the process has exited.
 pub fn kill(pid: u32, signal: Signal) {
     if let Some(pid) = Pid::from_raw(pid.cast_signed()) {
         let _ = kill_process(pid, signal);
     }
 }
 
-/// Living processes whose environment or command line names the folder or something in it, without this one.
+/// Returns the other live processes whose environment or command line mentions `dir` or a path below it.
 pub fn processes_mentioning(dir: &Path) -> Vec<u32> {
     let mentions = |path: String| fs::read(path).is_ok_and(|content| mentions_dir(&content, dir));
     let Ok(entries) = fs::read_dir("/proc") else { return Vec::new() };
@@ -42,7 +42,7 @@ pub fn processes_mentioning(dir: &Path) -> Vec<u32> {
         .collect()
 }
 
-/// Not one whose name only begins alike, as `node1` and `node10` do.
+/// Returns whether `content` mentions `dir`. A longer name does not match: `node10` is not `node1`.
 fn mentions_dir(content: &[u8], dir: &Path) -> bool {
     let dir = dir.as_os_str().as_encoded_bytes();
     let is_name_byte = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_.".contains(byte);
@@ -50,7 +50,7 @@ fn mentions_dir(content: &[u8], dir: &Path) -> bool {
     occurrences.any(|(at, _)| !content.get(at + dir.len()).is_some_and(is_name_byte))
 }
 
-/// Everything in the pid namespace of `first`, without `first` itself and what is only on its way in.
+/// Returns the processes in the pid namespace of `first`, except `first` itself and `nsenter` processes.
 pub(crate) fn in_namespace_of(first: u32) -> Vec<Process> {
     let Ok(namespace) = fs::read_link(format!("/proc/{first}/ns/pid")) else { return Vec::new() };
     let Ok(entries) = fs::read_dir("/proc") else { return Vec::new() };
@@ -69,10 +69,10 @@ fn read(pid: u32) -> Option<Process> {
     let arguments =
         command_line.split(|byte| *byte == 0).map(|argument| String::from_utf8_lossy(argument).into_owned());
     let mut arguments: Vec<String> = arguments.collect();
-    // Each word ends with a zero byte, so that the last piece is none.
+    // Every argument ends with a NUL byte, so the last item is empty.
     arguments.pop();
     let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-    // A zombie holds no resource any more.
+    // A zombie no longer holds any resources.
     if status.lines().any(|line| line.starts_with("State:\tZ")) {
         return None;
     }

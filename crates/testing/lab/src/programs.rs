@@ -1,11 +1,12 @@
-//! The programs of other people that the lab needs, and its own one.
+//! Locates and runs the external programs that the lab needs, and its own helper binary.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 
-/// Why there is no lab on this machine: one line that names what is missing.
+/// The lab's error: one line that says what failed or is missing on this machine. Tests may use it as the reason to
+/// skip.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Skip(pub String);
 
@@ -17,10 +18,10 @@ impl fmt::Display for Skip {
 
 impl std::error::Error for Skip {}
 
-/// Folders that are on no ordinary user's `PATH`, and hold `ip` and `nft` on Debian.
+/// Directories that hold `ip` and `nft` on Debian but are not on an ordinary user's `PATH`.
 const SYSTEM_DIRS: &[&str] = &["/usr/sbin", "/sbin", "/usr/local/sbin"];
 
-/// How to get the programs that a bare Debian lacks.
+/// Install commands for the programs that a minimal Debian lacks.
 const INSTALL_HINTS: &[(&str, &str)] = &[
     ("aiosmtpd", "pip install aiosmtpd"),
     ("azurite-blob", "npm install --global azurite"),
@@ -38,12 +39,12 @@ const INSTALL_HINTS: &[(&str, &str)] = &[
     ("unshare", "apt-get install util-linux"),
 ];
 
-/// `PATH`, and the system folders after it.
+/// Returns `PATH` with the system directories appended.
 pub(crate) fn search_path() -> String {
     format!("{}:{}", std::env::var("PATH").unwrap_or_default(), SYSTEM_DIRS.join(":"))
 }
 
-/// Where a program is, or how to install it.
+/// Returns the path of a program. The error says how to install it.
 pub(crate) fn find(name: &str) -> Result<PathBuf, Skip> {
     std::env::split_paths(&search_path()).map(|dir| dir.join(name)).find(|file| file.is_file()).ok_or_else(|| {
         match INSTALL_HINTS.iter().find(|(program, _)| *program == name) {
@@ -53,7 +54,7 @@ pub(crate) fn find(name: &str) -> Result<PathBuf, Skip> {
     })
 }
 
-/// Runs a command to its end; what it printed, or what it complained of.
+/// Runs a command to completion. Returns its stdout, or its stderr as the error.
 pub(crate) fn run(command: &mut Command) -> Result<String, Skip> {
     let output = command.stdin(Stdio::null()).output().map_err(|error| Skip(format!("{command:?}: {error}")))?;
     if output.status.success() {
@@ -62,26 +63,28 @@ pub(crate) fn run(command: &mut Command) -> Result<String, Skip> {
     Err(Skip(format!("{command:?}: {}: {}", output.status, String::from_utf8_lossy(&output.stderr).trim())))
 }
 
-/// The lab's own program (`lab hold`, `probe`, `echo`, `spawn`, `keep`), of the same build as the caller. `QUORATE_LAB_TOOL` names another one.
+/// Returns the lab's helper binary (`lab hold`, `probe`, `echo`, `spawn`, `keep`) from the same build as the caller.
+/// `QUORATE_LAB_TOOL` overrides the path.
 pub fn tool() -> Result<&'static Path, Skip> {
     static TOOL: OnceLock<Result<PathBuf, Skip>> = OnceLock::new();
     let from_env = || std::env::var_os("QUORATE_LAB_TOOL").map(PathBuf::from);
     TOOL.get_or_init(|| from_env().map_or_else(|| workspace_binary("lab"), Ok)).as_deref().map_err(Clone::clone)
 }
 
-/// A program of this workspace, of the same build as the running test or benchmark.
+/// Returns a binary of this workspace from the same build as the running test or benchmark.
 ///
-/// Cargo gives the path of a binary only to the tests of its own package, but `cargo test --workspace` builds them all before it runs any test.
+/// Cargo passes the path of a binary only to the tests of its own package, but `cargo test --workspace` builds all
+/// binaries before it runs any test.
 pub fn workspace_binary(program: &str) -> Result<PathBuf, Skip> {
     let caller = std::env::current_exe().map_err(|error| Skip(error.to_string()))?;
-    // Tests are one folder deeper than programs.
+    // Test executables are one directory deeper than binaries.
     let mut candidates = caller.ancestors().skip(1).take(2).map(|dir| dir.join(program));
     candidates
         .find(|file| file.is_file())
         .ok_or_else(|| Skip(format!("the program {program} is not built: cargo test --workspace --no-run")))
 }
 
-/// `chrt` and its arguments, if this user may run something at a real-time priority.
+/// Returns `chrt` and its arguments if this user may use real-time priority, and nothing otherwise.
 pub(crate) fn permitted_real_time() -> &'static [&'static str] {
     static PREFIX: OnceLock<&'static [&'static str]> = OnceLock::new();
     PREFIX.get_or_init(|| {

@@ -1,5 +1,5 @@
-//! Quorate in the lab: three services that form a cluster, and a role with an address. Only by what an administrator has: the
-//! binary, a settings file for each node, and `-o json`.
+//! Runs Quorate in the lab: a cluster of the lab's nodes, and a role with an IP address. Uses only what an
+//! administrator has: the binary, a settings file per node, and `-o json`.
 
 use crate::lab::Lab;
 use crate::node::Node;
@@ -13,53 +13,53 @@ use std::path::{Path, PathBuf};
 use std::process::{Output, Stdio};
 use std::time::Duration;
 
-/// The role's group, its address and its application.
+/// Names of the role's group, address resource and application resource.
 pub const GROUP: &str = "Role";
 pub const ADDRESS: &str = "Role Address";
 pub const APPLICATION: &str = "Role Application";
-/// Where clients find the role.
+/// The socket address at which clients reach the role.
 pub const ROLE: &str = "10.77.0.100:7777";
 
 const SETTINGS: &str = "/etc/quorate/node.toml";
 const STATE_DIR: &str = "/var/lib/quorate";
 const SOCKET: &str = "/run/quorate/quorate.sock";
 const PEER_PORT: u16 = 3343;
-/// A machine with two cores on which other tests run takes its time.
+/// Timeout for cluster operations, generous enough for two cores shared with other tests.
 const DEADLINE: Duration = Duration::from_secs(60);
 
-/// What puts the address of the role on its owner.
+/// The mechanism that adds the role's address on its owner.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Address {
-    /// A resource of type IP Address that the application depends on.
+    /// An IP Address resource that the application depends on.
     Resource,
-    /// The application itself, by `ip`, which does not take it away again: for a binary without that type.
+    /// The application adds it with `ip` and never removes it. For binaries without the IP Address type.
     Application,
 }
 
-/// Values of `SameSubnetDelay` (ms) and `SameSubnetThreshold`.
+/// Heartbeat settings: `SameSubnetDelay` (ms) and `SameSubnetThreshold`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Profile {
     pub delay_ms: u32,
     pub threshold: u32,
 }
 
-/// Failover well below a second.
+/// Heartbeat settings for a failover in well under a second.
 pub const FAST: Profile = Profile { delay_ms: 50, threshold: 4 };
 
-/// A cluster on the three nodes of a lab. The lab ends it.
+/// A cluster on the nodes of a lab. It stops when the lab is dropped.
 pub struct Cluster {
     binary: PathBuf,
-    /// What `env` adds to the environment of the services.
+    /// Extra environment variables for the services, as `NAME=value`.
     environment: Vec<String>,
 }
 
 impl Cluster {
-    /// A new cluster of the lab's nodes, all of them members.
+    /// Creates a cluster of all the lab's nodes and waits until they are members.
     pub fn bootstrap(lab: &Lab, binary: &Path) -> Result<Cluster, Skip> {
         Cluster::bootstrap_with(lab, binary, &[])
     }
 
-    /// As [`Cluster::bootstrap`], with these variables for the services: `NAME=value`.
+    /// Like [`Cluster::bootstrap`], with extra environment variables (`NAME=value`) for the services.
     pub fn bootstrap_with(lab: &Lab, binary: &Path, environment: &[String]) -> Result<Cluster, Skip> {
         let binary = binary.canonicalize().map_err(|error| Skip(format!("{}: {error}", binary.display())))?;
         let cluster = Cluster { binary, environment: environment.to_vec() };
@@ -76,7 +76,7 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// Starts the service of a node, which is started again when it asks for another life (exit status 75).
+    /// Starts a node's service under a supervisor that restarts it on exit status 75.
     pub fn start(&self, lab: &Lab, node: &str) {
         let node = lab.node(node);
         node.run("mkdir", &["-p", "/run/quorate"]).unwrap_or_else(|error| panic!("{}: {error}", node.name()));
@@ -91,12 +91,12 @@ impl Cluster {
         node.spawn("service", &std::iter::once("env").chain(environment).chain(keep).collect::<Vec<_>>());
     }
 
-    /// The socket of a node's service for programs outside of the lab; the same in each of the node's lives.
+    /// Returns the path of a node's service socket for programs outside the lab. The path is stable across reboots.
     pub fn socket(&self, node: &Node) -> PathBuf {
         node.files().join("quorate.sock")
     }
 
-    /// Waits until the service of each node that is on is a member in its present life.
+    /// Waits until the current incarnation of the service on every powered-on node is a member.
     pub fn wait_for_members(&self, lab: &Lab) -> Result<(), Skip> {
         for node in lab.nodes().iter().filter(|node| node.is_on()) {
             wait::within(DEADLINE, || self.is_member(lab, node.name()).then_some(()))
@@ -105,12 +105,12 @@ impl Cluster {
         Ok(())
     }
 
-    /// What its service says of itself; answered without quorum.
+    /// Returns whether the node's service reports itself as a member. Works without quorum.
     pub fn is_member(&self, lab: &Lab, node: &str) -> bool {
         self.json(lab, node, &["status"]).is_ok_and(|status| status["member"] == true)
     }
 
-    /// Runs `quorate` on a node, with these arguments.
+    /// Runs `quorate -o json` with these arguments on a node.
     pub fn output(&self, lab: &Lab, node: &str, arguments: &[&str]) -> std::io::Result<Output> {
         let node = lab.node(node);
         if !node.is_on() {
@@ -121,7 +121,7 @@ impl Cluster {
         command.args(["-o", "json"]).args(arguments).output()
     }
 
-    /// What it answered; `Err` is what it complained of.
+    /// Runs `quorate` on a node and parses its JSON output. The error contains its stderr.
     pub fn json(&self, lab: &Lab, node: &str, arguments: &[&str]) -> Result<Json, Skip> {
         let output = self.output(lab, node, arguments).map_err(|error| Skip(error.to_string()))?;
         if !output.status.success() {
@@ -132,7 +132,7 @@ impl Cluster {
             .map_err(|error| Skip(format!("quorate {}: {error}", arguments.join(" "))))
     }
 
-    /// As [`Cluster::json`], by the first node that answers: one that is cut off or frozen is not waited for long.
+    /// Like [`Cluster::json`], on the first node that succeeds. A short timeout skips isolated or frozen nodes.
     pub fn json_any(&self, lab: &Lab, arguments: &[&str]) -> Result<Json, Skip> {
         let mut last_error = Skip("no node is on".to_owned());
         for node in lab.nodes() {
@@ -144,17 +144,18 @@ impl Cluster {
         Err(last_error)
     }
 
-    /// Sets the heartbeat. It is in force when every node has applied it, which the next lease of each proves.
+    /// Changes the heartbeat settings. They take effect once every node has applied them, which each node's next lease
+    /// proves.
     pub fn set_profile(&self, lab: &Lab, profile: Profile) -> Result<(), Skip> {
         let delay = format!("SameSubnetDelay={}", profile.delay_ms);
         let threshold = format!("SameSubnetThreshold={}", profile.threshold);
         self.json(lab, "n1", &["cluster", "set", &delay, &threshold]).map(drop)
     }
 
-    /// Makes the role and brings it online, on some node.
+    /// Creates the role and brings it online on any node.
     pub fn create_role(&self, lab: &Lab, address: Address) -> Result<(), Skip> {
         let run = |arguments: &[&str]| self.json(lab, "n1", arguments).map(drop);
-        // Here nodes are killed again and again on purpose.
+        // These tests kill nodes repeatedly on purpose.
         run(&["cluster", "set", "QuarantineThreshold=0"])?;
         run(&["group", "create", GROUP])?;
         let mut echo: Vec<&str> = lab.real_time_prefix().to_vec();
@@ -168,7 +169,7 @@ impl Cluster {
                 run(&[&["resource", "set", ADDRESS, "--private"], &values[..]].concat())?;
                 echo
             }
-            // The kernel announces an address when the hardware address is set, even to what it was.
+            // Setting the MAC address, even to its current value, makes the kernel announce the IP addresses.
             Address::Application => format!(
                 "/bin/sh -c 'ip addr replace 10.77.0.100/24 dev eth0; echo 1 > /proc/sys/net/ipv4/conf/eth0/arp_notify; \
                  ip link set eth0 address 02:00:00:00:4d:0${{QUORATE_NODE#n}}; exec {echo}'"
@@ -185,27 +186,27 @@ impl Cluster {
         wait::within(DEADLINE, online).map(drop).ok_or_else(|| Skip("the role does not come online".to_owned()))
     }
 
-    /// The node that owns the role, while it is online.
+    /// Returns the role's owner, or `None` unless the role is online.
     pub fn owner(&self, lab: &Lab) -> Option<String> {
         let group = self.json_any(lab, &["group", "show", GROUP]).ok()?;
         (group["state"] == "Online").then(|| group["owner"].as_str().map(str::to_owned))?
     }
 
-    /// The node whose service leads.
+    /// Returns the name of the leader.
     pub fn leader(&self, lab: &Lab) -> Option<String> {
         let nodes = self.json_any(lab, &["node", "list"]).ok()?;
         let leads = |node: &&Json| node["is_leader"] == true;
         nodes.as_array()?.iter().find(leads)?["name"].as_str().map(str::to_owned)
     }
 
-    /// Makes this node the leader.
+    /// Transfers leadership to `to` and waits until it has taken effect.
     pub fn transfer_leader(&self, lab: &Lab, to: &str) -> Result<(), Skip> {
         self.json(lab, to, &["cluster", "transfer-leader", to])?;
         let leads = || (self.leader(lab)? == to).then_some(());
         wait::within(DEADLINE, leads).ok_or_else(|| Skip(format!("{to} does not become the leader")))
     }
 
-    /// All nodes are Up and members, and the role is online.
+    /// Returns whether all nodes are Up and members, and the role is online.
     pub fn is_settled(&self, lab: &Lab) -> bool {
         let up = |node: &Json| node["state"] == "Up";
         let nodes = self.json_any(lab, &["node", "list"]).ok();
@@ -215,22 +216,22 @@ impl Cluster {
             && self.owner(lab).is_some()
     }
 
-    /// The service itself, without resource host and guard.
+    /// Matches the service process, but not the resource host or the guard.
     pub fn is_service(&self, process: &Process) -> bool {
         self.is_ours(process) && process.arguments.get(1).is_some_and(|argument| argument == "serve")
     }
 
-    /// The process that runs the resources.
+    /// Matches the resource host.
     pub fn is_resource_host(&self, process: &Process) -> bool {
         self.is_ours(process) && process.arguments.get(1).is_some_and(|argument| argument == "resource-host")
     }
 
-    /// Service, resource host, guard, and what starts the service again.
+    /// Matches the service, the resource host, the guard and the supervisor.
     pub fn is_daemon(&self, process: &Process) -> bool {
         self.is_ours(process) || self.is_supervisor(process)
     }
 
-    /// What starts the service again when it asks for that, and ends with any other end of it.
+    /// Matches the supervisor, which restarts the service on request and exits if it terminates in any other way.
     pub fn is_supervisor(&self, process: &Process) -> bool {
         process.arguments.get(1).is_some_and(|argument| argument == "keep")
     }
@@ -242,13 +243,13 @@ impl Cluster {
         })
     }
 
-    /// The group's events, oldest first, as `asked` knows them.
+    /// Returns the events of the role's group, oldest first, as seen by the node `via`.
     pub fn events(&self, lab: &Lab, via: &str) -> Vec<Json> {
         let events = self.json(lab, via, &["events", "--for", &format!("group:{GROUP}")]);
         events.ok().and_then(|events| events.as_array().cloned()).unwrap_or_default()
     }
 
-    /// The phases of the role's latest failover, if the binary records them.
+    /// Returns the phases of the role's latest failover, or null if the binary does not record them.
     pub fn phases(&self, lab: &Lab, via: &str) -> Json {
         let events = self.events(lab, via);
         let phases = events.iter().rev().find_map(|event| {
@@ -257,13 +258,14 @@ impl Cluster {
         phases.cloned().unwrap_or(Json::Null)
     }
 
-    /// Where the role's application answers.
+    /// Returns the socket address of the role's application.
     pub fn role() -> SocketAddr {
         ROLE.parse().expect("it is an address")
     }
 }
 
-/// Whether no node has the vote of the witness in this directory, also not for a change of the votes. Each new witness has a folder of its own there.
+/// Returns whether no node holds the vote of the file share witness in `share`, not even for a change of the votes.
+/// Each new witness has its own subdirectory; the newest one is checked.
 pub fn witness_is_free(share: &Path) -> bool {
     let paths = |dir: &Path| {
         let entries = std::fs::read_dir(dir).into_iter().flatten();

@@ -1,10 +1,10 @@
-//! The settings files of a new cluster's nodes, as an administrator would write them.
+//! Generates the settings files for the nodes of a new cluster, as an administrator would write them.
 
 use std::fmt::Write;
 use std::net::SocketAddr;
 use std::path::Path;
 
-/// The same on all nodes: nodes n1, n2, ... at these addresses.
+/// Returns the `[cluster]` section, which is the same on all nodes: n1, n2, ... at these addresses.
 pub(crate) fn cluster_section(name: &str, addresses: &[SocketAddr]) -> String {
     let guid = uuid::Uuid::new_v4;
     let mut text = format!(
@@ -22,7 +22,7 @@ pub(crate) fn cluster_section(name: &str, addresses: &[SocketAddr]) -> String {
     text
 }
 
-/// Of one of them; what all have in common follows.
+/// Returns the settings of one node, which must precede the cluster section.
 pub(crate) fn node_section(id: u32, state_dir: &Path, socket: &Path, address: SocketAddr) -> String {
     format!(
         "node_id = {id}\nnode_name = \"n{id}\"\nstorage = 1\nstate_dir = {state_dir:?}\nsocket = {socket:?}\npeer_listen = \"{address}\"\n"

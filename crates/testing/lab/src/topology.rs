@@ -1,27 +1,27 @@
-//! Names and addresses, and the `ip` lines that make the networks.
+//! The lab's network topology: names, addresses, and the `ip -batch` commands that set it up.
 //!
-//! | machine | eth0: client network | eth1: heartbeat network | ports of the switch |
+//! | machine | eth0: client network | eth1: heartbeat network | switch ports |
 //! | --- | --- | --- | --- |
 //! | n1, n2, .. | 10.77.0.K/24, fd77::K/64 | 10.78.0.K/24 | c-nK, h-nK |
 //! | client | 10.77.0.250/24, fd77::fa/64 | | c-client |
 //! | d1, d2, .. | 10.77.0.24K/24, fd77::f1:K/64 | | c-dK |
 //!
-//! dK is a client that knows the hardware address of nK by heart: whatever it sends reaches that node and no other.
+//! dK is a client with static neighbour entries for the MAC address of nK, so its requests reach only that node.
 
 use std::fmt::Write;
 use std::net::Ipv4Addr;
 
-/// The names of the nodes of an ordinary lab, in the order of their numbers 1, 2, 3.
+/// Node names of a default lab, ordered by number.
 pub const NODES: [&str; 3] = ["n1", "n2", "n3"];
-/// As many as there can be.
+/// Node names of the largest possible lab.
 pub(crate) const ALL_NODES: [&str; 5] = ["n1", "n2", "n3", "n4", "n5"];
 
-/// A node's own address on the client network. `number` counts from 1.
+/// Returns a node's own address on the client network. `number` starts at 1.
 pub fn client_address(number: u8) -> Ipv4Addr {
     Ipv4Addr::new(10, 77, 0, number)
 }
 
-/// A node's address on the heartbeat network. `number` counts from 1.
+/// Returns a node's address on the heartbeat network. `number` starts at 1.
 pub fn heartbeat_address(number: u8) -> Ipv4Addr {
     Ipv4Addr::new(10, 78, 0, number)
 }
@@ -30,12 +30,13 @@ pub(crate) fn direct_client(number: u8) -> String {
     format!("d{number}")
 }
 
-/// The hardware address of a node on the client network: the same after each start, as a network card's is.
+/// Returns a node's MAC address on the client network. It is stable across reboots, like that of a real NIC.
 pub(crate) fn client_mac(number: u8) -> String {
     format!("02:00:00:00:4d:{number:02x}")
 }
 
-/// The two bridges. `stp_state 0`: a port forwards as soon as it is up (`ip-link(8)`).
+/// Returns the commands that create the two bridges. With `stp_state 0`, a port forwards as soon as it is up
+/// (`ip-link(8)`).
 pub(crate) fn switch_commands() -> String {
     let mut lines = String::from("link set lo up\n");
     for bridge in ["brc", "brh"] {
@@ -45,7 +46,8 @@ pub(crate) fn switch_commands() -> String {
     lines
 }
 
-/// Plugs a machine into the switch: a cable of `network` ("c" or "h") whose other end is `device` in the machine `pid`.
+/// Returns the commands that connect a machine to `network` ("c" or "h"): a veth pair whose other end is `device` in
+/// the namespace of `pid`.
 pub(crate) fn veth_commands(network: &str, machine: &str, device: &str, mac: &str, pid: u32) -> String {
     let port = format!("{network}-{machine}");
     format!(
@@ -54,7 +56,8 @@ pub(crate) fn veth_commands(network: &str, machine: &str, device: &str, mac: &st
     )
 }
 
-/// Inside a node. `nodad`: the addresses are there at once, and no other machine has them.
+/// Returns the commands that configure a node's interfaces. `nodad` makes the addresses usable at once; no other
+/// machine has them.
 pub(crate) fn node_commands(number: u8) -> String {
     format!(
         "link set lo up\n\
@@ -67,7 +70,7 @@ pub(crate) fn node_commands(number: u8) -> String {
     )
 }
 
-/// Inside a client.
+/// Returns the commands that configure a client's interface.
 pub(crate) fn client_commands(v4: &str, v6: &str) -> String {
     format!(
         "link set lo up\nlink set eth0 addrgenmode none\nlink set eth0 up\n\

@@ -1,18 +1,19 @@
-//! Waiting for conditions.
+//! Polls for conditions with a timeout.
 
 use std::time::{Duration, Instant};
 
 const PAUSE_MIN: Duration = Duration::from_millis(5);
 const PAUSE_MAX: Duration = Duration::from_millis(100);
 
-/// Waits until `condition` gives something; `None` when it has not within `deadline`.
+/// Polls until `condition` returns a value. Returns `None` after `timeout`.
 ///
-/// A condition that takes long, because it runs a program, is checked less often: polling must not take the processor from what it waits for.
+/// A slow condition, such as one that runs a program, is polled less often, so that polling does not starve the awaited
+/// work of CPU.
 pub fn within<T>(timeout: Duration, condition: impl FnMut() -> Option<T>) -> Option<T> {
     poll(timeout, PAUSE_MAX, condition)
 }
 
-/// As [`within`], always with the shortest pause: for benchmarks, which measure when the condition came true.
+/// Like [`within`], always at the shortest interval. For benchmarks that measure when the condition became true.
 pub fn promptly<T>(timeout: Duration, condition: impl FnMut() -> Option<T>) -> Option<T> {
     poll(timeout, PAUSE_MIN, condition)
 }
@@ -31,7 +32,7 @@ fn poll<T>(timeout: Duration, pause_max: Duration, mut condition: impl FnMut() -
     }
 }
 
-/// As [`within`], but panics with `what` when the time is over.
+/// Like [`within`], but panics with `what` on timeout.
 pub fn until<T>(what: &str, timeout: Duration, condition: impl FnMut() -> Option<T>) -> T {
     within(timeout, condition).unwrap_or_else(|| panic!("{what}: not within {timeout:?}"))
 }

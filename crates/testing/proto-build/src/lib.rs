@@ -1,12 +1,12 @@
-//! Makes Rust of the protobuf schemas. What it makes is in the repository, beside the crates' own code, so that a build of the
-//! project does not compile a compiler first; `./fix` writes it, and a test holds that it is what the schemas say.
+//! Generates Rust code from the protobuf schemas. The output is checked in, so that a normal build need not compile a
+//! protobuf compiler first. `./fix` regenerates it, and a test checks that it is up to date.
 //!
-//! The schemas are compiled with protox, so that protoc need not be installed.
+//! The schemas are compiled with protox, so protoc need not be installed.
 
 use std::error::Error;
 use std::path::Path;
 
-/// A crate with schemas in `proto/`, and the packages of which another crate has the types.
+/// A crate with schemas in `proto/`, and the protobuf packages whose types it imports from another crate.
 pub struct Schemas {
     pub package: &'static str,
     pub extern_paths: &'static [(&'static str, &'static str)],
@@ -21,10 +21,11 @@ pub const ALL: &[Schemas] = &[
     Schemas { package: "wire/store-proto", extern_paths: &[LOG, (".quorate.hive.v1", "::proto::hive")] },
 ];
 
-/// Writes what the schemas of a crate become into a folder. `crates`: where all of them are.
+/// Generates the code for one crate's schemas into the directory `into`. `crates` is the repository's directory of
+/// crates.
 pub fn generate(crates: &Path, schemas: &Schemas, into: &Path) -> Result<(), Box<dyn Error>> {
     let own = crates.join(schemas.package).join("proto");
-    // Those of the client API, for a crate beside it.
+    // Schemas of the client API, which the other crates import.
     let shared = crates.join("proto/proto");
     let mut files = Vec::new();
     for entry in std::fs::read_dir(&own)? {
@@ -41,7 +42,7 @@ pub fn generate(crates: &Path, schemas: &Schemas, into: &Path) -> Result<(), Box
             file.service.clear();
         }
     }
-    // A map is written in the order of its keys: a state has the same bytes on every node.
+    // Use `BTreeMap`, so that maps are encoded in key order and a state has the same bytes on every node.
     let mut builder = tonic_prost_build::configure().bytes(".").btree_map(".").build_transport(false);
     builder = builder.include_file("generated.rs").out_dir(into);
     for (package, path) in schemas.extern_paths {

@@ -1,10 +1,11 @@
-//! Variants of the product, or of its shell, with one rule broken each. A simulator that does not catch them proves nothing.
+//! Canaries: variants of the product or its shell that each break one rule on purpose. Catching them proves that the
+//! simulator can detect real bugs.
 
 use crate::profile::{Profile, Rare};
 use consensus::InjectedWitnessFault;
 use model::NodeId;
 
-/// Which rule is broken.
+/// The rule to break in a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Canary {
     #[default]
@@ -68,7 +69,8 @@ pub enum Canary {
     IgnoreOlderHost,
 }
 
-/// Every canary, with the rule that it breaks. `tests/simulation/rules.rs` has what breaks the others.
+/// All canaries, each with the rule that it breaks. `tests/simulation/rule_coverage.rs` lists the tests for the
+/// remaining rules.
 pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::RemoveBeforeLeaseEnd, "a group moves before the lease has ended (leases 6)"),
     (Canary::GrantWhileRemoving, "a grant after NodeDown was proposed (leases 3, 6)"),
@@ -136,7 +138,8 @@ pub const CANARIES: &[(Canary, &str)] = &[
 ];
 
 impl Canary {
-    /// The invariant that stands for the rule. Only that one counts: what else breaks with the rule proves nothing.
+    /// Returns the invariant that must catch this canary. Violations of other invariants do not count, because they
+    /// prove nothing about the rule.
     pub fn caught_by(self) -> Option<&'static str> {
         Some(match self {
             Canary::None => return None,
@@ -215,7 +218,7 @@ impl Canary {
         }
     }
 
-    /// Some broken rules matter in few worlds only.
+    /// Adjusts the profile so that the broken rule matters, which for some rules is rare otherwise.
     pub(crate) fn adjust_profile(self, profile: &mut Profile) {
         profile.hand_overs |= matches!(
             self,
@@ -306,11 +309,11 @@ impl Canary {
             (profile.nodes, profile.resource_fault_percent) = (profile.nodes.max(3), 25);
         }
         if self == Canary::GrantBeforeApplied {
-            // Two nodes can be out of reach, and the others still elect a leader and have a majority for its rounds.
+            // With five nodes, two can be unreachable while the rest still elect a leader and complete its rounds.
             (profile.nodes, profile.faults) = (5, true);
         }
         if self == Canary::GrantToWhoIsBehind {
-            // Applications have to end while the disk below their node hangs, and another node has to be there for them.
+            // Applications must exit while their node's disk hangs, and another node must be able to take over.
             (profile.nodes, profile.faults, profile.hung_disks) = (profile.nodes.max(3), true, true);
             profile.resource_fault_percent = 25;
         }
@@ -342,12 +345,12 @@ impl Canary {
         }
     }
 
-    /// What is left to the cluster is not looked for by the simulator.
+    /// Returns true if the cluster itself must detect diverging states, so that the simulator must not compare them.
     pub(crate) fn skips_state_comparison(self) -> bool {
         self == Canary::OneDecidesOtherwise
     }
 
-    /// Of the state machine: every node breaks the same rule, and so does the witness of the true history.
+    /// Returns the faults for the state machine. All nodes and the oracle break the same rule.
     pub(crate) fn policy_faults(self) -> cluster_state::InjectedFaults {
         cluster_state::InjectedFaults {
             ignore_dependencies: self == Canary::IgnoreDependencies,

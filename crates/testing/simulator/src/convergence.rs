@@ -1,5 +1,5 @@
-//! The end of a run: what is broken is repaired, and within a limited time the cluster has to come to rest, with everything online
-//! that should be, and to stay there.
+//! The end of a run. All faults are repaired, and the cluster must converge within a time limit: everything that should
+//! be online is online and stays so.
 
 use crate::actors::administrator::counter_of;
 use crate::event::Event;
@@ -13,25 +13,26 @@ use membership::timing::removal_due;
 use model::{BootTime, NodeId, NodeState, ResourceId, ResourceState, Value};
 use std::collections::BTreeSet;
 
-/// Longest time from the last fault until everything is at rest.
+/// Longest time from the end of the fault phase until convergence.
 const TIMEOUT_MS: u64 = 40_000;
 const POLL_INTERVAL: u64 = 200 * MS;
-/// It has to stay so for this long.
+/// Time for which the cluster must stay converged.
 const STABLE_MS: u64 = 2_000;
 
 #[derive(Default)]
 pub(crate) struct Convergence {
     faults_ended_at: u64,
     converged_since: Option<u64>,
-    /// While a cluster that was shut down ends, who has come back already may lose the quorum with the others.
+    /// End of the grace period after a cluster shutdown, in which a node that has already restarted may lose quorum as
+    /// the others stop.
     pub(crate) shutdown_grace_until: u64,
 }
 
-/// How long that can take, from the last node that learned of it.
+/// Length of that grace period, from when the last node learned of the shutdown.
 pub(crate) const SHUTDOWN_GRACE: u64 = 15_000 * MS;
 
 impl World {
-    /// No more faults: the network works, everybody goes on, every service runs.
+    /// Ends the fault phase: heals the network, resumes stalled processes and starts all services.
     pub(crate) fn end_faults(&mut self) {
         self.log("the world is calm now".into());
         self.chaos = false;
@@ -76,7 +77,7 @@ impl World {
         self.schedule(self.now + POLL_INTERVAL, Event::CheckConvergence);
     }
 
-    /// An administrator looks after nodes that are paused or quarantined.
+    /// Resumes a paused node or clears a quarantine, as an administrator would.
     fn resume_nodes(&mut self) {
         use cluster_state::command::{Command, NodeCommand};
         let state = self.oracle.state();
@@ -91,14 +92,14 @@ impl World {
         }
     }
 
-    /// Who was silent until the end of the chaos may be removed for it yet.
+    /// Returns a reason to keep waiting while a node may still be removed for its silence during the fault phase.
     fn pending_removal_reason(&self, waited_ms: u64) -> Option<String> {
         let longest_ms = self.oracle.state().members().longest_lease_ms;
         let due_ms = removal_due(BootTime(0), longest_ms).0 / MS;
         (waited_ms <= due_ms).then(|| "a lease may end that was not renewed".into())
     }
 
-    /// Why the cluster is not at rest, if it is not.
+    /// Returns the reason why the cluster has not converged, if any.
     fn unconverged_reason(&self) -> Option<String> {
         let state = self.oracle.state();
         if !state.is_formed() {
@@ -135,8 +136,8 @@ impl World {
         })
     }
 
-    /// A healthy node keeps its lease: where nothing goes wrong, and when everything has come to rest, no service ends by
-    /// itself.
+    /// Checks that a healthy node keeps its lease: no service exits by itself in a run without faults, or after
+    /// convergence.
     pub(crate) fn check_exit_is_justified(&mut self, node: NodeId, reason: &str) {
         let requested = self.service(node).is_some_and(|service| service.stopping);
         let with_cluster = self.now < self.convergence.shutdown_grace_until;
@@ -156,7 +157,7 @@ impl World {
         self.finished = true;
     }
 
-    /// Each client's own value is the last one that it wrote.
+    /// Checks that each client's counter has the last value that the client wrote.
     fn check_counters(&mut self) {
         let state = self.oracle.state().clone();
         for client in 0..self.clients.len() {
@@ -172,7 +173,7 @@ impl World {
     }
 }
 
-/// Why a resource is not as it should be when nothing happens any more.
+/// Returns the reason why a resource is not in its final state, if any.
 fn unsettled_reason(state: &State, id: ResourceId) -> Option<String> {
     let config = state.config().resources.get(&id)?;
     let (group, runtime) = (state.group_runtime(config.group)?, state.resource_runtime(id)?);

@@ -1,4 +1,4 @@
-//! What happens at a moment, and the queue of it, in order of time and then of asking.
+//! Simulation events and their queue, which is ordered by time and then by insertion.
 
 use crate::network::redundancy::ReceivePath;
 use crate::service::hand_over::HandOverFault;
@@ -9,15 +9,16 @@ use model::{Attempt, BootTime, Incarnation, NodeId, Released, Request, RequestId
 use node::{HostCommand, Input};
 use std::collections::BTreeMap;
 
-/// One life of a node's service; 0 for none.
+/// Identifies one run of a node's service program; 0 means none. Unlike the incarnation, it also changes in a
+/// hand-over.
 pub(crate) type ServiceId = u64;
-/// One resource host process.
+/// Identifies one resource host process.
 pub(crate) type HostNumber = u64;
 
 #[derive(Clone, Debug)]
 #[allow(clippy::large_enum_variant, reason = "a few thousand at a time, in one queue")]
 pub(crate) enum Event {
-    /// A life of a service begins, as soon as nothing of earlier ones is left.
+    /// Starts a service, once the leftovers of earlier incarnations are gone.
     Start {
         node: NodeId,
     },
@@ -37,7 +38,7 @@ pub(crate) enum Event {
         datagram: Datagram,
         path: ReceivePath,
     },
-    /// A stall is over, if no longer one has begun meanwhile.
+    /// Ends a stall, unless a longer one has started meanwhile.
     Thaw {
         node: NodeId,
     },
@@ -48,16 +49,16 @@ pub(crate) enum Event {
     Operator,
     Fault,
     LastingFault,
-    /// One of two networks brings nothing.
+    /// One of two redundant networks fails.
     NetworkLoss,
     ForgedRelease,
-    /// Some disk loses its log, and others are copied.
+    /// One disk loses its log, and others are backed up.
     DiskLoss,
     Witness(WitnessEvent),
     Forced(ForcedEvent),
-    /// The copy of a node starts, or takes a step.
+    /// The clone of a node starts or ticks.
     ClonedNode,
-    /// Some service is asked to become another program.
+    /// A random service is asked to hand over.
     HandOver,
     HandOverFault {
         node: NodeId,
@@ -66,7 +67,7 @@ pub(crate) enum Event {
     Heal {
         cut: u64,
     },
-    /// Keepalive would have noticed by now that this link is dead.
+    /// Keepalive detects that this link is dead.
     LinkTimeout {
         from: NodeId,
         to: NodeId,
@@ -75,57 +76,58 @@ pub(crate) enum Event {
     Drift {
         node: NodeId,
     },
-    /// The leader knows that the machine is off. `life`: the one that the node had when that was begun.
+    /// The leader learns that the machine is powered off. `incarnation` is the one that the node had when fencing
+    /// started.
     Fenced {
         leader: NodeId,
         node: NodeId,
         incarnation: Option<Incarnation>,
     },
-    /// A look at everything that no other event would show.
+    /// Periodic check of the invariants that no other event triggers.
     Audit,
-    /// No more faults: what is broken is repaired.
+    /// Ends the fault phase and repairs everything.
     EndFaults,
-    /// Has the cluster come to rest?
+    /// Checks whether the cluster has converged.
     CheckConvergence,
 }
 
-/// About forced quorum.
+/// Steps of the forced quorum scenario.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum ForcedEvent {
-    /// One node is cut off from all others.
+    /// One node is partitioned from all others.
     Partition,
-    /// Nothing has power, and that node goes on alone.
+    /// All nodes lose power, and quorum is forced on the survivor.
     Force { survivor: NodeId },
-    /// Somebody switches a node on that was left behind.
+    /// A node that was left behind is powered on.
     PowerOn { node: NodeId },
-    /// It calls the one that goes on without it.
+    /// A node that was left behind connects to the survivor.
     ContactSurvivor { node: NodeId, service_id: ServiceId },
     /// The survivor connects to a second cluster that was forced out of the same one.
     MeetOtherCluster,
 }
 
-/// About the cluster's witness.
+/// Events of the quorum witness.
 #[derive(Clone, Debug)]
 pub(crate) enum WitnessEvent {
-    /// The administrator chooses one, or does without.
+    /// The administrator configures or removes the witness.
     SetUp,
-    /// Its place is hard to reach for a while.
+    /// A random fault hits the witness.
     Fault,
-    /// What a node wants arrives there.
+    /// A node's call arrives at the witness.
     Call { node: NodeId, service_id: ServiceId, sent_at: u64, call: WitnessCall },
 }
 
 #[derive(Clone, Debug)]
 pub(crate) enum Datagram {
     Lease(membership::message::Message),
-    /// Of a resource host. `signed_by` stands for the signature.
+    /// A resource host's release message. `signed_by` stands in for the signature.
     Released {
         released: Released,
         signed_by: Incarnation,
     },
-    /// A heartbeat of the log.
+    /// A Raft heartbeat.
     Beat(Beat),
-    /// From a service to a host that repeats its last word: the applied state shows it.
+    /// Tells a host that keeps repeating its release message that the message has been applied.
     Acknowledge(Incarnation),
 }
 
@@ -137,7 +139,7 @@ pub(crate) enum LinkItem {
 
 #[derive(Clone, Debug)]
 pub(crate) enum ServiceEvent {
-    /// The event loop takes what has come in.
+    /// The event loop handles its queued inputs.
     Step,
     Tick,
     /// The lease machine's timer.
@@ -151,16 +153,16 @@ pub(crate) enum ServiceEvent {
     SnapshotSaved(Snapshot),
     HostFinished(Released),
     HostExited(HostNumber),
-    /// It has taken an earlier end of the lease.
+    /// The host has accepted an earlier expiry of the lease.
     LeaseCut(BootTime),
-    /// It becomes another program.
+    /// The service replaces its program.
     Exec,
     Request {
         client: usize,
         try_number: u64,
         request: Request,
         command: LogCommand,
-        /// It may wait for a service that stands still.
+        /// Arrival time. The request may then wait for a stalled service.
         arrived_at: u64,
     },
     Read {
@@ -169,7 +171,7 @@ pub(crate) enum ServiceEvent {
     },
     /// SIGTERM.
     Stop,
-    /// It does not get done with stopping in order.
+    /// The graceful shutdown has timed out.
     StopTimeout,
 }
 
@@ -177,9 +179,9 @@ pub(crate) enum ServiceEvent {
 pub(crate) enum HostEvent {
     Ready,
     Command(HostCommand),
-    /// The lease ends then, and not as late as it was told before.
+    /// Shortens the lease to this expiry.
     CutLease(BootTime),
-    /// Take everything offline in order, for good.
+    /// Takes everything offline in order, then releases.
     Finish,
     /// The pipe to the service is closed.
     ServiceGone,
@@ -190,11 +192,11 @@ pub(crate) enum HostEvent {
         generation: u64,
         step: ProcessStep,
     },
-    /// Everything was killed.
+    /// All processes have been killed.
     AllKilled,
     RepeatReleased,
     Acknowledged,
-    /// The guard kills what the host runs; `host`: and then the host.
+    /// The guard kills the host's processes and, if `host` is set, the host itself.
     Guard {
         host: bool,
     },
@@ -208,9 +210,9 @@ pub(crate) enum ProcessStep {
     Progressed {
         checkpoint: u32,
     },
-    /// It ended by itself.
+    /// The process exited by itself.
     Crashed,
-    /// It says that it failed, and is still there.
+    /// The process reports a failure but is still running.
     Failed,
     Stopped,
     Killed,
@@ -219,14 +221,14 @@ pub(crate) enum ProcessStep {
 #[derive(Clone, Debug)]
 pub(crate) enum ClientEvent {
     Act,
-    /// No answer came to this asking.
+    /// This try got no response.
     Timeout {
         try_number: u64,
     },
     Retry {
         try_number: u64,
     },
-    /// A request is made again whose answer was known long ago, as by somebody to whom it did not come.
+    /// Replays a request that completed long ago, like a client that never received the response.
     Late {
         request: RequestId,
         first_sent_at: u64,
@@ -234,16 +236,17 @@ pub(crate) enum ClientEvent {
     },
 }
 
-/// The one process that an event is for: it waits while that stands still, and is lost with it.
+/// The process to which an event is addressed. The event waits while that process is stalled, and is dropped if it is
+/// gone.
 pub(crate) enum Recipient {
     Service(NodeId, ServiceId),
     Host(NodeId, HostNumber),
-    /// A process of its own: only its whole machine can hold it up.
+    /// The guard is a separate process, which only stalls if the whole machine freezes.
     Guard(NodeId, HostNumber),
 }
 
 impl Event {
-    /// The heartbeat thread takes it, whatever the event loop does.
+    /// Returns true if the heartbeat thread handles the event, independently of the event loop.
     pub(crate) fn is_for_heartbeats(&self) -> bool {
         matches!(self, Event::Service { what: ServiceEvent::Wake | ServiceEvent::LeaseCut(_), .. })
     }
@@ -260,7 +263,7 @@ impl Event {
     }
 }
 
-/// In order of time, and at one moment in order of asking.
+/// Pending events, ordered by time and then by insertion.
 #[derive(Default)]
 pub(crate) struct EventQueue {
     events: BTreeMap<(u64, u64), Event>,
@@ -273,7 +276,7 @@ impl EventQueue {
         self.events.insert((time, self.sequence), event);
     }
 
-    /// Lets `change` see everything that is to come.
+    /// Calls `change` on every pending event.
     pub(crate) fn update_all(&mut self, change: impl FnMut(&mut Event)) {
         self.events.values_mut().for_each(change);
     }

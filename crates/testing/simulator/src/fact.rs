@@ -1,4 +1,4 @@
-//! What the invariants are told. Facts are the ground truth of the simulated world, not what any node believes.
+//! Inputs of the invariants. Facts are the ground truth of the simulation, not the view of any node.
 
 use crate::faults::lasting::LastingFault;
 use crate::machine::computer::Computer;
@@ -19,7 +19,8 @@ pub(crate) enum Fact<'a> {
         epoch: Epoch,
         attempt: Attempt,
     },
-    /// A node's agent ordered a start. `grant`: until when its lease is held and the index it was given, as it was told.
+    /// A node's agent ordered a start. `grant` has the expiry and the index of the latest lease that the agent
+    /// received.
     StartOrdered {
         node: NodeId,
         resource: ResourceId,
@@ -28,19 +29,19 @@ pub(crate) enum Fact<'a> {
         grant: Option<(BootTime, u64)>,
         boot: BootTime,
     },
-    /// A lease was granted or prolonged.
+    /// A lease was granted or extended.
     Leased {
         node: NodeId,
         incarnation: Incarnation,
         until: BootTime,
     },
-    /// A heartbeat was sent, which asks for a lease.
+    /// A renewal was sent.
     Renewed {
         incarnation: Incarnation,
         number: u64,
         sent: BootTime,
     },
-    /// A leader answered it.
+    /// A leader granted a renewal.
     Granted {
         incarnation: Incarnation,
         number: u64,
@@ -52,14 +53,14 @@ pub(crate) enum Fact<'a> {
         node: NodeId,
         incarnation: Incarnation,
     },
-    /// A node applied the entry at `index`, as `bytes` in its log.
+    /// A node applied the entry at `index`. `bytes` is the entry as stored in its log.
     EntryApplied {
         node: NodeId,
         index: u64,
         term: u64,
         bytes: &'a [u8],
     },
-    /// The entry at `index` took effect for the first time anywhere.
+    /// The entry at `index` was applied for the first time on any node.
     TookEffect {
         index: u64,
         entry: &'a Entry,
@@ -67,8 +68,8 @@ pub(crate) enum Fact<'a> {
         before: &'a State,
         after: &'a State,
     },
-    /// A node has this state now, after it came by it in another way than entry by entry, or after a while.
-    /// `expected`: the true one at this index, if it is still known. `whole`: compare every byte of it.
+    /// A node's state, sampled periodically and after it was loaded from disk or from a snapshot. `expected` is the
+    /// oracle's state at that index, if it is still retained. `whole` also compares the encoded bytes.
     HasState {
         node: NodeId,
         state: &'a State,
@@ -79,56 +80,56 @@ pub(crate) enum Fact<'a> {
         node: NodeId,
         term: u64,
     },
-    /// A client got the answer of its request.
+    /// A client received the response to its request.
     Acknowledged {
         node: NodeId,
         request: RequestId,
         reply: &'a Result<Reply, Refusal>,
         index: u64,
     },
-    /// A client got the answer of its read. `floor`: the highest index that any operation had shown which was over when
-    /// the read began.
+    /// A client received the response to its read. `floor` is the highest index seen by any operation that completed
+    /// before the read started.
     ReadAnswered {
         node: NodeId,
         floor: u64,
         state: &'a State,
     },
-    /// Where nothing goes wrong somebody takes the vote of a witness that nobody had.
+    /// A node acquired the free vote of the witness in a run without faults.
     WitnessTaken {
         node: NodeId,
     },
-    /// A leader that has applied the log up to here tries to write the first record of a witness.
+    /// A leader that has applied the log up to `applied` tries to create the record of a witness.
     WitnessCreated {
         cluster: model::Guid,
         witness: model::VoterId,
         record: consensus::io::Record,
         applied: u64,
     },
-    /// One of two nodes is about to fail until then, and nothing else will go wrong.
+    /// One of two nodes is about to fail until `until`, and there will be no other fault.
     SingleFault {
         node: NodeId,
         kind: LastingFault,
         until: u64,
     },
-    /// A service starts whose previous life has lost its lease.
+    /// A service starts after its previous incarnation lost its lease.
     RestartedAfterLostLease {
         incarnation: Incarnation,
     },
-    /// Everything has come to rest after the chaos.
+    /// The cluster has converged after the fault phase.
     Converged {
         state: &'a State,
     },
-    /// Nothing special; a look at the scene.
+    /// Periodic trigger to inspect the scene.
     Audit,
 }
 
-/// Where it happens.
+/// Read-only view of the simulated world at the time of a fact.
 pub(crate) struct Scene<'a> {
     /// Real time in nanoseconds.
     pub now: u64,
     pub computers: &'a BTreeMap<NodeId, Computer>,
     pub network: &'a Network,
     pub quorum_witness: &'a QuorumWitness,
-    /// The latest one that any node has reached.
+    /// The latest state that any node has reached.
     pub state: &'a State,
 }

@@ -1,14 +1,18 @@
-//! A whole cluster in one thread, in virtual time, under one seed: networks, disks, clocks and applications that go wrong in
-//! every way that the lease rules speak of, around the very code that the service runs.
+//! Deterministic simulation of a whole cluster: one thread, virtual time, one seed. It runs the service's real core on
+//! simulated networks, disks, clocks and applications, which fail in every way that the lease rules cover.
 //!
-//! Never here: wall time, threads inside of a run, hash order, any chance that is not the seed's. A run that fails once always
-//! fails.
+//! Out of scope: wall time, threads within a run, hash order, and any randomness that does not come from the seed. A
+//! run that fails once always fails.
 //!
-//! Start reading at [`run`], then `world` (the queue of events), `service` (how the node's core and the lease machine are
-//! driven), `host` (the resource hosts and the applications, which are the ground truth) and `invariants` (what must hold).
-//! `fault`, `lasting`, `networks`, `false_word`, `lost_disk`, `forced`, `cloned_node`, `administrator`, `configuration` and `operator` make the
-//! trouble, `rest` ends it, `witness` knows the true history, `quorum_witness` is the cluster's.
-//! What kinds of trouble a seed has is drawn in `profile`.
+//! Start reading at [`run`], then:
+//!
+//! - `world`: the event queue.
+//! - `service`: drives the node's core and the lease machine.
+//! - `machine`: computers, resource hosts and applications, which are the ground truth.
+//! - `invariants`: the rules that must hold. `oracle` supplies the true history.
+//! - `faults` and `actors`: faults and workload. `profile` selects them for each seed.
+//! - `network` and `quorum_witness`: the infrastructure that the nodes share.
+//! - `convergence`: ends the faults and waits for the cluster to recover.
 
 mod actors;
 mod canary;

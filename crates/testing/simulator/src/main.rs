@@ -1,4 +1,4 @@
-//! `simulator --seeds 1000`, `simulator --seed 7 --trace`, `simulator --canary`.
+//! Command line of the simulator: `simulator --seeds 1000`, `simulator --seed 7 --trace`, `simulator --canary`.
 
 use clap::Parser;
 use clap::ValueEnum;
@@ -6,35 +6,36 @@ use simulator::run::{CHAOS_MS, Conditions, Failure, run_seed, run_seeds};
 use simulator::{CANARIES, Canary, Rare};
 use std::process::ExitCode;
 
-/// Seeds within which each broken rule has to be seen.
+/// Number of seeds within which each canary must be caught.
 const CANARY_SEEDS: u64 = 200;
 
-/// Whole clusters in one thread under one seed, with every fault that the lease rules speak of.
+/// Simulates whole clusters deterministically from a seed, with every fault that the lease rules cover.
 #[derive(Parser)]
 #[command(version)]
 struct Arguments {
-    /// Run this many seeds; for each broken rule, with --canary.
+    /// Number of seeds to run; with --canary, the number for each canary.
     #[arg(long, value_name = "N", conflicts_with = "seed")]
     seeds: Option<u64>,
-    /// The first of them.
+    /// First seed to run.
     #[arg(long, value_name = "S", default_value_t = 0)]
     from: u64,
-    /// Run this one seed.
+    /// Run only this seed.
     #[arg(long, value_name = "N", conflicts_with = "canary")]
     seed: Option<u64>,
-    /// Print everything that happens.
+    /// Print the full trace of the run.
     #[arg(long, requires = "seed")]
     trace: bool,
-    /// Break one rule at a time, and see that the invariant that stands for it breaks; with a text, only the rules that have it.
+    /// Break one rule at a time and check that its invariant detects it. With TEXT, only rules whose description
+    /// contains it.
     #[arg(long, value_name = "TEXT", num_args = 0..=1, default_missing_value = "")]
     canary: Option<String>,
-    /// Simulated milliseconds in which faults happen.
+    /// Duration of the fault phase, in simulated milliseconds.
     #[arg(long, value_name = "MS", default_value_t = CHAOS_MS)]
     chaos_ms: u64,
-    /// Trouble that every run has, not only some.
+    /// Enable these scenarios in every run instead of at random.
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
     always: Vec<Rare>,
-    /// Seeds run at the same time.
+    /// Number of seeds to run in parallel.
     #[arg(long, value_name = "N", default_value_t = 2)]
     threads: usize,
 }
@@ -47,7 +48,7 @@ impl Arguments {
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    // A panic inside of a run is reported with its seed.
+    // `run_seed` catches a panic and reports it with its seed.
     std::panic::set_hook(Box::new(|panic| eprintln!("{panic}")));
     match (arguments.seed, &arguments.canary) {
         (Some(seed), _) => run_one(seed, &arguments),

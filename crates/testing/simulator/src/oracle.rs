@@ -1,5 +1,5 @@
-//! Sees every entry that any node applies, and applies each to a state of its own, once and in order: the cluster's true
-//! history, entry by entry, with which every node is compared.
+//! The oracle of the cluster's true history. It sees every entry that any node applies, and applies each to its own
+//! state, once and in order. The state of every node is compared with it.
 
 use crate::fact::Fact;
 use crate::world::World;
@@ -10,15 +10,15 @@ use consensus::io::{EntryKind, LogEntry, Persist, Stored};
 use model::NodeId;
 use std::collections::BTreeMap;
 
-/// States kept for comparison with nodes that are behind.
+/// Number of past states retained for comparison with lagging nodes.
 const HISTORY_STATES_MAX: usize = 3_000;
-/// A node's state is compared after about so many entries.
+/// Approximate number of entries between two comparisons of a node's state.
 const COMPARE_ENTRIES: u64 = 64;
 
 pub(crate) struct Oracle {
     state: State,
     history: BTreeMap<u64, State>,
-    /// The highest index that an operation has shown that is over.
+    /// The highest index seen by any completed operation.
     completed: u64,
 }
 
@@ -30,7 +30,7 @@ impl Oracle {
         Oracle { state, history: BTreeMap::new(), completed: 0 }
     }
 
-    /// Another history begins, from this state.
+    /// Restarts the history from `state`, after a forced quorum.
     pub(crate) fn restart_from(
         &mut self,
         state: &State,
@@ -44,7 +44,7 @@ impl Oracle {
         self.save_to_history();
     }
 
-    /// The latest state that any node has reached.
+    /// Returns the latest state that any node has reached.
     pub(crate) fn state(&self) -> &State {
         &self.state
     }
@@ -69,7 +69,7 @@ impl Oracle {
     }
 }
 
-/// The entries of one node's log, as far as it has them.
+/// A copy of the entries in one node's log.
 pub(crate) struct LogMirror(BTreeMap<u64, LogEntry>);
 
 impl LogMirror {
@@ -97,7 +97,7 @@ impl LogMirror {
 }
 
 impl World {
-    /// Follows a node's state entry by entry.
+    /// Feeds the entries that a node has newly applied to the oracle and the invariants.
     pub(crate) fn observe_state(&mut self, node: NodeId) {
         let Some(service) = self.service(node) else { return };
         let (observed, index) = (service.observed_index, service.node.state().index());
@@ -110,7 +110,7 @@ impl World {
         for (index, entry) in (observed + 1..).zip(entries) {
             match entry {
                 Some(entry) => self.entry_applied(node, &entry),
-                // The founding voters' entry is never stored.
+                // The entry with the founding voters is never stored.
                 None if index == 1 => self.skip_founding_entry(),
                 None => jumped = true,
             }
@@ -127,7 +127,7 @@ impl World {
         }
     }
 
-    /// A new life has read its state from its disk.
+    /// Compares the state that a starting service has loaded from its disk.
     pub(crate) fn state_loaded(&mut self, node: NodeId) {
         if self.service(node).is_some_and(|service| service.observed_index > 0) {
             self.compare_state(node, true);

@@ -1,4 +1,5 @@
-//! What a seed's world is like. Every seed draws its own, so that a thousand seeds are a thousand kinds of trouble.
+//! The parameters of one run. Each seed generates its own profile, so that different seeds cover different combinations
+//! of faults.
 
 use crate::canary::Canary;
 use crate::random::Random;
@@ -9,61 +10,61 @@ use cluster_state::dedup::DedupLimits;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Profile {
     pub nodes: u32,
-    /// How long faults happen; after that the world heals and the cluster has to come to rest.
+    /// Duration of the fault phase. Afterwards everything is repaired and the cluster must converge.
     pub chaos_ms: u64,
-    /// Faults of computers, disks and networks at all.
+    /// Enables faults of computers, disks and networks.
     pub faults: bool,
     /// Longest time between two faults.
     pub fault_gap_ms: u64,
-    /// Of the datagrams, while nothing else is wrong.
+    /// Share of datagrams that are lost outside a storm.
     pub loss_percent: u64,
     pub duplicate_percent: u64,
-    /// Of the datagrams: how many take much longer than others.
+    /// Share of datagrams that are delayed much longer than the others.
     pub late_percent: u64,
-    /// Threads that are held up between two steps.
+    /// Probability that a thread is delayed between two steps.
     pub busy_percent: u64,
-    /// Starts of resources that go wrong, and resources that fail while online.
+    /// Probability that a resource fails to start. Failures while online or stopping are half as likely.
     pub resource_fault_percent: u64,
     pub clients: u32,
     /// Longest pause of a client between two requests.
     pub client_gap_ms: u64,
     /// Nodes are evicted and added.
     pub evictions: bool,
-    /// Services become other programs: in every third seed.
+    /// Services hand over to new programs. Set in every third seed.
     pub hand_overs: bool,
     /// Clocks run at different and changing rates.
     pub drift: bool,
-    /// Entries between snapshots, where they are to be frequent.
+    /// Entries between snapshots, if they should be frequent.
     pub snapshot_entries: Option<u64>,
-    /// The cluster is founded with one node; the others are added one by one.
+    /// The cluster is formed with one node, and the others are added one by one.
     pub grows: bool,
-    /// Disks hang for a while: nothing is written, and everything else goes on.
+    /// Disks hang for a while: no write completes, but everything else works.
     pub hung_disks: bool,
-    /// The log's links are cut for long, while leases are renewed.
+    /// The log's links are cut for a long time, while leases are still renewed.
     pub cut_links: bool,
-    /// Disks are emptied, or put back to an older copy.
+    /// Disks are emptied, or restored from an older backup.
     pub lost_disks: bool,
-    /// Few answered requests are remembered, and some are made again long after.
+    /// The state retains few responses, and some requests are retried much later.
     pub late_retries: bool,
-    /// Applications have children that outlive them until the host ends them.
+    /// Applications have children that outlive them until the host kills them.
     pub children: bool,
     /// The cluster has a witness.
     pub witness: bool,
-    /// How long a call to the witness takes at most, where it is far away.
+    /// Longest latency of a call to a remote witness.
     pub witness_latency_ms: u64,
-    /// The witness has no trouble of its own, and the administrator leaves the votes alone.
+    /// The witness has no faults, and the administrator does not change the votes.
     pub steady_witness: bool,
-    /// One node has a bare mount point instead of the witness's share, all the time.
+    /// One node permanently sees a bare mount point instead of the witness's share.
     pub unmounted_share: bool,
-    /// One of two nodes fails in a lasting way, and nothing else goes wrong: the other one and the witness have to go on.
+    /// One of two nodes has a lasting fault, and there is no other fault. The other node and the witness must continue.
     pub witness_failover: bool,
-    /// A node is quarantined after one unclean end.
+    /// A node is quarantined after one unclean exit.
     pub quarantine_after_one_crash: bool,
-    /// The witness answers one write of each failover with 503.
+    /// The witness responds to one write of each failover with 503.
     pub busy_witness: bool,
-    /// A copy of a node runs for a while at another address.
+    /// A clone of a node runs for a while at another address.
     pub cloned_node: bool,
-    /// The administrator mistypes a new share, and later the old one hangs for good. Nothing else goes wrong.
+    /// The administrator mistypes a new share, and later the old one hangs permanently. There is no other fault.
     pub hung_share: bool,
     /// Quorum is forced on one node, once.
     pub forced_quorum: bool,
@@ -71,64 +72,64 @@ pub(crate) struct Profile {
     pub forced_twice: bool,
     /// The resource hosts are of the first release until the faults end.
     pub older_hosts: bool,
-    /// The nodes share two networks, and one of them is lost now and then.
+    /// The nodes share two networks, one of which fails occasionally.
     pub two_networks: bool,
-    /// Heartbeats of the log are datagrams, and voters bring the renewals to the leader, as in clusters of more than seven nodes.
+    /// Raft heartbeats are datagrams, and voters relay renewals to the leader, as in clusters of more than seven nodes.
     pub beats: bool,
-    /// Event loops stand still for a while, and the heartbeats go on.
+    /// Event loops stall for a while, but the heartbeat threads keep running.
     pub stalled_loops: bool,
-    /// Somebody says in the name of nodes that they have let go of everything.
+    /// Forged release messages are sent in the name of nodes.
     pub forged_releases: bool,
     /// The nodes are in two sites, with longer leases between them.
     pub sites: bool,
 }
 
-/// Trouble that only some runs have.
+/// Scenarios that occur only in some runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
 pub enum Rare {
-    /// The cluster is founded with one node, and the others are added.
+    /// The cluster is formed with one node, and the others are added later.
     Growth,
     /// Disks hang for a while.
     HungDisks,
-    /// The log's links are cut, and leases renewed.
+    /// The log's links are cut while leases are still renewed.
     CutLinks,
-    /// Disks are emptied, or put back to an older copy.
+    /// Disks are emptied, or restored from an older backup.
     LostDisks,
-    /// Few answered requests are remembered, and some are made again long after.
+    /// The cluster retains few responses, and some requests are retried much later.
     LateRetries,
-    /// Applications leave processes behind when they end.
+    /// Applications leave child processes behind when they exit.
     Children,
-    /// The cluster has a witness, and an even number of nodes.
+    /// The cluster has a witness and an even number of nodes.
     Witness,
     /// A call to the witness takes up to a second.
     SlowWitness,
-    /// One of two nodes with a witness is off, frozen or half broken, and nothing else goes wrong.
+    /// One of two nodes with a witness is off, frozen or partly broken. There is no other fault.
     WitnessFailover,
-    /// The witness's share is replaced by a mistyped one, hangs, and is replaced again. Nothing else goes wrong.
+    /// The witness's share is replaced by a mistyped one, hangs, and is replaced again. There is no other fault.
     HungShare,
-    /// The nodes share two networks, and one of them is lost now and then.
+    /// The nodes share two networks, one of which fails occasionally.
     TwoNetworks,
-    /// One node is left, and quorum is forced there; then the others are switched on again.
+    /// Quorum is forced on a single surviving node; then the others are powered on again.
     ForcedQuorum,
     /// Quorum is forced on both sides of a partition, and the two clusters meet.
     ForcedTwice,
-    /// A witness is set up while the resource hosts are of the first release. Nothing else goes wrong.
+    /// A witness is set up while the resource hosts are of the first release. There is no other fault.
     OlderHosts,
-    /// Heartbeats of the log are datagrams, as in clusters of more than seven nodes.
+    /// Raft heartbeats are datagrams, as in clusters of more than seven nodes.
     Beats,
-    /// Event loops stand still for a while, and the heartbeats go on.
+    /// Event loops stall for a while, but the heartbeat threads keep running.
     StalledLoops,
-    /// Somebody says in the name of nodes that they have let go of everything.
+    /// Forged release messages are sent in the name of nodes.
     FalseWords,
     /// The nodes are in two sites, with longer leases between them.
     Sites,
-    /// Nothing goes wrong of which anything may come: no lease ends.
+    /// Only harmless faults occur: no lease may expire.
     Quiet,
 }
 
 const SLOWEST_WITNESS_MS: u64 = 1_000;
 
-/// In how many of a hundred runs.
+/// Probability of each scenario, in percent.
 const RARE_PERCENT: &[(Rare, u64)] = &[
     (Rare::Growth, 30),
     (Rare::HungDisks, 8),
@@ -144,7 +145,7 @@ const RARE_PERCENT: &[(Rare, u64)] = &[
     (Rare::FalseWords, 15),
     (Rare::Sites, 15),
     (Rare::SlowWitness, 40),
-    // Last: they take back what the others have added.
+    // These come last, because they undo settings of the others.
     (Rare::WitnessFailover, 10),
     (Rare::HungShare, 2),
     (Rare::Quiet, 0),
@@ -154,7 +155,7 @@ impl Profile {
     pub(crate) fn new(seed: u64, random: &mut Random, conditions: &Conditions) -> Profile {
         let mut profile = Profile::generate(random, conditions.chaos_ms);
         profile.hand_overs = seed % 3 == 2;
-        // Drawn apart, so that a seed stays what it was when one of these is switched on.
+        // Use a separate generator, so that enabling one scenario does not change the rest of the seed's profile.
         let mut scenario_random = Random::new(!seed);
         for (rare, percent) in RARE_PERCENT {
             let is_harmless = matches!(rare, Rare::TwoNetworks | Rare::Witness);
@@ -207,7 +208,8 @@ impl Profile {
             }
             Rare::HungShare => {
                 self.use_steady_witness();
-                // Beats are for many nodes. When their delay is shortened, one of two nodes may be missed for a moment.
+                // Datagram heartbeats are meant for large clusters. With a shortened delay, one of two nodes may
+                // briefly appear absent.
                 (self.hung_share, self.beats) = (true, false);
             }
             Rare::ForcedQuorum => {
@@ -229,19 +231,20 @@ impl Profile {
         }
     }
 
-    /// Two nodes and a witness, and no faults.
+    /// Configures two nodes and a witness, without faults.
     fn use_steady_witness(&mut self) {
         self.add(Rare::Quiet);
         (self.nodes, self.witness, self.steady_witness, self.hung_share) = (2, true, true, false);
         (self.evictions, self.hand_overs, self.two_networks) = (false, false, false);
     }
 
-    /// Short faults of all kinds, which overlap.
+    /// Returns true if the run has short, overlapping faults of all kinds.
     pub(crate) fn has_random_faults(&self) -> bool {
         self.faults && !self.witness_failover
     }
 
-    /// For about a second with few of them: no datagram or message is so late, only who asks again.
+    /// Returns how many responses the state retains. With late retries that is about one second's worth: no message is
+    /// delayed that long, only a retry.
     pub(crate) fn response_retention(&self) -> DedupLimits {
         if !self.late_retries {
             return DedupLimits::default();

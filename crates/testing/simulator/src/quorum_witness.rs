@@ -1,5 +1,6 @@
-//! The place of the cluster's witness: one record that every node can reach, unless the way there is broken. It gets lost, slow, out of
-//! reach, busy, hung, unmounted on one node, emptied and put back to an older copy, and a write that nobody heard of may have been done all the same.
+//! The storage of the quorum witness: one record that every node can normally reach. It can be unreachable, slow, busy,
+//! hung, unmounted on one node, emptied, or restored from an older backup. A write whose response was lost may still
+//! have succeeded.
 
 use crate::actors::witness_setup::Share;
 use crate::canary::Canary;
@@ -13,35 +14,35 @@ use model::{NodeId, VoterId};
 use node::Input;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A call fails when it takes this much longer than usual.
+/// A call times out when it exceeds the usual latency by this much.
 const CALL_TIMEOUT: u64 = 700 * MS;
 
-/// What a directory holds: the latest version of each record.
+/// Contents of a directory: the latest version of each record.
 type Records = BTreeMap<VoterId, (u64, Record)>;
 
 #[derive(Default)]
 pub(crate) struct QuorumWitness {
     records: Records,
     pub latency_ms: u64,
-    /// It has no trouble of its own.
+    /// No faults are injected into the witness.
     pub is_steady: bool,
-    /// A record got its vote while a node that cannot see it was down. That node cannot go on with it.
+    /// A record got its vote while a node that cannot see it was down. That node cannot use the witness.
     pub is_hidden_from_a_node: bool,
-    /// Its share will hang, and the administrator will choose another.
+    /// The share will hang, and the administrator will replace it.
     pub is_replaced: bool,
     /// The witness whose share hangs, and the node whose call was the first to hang.
     hung: Option<(VoterId, NodeId)>,
-    /// The next write of a version is answered with 503, which S3 asks its clients to retry.
+    /// The next write of a version gets a 503, which S3 expects its clients to retry.
     pub is_busy: bool,
     ignores_conditions: bool,
-    /// This node sees its own bare mount point instead.
+    /// This node sees its own bare mount point instead of the share.
     unmounted: Option<NodeId>,
     mount_points: BTreeMap<NodeId, Records>,
-    /// Until then nobody reaches it, or only these do not.
+    /// No node reaches the witness until this time. The nodes in `cut_off` do not reach it either.
     unreachable_until: u64,
     cut_off: BTreeSet<NodeId>,
     slow_until: u64,
-    /// A copy, as a backup has it.
+    /// A backup of the records.
     backup: Records,
 }
 
@@ -57,7 +58,7 @@ impl QuorumWitness {
         }
     }
 
-    /// As a share does it: a version is written once.
+    /// Executes a call with the semantics of a share: each version is written only once.
     pub(crate) fn execute(&mut self, node: NodeId, call: WitnessCall) -> WitnessResponse {
         let records = match self.unmounted == Some(node) {
             true => self.mount_points.entry(node).or_default(),
@@ -91,7 +92,7 @@ impl QuorumWitness {
         records.is_some_and(|records| records.contains_key(&witness))
     }
 
-    /// On the share, or in a mount point.
+    /// Returns the record from the share, or else from a bare mount point.
     pub(crate) fn record(&self, witness: VoterId) -> Option<Record> {
         let mut places = std::iter::once(&self.records).chain(self.mount_points.values());
         places.find_map(|records| records.get(&witness)).map(|(_, record)| *record)
@@ -101,7 +102,7 @@ impl QuorumWitness {
         self.records.values().any(|(_, record)| record.is_held_by(voter))
     }
 
-    /// It was not emptied.
+    /// Returns true if the share still has the record.
     pub(crate) fn has_record(&self, witness: VoterId) -> bool {
         self.records.contains_key(&witness)
     }
@@ -122,7 +123,8 @@ impl QuorumWitness {
         self.backup.clone_from(&self.records);
     }
 
-    /// An older copy is put back. Only while nobody has the vote: otherwise nothing keeps two nodes from leading (witness 8).
+    /// Restores the backup, but only while all votes are free. Otherwise nothing could keep two nodes from leading
+    /// (witness 8).
     fn restore_backup(&mut self) {
         if self.records.values().all(|(_, record)| matches!(record.vote, WitnessVote::Free(_))) {
             self.records.clone_from(&self.backup);
@@ -136,7 +138,7 @@ impl QuorumWitness {
     }
 }
 
-/// And not one that somebody has who may be gone.
+/// Returns true if the step acquires a free vote, as opposed to one whose holder may be gone.
 fn takes_free_vote(step: WitnessRequest) -> bool {
     matches!(step, WitnessRequest::Replace { before, record, .. }
         if matches!((before.vote, record.vote), (WitnessVote::Free(_), WitnessVote::Held(_))))
@@ -192,7 +194,8 @@ impl World {
         }
     }
 
-    /// Where the witness is to be replaced, its share hangs from the first advance of the record on, like a hard NFS mount.
+    /// Returns true if the call hangs. In the replacement scenario, the share hangs like a hard NFS mount from the
+    /// first advance of the record on.
     fn call_hangs(&mut self, node: NodeId, call: WitnessCall) -> bool {
         let witness = &mut self.quorum_witness;
         if witness.is_replaced
@@ -213,13 +216,13 @@ impl World {
         let is_unreachable = self.now < self.quorum_witness.unreachable_until
             || self.quorum_witness.cut_off.contains(&node)
             || self.chaos && place.is_some_and(|place| Share::Mistyped.holds(self.oracle.state(), place));
-        // A record is created so seldom that the times of trouble would hardly ever meet it.
+        // Records are created so rarely that the periodic faults would hardly ever hit a creation.
         let may_fail =
             self.chaos && self.profile.has_random_faults() && matches!(call.request, WitnessRequest::Create(_));
         let is_unreachable = is_unreachable || may_fail && self.random.chance(10);
         let response = if is_unreachable { WitnessResponse::NoAnswer } else { self.quorum_witness.execute(node, call) };
         let response = self.confirm_record(call, response);
-        // Who becomes another program closes its links, and is missed for a moment.
+        // A node that hands over closes its links and is briefly absent.
         let all_nodes_present = !self.profile.faults && !self.profile.hand_overs;
         if all_nodes_present && takes_free_vote(call.request) && response == WitnessResponse::Written {
             self.observe(&Fact::WitnessTaken { node });
@@ -237,7 +240,7 @@ impl World {
         self.schedule(at, Event::Service { node, service_id, what: ServiceEvent::Input(input) });
     }
 
-    /// As service::witness::confirm: a new record counts when every node that is up finds it.
+    /// Confirms a new record only if every node that is up finds it, like the daemon's `service::witness::confirm`.
     fn confirm_record(&mut self, call: WitnessCall, response: WitnessResponse) -> WitnessResponse {
         let state = self.oracle.state();
         let mut live = state.config().nodes.keys().filter(|node| state.active_incarnation(**node).is_some());
@@ -263,7 +266,7 @@ impl World {
                 let node = self.pick_victim();
                 self.quorum_witness.cut_off.insert(node);
             }
-            // What was there is gone for good. With a lost disk beside it, only an administrator could go on.
+            // The records are lost permanently. Combined with a lost disk, that would require an administrator.
             3 if self.operator.is_idle() => {
                 self.quorum_witness.records.clear();
                 self.quorum_witness.backup.clear();

@@ -1,4 +1,4 @@
-//! The one source of chance in a run: everything random comes from the seed.
+//! The only source of randomness in a run, derived from the seed.
 
 use model::Guid;
 
@@ -13,12 +13,12 @@ impl Random {
         self.0.u64(..)
     }
 
-    /// Below `end`; 0 for an empty range.
+    /// Returns a number below `end`, or 0 if `end` is 0.
     pub(crate) fn below(&mut self, end: u64) -> u64 {
         if end == 0 { 0 } else { self.0.u64(..end) }
     }
 
-    /// Both ends included.
+    /// Returns a number from `low` to `high`, inclusive.
     pub(crate) fn between(&mut self, low: u64, high: u64) -> u64 {
         self.0.u64(low..=high.max(low))
     }
@@ -27,12 +27,12 @@ impl Random {
         self.0.u64(..100) < percent
     }
 
-    /// One of `items`, which are not empty.
+    /// Picks one of `items`, which must not be empty.
     pub(crate) fn pick<T: Copy>(&mut self, items: &[T]) -> T {
         items[self.0.usize(..items.len())]
     }
 
-    /// One of `items`, each as often as its weight says.
+    /// Picks one of `items` with a probability proportional to its weight.
     pub(crate) fn weighted<T: Copy>(&mut self, items: &[(u64, T)]) -> T {
         let total: u64 = items.iter().map(|(weight, _)| weight).sum();
         let mut roll = self.below(total);

@@ -1,4 +1,4 @@
-//! Runs of seeds: one, many on a few threads, and with a rule broken.
+//! Runs one seed, or a range of seeds on several threads, optionally with a canary.
 
 use crate::canary::Canary;
 use crate::profile::Rare;
@@ -7,16 +7,16 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-/// How long faults happen in a run, if nothing else is asked for.
+/// Default duration of the fault phase.
 pub const CHAOS_MS: u64 = 40_000;
 
-/// What is the same for all seeds of a search.
+/// Settings shared by all seeds of a search.
 #[derive(Clone, Debug)]
 pub struct Conditions {
-    /// How long faults happen, in simulated time.
+    /// Duration of the fault phase, in simulated time.
     pub chaos_ms: u64,
     pub canary: Canary,
-    /// Trouble that every run has, not only some.
+    /// Scenarios to enable in every run.
     pub always: Vec<Rare>,
 }
 
@@ -26,7 +26,7 @@ impl Conditions {
     }
 }
 
-/// A seed that broke a rule.
+/// A seed that violated an invariant.
 #[derive(Clone, Debug)]
 pub struct Failure {
     pub seed: u64,
@@ -34,7 +34,7 @@ pub struct Failure {
     pub last_lines: Vec<String>,
 }
 
-/// One run. A panic inside of a node is a failure like any other, but for a canary, which has its own invariant.
+/// Runs one seed. A panic in a node counts as a failure, except under a canary, which only its own invariant may catch.
 pub fn run_seed(seed: u64, conditions: &Conditions, print: bool) -> Result<Counts, Box<Failure>> {
     let mut world = World::new(seed, conditions, print);
     let outcome = catch_unwind(AssertUnwindSafe(|| world.run()));
@@ -51,7 +51,7 @@ pub fn run_seed(seed: u64, conditions: &Conditions, print: bool) -> Result<Count
     Err(Box::new(Failure { seed, violation, last_lines: world.last_lines() }))
 }
 
-/// What a range of seeds showed.
+/// Result of a range of seeds.
 #[derive(Default, Debug)]
 pub struct Summary {
     pub runs: u64,
@@ -60,7 +60,7 @@ pub struct Summary {
     pub failure: Option<Box<Failure>>,
 }
 
-/// Runs `count` seeds from `from` on. With `to_first_failure` no seed above the lowest failing one is begun.
+/// Runs `count` seeds, starting at `from`. No further seed is started after a failure.
 pub fn run_seeds(from: u64, count: u64, conditions: &Conditions, threads: usize) -> Summary {
     let next = AtomicU64::new(from);
     let stop = AtomicBool::new(false);
@@ -79,7 +79,7 @@ pub fn run_seeds(from: u64, count: u64, conditions: &Conditions, threads: usize)
                     match outcome {
                         Ok(counts) => summary.counts.add(&counts),
                         Err(failure) => {
-                            // Lower seeds that are under way still end; none is begun.
+                            // Seeds in progress, which may be lower, still finish.
                             stop.store(true, Ordering::Release);
                             if summary.failure.as_ref().is_none_or(|known| known.seed > seed) {
                                 summary.failure = Some(failure);

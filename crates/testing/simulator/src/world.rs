@@ -1,4 +1,4 @@
-//! The world of one run: everything there is, moved by one queue of events in one thread.
+//! The simulated world of one run, driven by a single event queue on one thread.
 
 use crate::actors::client::Client;
 use crate::actors::operator::Operator;
@@ -26,23 +26,23 @@ use std::collections::BTreeMap;
 
 const AUDIT_INTERVAL: u64 = 20 * MS;
 
-/// A rule that does not hold.
+/// A violated invariant.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Violation {
     pub invariant: String,
     pub description: String,
 }
 
-/// What a run was like.
+/// Statistics of a run.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Counts {
     pub events: u64,
     pub entries: u64,
     pub faults: u64,
-    /// Of nodes whose log was lost.
+    /// Starts refused by nodes that had lost their log.
     pub refused_starts: u64,
     pub hand_overs: u64,
-    /// Quorum was forced.
+    /// Number of times that quorum was forced.
     pub forced: u64,
     /// Split brains that a health fault reported.
     pub split_brains: u64,
@@ -53,7 +53,7 @@ pub struct Counts {
     pub removals: u64,
     pub answers: u64,
     pub reads: u64,
-    /// How long it took to come to rest after the last fault.
+    /// Time from the end of the fault phase until convergence.
     pub rest_ms: u64,
 }
 
@@ -76,13 +76,13 @@ pub struct World {
     invariants: Invariants,
     pub(crate) trace: Trace,
     pub(crate) form: Form,
-    /// Faults happen.
+    /// True during the fault phase.
     pub(crate) chaos: bool,
-    /// Something lasting is wrong until then, and nothing else.
+    /// A lasting fault is active until this time, and no other fault is injected.
     pub(crate) lasting_until: u64,
     pub(crate) convergence: crate::convergence::Convergence,
     last_number: u64,
-    /// Who votes, as a leader last had it.
+    /// The voters, as last seen on a leader.
     pub(crate) votes: Vec<VoterId>,
     violation: Option<Violation>,
     pub(crate) finished: bool,
@@ -170,7 +170,7 @@ impl World {
         self.schedule(self.now + self.profile.chaos_ms * MS, Event::EndFaults);
     }
 
-    /// Runs until the cluster has come to rest after the chaos, or a rule is broken.
+    /// Runs until the cluster has converged after the fault phase, or an invariant is violated.
     pub fn run(&mut self) -> Result<(), Violation> {
         while let Some((time, event)) = self.queue.pop() {
             self.now = self.now.max(time);
@@ -196,7 +196,7 @@ impl World {
         self.trace.last_lines()
     }
 
-    /// The same for two runs of one seed.
+    /// Returns the hash of the trace, which is the same for every run of one seed.
     pub fn trace_hash(&self) -> u64 {
         self.trace.hash()
     }
@@ -218,17 +218,17 @@ impl World {
         self.last_number
     }
 
-    /// Of what was before nothing counts any more, but for what applications have seen.
+    /// Resets the invariants after a forced quorum, except for what applications have observed.
     pub(crate) fn reset_invariants(&mut self) {
         self.invariants.reset(self.profile.response_retention(), self.canary.caught_by());
     }
 
-    /// A computer of the cluster: there are no others.
+    /// Returns the computer of `node`. Panics if there is none.
     pub(crate) fn computer(&mut self, node: NodeId) -> &mut Computer {
         self.computers.get_mut(&node).unwrap_or_else(|| panic!("there is no computer {node}"))
     }
 
-    /// The first violation counts. One that a canary is not to be caught by only ends its run.
+    /// Records the first violation. Under a canary, a violation of another invariant only ends the run.
     pub(crate) fn fail(&mut self, invariant: &str, description: String) {
         self.log(format!("VIOLATION of {invariant}: {description}"));
         if self.canary.caught_by().is_some_and(|watched| watched != invariant) {
@@ -246,7 +246,8 @@ impl World {
         }
     }
 
-    /// What is for a process that stands still waits with it; what is for one that is gone is lost.
+    /// Returns the event if it can be delivered now. An event for a stalled process is queued, and one for a process
+    /// that is gone is dropped.
     fn filter_deliverable(&mut self, event: Event) -> Option<Event> {
         let now = self.now;
         match event.recipient() {
@@ -338,7 +339,7 @@ impl World {
         }
     }
 
-    /// leases 10: a service begins only after nothing of earlier lives is left on its machine.
+    /// Starts a service, but only once nothing of earlier incarnations is left on its machine (leases 10).
     fn start_service(&mut self, node: NodeId) {
         let now = self.now;
         let computer = self.computer(node);
@@ -390,7 +391,7 @@ impl World {
         }
     }
 
-    /// False when nobody is there to receive it.
+    /// Sends a message over a link. Returns false if it cannot be delivered.
     pub(crate) fn send_link(&mut self, from: NodeId, to: NodeId, item: LinkItem) -> bool {
         let service_id = self.computers.get(&to).map_or(0, Computer::service_id);
         if service_id == 0 || self.forced.in_different_clusters(from, to) {
@@ -422,7 +423,7 @@ impl World {
         }
     }
 
-    /// The connections of a process that is gone: who can be reached sees that at once, others when they hear nothing.
+    /// Resets the connections of a process that is gone. Reachable peers notice at once, the others after a timeout.
     pub(crate) fn reset_links(&mut self, node: NodeId) {
         let peers: Vec<NodeId> = self.computers.keys().copied().filter(|peer| *peer != node).collect();
         for peer in peers {
@@ -439,7 +440,7 @@ impl World {
         self.schedule(self.now + delay, Event::Service { node: at, service_id, what });
     }
 
-    /// A link that is still cut is given up by both ends' keepalive.
+    /// Simulates keepalive: both ends close a link that is still cut.
     fn handle_link_timeout(&mut self, from: NodeId, to: NodeId, _cut: u64) {
         if !self.network.passes(Channel::Links, from, to) {
             self.network.lose_link((from, to));

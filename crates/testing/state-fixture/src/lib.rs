@@ -1,4 +1,5 @@
-//! A cluster's state for tests: what its log begins with, and entries whose other fields are of no concern.
+//! Test fixtures for the cluster state: the first commands of a log, and entries with defaults for the fields that
+//! tests do not care about.
 
 use bytes::Bytes;
 use cluster_state::State;
@@ -7,14 +8,14 @@ use cluster_state::outcome::Outcome;
 use model::level::SUPPORTED_VERSIONS;
 use model::{ClusterTime, GroupId, Guid, Incarnation, NodeId, ResourceId, WallTime};
 
-/// Of the objects that every cluster has, with a number; no test makes such ids.
+/// Returns the id of a core object. These ids never collide with those that tests create.
 fn core_id(number: u8) -> Guid {
     let mut bytes = [0xFF; 16];
     bytes[15] = number;
     Guid(bytes)
 }
 
-/// A cluster of nodes n1, n2, ..., at the highest functional level.
+/// Returns the command that forms a cluster of nodes n1, n2, ... at the highest functional level.
 pub fn form(nodes: u32) -> Form {
     Form {
         cluster_name: "C".into(),
@@ -31,7 +32,7 @@ pub fn new_node(id: u32, name: &str) -> NewNode {
     NewNode { id: NodeId(id), name: name.into(), storage: 1, address: format!("{name}:3343") }
 }
 
-/// The node's only life, which has its number, asks to join.
+/// Returns the join command of a node. Its incarnation is the node's number.
 pub fn join(node: u32) -> LogCommand {
     LogCommand::Member(MemberCommand::Join {
         node: NodeId(node),
@@ -45,7 +46,7 @@ pub fn join(node: u32) -> LogCommand {
     })
 }
 
-/// A command that is not repeated and has no reason.
+/// Wraps a command in an entry without a request id or a reason.
 pub fn entry(time_ms: u64, command: impl Into<LogCommand>) -> Entry {
     Entry {
         time: ClusterTime(time_ms),
@@ -59,14 +60,14 @@ pub fn entry(time_ms: u64, command: impl Into<LogCommand>) -> Entry {
     }
 }
 
-/// A formed cluster, whose nodes are down.
+/// Returns a formed cluster whose nodes are all down.
 pub fn formed(nodes: u32) -> State {
     let mut state = State::empty();
     apply_ok(&mut state, LogCommand::Form(form(nodes)));
     state
 }
 
-/// A cluster whose nodes are all up.
+/// Returns a cluster whose nodes are all up.
 pub fn joined(nodes: u32) -> State {
     let mut state = formed(nodes);
     for node in 1..=nodes {
@@ -75,13 +76,13 @@ pub fn joined(nodes: u32) -> State {
     state
 }
 
-/// Applies the command a millisecond after the one before.
+/// Applies the command one millisecond after the previous one.
 pub fn apply(state: &mut State, command: impl Into<LogCommand>) -> Outcome {
     let index = state.index() + 1;
     state.apply(index, &entry(index, command))
 }
 
-/// As [`apply`]; the command has to be accepted.
+/// Like [`apply`], but panics if the command is refused.
 #[track_caller]
 pub fn apply_ok(state: &mut State, command: impl Into<LogCommand>) -> Outcome {
     let command = command.into();

@@ -1,16 +1,16 @@
-//! Checks on the repository itself: which crate may know which, how long files and functions get, which words are not used, and
-//! that maps and generated pages are true. They run as tests, so `cargo test --workspace` holds them.
+//! Checks on the repository itself: dependencies between crates, the length of files and functions, naming, and that
+//! documentation and generated files are up to date. They are tests, so `cargo test --workspace` runs them.
 //!
-//! Never here: anything a product crate uses.
+//! Out of scope: anything that a product crate uses.
 
 use std::path::{Path, PathBuf};
 
-/// The repository's root.
+/// Returns the root directory of the repository.
 pub fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..").canonicalize().expect("the crate is in the workspace")
 }
 
-/// Every Rust source that is not generated, relative to the root, in order.
+/// Returns the sorted paths of all Rust sources that are not generated.
 pub fn rust_sources() -> Vec<PathBuf> {
     let mut found = Vec::new();
     for top in ["crates", "bench"] {
@@ -19,7 +19,7 @@ pub fn rust_sources() -> Vec<PathBuf> {
     found
 }
 
-/// Every file with this ending below `folder`, in order; build output is left out.
+/// Returns the sorted paths of all files with this extension below `directory`, excluding build output.
 pub fn files_below(directory: &str, extension: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
     collect(&root().join(directory), extension, &mut found);
@@ -42,7 +42,7 @@ fn collect(directory: &Path, wanted: &str, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// The text of a file, with a name for messages.
+/// Reads a file, and returns its path relative to the root and its content.
 pub fn read(path: &Path) -> (String, String) {
     let name = path.strip_prefix(root()).unwrap_or(path).display().to_string();
     let text = std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{name} cannot be read: {error}"));

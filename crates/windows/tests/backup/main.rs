@@ -1,4 +1,5 @@
-//! Backup and restoration of the cluster database, against a cluster of its own: a restoration reaches everything that is in it.
+//! Tests backup and restore of the cluster database. They need their own cluster, because a restore affects every
+//! object in it.
 
 #![cfg(not(windows))]
 
@@ -12,7 +13,7 @@ use windows::Win32::Networking::Clustering::*;
 use windows::Win32::System::Registry::*;
 use windows::core::{HSTRING, PCWSTR, w};
 
-/// A folder of its own.
+/// Creates an empty temporary directory.
 fn fresh_dir(name: &str) -> PathBuf {
     let fresh_dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     let _ = std::fs::remove_dir_all(&fresh_dir);
@@ -25,27 +26,27 @@ fn text(path: &Path) -> HSTRING {
 }
 
 fn restore(dir: &Path, force: bool) -> u32 {
-    // SAFETY: the path is a text.
+    // SAFETY: the path is NUL-terminated.
     unsafe { RestoreClusterDatabase(&text(dir), force, PCWSTR::null()) }
 }
 
 fn key(root: HKEY, path: PCWSTR) -> HKEY {
     let mut key = HKEY::default();
-    // SAFETY: the path is a text.
+    // SAFETY: the path is NUL-terminated.
     assert_eq!(unsafe { ClusterRegCreateKey(root, path, 0, KEY_ALL_ACCESS.0, None, &raw mut key, None) }, 0);
     key
 }
 
 fn set(key: HKEY, name: PCWSTR, number: u32) {
     let data = number.to_le_bytes();
-    // SAFETY: the data is as long as is said.
+    // SAFETY: the data length is correct.
     assert_eq!(unsafe { ClusterRegSetValue(key, name, REG_DWORD.0, data.as_ptr(), 4) }, 0);
 }
 
-/// The number, or the code.
+/// Returns a DWORD value, or the error code.
 fn get(key: HKEY, name: PCWSTR) -> Result<u32, i32> {
     let (mut data, mut size) = ([0; 4], 4);
-    // SAFETY: the place is as large as is said.
+    // SAFETY: the buffer size is correct.
     match unsafe { ClusterRegQueryValue(key, name, None, Some(data.as_mut_ptr()), Some(&raw mut size)) } {
         0 => Ok(u32::from_le_bytes(data)),
         code => Err(code),
@@ -62,7 +63,7 @@ struct Fixture {
 fn setup(name: &str) -> Fixture {
     let services = services::start_cluster(name, 1);
     let socket = HSTRING::from(services.socket(1).to_str().expect("text"));
-    // SAFETY: names are texts; the C library reads the environment nowhere in this test.
+    // SAFETY: names are NUL-terminated, and nothing in this test reads the environment through libc.
     unsafe {
         std::env::set_var("QUORATE_CLUSTER", socket.to_string());
         let cluster = OpenCluster(&socket);
@@ -76,7 +77,7 @@ fn setup(name: &str) -> Fixture {
 fn database_is_backed_up_and_restored() {
     let fixture = setup("clusapi-backup");
     let Fixture { cluster, root, backup, .. } = &fixture;
-    // SAFETY: handles are open, texts are texts.
+    // SAFETY: handles are open, strings are NUL-terminated.
     unsafe {
         let group = CreateClusterGroup(*cluster, w!("Kept"));
         let of_group = GetClusterGroupKey(group, KEY_ALL_ACCESS.0).expect("there");
@@ -102,7 +103,7 @@ fn database_is_backed_up_and_restored() {
         assert_eq!(restore(backup, false), 0);
         assert_eq!(get(key(*root, w!("App\\Deep")), w!("Number")), Ok(1), "what was deleted is there again");
 
-        // Another group: only with force, and it stays.
+        // A group created since the backup requires `force`, and survives the restore.
         set(of_group, w!("FailoverThreshold"), 9);
         let newer = CreateClusterGroup(*cluster, w!("Made Since"));
         assert_eq!(restore(backup, false), ERROR_INVALID_STATE.0);
@@ -112,7 +113,7 @@ fn database_is_backed_up_and_restored() {
         assert!(GetClusterGroupState(newer, None, None).0 >= 0);
         assert_eq!(DeleteClusterGroup(newer), 0);
 
-        // A name is brought back too; nothing else was changed for it.
+        // A rename is reverted too, even if it is the only change.
         assert_eq!(SetClusterGroupName(group, w!("Renamed")), 0);
         assert_eq!(restore(backup, false), 0);
         assert!(!OpenClusterGroup(*cluster, w!("Kept")).is_invalid());
@@ -121,10 +122,10 @@ fn database_is_backed_up_and_restored() {
     check_refusals(&fixture);
 }
 
-/// A group that was deleted with its resources is there again, offline, and as it was.
+/// Checks that a deleted group is restored offline, with its resources and settings.
 fn check_deleted_group(fixture: &Fixture) {
     let Fixture { cluster, backup, .. } = fixture;
-    // SAFETY: handles are open, texts are texts.
+    // SAFETY: handles are open, strings are NUL-terminated.
     unsafe {
         let group = CreateClusterGroup(*cluster, w!("Lost"));
         let create = |name| CreateClusterResource(group, name, w!("Generic Application"), 0);
@@ -156,7 +157,7 @@ fn check_deleted_group(fixture: &Fixture) {
 fn check_refusals(fixture: &Fixture) {
     let Fixture { cluster, backup, .. } = fixture;
     let invalid = ERROR_INVALID_PARAMETER.0;
-    // SAFETY: handles are open or made up, texts are texts.
+    // SAFETY: the library validates handles, strings are NUL-terminated.
     unsafe {
         assert_eq!(BackupClusterDatabase(*cluster, PCWSTR::null()), invalid);
         assert_eq!(BackupClusterDatabase(*cluster, &text(&backup.join("nowhere"))), ERROR_FILE_NOT_FOUND.0);
@@ -174,7 +175,7 @@ fn check_refusals(fixture: &Fixture) {
     }
     std::fs::write(damaged.join("clusdb.quorate"), &bytes[..bytes.len() - 7]).expect("written");
     assert_eq!(restore(&damaged, true), ERROR_INVALID_DATA.0, "cut off");
-    // Sound, but of another cluster.
+    // An intact backup of another cluster.
     let mut other = proto::backup::decode_backup(&bytes).expect("sound");
     other.instance.0[0] ^= 1;
     std::fs::write(damaged.join("clusdb.quorate"), proto::backup::encode_backup(&other)).expect("written");

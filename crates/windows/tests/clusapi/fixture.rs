@@ -1,4 +1,4 @@
-//! The cluster of these tests, and small words for what they do often.
+//! The cluster that these tests share, and shorthands for common calls.
 
 use crate::services::{Services, start_cluster, wait_until};
 use std::sync::LazyLock;
@@ -14,56 +14,56 @@ pub fn socket(node: u32) -> HSTRING {
     HSTRING::from(SERVICES.socket(node).to_str().expect("text"))
 }
 
-/// The folder is used as a cluster's name.
+/// Returns the cluster's directory, which OpenCluster accepts as a cluster name.
 pub fn cluster_dir() -> HSTRING {
     HSTRING::from(SERVICES.dir.to_str().expect("text"))
 }
 
-/// What `quorate events` prints of all events that are kept.
+/// Returns all retained events, as `quorate events` prints them.
 pub fn events() -> Vec<serde_json::Value> {
     cli_list(&["events", "--limit", "0"])
 }
 
-/// The list that a command prints.
+/// Runs a CLI command that prints a JSON list, and parses its output.
 pub fn cli_list(command: &[&str]) -> Vec<serde_json::Value> {
     let cli_list = SERVICES.text(1, &[&["-o", "json"], command].concat());
     serde_json::from_str(&cli_list).expect("a list")
 }
 
-/// The texts of events about an object that were recorded for this reason.
+/// Returns the texts of the events about `object` that were recorded with `reason`.
 pub fn events_with_reason(object: &str, reason: &str) -> Vec<String> {
     let events = events();
     let matching = events.iter().filter(|event| event["subject_name"] == object && event["reason"] == reason);
     matching.map(|event| event["text"].as_str().expect("a sentence").to_owned()).collect()
 }
 
-/// An event about an object was recorded for this reason, whose text has these words.
+/// Asserts that an event about `object` was recorded with `reason` and that its text contains `expected`.
 pub fn assert_recorded(object: &str, reason: &str, expected: &str) {
     let texts = events_with_reason(object, reason);
     assert!(texts.iter().any(|text| text.contains(expected)), "{object}, {reason:?}, {expected:?}: {texts:?}");
 }
 
-/// Has functions that take no cluster find this one.
+/// Makes this the local cluster, for functions that take no cluster handle.
 pub fn use_as_local() {
     static ONCE: std::sync::Once = std::sync::Once::new();
-    // SAFETY: the C library reads the environment nowhere in these tests.
+    // SAFETY: nothing in these tests reads the environment through libc.
     ONCE.call_once(|| unsafe { std::env::set_var("QUORATE_CLUSTER", socket(1).to_string()) });
 }
 
-/// Where a service can be reached from other machines.
+/// Returns the TCP address for remote clients.
 pub fn client_address() -> HSTRING {
     HSTRING::from(SERVICES.client_address.as_str())
 }
 
-/// A connection to the first node.
+/// Opens a new connection to node n1.
 pub fn cluster() -> HCLUSTER {
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     let cluster = unsafe { OpenCluster(&socket(1)) };
     assert!(!cluster.is_invalid(), "{:?}", last_error());
     cluster
 }
 
-/// Has the command line do something.
+/// Runs a CLI command and asserts that it succeeds.
 pub fn quorate(arguments: &[&str]) {
     let mut command = std::process::Command::new(crate::services::program());
     let output = command.arg("--cluster").arg(SERVICES.socket(1)).args(arguments).output().expect("the program runs");
@@ -71,38 +71,38 @@ pub fn quorate(arguments: &[&str]) {
 }
 
 pub fn last_error() -> WIN32_ERROR {
-    // SAFETY: it takes nothing.
+    // SAFETY: GetLastError has no preconditions.
     unsafe { GetLastError() }
 }
 
 pub fn group(name: &str) -> HGROUP {
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     let group = unsafe { CreateClusterGroup(cluster(), &HSTRING::from(name)) };
     assert!(!group.is_invalid(), "{name}: {:?}", last_error());
     group
 }
 
-/// A resource that runs a command.
+/// Creates a Generic Application resource that runs `sleep`.
 pub fn resource(group: HGROUP, name: &str) -> HRESOURCE {
-    // SAFETY: the names are texts.
+    // SAFETY: the names are NUL-terminated.
     let resource = unsafe { CreateClusterResource(group, &HSTRING::from(name), &HSTRING::from(TYPE), 0) };
     assert!(!resource.is_invalid(), "{name}: {:?}", last_error());
     set_private(resource, "CommandLine", "sleep 1000");
     resource
 }
 
-/// Through a property list made by hand, as programs make one.
+/// Sets a private string property. The property list is built without the library, as many programs do.
 pub fn set_private(resource: HRESOURCE, name: &str, value: &str) {
     let list = property_list(&[(name, text_value(value))]);
     let set = CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES.0.cast_unsigned();
-    // SAFETY: the list is as long as is said.
+    // SAFETY: the list length is correct.
     let code = unsafe {
         ClusterResourceControl(resource, None, set, Some(list.as_ptr().cast()), list.len() as u32, None, 0, None)
     };
     assert_eq!(code, 0, "{name}");
 }
 
-/// Syntax and data of one value.
+/// The syntax and data of one value in a property list.
 pub type ListValue = (u32, Vec<u8>);
 
 pub fn text_value(text: &str) -> ListValue {
@@ -134,7 +134,7 @@ pub fn property_list(properties: &[(&str, ListValue)]) -> Vec<u8> {
     list
 }
 
-/// The text that a function writes, which is asked first how long it is.
+/// Reads a string output in two calls: one for its length, and one for its content.
 pub fn read_string(mut call: impl FnMut(PWSTR, &mut u32) -> u32) -> String {
     let mut length = 0;
     let code = call(PWSTR::null(), &mut length);
@@ -147,12 +147,12 @@ pub fn read_string(mut call: impl FnMut(PWSTR, &mut u32) -> u32) -> String {
 }
 
 pub fn group_state(group: HGROUP) -> CLUSTER_GROUP_STATE {
-    // SAFETY: nothing else is wanted.
+    // SAFETY: no output pointers are passed.
     unsafe { GetClusterGroupState(group, None, None) }
 }
 
 pub fn resource_state(resource: HRESOURCE) -> CLUSTER_RESOURCE_STATE {
-    // SAFETY: nothing else is wanted.
+    // SAFETY: no output pointers are passed.
     unsafe { GetClusterResourceState(resource, None, None, None, None) }
 }
 
@@ -166,13 +166,14 @@ pub fn wait_for_resource(resource: HRESOURCE, state: CLUSTER_RESOURCE_STATE) {
 
 pub fn owner(group: HGROUP) -> String {
     read_string(|buffer, length| {
-        // SAFETY: the buffer is as long as is said.
+        // SAFETY: the buffer length is correct.
         let state = unsafe { GetClusterGroupState(group, Some(buffer), Some(length)) };
         if state.0 == -1 { last_error().0 } else { 0 }
     })
 }
 
-/// What a control call answers, which is asked first how long that is, and then with one byte too little.
+/// Returns the output of a control call. It first queries the size, and checks that a buffer one byte too small yields
+/// ERROR_MORE_DATA.
 pub fn read_output(mut call: impl FnMut(Option<*mut core::ffi::c_void>, u32, *mut u32) -> u32) -> Vec<u8> {
     let mut size = 0;
     assert_eq!(call(None, 0, &raw mut size), 0);
@@ -187,7 +188,7 @@ pub fn read_output(mut call: impl FnMut(Option<*mut core::ffi::c_void>, u32, *mu
     bytes
 }
 
-/// A property list has a property with this value.
+/// Returns true if the property list contains `name` with this value.
 pub fn has(list: &[u8], name: &str, value: &ListValue) -> bool {
     let one = property_list(&[(name, value.clone())]);
     list.windows(one.len() - 4).any(|window| *window == one[4..])

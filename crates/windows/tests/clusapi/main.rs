@@ -1,7 +1,8 @@
-//! The C interface against a living cluster of three nodes, as programs for the call of WSFC it: through the facade.
+//! Tests the C interface against a running three-node cluster, through the windows-rs facade, as a WSFC program would
+//! call it.
 //!
-//! The cluster is started once for all tests here; it ends with this process, because its services stop with their input. Tests make
-//! objects of their own names, and no test ends a node: those that do are in `tests/clusters/failures.rs`.
+//! All tests share one cluster, which stops with this process because its services exit when their stdin closes. Each
+//! test must use its own object names, and none may kill a node: those tests are in `tests/clusters/failures.rs`.
 
 #![cfg(not(windows))]
 

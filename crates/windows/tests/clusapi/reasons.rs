@@ -1,4 +1,4 @@
-//! Reasons of changes, on record with the events of the change.
+//! Tests that the reason given for a change is recorded in its events.
 
 use crate::fixture::*;
 use std::ffi::c_void;
@@ -7,12 +7,13 @@ use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{BOOL, HSTRING, PCWSTR, PWSTR, w};
 
-/// The process has one handler, which is asked about every change. Held by tests that install one, or that look at changes without a reason.
+/// Serializes the tests that install a reason handler or expect no reason. The handler is process-wide and is called
+/// for every change.
 static HANDLER: Mutex<()> = Mutex::new(());
 
 #[test]
 fn group_changes_record_their_reasons() {
-    // SAFETY: names are texts, lists are as long as is said.
+    // SAFETY: names are NUL-terminated, list lengths are correct.
     unsafe {
         let group = group("Reasoned");
         let cluster = GetClusterFromGroup(group);
@@ -75,7 +76,7 @@ fn resource_changes_record_their_reasons() {
         assert_eq!(ChangeClusterResourceGroupEx2(resource, two, 0, w!("tidier")), 0);
         assert_eq!(SetClusterResourceNameEx(resource, w!("Argued 2"), w!("a name")), 0);
         assert_eq!(DeleteClusterResourceEx(resource, w!("too early")), ERROR_INVALID_STATE.0);
-        // It is started again, because it no longer depends on another one.
+        // The resource starts again, because it no longer depends on the offline provider.
         wait_for_resource(resource, ClusterResourceOnline);
         assert_eq!(OfflineClusterResourceEx2(resource, 0, None, w!("at last")), ERROR_IO_PENDING.0);
         wait_for_resource(resource, ClusterResourceOffline);
@@ -142,7 +143,7 @@ fn long_reason_is_truncated_and_null_is_omitted() {
     }
 }
 
-/// What a handler is given as its parameter: what it says, and the questions that it gets.
+/// The parameter of the reason handler: the reason to return, and a log of its calls.
 struct HandlerState {
     reason: Vec<u16>,
     calls: Mutex<Vec<String>>,
@@ -154,10 +155,10 @@ unsafe extern "system" fn supply_reason(
     text: PWSTR,
     size: *mut u32,
 ) -> BOOL {
-    // SAFETY: the test gave the parameter; the buffer has as many characters as is said.
+    // SAFETY: the parameter is the test's `HandlerState`, and the buffer holds `*size` characters.
     unsafe {
         let state = &*parameter.cast::<HandlerState>();
-        // The handle is one of the cluster that is changed; a change of the handler's own is not asked for a reason again.
+        // The handle refers to the cluster being changed. Changes that the handler makes itself do not call it again.
         let name = read_string(|buffer, length| GetClusterInformation(cluster, buffer, length, None));
         let number = state.calls.lock().map_or(0, |calls| calls.len());
         let own = CreateClusterGroup(cluster, &HSTRING::from(format!("Made by a Handler {number} {:?}", text.0)));
@@ -171,18 +172,18 @@ unsafe extern "system" fn supply_reason(
 }
 
 unsafe extern "system" fn decline(_: *const c_void, _: HCLUSTER, text: PWSTR, _: *mut u32) -> BOOL {
-    // SAFETY: there is room for one character.
+    // SAFETY: the buffer holds at least one character.
     unsafe { *text.0 = 0x78 };
     false.into()
 }
 
-/// Handlers that are never freed, kept here so that a search for lost memory does not report them.
+/// Keeps the leaked handlers reachable, so that leak checkers do not report them.
 static LEAKED: Mutex<Vec<usize>> = Mutex::new(Vec::new());
 
 #[test]
 fn handler_supplies_missing_reasons() {
     let _lock = HANDLER.lock();
-    // Never freed: a thread of another test may be asking when this one ends.
+    // Leak the state: another test's thread may still be inside the handler when this test ends.
     let state = Box::leak(Box::new(HandlerState {
         reason: "of the handler".encode_utf16().collect(),
         calls: Mutex::default(),
@@ -214,7 +215,7 @@ fn handler_supplies_missing_reasons() {
             assert!(found.peek().is_some(), "{name}");
             assert!(found.all(|event| event["reason"].is_null()), "{name}");
         }
-        // Other tests change things meanwhile, and are asked as well.
+        // Concurrent tests call the handler too, so the count is a lower bound.
         let calls = (*parameter.cast::<HandlerState>()).calls.lock().expect("whole").clone();
         assert!(calls.len() >= 2 && calls.iter().all(|entry| entry == "tested 0 true"), "{calls:?}");
         assert_eq!(DeleteClusterGroup(group), 0);

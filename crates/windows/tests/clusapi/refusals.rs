@@ -1,4 +1,5 @@
-//! Refusals that need a situation: what is documented for a function and that the sweeps of `bare_calls` do not come to.
+//! Provokes the documented errors that need a particular cluster state, which the generated calls in `all_functions/`
+//! cannot reach.
 
 use crate::fixture::*;
 use crate::services::wait_until;
@@ -8,7 +9,7 @@ use windows::Win32::Networking::Clustering::*;
 use windows::Win32::System::Registry::{KEY_ALL_ACCESS, KEY_READ, REG_DWORD, REG_MULTI_SZ};
 use windows::core::{HSTRING, PCWSTR, PWSTR, w};
 
-/// A resource that ignores SIGTERM, so that it is OfflinePending until its timeout is over.
+/// Creates a resource that ignores SIGTERM, so that it stays OfflinePending until its timeout expires.
 fn slow_to_stop(group: HGROUP, name: &str) -> HRESOURCE {
     let resource = resource(group, name);
     set_private(resource, "CommandLine", "sh -c 'trap \"\" TERM; while :; do sleep 0.1; done'");
@@ -17,7 +18,7 @@ fn slow_to_stop(group: HGROUP, name: &str) -> HRESOURCE {
 
 #[test]
 fn invalid_and_duplicate_names_are_refused() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = cluster();
         group("Named");
@@ -43,7 +44,7 @@ fn invalid_and_duplicate_names_are_refused() {
 
 #[test]
 fn core_group_cannot_be_deleted() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = cluster();
         let core = OpenClusterGroup(cluster, w!("Cluster Group"));
@@ -53,7 +54,7 @@ fn core_group_cannot_be_deleted() {
 
 #[test]
 fn circular_and_deep_dependencies_are_refused() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let group = group("Chained");
         let chain: Vec<HRESOURCE> = (0..=101).map(|number| resource(group, &format!("Link {number}"))).collect();
@@ -83,7 +84,7 @@ fn circular_and_deep_dependencies_are_refused() {
 
 #[test]
 fn pending_resource_refuses_operations() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let group = group("Pending");
         let resource = slow_to_stop(group, "Pending Resource");
@@ -91,7 +92,7 @@ fn pending_resource_refuses_operations() {
         assert_eq!(OnlineClusterResource(resource), ERROR_IO_PENDING.0);
         wait_for_resource(resource, ClusterResourceOnline);
         assert_eq!(DeleteClusterResource(resource), ERROR_INVALID_STATE.0);
-        // Its owner is not taken from it.
+        // The current owner cannot be removed from the possible owners.
         let owner = OpenClusterNode(cluster_of(group), &HSTRING::from(owner(group)));
         assert_eq!(RemoveClusterResourceNode(resource, owner), ERROR_INVALID_STATE.0);
         assert_eq!(OfflineClusterResource(resource), ERROR_IO_PENDING.0);
@@ -103,7 +104,7 @@ fn pending_resource_refuses_operations() {
     }
 }
 
-/// A new connection of its own would make the handles strangers to each other.
+/// Returns the group's own connection, because handles from different connections cannot be combined.
 fn cluster_of(group: HGROUP) -> HCLUSTER {
     // SAFETY: the handle is open.
     unsafe { GetClusterFromGroup(group) }
@@ -111,7 +112,7 @@ fn cluster_of(group: HGROUP) -> HCLUSTER {
 
 #[test]
 fn invalid_owners_are_refused() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let group = group("Owned");
         let resource = resource(group, "Owned Resource");
@@ -129,7 +130,7 @@ fn invalid_owners_are_refused() {
 
 #[test]
 fn locked_group_cannot_be_moved() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let group = group("Locked");
         let list = property_list(&[("LockedFromMoving", number_value(1))]);
@@ -143,7 +144,7 @@ fn locked_group_cannot_be_moved() {
 
 #[test]
 fn paused_node_accepts_no_group() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let group = group("Not For The Paused");
         let cluster = cluster_of(group);
@@ -158,14 +159,14 @@ fn paused_node_accepts_no_group() {
 
 #[test]
 fn read_only_handle_opens_no_writable_key() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let group = group("With Keys");
         let resource = resource(group, "Resource With Keys");
         let cluster = cluster_of(group);
         let node = OpenClusterNode(cluster, w!("n1"));
         let reader = OpenClusterEx(&socket(1), GENERIC_READ.0, None);
-        // A handle that only reads gives no key that writes.
+        // A read-only handle cannot open a writable key.
         let group = OpenClusterGroupEx(cluster, w!("With Keys"), GENERIC_READ.0, None);
         assert!(GetClusterGroupKey(group, KEY_ALL_ACCESS.0).is_err());
         assert_eq!(last_error(), ERROR_ACCESS_DENIED);
@@ -183,7 +184,7 @@ fn read_only_handle_opens_no_writable_key() {
 
 #[test]
 fn enumerations_refuse_invalid_arguments() {
-    // SAFETY: handles are open, and nothing is written behind what is said.
+    // SAFETY: handles are open, and nothing is written past the given sizes.
     unsafe {
         let cluster = cluster();
         let (mut bytes, mut item) = (0, CLUSTER_ENUM_ITEM::default());
@@ -206,7 +207,7 @@ fn enumerations_refuse_invalid_arguments() {
         assert_eq!(ClusterResourceEnumEx(resources, 999_999, &mut resource, &mut bytes), ERROR_NO_MORE_ITEMS.0);
         let code = ClusterResourceEnumEx(resources, 0, std::ptr::null_mut(), std::ptr::null_mut());
         assert_eq!(code, ERROR_INVALID_PARAMETER.0);
-        // Flags that are none, and bits that no type has.
+        // Undefined flags and undefined type bits.
         assert!(ClusterGroupOpenEnumEx(cluster, PCWSTR::null(), 0, PCWSTR::null(), 0, 1).is_invalid());
         assert!(ClusterResourceOpenEnumEx(cluster, PCWSTR::null(), 0, PCWSTR::null(), 0, 1).is_invalid());
         assert_eq!(last_error(), ERROR_INVALID_PARAMETER);
@@ -220,7 +221,7 @@ fn enumerations_refuse_invalid_arguments() {
 
 #[test]
 fn node_that_never_joined_is_refused() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = cluster();
         crate::fixture::quorate(&["cluster", "set", "AddEvictDelay=0"]);
@@ -264,9 +265,9 @@ fn node_that_never_joined_is_refused() {
     }
 }
 
-/// CLUS_CHAR_DELETE_REQUIRES_ALL_NODES, while a node is not there.
+/// Checks CLUS_CHAR_DELETE_REQUIRES_ALL_NODES while a node is down.
 unsafe fn check_delete_requires_all_nodes(cluster: HCLUSTER, group: HGROUP) {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let of_type = w!("Wants All Nodes");
         assert_eq!(CreateClusterResourceType(cluster, of_type, of_type, w!("all.so"), 0, 0), 0);
@@ -283,10 +284,10 @@ unsafe fn check_delete_requires_all_nodes(cluster: HCLUSTER, group: HGROUP) {
     }
 }
 
-/// A type that is on one node alone is not asked about on another.
+/// A type that only one node supports refuses control calls on the other nodes.
 #[test]
 fn type_unsupported_on_node_is_refused() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let (cluster, of_type) = (cluster(), w!("Of One Node"));
         assert_eq!(CreateClusterResourceType(cluster, of_type, of_type, w!("one.so"), 0, 0), 0);
@@ -308,10 +309,10 @@ fn type_unsupported_on_node_is_refused() {
     }
 }
 
-/// What is told and not set.
+/// `Type` can be read but not set.
 #[test]
 fn read_only_property_cannot_be_set() {
-    // SAFETY: the list is as long as is said.
+    // SAFETY: the list length is correct.
     unsafe {
         let group = group("Read Only Properties");
         let resource = resource(group, "Read Only Resource");

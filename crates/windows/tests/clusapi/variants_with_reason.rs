@@ -1,4 +1,4 @@
-//! What a function refuses, its form with a reason refuses alike. Each line of a table is tried with both.
+//! Checks that each function and its variant with a reason refuse the same requests with the same error.
 
 use crate::fixture::*;
 use crate::registry;
@@ -8,7 +8,7 @@ use windows::Win32::Networking::Clustering::*;
 use windows::Win32::System::Registry::*;
 use windows::core::{HSTRING, PCWSTR, w};
 
-/// How a call ended.
+/// Converts the return value of a function to its Win32 status.
 pub trait Ended {
     fn code(self) -> WIN32_ERROR;
 }
@@ -31,7 +31,8 @@ impl Ended for HRESOURCE {
     }
 }
 
-/// `CODE: Function | FunctionWithReason(arguments);`
+/// Asserts that both functions fail with the given code. Each line has the form `CODE: Function |
+/// FunctionWithReason(arguments);`.
 macro_rules! refused {
     ($($code:ident: $alone:ident | $with_reason:ident($($argument:expr),*);)*) => {$(
         let codes = [
@@ -46,7 +47,7 @@ pub(crate) use refused;
 const MALFORMED: Option<&[u8]> = Some(&[9, 0, 0, 0, 1]);
 
 unsafe fn set(cluster: HCLUSTER, name: PCWSTR) -> HGROUPSET {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that the name is NUL-terminated.
     let set = unsafe { CreateClusterGroupSet(cluster, name) };
     assert!(!set.is_invalid(), "{:?}", last_error());
     set
@@ -54,7 +55,7 @@ unsafe fn set(cluster: HCLUSTER, name: PCWSTR) -> HGROUPSET {
 
 #[test]
 fn group_and_set_dependency_errors_match() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let a = group("Either A");
         let cluster = GetClusterFromGroup(a);
@@ -108,7 +109,7 @@ fn group_and_set_dependency_errors_match() {
                 ClusterAddGroupToGroupSetWithDomains | ClusterAddGroupToGroupSetWithDomainsEx(deleted, a, 0, 0);
         }
         assert_eq!(ClusterAddGroupToGroupSet(deleted, a), ERROR_GROUPSET_NOT_AVAILABLE.0);
-        // The other set is there, and the one that should start after it is not.
+        // The provider set exists, but the dependent set was deleted.
         let there = AddCrossClusterGroupSetDependency(deleted, &cluster_dir(), w!("Either First"));
         assert_eq!(there, ERROR_GROUPSET_NOT_AVAILABLE.0);
         assert_eq!(RemoveClusterGroupSetDependency(second, first), 0);
@@ -121,7 +122,7 @@ fn group_and_set_dependency_errors_match() {
 
 #[test]
 fn name_type_and_core_object_errors_match() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let group = group("Either Named");
         let resource = resource(group, "Either Named Resource");
@@ -146,12 +147,12 @@ fn name_type_and_core_object_errors_match() {
     }
 }
 
-/// What a type says of itself is in its key.
+/// The characteristics of a type are stored in its registry key.
 #[test]
 fn singleton_type_errors_match() {
     const SINGLE_CLUSTER_INSTANCE: u32 = 0x40;
     const SINGLE_GROUP_INSTANCE: u32 = 0x80;
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let one = group("Either One");
         let cluster = GetClusterFromGroup(one);
@@ -183,7 +184,7 @@ fn singleton_type_errors_match() {
 
 #[test]
 fn invalid_flag_and_input_errors_match() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let group = group("Either Told");
         let resource = resource(group, "Either Told Resource");
@@ -215,7 +216,7 @@ fn invalid_flag_and_input_errors_match() {
 
 #[test]
 fn ownership_errors_match() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let here = group("Either Here");
         let resource = resource(here, "Either Runs");
@@ -246,10 +247,10 @@ fn ownership_errors_match() {
     }
 }
 
-/// A script locks its resource while a file is there.
+/// The script keeps its resource locked while a marker file exists.
 #[test]
 fn locked_resource_refuses_operations() {
-    // SAFETY: names are texts, lists are as long as is said.
+    // SAFETY: names are NUL-terminated, list lengths are correct.
     unsafe {
         let here = group("Either Locked");
         let cluster = GetClusterFromGroup(here);
@@ -292,7 +293,7 @@ fn locked_resource_refuses_operations() {
     }
 }
 
-/// The paths of a script, and of the file for which it looks.
+/// Writes the locking script and its marker file, and returns both paths.
 fn locking_script() -> (String, std::path::PathBuf) {
     let dir = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"));
     let (script, busy) = (dir.join("clusapi-locking.sh"), dir.join("clusapi-locking.busy"));
@@ -302,10 +303,10 @@ fn locking_script() -> (String, std::path::PathBuf) {
     (script.to_str().expect("text").to_owned(), busy)
 }
 
-/// It exits at once, and is not started again.
+/// The command exits immediately, and restarts are disabled.
 #[test]
 fn failed_resource_can_be_taken_offline() {
-    // SAFETY: names are texts, the list is as long as is said.
+    // SAFETY: names are NUL-terminated, the list length is correct.
     unsafe {
         let group = group("Either Failed");
         let resource = resource(group, "Either Exits");
@@ -322,10 +323,10 @@ fn failed_resource_can_be_taken_offline() {
     }
 }
 
-/// Each number of a batch's failed command is that of the command.
+/// A failed batch reports the index of the command that failed.
 #[test]
 fn batch_and_key_errors_match() {
-    // SAFETY: names are texts, places are there.
+    // SAFETY: names are NUL-terminated, output pointers are valid.
     unsafe {
         let root = registry::root();
         let (key, _) = registry::create(root, "Either Key");

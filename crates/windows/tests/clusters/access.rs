@@ -1,5 +1,6 @@
-//! Who may read and who may change a cluster, as programs find it. Callers over the network stand here for users with no more rights than the
-//! list gives them; `crates/quorate/tests/cluster/security/access_list.rs` does the same with other users of the machine.
+//! Tests the cluster's access list through the C interface. Clients that connect over TCP play the role of users whose
+//! rights come only from the list. `crates/quorate/tests/cluster/security/access_list.rs` does the same with other
+//! local users.
 
 use crate::services::start_cluster;
 use windows::Win32::Foundation::*;
@@ -14,13 +15,13 @@ const ALLOW: u32 = 0;
 const DENY: u32 = 1;
 const DELETE: u32 = 2;
 
-/// Unknown callers.
+/// The SID of unauthenticated callers.
 const ANONYMOUS: PCWSTR = w!("S-1-5-7");
 
-/// The level that is granted, or why there is none.
+/// Opens the cluster. Returns the handle and the granted access, or the error.
 fn open(name: &HSTRING, desired: u32) -> Result<(HCLUSTER, u32), WIN32_ERROR> {
     let mut granted = 0;
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     unsafe {
         let cluster = OpenClusterEx(name, desired, Some(&raw mut granted));
         if cluster.is_invalid() { Err(GetLastError()) } else { Ok((cluster, granted)) }
@@ -28,7 +29,7 @@ fn open(name: &HSTRING, desired: u32) -> Result<(HCLUSTER, u32), WIN32_ERROR> {
 }
 
 fn set(cluster: HCLUSTER, account: PCWSTR, access: u32, control: u32) -> u32 {
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     unsafe { ClusterSetAccountAccess(cluster, account, access, control) }
 }
 
@@ -37,18 +38,18 @@ fn access_list_limits_handles() {
     let services = start_cluster("clusapi-access", 1);
     let local = HSTRING::from(services.socket(1).to_str().expect("text"));
     let remote = HSTRING::from(services.client_address.as_str());
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let administrator = OpenCluster(&local);
         assert!(!administrator.is_invalid(), "{:?}", GetLastError());
 
-        // Without a list the port is as open as the settings made it.
+        // Without an access list, the node's settings decide what the TCP port allows.
         let (before, granted) = open(&remote, MAXIMUM_ALLOWED).expect("the port is open");
         assert_eq!(granted, GENERIC_ALL.0);
         let group = CreateClusterGroup(before, w!("Before"));
         assert!(!group.is_invalid(), "{:?}", GetLastError());
 
-        // The account that is let in now is the only one.
+        // The first entry locks out every other account.
         assert_eq!(set(administrator, w!("root"), ALL, ALLOW), 0);
         assert_eq!(open(&remote, MAXIMUM_ALLOWED), Err(ERROR_ACCESS_DENIED));
         assert_eq!(OnlineClusterGroup(group, None), ERROR_ACCESS_DENIED.0, "a handle that was opened before");
@@ -67,7 +68,7 @@ fn access_list_limits_handles() {
         assert_eq!(OnlineClusterGroup(read, None), ERROR_ACCESS_DENIED.0);
         assert_eq!(set(reader, ANONYMOUS, ALL, ALLOW), ERROR_ACCESS_DENIED.0, "a reader cannot grant rights to itself");
 
-        // What is added adds up, and what is denied is denied.
+        // Allow entries accumulate, and a deny entry overrides them.
         assert_eq!(set(administrator, w!("Everyone"), 2, ALLOW), 0);
         assert_eq!(open(&remote, GENERIC_ALL.0).map(|(_, granted)| granted), Ok(GENERIC_ALL.0));
         assert_eq!(OnlineClusterGroup(group, None), 0, "the handle that was opened before");
@@ -76,7 +77,7 @@ fn access_list_limits_handles() {
         assert_eq!(GetClusterGroupState(read, None, None), ClusterGroupStateUnknown);
         assert_eq!(GetLastError(), ERROR_ACCESS_DENIED);
 
-        // Without an entry there is no list.
+        // Removing the last entry removes the list.
         for account in [ANONYMOUS, w!("Everyone"), w!("root")] {
             assert_eq!(set(administrator, account, 0, DELETE), 0);
         }
@@ -90,7 +91,7 @@ fn utf16(text: &str) -> Vec<u8> {
     text.encode_utf16().chain([0]).flat_map(u16::to_le_bytes).collect()
 }
 
-/// The same by the control code, whose input is a property list of these.
+/// Sets account access through the control code, with these properties as its input.
 fn control(cluster: HCLUSTER, properties: &[(&str, u32, Vec<u8>)]) -> u32 {
     const NAME: u32 = 0x0004_0003;
     const END: [u8; 4] = [0; 4];
@@ -105,7 +106,7 @@ fn control(cluster: HCLUSTER, properties: &[(&str, u32, Vec<u8>)]) -> u32 {
     let mut list = (properties.len() as u32).to_le_bytes().to_vec();
     list.extend(properties.iter().flat_map(property));
     let (code, bytes) = (CLUSCTL_CLUSTER_SET_ACCOUNT_ACCESS.0.cast_unsigned(), list.len() as u32);
-    // SAFETY: the list is as long as is said.
+    // SAFETY: the list length is correct.
     unsafe { ClusterControl(cluster, None, code, Some(list.as_ptr().cast()), bytes, None, 0, None) }
 }
 
@@ -116,7 +117,7 @@ fn control_code_sets_account_access() {
     let text = |text: &str| (0x0001_0003, utf16(text));
     let number = |number: u32| (0x0001_0002, number.to_le_bytes().to_vec());
     let listed = || services.text(1, &["-o", "json", "access", "list"]);
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = OpenCluster(&name);
         let set = |account: (u32, Vec<u8>), access: (u32, Vec<u8>), control_type: (u32, Vec<u8>)| {
@@ -142,7 +143,7 @@ fn control_code_sets_account_access() {
 fn invalid_account_or_access_is_refused() {
     let services = start_cluster("clusapi-access-refused", 1);
     let name = HSTRING::from(services.socket(1).to_str().expect("text"));
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = OpenCluster(&name);
         let reader = OpenClusterEx(&name, GENERIC_READ.0, None);
@@ -159,7 +160,7 @@ fn invalid_account_or_access_is_refused() {
         for bad in [HCLUSTER(0), HCLUSTER(1), reader] {
             assert_eq!(set(bad, ANONYMOUS, READ, ALLOW), ERROR_INVALID_HANDLE.0);
         }
-        // None of it has left anything.
+        // None of the refused calls has changed the list.
         assert_eq!(services.text(1, &["-o", "json", "access", "list"]).trim(), "[]");
     }
 }

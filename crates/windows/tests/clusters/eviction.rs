@@ -1,4 +1,4 @@
-//! Nodes that are evicted, and what a cluster of one node refuses.
+//! Tests node eviction, and the operations that a single-node cluster refuses.
 
 use crate::services::{Services, start_cluster, wait_until};
 use lab::services::free_address;
@@ -8,7 +8,7 @@ use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{HRESULT, HSTRING, PCWSTR, w};
 
-/// A machine that waits to become a node; it ends with its input.
+/// An unconfigured service that waits to become a node. It exits when its stdin closes.
 struct Machine(Child);
 
 impl Machine {
@@ -47,13 +47,13 @@ fn eviction_reports_the_cleanup_result() {
     let dir = HSTRING::from(services.dir.to_str().expect("text"));
     let (waiting, unreachable) = (free_address().to_string(), free_address().to_string());
     let _machine = Machine::start(&services, &waiting);
-    // SAFETY: names are texts, places are where they are said to be.
+    // SAFETY: names are NUL-terminated, output pointers are valid or null.
     unsafe {
         let cluster = OpenCluster(&dir);
         assert!(!cluster.is_invalid(), "{:?}", GetLastError());
         let mut status = HRESULT(7);
 
-        // Its machine has nothing of it.
+        // The node's machine is reachable and has nothing to clean up.
         add(&services, "n4", &waiting);
         let node = OpenClusterNode(cluster, w!("n4"));
         assert_eq!(EvictClusterNodeEx(node, 10_000, &mut status), 0);
@@ -67,7 +67,7 @@ fn eviction_reports_the_cleanup_result() {
         assert_eq!(EvictClusterNodeEx2(node, 10_000, &mut status, w!("scrapped")), 0);
         assert!(services.text(1, &["events"]).contains("scrapped"));
 
-        // There is no answer from there.
+        // The node's machine is unreachable.
         add(&services, "n6", &unreachable);
         let node = OpenClusterNode(cluster, w!("n6"));
         assert_eq!(EvictClusterNodeEx(node, 0, &mut status), ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP.0);
@@ -79,7 +79,7 @@ fn eviction_reports_the_cleanup_result() {
         let code = EvictClusterNodeEx2(node, 0, &mut status, w!("it never answered"));
         assert_eq!(code, ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP.0);
 
-        // What is active is not evicted.
+        // An active node cannot be evicted.
         let n2 = OpenClusterNode(cluster, w!("n2"));
         for code in [
             EvictClusterNodeEx(n2, 0, std::ptr::null_mut()),
@@ -91,7 +91,7 @@ fn eviction_reports_the_cleanup_result() {
         assert_eq!(EvictClusterNodeEx(reader, 0, &mut status), ERROR_ACCESS_DENIED.0);
         assert_eq!(EvictClusterNodeEx(HNODE(0), 0, &mut status), ERROR_INVALID_HANDLE.0);
 
-        // The interfaces of a node go with it.
+        // Evicting a node deletes its network interfaces.
         let interface = wait_until("n3 has told of its adapters", || {
             let opened = OpenClusterNetInterface(cluster, w!("n3 - lo"));
             (!opened.is_invalid()).then_some(opened)
@@ -133,7 +133,7 @@ fn single_node_cannot_be_drained_or_evicted() {
             EvictClusterNodeEx2(node, 0, &mut status, w!("the last node stays")),
         ];
         assert_eq!(evicted, [ERROR_CLUSTER_EVICT_INVALID_REQUEST.0; 3]);
-        // A core group stays, and not every program expects its name.
+        // The core group can be renamed, although not every program expects that.
         let core = OpenClusterGroup(cluster, w!("Cluster Group"));
         assert_eq!(SetClusterGroupName(core, w!("Core")), 0);
         assert_eq!(GetClusterNodeState(node), ClusterNodeUp);

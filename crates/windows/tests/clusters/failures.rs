@@ -1,4 +1,4 @@
-//! What a program sees when the service dies that it is connected to, and with it a node.
+//! Tests what a client program sees when nodes fail, including the one that it is connected to.
 
 use crate::services::programs::{LANGUAGES, compile, library_dir};
 use crate::services::{binary_path, start_cluster, wait_until};
@@ -15,13 +15,14 @@ use windows::core::{HSTRING, PCWSTR, PWSTR, w};
 fn handles_survive_service_failure() {
     let services = start_cluster("clusapi-failures", 3);
     let dir = HSTRING::from(services.dir.to_str().expect("text"));
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let cluster = OpenCluster(&dir);
         assert!(!cluster.is_invalid(), "{:?}", GetLastError());
         let group = CreateClusterGroup(cluster, w!("Surviving"));
         let node = OpenClusterNode(cluster, w!("n1"));
-        // It is connected to the first service that listens, which is that of n1; the group is there too, and n1 dies.
+        // The client connects to the first service that listens, that of n1. The group is on n1 too, and n1 will be
+        // killed.
         assert_eq!(owner(group), "n1");
         let filter = (CLUSTER_CHANGE_CLUSTER_RECONNECT.0 | CLUSTER_CHANGE_NODE_STATE.0).cast_unsigned();
         let port = CreateClusterNotifyPort(HCHANGE(-1), cluster, filter, 5);
@@ -50,9 +51,10 @@ fn handles_survive_service_failure() {
     }
 }
 
-/// It is named for control calls, and without it the quorum hangs by each of the others.
+/// Checks that a node that is down is refused as the host of control calls, and that quorum now depends on each
+/// remaining node.
 unsafe fn check_down_node_is_refused(cluster: HCLUSTER, down: HNODE, group: HGROUP) {
-    // SAFETY: the handles are open, buffers are as long as is said.
+    // SAFETY: the handles are open, buffer lengths are correct.
     unsafe {
         assert_eq!(ClusterRegSyncDatabase(cluster, 0), 0, "it is left out");
         let refused = ERROR_HOST_NODE_NOT_AVAILABLE.0;
@@ -88,21 +90,21 @@ unsafe fn check_down_node_is_refused(cluster: HCLUSTER, down: HNODE, group: HGRO
 
 fn owner(group: HGROUP) -> String {
     let (mut name, mut length) = ([0_u16; 16], 16);
-    // SAFETY: the buffer is as long as is said.
+    // SAFETY: the buffer length is correct.
     let state = unsafe { GetClusterGroupState(group, Some(PWSTR(name.as_mut_ptr())), Some(&mut length)) };
     if state.0 == -1 { String::new() } else { String::from_utf16_lossy(&name[..length as usize]) }
 }
 
-/// The service that is left can be connected to, and changes nothing by itself.
+/// The surviving service still accepts connections, but refuses changes.
 #[test]
 fn minority_refuses_changes() {
     let services = start_cluster("clusapi-minority", 3);
     let socket = HSTRING::from(services.socket(1).to_str().expect("text"));
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     let node = unsafe { OpenClusterNode(OpenCluster(&socket), w!("n1")) };
     services.kill(2);
     services.kill(3);
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         wait_until("the majority is missed", || {
             let cluster = OpenCluster(&socket);
@@ -114,7 +116,7 @@ fn minority_refuses_changes() {
             assert!(CloseCluster(cluster).as_bool());
             (code == ERROR_CLUSTER_NO_QUORUM).then_some(())
         });
-        // Other questions wait for an answer, a state is unknown at once.
+        // Other queries wait for quorum, but a state query fails immediately.
         wait_until("a call ends sooner than one that waits for the majority can", || {
             let started_at = Instant::now();
             assert_eq!((GetClusterNodeState(node), GetLastError()), (ClusterNodeStateUnknown, ERROR_CLUSTER_NO_QUORUM));
@@ -123,12 +125,12 @@ fn minority_refuses_changes() {
     }
 }
 
-/// What has to ask a service that is gone says so, and the handle stays what it is.
+/// Calls that need a service fail with RPC_S_SERVER_UNAVAILABLE, and the handle stays valid.
 #[test]
 fn enumeration_fails_when_all_services_are_down() {
     let services = start_cluster("clusapi-gone", 1);
     let dir = HSTRING::from(services.dir.to_str().expect("text"));
-    // SAFETY: names are null or texts.
+    // SAFETY: names are null or NUL-terminated.
     unsafe {
         let cluster = OpenCluster(&dir);
         assert!(!cluster.is_invalid(), "{:?}", GetLastError());
@@ -149,7 +151,7 @@ fn enumeration_fails_when_all_services_are_down() {
     }
 }
 
-/// The same tour of the interface in Rust, C and C++, each with a cluster of its own; it watches while n3 dies.
+/// Runs the API tour in Rust, C and C++, each against its own cluster, and kills n3 while the tour watches for it.
 #[test]
 fn tour_runs_while_a_node_fails() {
     let libraries = library_dir("tours");
@@ -191,13 +193,13 @@ fn tour_runs_while_a_node_fails() {
     }
 }
 
-/// Nothing that it calls raises SIGPIPE, which ends a program in C that does not expect it.
+/// No call may raise SIGPIPE, which would kill a C program that does not handle it.
 #[test]
 fn c_program_survives_service_failure() {
     let libraries = library_dir("calls-on");
     let program = compile("calls_on.c", &libraries, LANGUAGES[0]);
     let services = start_cluster("clusapi-calls-on", 3);
-    // The first service over its socket, and the last one over TCP.
+    // Connect first over TCP, then through the Unix socket of n1, which is killed.
     for (cluster, connected) in [(services.client_address.clone(), 3), (services.dir.display().to_string(), 1)] {
         let mut program = Command::new(&program);
         program.env("LD_LIBRARY_PATH", &libraries).arg(&cluster).stdin(Stdio::piped()).stdout(Stdio::piped());

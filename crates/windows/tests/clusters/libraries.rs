@@ -1,5 +1,7 @@
-//! Resource types that are libraries: the templates in `examples/greeter` are compiled as their first lines say, and a resource DLL for Windows as
-//! it is. They are registered, and then they have to live with what befalls them.
+//! Tests resource libraries. The templates in `examples/greeter` are compiled as their header comments describe, and
+//! resource DLLs written for Windows are compiled unchanged. They are then registered and subjected to failures.
+//!
+//! Test names start with `a_library`, the filter with which `crates/windows/test-memory` skips them.
 
 use crate::services::programs::{extra_cflags, windows_library_dir};
 use crate::services::{Services, start_cluster, wait_until};
@@ -19,7 +21,7 @@ fn template(file: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/greeter").join(file)
 }
 
-/// Compiles a template in C or C++, linked with the libraries of the same build.
+/// Compiles a C or C++ template and links it against the libraries of this build.
 fn compile_template(source: &str, compiler: &str, standard: &str) -> PathBuf {
     compile_library(&template(source), compiler, &[standard])
 }
@@ -39,12 +41,12 @@ fn compile_library(source: &Path, compiler: &str, options: &[&str]) -> PathBuf {
     library
 }
 
-/// The template in Rust, which cargo builds beside this test.
+/// Returns the path of the Rust template, which cargo builds next to this test.
 fn rust_template() -> PathBuf {
     std::env::current_exe().expect("a test is a program").with_file_name("libgreeter.so")
 }
 
-/// A cluster in which the resource is online, and the port where it greets.
+/// Starts a cluster with the greeter resource online. Returns the cluster and the greeter's port.
 fn start_greeter(name: &str, library: &Path) -> (Services, u16) {
     let cluster = start_cluster(name, 3);
     let port = lab::services::free_address().port();
@@ -57,7 +59,7 @@ fn start_greeter(name: &str, library: &Path) -> (Services, u16) {
     (cluster, port)
 }
 
-/// The node from which the greeting comes, `None` while there is none.
+/// Returns the number of the node that serves the greeting, or `None` if no node does.
 fn greeted_by(port: u16) -> Option<u32> {
     let mut client = TcpStream::connect(("127.0.0.1", port)).ok()?;
     client.set_read_timeout(Some(Duration::from_secs(2))).ok()?;
@@ -66,7 +68,7 @@ fn greeted_by(port: u16) -> Option<u32> {
     text.strip_prefix("Welcome from n")?.trim().parse().ok()
 }
 
-/// The process in which the library runs.
+/// Returns the pid of the process that hosts the library.
 fn host_pid(cluster: &Services) -> Option<u32> {
     let is_library = |pid: &u32| {
         let line = std::fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
@@ -75,7 +77,8 @@ fn host_pid(cluster: &Services) -> Option<u32> {
     lab::processes_mentioning(&cluster.dir).into_iter().find(is_library)
 }
 
-/// It comes back where its process is killed, and on another node when its service is.
+/// Asserts that the resource restarts after its host process is killed, and fails over after its node's service is
+/// killed.
 fn assert_recovers(cluster: &Services, port: u16) {
     let owner = greeted_by(port).expect("it is online");
     let first = host_pid(cluster).expect("it has one");
@@ -90,7 +93,7 @@ fn assert_recovers(cluster: &Services, port: u16) {
 
 fn control(cluster: &Services, node: u32, code: CLUSCTL_RESOURCE_CODES, input: &[u8]) -> (u32, Vec<u8>) {
     let (socket, mut output, mut size) = (cluster.socket(node), vec![0_u8; 4096], 0);
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     let code = unsafe {
         let opened = OpenCluster(&HSTRING::from(socket.to_str().expect("text")));
         let resource = OpenClusterResource(opened, &HSTRING::from(RESOURCE));
@@ -115,7 +118,7 @@ fn utf16(text: &str) -> Vec<u8> {
     text.encode_utf16().chain([0]).flat_map(u16::to_le_bytes).collect()
 }
 
-/// A property list of one value.
+/// Builds a property list with one value.
 fn one_value(name: &str, syntax: u32, data: &[u8]) -> Vec<u8> {
     let mut list = 1_u32.to_le_bytes().to_vec();
     for (syntax, data) in [(0x0004_0003, &utf16(name)[..]), (syntax, data)] {
@@ -135,14 +138,14 @@ fn one_number(name: &str, number: u32) -> Vec<u8> {
 fn a_library_in_c_handles_properties_and_failover() {
     let (cluster, port) = start_greeter("library-in-c", &compile_template("greeter.c", "gcc", "-std=gnu11"));
     let owner = greeted_by(port).expect("it greets as soon as it is online");
-    // Asked through each node: the library runs on one of them.
+    // Query through every node, although the library runs on only one.
     for node in 1..=3 {
         let (code, names) = control(&cluster, node, CLUSCTL_RESOURCE_ENUM_PRIVATE_PROPERTIES, &[]);
         let names: Vec<u16> = names.chunks(2).map(|unit| u16::from_le_bytes([unit[0], unit[1]])).collect();
         assert_eq!((code, String::from_utf16(&names).unwrap().as_str()), (0, "Port\0Greeting\0\0"));
         let invalid = one_number("Port", 70_000);
         assert_ne!(control(&cluster, node, CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES, &invalid).0, 0);
-        // What the library leaves to the cluster.
+        // The cluster handles the codes that the library does not.
         let (code, name) = control(&cluster, node, CLUSCTL_RESOURCE_GET_NAME, &[]);
         assert_eq!((code, name.len()), (0, 2 * (RESOURCE.len() + 1)));
     }
@@ -168,10 +171,11 @@ fn a_library_in_rust_survives_process_and_node_failure() {
     assert_recovers(&cluster, port);
 }
 
-/// What the library answers about its type, without a named node and on each one.
+/// Sends a control code to a resource type, first without a host node and then on each node. Returns each status and
+/// output.
 fn query_type(cluster: &Services, type_name: &str, code: CLUSCTL_RESOURCE_TYPE_CODES) -> Vec<(u32, Vec<u8>)> {
     let socket = cluster.socket(1);
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let opened = OpenCluster(&HSTRING::from(socket.to_str().expect("text")));
         let nodes = (1..=3).map(|node| Some(OpenClusterNode(opened, &HSTRING::from(format!("n{node}")))));
@@ -199,7 +203,7 @@ fn query_type(cluster: &Services, type_name: &str, code: CLUSCTL_RESOURCE_TYPE_C
     }
 }
 
-/// The process that the latest start of the resource has said to be online.
+/// Returns the pid that the resource logged as online at its latest start.
 fn watched_pid(cluster: &Services) -> Option<u32> {
     let log = cluster.text(1, &["resource", "log", RESOURCE]);
     let (_, rest) = log.rsplit_once("Process ")?;
@@ -224,7 +228,7 @@ fn a_library_handles_offline_controls_and_monitors_a_process() {
         assert_eq!(control(&cluster, node, CLUSCTL_RESOURCE_ENUM_PRIVATE_PROPERTIES, &[]), (0, utf16(NAMES)));
         let (code, needed) = control(&cluster, node, CLUSCTL_RESOURCE_GET_REQUIRED_DEPENDENCIES, &[]);
         assert!(code == 0 && needed.windows(24).any(|part| part == &utf16("Network Name")[..24]));
-        // One by its table, the other by its own rule.
+        // The first list violates the library's property table, the second its custom validation.
         for invalid in [one_number("SettleTime", 60_001), command("")] {
             assert_eq!(control(&cluster, node, CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES, &invalid).0, 87);
         }
@@ -243,7 +247,7 @@ fn a_library_handles_offline_controls_and_monitors_a_process() {
     });
 }
 
-/// `quorate resource-type test`, with what the library gets from its surroundings.
+/// Runs `quorate resource-type test` against the fake systemd. Returns the output, and stdout as a string.
 fn run_type_test(library: &Path, arguments: &[&str], systemd: &FakeSystemd) -> (Output, String) {
     let mut test = Command::new(crate::services::program());
     test.args(["resource-type", "test"]).arg(library).args(arguments);

@@ -1,4 +1,5 @@
-//! Tests of the C interface that each have a cluster of their own, or need none. Tests that set a variable of the environment are separate programs.
+//! Tests of the C interface that each start their own cluster, or need none. Tests that set environment variables are
+//! in separate binaries.
 
 #![cfg(not(windows))]
 

@@ -1,5 +1,5 @@
-//! The programs in C that look for what handles leave behind, and for threads that get into each other's way, in a small measure.
-//! `crates/windows/test-memory` runs them in a large one, under tools that see more.
+//! Runs the C programs that look for leaks, data races and out-of-bounds reads, with small workloads.
+//! `crates/windows/test-memory` runs them at full size under sanitizers and valgrind.
 
 use crate::services::programs::{LANGUAGES, compile, library_dir};
 use crate::services::start_cluster;
@@ -8,7 +8,7 @@ use std::process::Command;
 
 const THREADS: &str = "32";
 
-/// What a program prints.
+/// Compiles a C program, runs it against a new cluster and returns its stdout.
 fn run(name: &str, source: &str, arguments: &[&str]) -> String {
     let libraries = library_dir(&format!("{name}-libraries"));
     let program = compile(source, &libraries, LANGUAGES[0]);
@@ -21,7 +21,7 @@ fn run(name: &str, source: &str, arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).expect("text")
 }
 
-/// The types of handles in the header.
+/// Returns the handle types that the C header declares.
 fn handle_types() -> BTreeSet<&'static str> {
     let header = include_str!("../../../clusapi/include/clusapi.h");
     let types = header.lines().filter_map(|line| line.strip_prefix("typedef ptrdiff_t ")?.strip_suffix(';'));

@@ -1,4 +1,4 @@
-//! Source as people write it for WSFC, of both versions, compiles and means the same.
+//! Checks that source written for windows-rs, both 0.59 and 0.62, compiles and behaves the same.
 
 #![allow(unsafe_code)]
 
@@ -11,7 +11,7 @@ use windows::core::{Error, GUID, HRESULT, HSTRING, PCWSTR, PWSTR, h, s, w};
 #[test]
 fn strings_are_utf16() {
     let literal = w!("Größe 🦀");
-    // SAFETY: it is a literal.
+    // SAFETY: literals are NUL-terminated.
     unsafe {
         assert_eq!(literal.to_string().ok().as_deref(), Some("Größe 🦀"));
         assert_eq!(literal.as_wide().len(), 8);
@@ -26,7 +26,7 @@ fn strings_are_utf16() {
     assert!(PCWSTR::null().is_null() && PWSTR::null().is_null() && HSTRING::new().is_empty());
     let mut buffer = [0_u16; 4];
     buffer[0] = 87;
-    // SAFETY: the buffer ends in NULs.
+    // SAFETY: the buffer is NUL-terminated.
     assert_eq!(unsafe { PWSTR(buffer.as_mut_ptr()).to_string() }.ok().as_deref(), Some("W"));
 }
 
@@ -40,7 +40,7 @@ fn errors_have_codes_and_names() {
     assert_eq!(code.ok().unwrap_err(), error);
     assert!(ERROR_SUCCESS.ok().is_ok() && HRESULT(0).is_ok() && code.to_hresult().is_err());
     assert_eq!(Error::new(HRESULT(-1), "of a test").message(), "of a test");
-    // SAFETY: it takes a number.
+    // SAFETY: SetLastError has no preconditions.
     unsafe { SetLastError(ERROR_INVALID_PARAMETER) };
     assert_eq!(Error::from_thread().code(), ERROR_INVALID_PARAMETER.to_hresult());
     assert_eq!(Error::from_win32(), Error::from_thread());
@@ -66,7 +66,7 @@ fn null_handles_are_invalid() {
 
 #[test]
 fn events_can_be_waited_for() -> windows::core::Result<()> {
-    // SAFETY: no attributes, no name, and handles that are open.
+    // SAFETY: no attributes or names are passed, and the library validates handles.
     unsafe {
         let events = [CreateEventW(None, true, false, None)?, CreateEventExW(None, None, CREATE_EVENT_INITIAL_SET, 0)?];
         assert_eq!(WaitForSingleObject(events[0], 0), WAIT_TIMEOUT);
@@ -88,7 +88,7 @@ fn general_win32_constants_exist() {
 
 #[test]
 fn calls_reach_the_library() {
-    // SAFETY: null and made-up handles are what is tested.
+    // SAFETY: the library rejects null and bogus handles, which is what this test checks.
     unsafe {
         assert!(!CloseCluster(HCLUSTER(0)).as_bool());
         assert_eq!(GetLastError(), ERROR_INVALID_HANDLE);
@@ -109,7 +109,7 @@ fn version_can_be_printed() {
     info.szCSDVersion[..2].copy_from_slice(&[49, 46]);
     assert_eq!(info.CSDVersion.to_string(), "1.");
     assert_eq!(CLUSTER_ENUM_ALL.0, 63);
-    // SAFETY: it is a constant.
+    // SAFETY: the constant is a NUL-terminated literal.
     assert_eq!(unsafe { CLUSREG_NAME_GRP_NAME.to_string() }.ok().as_deref(), Some("Name"));
 }
 
@@ -118,7 +118,7 @@ fn strings_are_optional_and_handles_are_send() {
     let sent = std::thread::spawn(HANDLE::default).join().expect("no panic");
     assert!(sent.is_invalid());
     let missing = PCWSTR::null();
-    // SAFETY: a null text is refused.
+    // SAFETY: a null string is rejected.
     unsafe {
         assert!(OpenClusterGroup(HCLUSTER(1), None).is_invalid());
         assert!(OpenClusterGroup(HCLUSTER(1), Some(&missing)).is_invalid());
@@ -147,7 +147,7 @@ fn callbacks_0_59_take_an_extra_option() {
         BOOL(1)
     }
     let none = HCLUSTER(1);
-    // SAFETY: made-up handles and null pointers are what is tested.
+    // SAFETY: the library rejects bogus handles and null pointers, which is what this test checks.
     unsafe {
         assert!(of_0_59::AddClusterNode(none, w!("n4"), Some(Some(on_progress)), None).is_invalid());
         assert!(of_0_59::AddClusterNodeEx(none, w!("n4"), 0, Some(None), None).is_invalid());

@@ -1,3 +1,5 @@
+//! Tests AddClusterNode and AddClusterNodeEx.
+
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
@@ -8,7 +10,7 @@ fn machines_are_added_by_name() {
     let machines = Machines::new("added", 3);
     let cluster = machines.create(1, &mut Progress::default());
     let mut progress = Progress::default();
-    // SAFETY: names are texts, the buffer is as long as is said.
+    // SAFETY: names are NUL-terminated, the buffer length is correct.
     unsafe {
         let node = AddClusterNode(cluster, w!("added2"), Some(on_progress), Some(progress.argument()));
         assert!(!node.is_invalid(), "{:?} {:?}", last_error(), progress.steps);
@@ -25,7 +27,7 @@ fn machines_are_added_by_name() {
         ] {
             assert!(progress.completed(phase, "added2"), "{phase:?} {:?}", progress.steps);
         }
-        // Without a callback too.
+        // The callback is optional.
         let node = AddClusterNodeEx(cluster, w!("ADDED3"), 0, None, None);
         assert!(!node.is_invalid(), "{:?}", last_error());
         assert!(CloseClusterNode(node).is_ok());
@@ -36,13 +38,13 @@ fn machines_are_added_by_name() {
 fn failed_add_changes_nothing() {
     let machines = Machines::new("kept", 2);
     let cluster = machines.create(1, &mut Progress::default());
-    // SAFETY: names are texts, handles are numbers.
+    // SAFETY: names are NUL-terminated, the library validates handles.
     unsafe {
         let refused = |name: PCWSTR, flags| {
             let mut progress = Progress::default();
             assert!(AddClusterNodeEx(cluster, name, flags, Some(on_progress), Some(progress.argument())).is_invalid());
             let code = last_error();
-            // There is nothing to be refused about flags where there are none.
+            // AddClusterNode takes no flags, so it can only be compared when there are none.
             if flags == 0 {
                 assert!(AddClusterNode(cluster, name, Some(on_progress), Some(progress.argument())).is_invalid());
                 assert_eq!(last_error(), code);
@@ -55,7 +57,7 @@ fn failed_add_changes_nothing() {
         assert_eq!(refused(w!(""), 0), ERROR_INVALID_PARAMETER);
         assert_eq!(refused(w!("a b"), 0), ERROR_INVALID_NAME);
         assert_eq!(refused(w!("unknown"), 0), ERROR_ACCESS_DENIED);
-        // It is a node already, under whatever name.
+        // The machine is already a node, under another name.
         machines.write(&format!("other {}\n", machines.services.socket(1).display()), 0o600);
         assert_eq!(refused(w!("other"), 0), ERROR_NODE_CANNOT_BE_CLUSTERED);
         let (code, address) = machines.join_code(2).expect("it waits");
@@ -76,7 +78,7 @@ fn failed_add_changes_nothing() {
         assert!(AddClusterNode(reader, w!("kept2"), None, None).is_invalid());
         assert_eq!(last_error(), ERROR_ACCESS_DENIED);
 
-        // Stopped, at each place where it can be.
+        // Cancel at every phase that can be cancelled.
         for phase in [
             ClusterSetupPhaseGettingCurrentMembership,
             ClusterSetupPhaseValidateNodeState,
@@ -97,7 +99,7 @@ fn failed_add_changes_nothing() {
     }
 }
 
-/// Nodes that have never joined count, and have no vote.
+/// Nodes that have never joined count towards the limit, but have no vote.
 #[test]
 fn node_count_is_limited() {
     let machines = Machines::new("many", 2);
@@ -106,7 +108,7 @@ fn node_count_is_limited() {
         let (name, address) = (format!("seat{id}"), format!("127.0.0.1:{}", id + 1000));
         machines.services.text(1, &["node", "add", &name, "--address", &address, "--settings", "-"]);
     }
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     unsafe {
         for node in
             [AddClusterNode(cluster, w!("many2"), None, None), AddClusterNodeEx(cluster, w!("many2"), 0, None, None)]

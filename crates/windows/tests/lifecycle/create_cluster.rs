@@ -1,3 +1,5 @@
+//! Tests CreateCluster: its progress reports, cancellation and errors.
+
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
@@ -7,7 +9,7 @@ use windows::core::{HSTRING, PCWSTR, w};
 fn cluster_is_created_and_destroyed() {
     let machines = Machines::new("made", 3);
     let mut progress = Progress::default();
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = create("lab", &machines.names(), &[("192.0.2.9", 24), ("2001:db8::9", 64)], &mut progress);
         assert!(!cluster.is_invalid(), "{:?} {:?}", last_error(), progress.steps);
@@ -21,7 +23,7 @@ fn cluster_is_created_and_destroyed() {
             assert!(progress.completed(ClusterSetupPhaseAddNodeToCluster, machine));
             assert!(progress.completed(ClusterSetupPhaseNodeUp, machine));
         }
-        // Neither address can be served here; that is a warning, and the resources are there.
+        // Neither address can come online here. That is only a warning, and the resources are still created.
         assert!(progress.completed(ClusterSetupPhaseCreateIPAddressResources, "192.0.2.9"));
         let is_warning = |step: &&(i32, i32, i32, u32, String, u32)| step.2 == ClusterSetupPhaseWarning.0;
         let warning = progress.steps.iter().find(is_warning).expect("a warning");
@@ -63,12 +65,12 @@ fn cancelled_create_leaves_no_node() {
         machines.assert_unconfigured();
         machines.write_codes();
     }
-    // And they can still become one.
+    // The machines can still form a cluster.
     let cluster = machines.create(2, &mut Progress::default());
     assert!(!cluster.is_invalid(), "{:?}", last_error());
 }
 
-/// The machine itself has it already. Where it has none beyond loopback there is nothing to be tried.
+/// Uses this machine's own address. The test does nothing if the machine has only loopback addresses.
 #[test]
 fn address_in_use_is_refused() {
     let Some(address) = own_address() else { return };
@@ -80,7 +82,7 @@ fn address_in_use_is_refused() {
     machines.assert_unconfigured();
 }
 
-/// From which this machine would speak to others; nothing is sent.
+/// Returns the source address of this machine's default route. No packet is sent.
 fn own_address() -> Option<String> {
     let socket = std::net::UdpSocket::bind("0.0.0.0:0").ok()?;
     socket.connect("203.0.113.1:9").ok()?;
@@ -108,7 +110,7 @@ fn invalid_configuration_is_refused() {
     assert_eq!(refused("refused1", &own, &[]), ERROR_INVALID_NAME.0);
     let many: Vec<String> = (1..=65).map(|id| format!("m{id}")).collect();
     assert_eq!(refused("lab", &many, &[]), ERROR_CLUSTER_TOO_MANY_NODES.0);
-    // Nothing proves to a machine that it is meant; or none is at hand.
+    // First a machine without a join code, then a list that lacks the local machine.
     assert_eq!(refused("lab", &["unknown".into()], &[]), ERROR_ACCESS_DENIED.0);
     assert_eq!(refused("lab", &own[1..], &[]), ERROR_CLUSTER_LOCAL_NODE_NOT_FOUND.0);
     let (code, address) = machines.join_code(2).expect("it waits");
@@ -117,12 +119,12 @@ fn invalid_configuration_is_refused() {
         0o600,
     );
     assert_eq!(refused("lab", &own, &[]), ERROR_ACCESS_DENIED.0);
-    // A file that others can read is as good as no code.
+    // A join code file that others can read is ignored.
     machines.write(&format!("refused2 {code} {address}\n"), 0o644);
     assert_eq!(refused("lab", &own, &[]), ERROR_ACCESS_DENIED.0);
     machines.write_codes();
 
-    // SAFETY: null pointers, and a structure of which only the version is read.
+    // SAFETY: null pointers and the unknown version are rejected before anything is dereferenced.
     unsafe {
         assert!(CreateCluster(std::ptr::null(), None, None).is_invalid());
         assert_eq!(last_error(), ERROR_INVALID_PARAMETER);
@@ -142,7 +144,7 @@ fn invalid_configuration_is_refused() {
     }
     machines.assert_unconfigured();
 
-    // A machine that is a node already, of a cluster of this name or of another.
+    // One machine already belongs to a cluster, with the same name or a different one.
     let cluster = create("lab", &own[..1], &[], &mut Progress::default());
     assert!(!cluster.is_invalid(), "{:?}", last_error());
     assert_eq!(refused("lab", &own, &[]), ERROR_CLUSTER_CANT_CREATE_DUP_CLUSTER_NAME.0);

@@ -1,14 +1,16 @@
+//! Tests DestroyCluster.
+
 use crate::fixture::*;
 use crate::services::wait_until;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, w};
 
-/// A group with an application that says so in a file while it runs.
+/// Brings an application online that holds a lock on a file while it runs. Returns the path of the file.
 fn start_application(machines: &Machines, cluster: HCLUSTER) -> std::path::PathBuf {
     let file = machines.services.dir.join("runs");
     let _ = std::fs::remove_file(&file);
-    // SAFETY: names are texts, and the list is as long as is said.
+    // SAFETY: names are NUL-terminated, and the list length is correct.
     unsafe {
         let group = CreateClusterGroup(cluster, w!("Front"));
         let resource = CreateClusterResource(group, w!("Runner"), w!("Generic Application"), 0);
@@ -28,7 +30,7 @@ fn start_application(machines: &Machines, cluster: HCLUSTER) -> std::path::PathB
     file
 }
 
-/// Whether a process holds the lock.
+/// Returns true if a process holds the lock on `file`.
 fn is_running(file: &std::path::Path) -> bool {
     std::fs::File::open(file).is_ok_and(|file| file.try_lock().is_err())
 }
@@ -52,9 +54,9 @@ fn destroy_stops_applications_and_resets_machines() {
     let cluster = machines.create(2, &mut Progress::default());
     assert!(!cluster.is_invalid(), "{:?}", last_error());
     let file = start_application(&machines, cluster);
-    // SAFETY: handles are numbers, and the callback gets what it asks for.
+    // SAFETY: the library validates handles, and the callback's argument has the type that it expects.
     unsafe {
-        // Not by who may only read, and not by what is no cluster.
+        // Read-only handles and invalid handles are refused.
         let socket = HSTRING::from(machines.services.socket(1).to_str().expect("text"));
         assert_eq!(
             DestroyCluster(OpenClusterEx(&socket, GENERIC_READ.0, None), None, None, false),
@@ -63,7 +65,7 @@ fn destroy_stops_applications_and_resets_machines() {
         for bad in [0, -1, 1] {
             assert_eq!(DestroyCluster(HCLUSTER(bad), None, None, false), ERROR_INVALID_HANDLE.0);
         }
-        // Stopped before it is decided, the cluster goes on.
+        // The cluster keeps running if the call is cancelled before the point of no return.
         for (phase, object) in [(ClusterSetupPhaseInitialize, "ended"), (ClusterSetupPhaseOfflineGroup, "Front")] {
             let mut progress = Progress::cancel_at(phase, object);
             assert_eq!(
@@ -87,16 +89,16 @@ fn destroy_stops_applications_and_resets_machines() {
         assert!(progress.completed(ClusterSetupPhaseOfflineGroup, "Front"));
         assert!(progress.completed(ClusterSetupPhaseDeleteGroup, "Front"));
         assert!(!is_running(&file));
-        // The handle leads to a machine that is no node.
+        // The handle now refers to a machine that is not a node.
         assert_eq!(DestroyCluster(cluster, None, None, false), 5932);
     }
     machines.assert_unconfigured();
     machines.write_codes();
 
-    // They become a cluster again, in which nothing of the old one is left.
+    // The machines can form a new cluster, which has nothing of the old one.
     let again = machines.create(2, &mut Progress::default());
     assert!(!again.is_invalid(), "{:?}", last_error());
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     unsafe { assert!(OpenClusterGroup(again, w!("Front")).is_invalid()) };
 }
 

@@ -1,4 +1,4 @@
-//! Machines that are no nodes yet, and a callback that hears how far it is.
+//! Unconfigured machines, and a setup callback that records progress.
 
 use crate::services::{Services, program, unconfigured, wait_until};
 use core::ffi::c_void;
@@ -10,14 +10,15 @@ use windows::Win32::Foundation::{GetLastError, WIN32_ERROR};
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{BOOL, HSTRING, PCWSTR};
 
-/// Heavy for a small machine side by side.
+/// Runs the tests one at a time, because together they overload a small machine.
 static SERIAL: Mutex<()> = Mutex::new(());
 
-/// The file of join codes of this program, and the path that stands for the local service: both are named by its environment.
+/// The paths of the join code file and of the local service's socket. The library finds both through environment
+/// variables.
 static PATHS: LazyLock<(PathBuf, PathBuf)> = LazyLock::new(|| {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR"));
     let (codes, local) = (folder.join("lifecycle-join-codes"), folder.join("lifecycle-local.sock"));
-    // SAFETY: whatever reads the environment in this program does so through the standard library, which has a lock.
+    // SAFETY: this program reads the environment only through the standard library, which takes a lock.
     unsafe {
         std::env::set_var("QUORATE_JOIN_CODES", &codes);
         std::env::set_var("QUORATE_CLUSTER", &local);
@@ -29,7 +30,7 @@ pub fn lock_serial() -> MutexGuard<'static, ()> {
     SERIAL.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Machines of which the first is at hand, and the others are known by their codes.
+/// A set of machines. The first is reached through its local socket, and the others with their join codes.
 pub struct Machines {
     pub services: Services,
     name: &'static str,
@@ -45,7 +46,7 @@ impl Machines {
         machines
     }
 
-    /// The name of a machine, from 1.
+    /// Returns the name of a machine. Ids start at 1.
     pub fn name(&self, id: u32) -> String {
         format!("{}{id}", self.name)
     }
@@ -54,7 +55,7 @@ impl Machines {
         (1..=self.count).map(|id| self.name(id)).collect()
     }
 
-    /// Codes change with each life of a service.
+    /// Writes the current join codes, which change with each incarnation of a service.
     pub fn write_codes(&self) {
         let mut lines = format!("{} {}\n", self.name(1), self.services.socket(1).display());
         for id in 2..=self.count {
@@ -64,7 +65,7 @@ impl Machines {
         self.write(&lines, 0o600);
     }
 
-    /// The text of the file of join codes.
+    /// Atomically replaces the join code file.
     pub fn write(&self, lines: &str, mode: u32) {
         let codes = &PATHS.0;
         let temporary = codes.with_extension("new");
@@ -76,7 +77,7 @@ impl Machines {
         std::fs::rename(temporary, codes).expect("the folder can be written");
     }
 
-    /// Join code and address of a machine that is no node.
+    /// Returns the join code and address of an unconfigured machine.
     pub fn join_code(&self, id: u32) -> Option<(String, String)> {
         let output = Command::new(program())
             .arg("--cluster")
@@ -91,7 +92,7 @@ impl Machines {
         Some((value("code")?, value("listen_address")?))
     }
 
-    /// What stands for the local service is that of a machine, or nothing.
+    /// Makes machine `id` the local service, or with `None` leaves no local service.
     pub fn set_local(&self, id: Option<u32>) {
         let _ = std::fs::remove_file(&PATHS.1);
         if let Some(id) = id {
@@ -99,12 +100,12 @@ impl Machines {
         }
     }
 
-    /// The stand-in for the local service is one that only an administrator may ask.
+    /// Replaces the local service with a socket that only root can connect to.
     pub fn forbid_local(&self) -> std::os::unix::net::UnixListener {
         crate::services::forbidden_socket(&PATHS.1)
     }
 
-    /// None of them is a node, and nothing of one is left.
+    /// Asserts that no machine is a node or has any cluster state left.
     pub fn assert_unconfigured(&self) {
         for id in 1..=self.count {
             wait_until("the machine waits to be configured", || self.join_code(id));
@@ -113,19 +114,19 @@ impl Machines {
         }
     }
 
-    /// A cluster of the first so many machines.
+    /// Creates a cluster of the first `count` machines.
     pub fn create(&self, count: u32, progress: &mut Progress) -> HCLUSTER {
         let names: Vec<String> = (1..=count).map(|id| self.name(id)).collect();
         create(self.name, &names, &[], progress)
     }
 }
 
-/// What a callback heard, and where it stops.
+/// The reports that the setup callback received, and the point at which it cancels.
 #[derive(Default)]
 pub struct Progress {
-    /// Phase, type, severity, percent, object and status.
+    /// The phase, type, severity, percentage, object and status of each report.
     pub steps: Vec<(i32, i32, i32, u32, String, u32)>,
-    /// Phase and object at which it says to stop.
+    /// The phase and object at which the callback cancels.
     pub cancel: Option<(CLUSTER_SETUP_PHASE, String)>,
 }
 
@@ -134,7 +135,7 @@ impl Progress {
         Progress { cancel: Some((phase, object.to_owned())), ..Progress::default() }
     }
 
-    /// Whether a phase was heard to begin and to end well for an object.
+    /// Returns true if `phase` started and completed successfully for `object`.
     pub fn completed(&self, phase: CLUSTER_SETUP_PHASE, object: &str) -> bool {
         let has = |kind: CLUSTER_SETUP_PHASE_TYPE| {
             let mut steps = self.steps.iter();
@@ -153,7 +154,7 @@ impl Progress {
     }
 }
 
-/// A callback whose argument is a [`Progress`].
+/// The setup callback. Its argument must point to a [`Progress`].
 pub unsafe extern "system" fn on_progress(
     argument: *mut c_void,
     phase: CLUSTER_SETUP_PHASE,
@@ -163,7 +164,7 @@ pub unsafe extern "system" fn on_progress(
     object: PCWSTR,
     status: u32,
 ) -> BOOL {
-    // SAFETY: it is a Heard that is not used elsewhere while the function runs, and the text is one.
+    // SAFETY: the argument is a `Progress` that nothing else uses during the call, and `object` is NUL-terminated.
     let (progress, object) = unsafe { (&mut *argument.cast::<Progress>(), object.to_string().expect("text")) };
     let cancel = progress.cancel.as_ref().is_some_and(|(at, of)| *at == phase && *of == object);
     progress.steps.push((phase.0, kind.0, severity.0, percent, object, status));
@@ -192,18 +193,18 @@ pub fn create(name: &str, machines: &[String], addresses: &[(&str, u32)], progre
         managementPointType: CLUSTER_MGMT_POINT_TYPE_CNO,
         managementPointResType: CLUSTER_MGMT_POINT_RESTYPE_AUTO,
     };
-    // SAFETY: everything that the structure names lives until the end, and the callback gets what it asks for.
+    // SAFETY: everything that `config` points to outlives the call, and the callback's argument is a `Progress`.
     unsafe { CreateCluster(&config, Some(on_progress), Some(progress.argument())) }
 }
 
 pub fn last_error() -> WIN32_ERROR {
-    // SAFETY: it takes nothing.
+    // SAFETY: GetLastError has no preconditions.
     unsafe { GetLastError() }
 }
 
 pub fn cluster_state(machine: &str) -> Result<u32, u32> {
     let mut state = 77;
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     let code = unsafe { GetNodeClusterState(&HSTRING::from(machine), &mut state) };
     if code == 0 { Ok(state) } else { Err(code) }
 }

@@ -1,3 +1,5 @@
+//! Tests the functions that query a machine: its cluster state, its cloud type and its application instances.
+
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
@@ -8,7 +10,7 @@ fn machine_reports_its_cluster_state() {
     let machines = Machines::new("standing", 2);
     let local = || {
         let mut state = 77;
-        // SAFETY: null is this machine.
+        // SAFETY: a null name is allowed and means the local machine.
         let code = unsafe { GetNodeClusterState(PCWSTR::null(), &mut state) };
         assert_eq!(code, 0);
         state
@@ -18,7 +20,7 @@ fn machine_reports_its_cluster_state() {
     machines.set_local(Some(1));
     assert_eq!(local(), 1);
     let socket = HSTRING::from(machines.services.socket(1).to_str().expect("text"));
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     unsafe {
         for opened in [OpenCluster(&socket), OpenClusterEx(&socket, GENERIC_READ.0, None), OpenCluster(PCWSTR::null())]
         {
@@ -35,7 +37,7 @@ fn machine_reports_its_cluster_state() {
         (Ok(19), Ok(19), Ok(1))
     );
     assert_eq!(cluster_state("no-such-machine.invalid"), Err(1722));
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     unsafe { assert_eq!(GetNodeClusterState(w!("standing1"), std::ptr::null_mut()), ERROR_INVALID_PARAMETER.0) };
     machines.set_local(None);
 }
@@ -52,7 +54,7 @@ fn machines_report_their_cloud_type() {
         Some(_) => i32::from(azure),
     };
     let expected_name = if azure { 2 } else { 1 };
-    // SAFETY: lists are as long as is said, texts end.
+    // SAFETY: list lengths are correct, strings are NUL-terminated.
     unsafe {
         let mut number = 77;
         assert_eq!(GetNodeCloudTypeDW(names[1], &mut number), 0);
@@ -96,7 +98,7 @@ fn app_instance_versions_only_increase() {
     let cluster = machines.create(1, &mut Progress::default());
     assert!(!cluster.is_invalid(), "{:?}", last_error());
     let (first, second) = (GUID::from_u128(1 << 100 | 7), GUID::from_u128(2 << 100 | 7));
-    // SAFETY: every pointer is null or points at its place.
+    // SAFETY: every pointer is valid or null.
     unsafe {
         assert_eq!(RegisterAppInstance(SELF, &first, true), 0);
         assert_eq!(RegisterAppInstance(SELF, &first, true), 0);

@@ -1,5 +1,5 @@
-//! The life of a cluster through the C interface, with real services of machines that are no nodes yet: making it, taking machines in, ending
-//! it, and what may go wrong on the way.
+//! Tests the lifecycle of a cluster through the C interface, starting from real, unconfigured services: creating the
+//! cluster, adding and replacing nodes, destroying it, and the errors of each step.
 
 #![cfg(not(windows))]
 

@@ -1,3 +1,5 @@
+//! Tests ClusterNodeReplacement.
+
 use crate::fixture::*;
 use crate::services::wait_until;
 use windows::Win32::Foundation::*;
@@ -10,12 +12,12 @@ fn output(machines: &Machines, arguments: &[&str]) -> String {
     machines.services.text(1, &all)
 }
 
-/// The votes, the properties and the places in lists of a node that is gone are another machine's.
+/// The new machine inherits the old node's vote, properties and positions in owner lists.
 #[test]
 fn machine_replaces_a_down_node() {
     let machines = Machines::new("place", 4);
     let cluster = machines.create(3, &mut Progress::default());
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     let replace = |cluster: HCLUSTER, current: PCWSTR, new: PCWSTR| unsafe {
         WIN32_ERROR(ClusterNodeReplacement(cluster, current, new))
     };
@@ -43,13 +45,13 @@ fn machine_replaces_a_down_node() {
         assert_eq!(replace(HCLUSTER(bad), current, new), ERROR_INVALID_HANDLE);
     }
     machines.services.kill(3);
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     let node = unsafe { OpenClusterNode(cluster, current) };
     // SAFETY: the handle is open.
     wait_until("the node is down", || (unsafe { GetClusterNodeState(node) } == ClusterNodeDown).then_some(()));
     assert_eq!(replace(cluster, current, w!("place2")), ERROR_CLUSTER_NODE_EXISTS);
     let socket = HSTRING::from(machines.services.socket(1).to_str().expect("text"));
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     let reader = unsafe { OpenClusterEx(&socket, GENERIC_READ.0, None) };
     assert_eq!(replace(reader, current, new), ERROR_ACCESS_DENIED);
     assert!(!output(&machines, &["node", "list"]).contains("place4"), "a refusal changes nothing");
@@ -57,7 +59,7 @@ fn machine_replaces_a_down_node() {
     assert_eq!(replace(cluster, current, new), ERROR_SUCCESS);
     let nodes = output(&machines, &["node", "list"]);
     assert!(nodes.contains("place4") && !nodes.contains("place3"), "{nodes}");
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     assert_eq!(unsafe { GetClusterNodeState(OpenClusterNode(cluster, new)) }, ClusterNodeUp);
     assert!(output(&machines, &["node", "properties", "place4"]).contains("third"));
     let in_order = |text: &str, names: [&str; 2]| {

@@ -1,5 +1,5 @@
-//! Functions that take no cluster and mean the local one: which that is, the environment says, and so these tests are one after the other in a
-//! program of their own. The cluster has one node and a witness.
+//! Tests the functions that take no cluster handle and use the local cluster. An environment variable selects that
+//! cluster, so these checks run in sequence in their own binary. The cluster has one node and a witness.
 
 #![cfg(not(windows))]
 
@@ -11,17 +11,17 @@ use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, PCWSTR, w};
 
-/// Unknown callers, and what they may do.
+/// The SID of unauthenticated callers, and the access that they are granted.
 const ANONYMOUS: PCWSTR = w!("S-1-5-7");
 const READ: u32 = 1;
 
 fn use_as_local(name: &HSTRING) {
-    // SAFETY: no other thread of this program reads the environment by the C library.
+    // SAFETY: no other thread of this program reads the environment through libc.
     unsafe { std::env::set_var("QUORATE_CLUSTER", name.to_string()) };
 }
 
 fn last_error() -> WIN32_ERROR {
-    // SAFETY: it takes nothing.
+    // SAFETY: GetLastError has no preconditions.
     unsafe { GetLastError() }
 }
 
@@ -35,7 +35,7 @@ fn functions_without_a_handle_use_the_local_cluster() {
 
     use_as_local(&HSTRING::from("/nowhere/quorate.sock"));
     let mut result = 7;
-    // SAFETY: names are texts, places are there.
+    // SAFETY: names are NUL-terminated, output pointers are valid.
     unsafe {
         assert_eq!(ResUtilVerifyShutdownSafe(0, 0, &mut result), 1722);
         use_as_local(&local);
@@ -51,7 +51,7 @@ fn functions_without_a_handle_use_the_local_cluster() {
 
 unsafe fn check_witness_is_core_resource(cluster: HCLUSTER) {
     let (mut name, mut witness) = (HRESOURCE(0), HRESOURCE(0));
-    // SAFETY: names are texts, places are there.
+    // SAFETY: names are NUL-terminated, output pointers are valid.
     unsafe {
         let named = OpenClusterResource(cluster, w!("File Share Witness"));
         let nothing = std::ptr::null_mut();
@@ -68,14 +68,14 @@ unsafe extern "system" fn never_called(_: HCLUSTER, _: HRESOURCE, _: HRESOURCE, 
     1
 }
 
-/// Over a connection of a user whom the access list only lets read.
+/// Checks that a user whom the access list grants only read access cannot get handles with full access.
 unsafe fn check_read_only_user(remote: &HSTRING) {
     use_as_local(remote);
     let (address, all, read) = (w!("IP Address"), GENERIC_ALL.0, GENERIC_READ.0);
     let network = CLUS_RESOURCE_CLASS_INFO_0_0_0 { rc: CLUS_RESCLASS_NETWORK };
     let network = CLUS_RESOURCE_CLASS_INFO_0_0 { Anonymous: network, SubClass: 0 };
     let mut network = CLUS_RESOURCE_CLASS_INFO { Anonymous: CLUS_RESOURCE_CLASS_INFO_0 { Anonymous: network } };
-    // SAFETY: names are texts, and callbacks are those of their functions.
+    // SAFETY: names are NUL-terminated, callbacks have the expected signatures.
     unsafe {
         let reader = OpenClusterEx(remote, read, None);
         let name = OpenClusterResourceEx(reader, w!("Cluster Name"), read, None);

@@ -1,14 +1,14 @@
-//! What the tests of this program called of the C interface, left for `tests/witnessed`.
+//! Records which C functions this test binary called, for the coverage check in `tests/witnessed`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::path::PathBuf;
 use std::sync::Once;
 
-/// The codes that calls of each function ended with.
+/// The status codes that each function has returned.
 pub type Calls = BTreeMap<String, BTreeSet<u32>>;
 
-/// Has the calls written when this process ends.
+/// Arranges for the calls to be written to a file when this process exits.
 pub fn save_at_exit() {
     static ONCE: Once = Once::new();
     extern "C" fn save() {
@@ -24,18 +24,18 @@ pub fn save_at_exit() {
         let file = run_dir().join(program());
         let _ = std::fs::create_dir_all(run_dir()).and_then(|()| std::fs::write(file, text));
     }
-    // SAFETY: the function takes nothing, and does not unwind.
+    // SAFETY: the handler takes no arguments and does not unwind.
     ONCE.call_once(|| assert_eq!(unsafe { libc::atexit(save) }, 0));
 }
 
-/// The name of this test program: its file is `name-hash`.
+/// Returns the name of this test binary, without the hash in its file name `name-hash`.
 fn program() -> String {
     let file = std::env::current_exe().expect("a test is a program");
     let name = file.file_name().expect("it has a name").to_string_lossy().into_owned();
     name.rsplit_once('-').map_or(name.clone(), |(name, _)| name.to_owned())
 }
 
-/// What a program left that the same run of cargo started; none when it did not run, or skipped a test.
+/// Loads the calls that `program` recorded in this cargo run. Returns `None` if it did not run, or skipped a test.
 pub fn load(program: &str) -> Option<Calls> {
     let mut calls = Calls::new();
     let text = std::fs::read_to_string(run_dir().join(program)).ok()?;
@@ -47,11 +47,12 @@ pub fn load(program: &str) -> Option<Calls> {
     Some(calls)
 }
 
-/// Its own for each run of cargo, which is the parent of all test programs, so that nothing of an earlier run counts.
+/// Returns a directory that is unique to this run of cargo, the parent of all test binaries, so that earlier runs do
+/// not count.
 fn run_dir() -> PathBuf {
     let parent = std::os::unix::process::parent_id();
     let stat = std::fs::read_to_string(format!("/proc/{parent}/stat")).unwrap_or_default();
-    // proc(5): the 22nd field is when it started, and the second, in parentheses, may have blanks.
+    // proc(5): field 22 is the start time. Field 2, in parentheses, may contain spaces.
     let started = stat.rsplit(')').next().and_then(|rest| rest.split_whitespace().nth(19)).unwrap_or_default();
     PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("calls").join(format!("{parent}-{started}"))
 }

@@ -1,4 +1,4 @@
-//! A cluster of real services for the tests of this crate.
+//! Starts clusters of real services for this crate's tests.
 
 #![allow(dead_code, reason = "each test program uses a part of it")]
 
@@ -13,18 +13,20 @@ use std::os::unix::net::UnixListener;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// The longest that a test waits for something that has to happen.
+/// Timeout for anything that a test waits for.
 pub const DEADLINE: Duration = Duration::from_secs(60);
-/// Names a folder with the programs, for tests that are built with what services are not to be slowed down by.
+/// Environment variable with a directory of prebuilt programs, so that tests built with a sanitizer can run
+/// uninstrumented services.
 const PROGRAMS_ENV: &str = "QUORATE_TEST_PROGRAMS";
 
-/// A new cluster of nodes n1, n2, ..., all of them up and with long leases, in an empty folder of this name.
+/// Starts a cluster of nodes n1, n2, ... with long leases in an empty directory called `name`, and waits until all are
+/// up.
 pub fn start_cluster(name: &str, count: u32) -> Services {
     calls::save_at_exit();
     Services::bootstrap(&program(), &fresh_dir(name), count).with_lease(lab::Lease::Long)
 }
 
-/// Services of so many machines that are no nodes yet, in an empty folder of this name.
+/// Starts `count` unconfigured services in an empty directory called `name`.
 pub fn unconfigured(name: &str, count: u32) -> Services {
     calls::save_at_exit();
     Services::unconfigured(&program(), &fresh_dir(name), count)
@@ -37,17 +39,17 @@ fn fresh_dir(name: &str) -> PathBuf {
     dir
 }
 
-/// Waits until `condition` gives something. `what` says what was waited for, when the time is over.
+/// Waits until `condition` returns a value. `what` describes the condition in the timeout message.
 pub fn wait_until<T>(what: &str, condition: impl FnMut() -> Option<T>) -> T {
     wait::until(what, DEADLINE, condition)
 }
 
-/// The program of the same build.
+/// Returns the path of the `quorate` binary of this build.
 pub fn program() -> PathBuf {
     binary_path("quorate")
 }
 
-/// A socket that only the administrator of the machine could connect to. It ends with what is returned.
+/// Creates a socket that only root can connect to. It listens until the returned value is dropped.
 pub fn forbidden_socket(path: &Path) -> UnixListener {
     let _ = std::fs::remove_file(path);
     let listener = UnixListener::bind(path).expect("the folder can be written");
@@ -55,19 +57,19 @@ pub fn forbidden_socket(path: &Path) -> UnixListener {
     listener
 }
 
-/// In a thread that may open no file as an administrator.
+/// Runs `call` in a thread that lacks root's file access.
 pub fn as_unprivileged_user<T: Send>(call: impl FnOnce() -> T + Send) -> T {
-    /// "nobody"
+    /// The uid of "nobody".
     const NOBODY: libc::uid_t = 65_534;
     let unprivileged = || {
-        // SAFETY: it takes a number, and is about this thread alone.
+        // SAFETY: setfsuid takes no pointers and affects only this thread.
         unsafe { libc::setfsuid(NOBODY) };
         call()
     };
     std::thread::scope(|scope| scope.spawn(unprivileged).join().expect("no panic"))
 }
 
-/// A program of another package and of the same build.
+/// Returns the path of a binary from another package of this build.
 pub fn binary_path(program: &str) -> PathBuf {
     match std::env::var_os(PROGRAMS_ENV) {
         Some(dir) => PathBuf::from(dir).join(program),

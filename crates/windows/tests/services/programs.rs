@@ -1,17 +1,18 @@
-//! Programs in C and C++, built against the library of the same build.
+//! Compiles C and C++ programs against the library of this build.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
 
-/// Has more arguments for the compilers, between blanks: what a library needs that is built for a tool.
+/// Environment variable with extra compiler flags, separated by spaces, as needed to link a library that is built with
+/// a sanitizer.
 const CFLAGS_ENV: &str = "QUORATE_TEST_CFLAGS";
 
-/// The two languages: compiler, language and standard, and by which of its names the library is linked.
+/// The compiler, language, standard and link flag for C and for C++. Each links the library under a different name.
 pub const LANGUAGES: [(&str, &str, &str, &str); 2] =
     [("gcc", "c", "-std=gnu11", "-lclusapi"), ("g++", "c++", "-std=gnu++17", "-lresutils")];
 
-/// An empty folder, with the library under each of its names.
+/// Creates a fresh directory with a symlink to the library under each of its names.
 pub fn library_dir(name: &str) -> PathBuf {
     let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     let _ = std::fs::remove_dir_all(&dir);
@@ -24,7 +25,7 @@ pub fn library_dir(name: &str) -> PathBuf {
     dir
 }
 
-/// As [`libraries`], with `libclusapi-windows.a` too, which is compiled once.
+/// Like [`library_dir`], but also adds `libclusapi-windows.a`, which is compiled only once.
 pub fn windows_library_dir(name: &str) -> PathBuf {
     const NAME: &str = "libclusapi-windows.a";
     static ARCHIVE: LazyLock<Vec<u8>> = LazyLock::new(|| {
@@ -42,7 +43,7 @@ pub fn extra_cflags() -> Vec<String> {
     std::env::var(CFLAGS_ENV).unwrap_or_default().split_whitespace().map(str::to_owned).collect()
 }
 
-/// Builds `tests/c/<source>` as C or as C++, without a warning.
+/// Compiles `tests/c/<source>` as C or C++ with warnings as errors, and returns the path of the binary.
 pub fn compile(source: &str, libraries: &Path, language: (&str, &str, &str, &str)) -> PathBuf {
     let (compiler, language, standard, link) = language;
     let here = Path::new(env!("CARGO_MANIFEST_DIR"));

@@ -1,7 +1,8 @@
-//! Every function is called by a test against living services: with success, and for each error that it is documented to answer
-//! (`documented.txt`), apart from what `not_provoked.txt` names with its reason, which names nothing that is provoked.
+//! Checks the coverage of the C interface. Tests against real services must call every function successfully, and
+//! provoke each of its documented errors (`documented.txt`). `not_provoked.txt` lists the exceptions with their
+//! reasons, and must not list an error that is provoked.
 //!
-//! The other test programs of this package leave what they called. Cargo runs them before this one.
+//! The other test binaries of this package record their calls. Cargo runs them before this one.
 
 #![cfg(not(windows))]
 
@@ -14,13 +15,14 @@ use clusapi::table::AREAS;
 use model::Win32Code;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The test programs that call.
+/// The test binaries that record calls.
 const PROGRAMS: &[&str] = &["backup", "clusapi", "clusters", "lifecycle", "local"];
 
-/// Functions that WSFC always refuses too.
+/// Functions that always fail, as in WSFC.
 const ALWAYS_REFUSED: &[&str] = &["SetClusterNetworkPriorityOrder", "SetClusterServiceAccountPassword"];
 
-/// Calls the functions that need a real shared volume, in the emulated machine of `./check full volumes`.
+/// The source of the program that calls the functions that need a real shared volume. It runs in the emulated machine
+/// of `./check full volumes`.
 const WITH_SHARED_VOLUME: &str = include_str!("../c/shared_volume.c");
 
 #[test]
@@ -66,7 +68,7 @@ fn every_documented_error_is_provoked_by_a_test() {
     assert!(stale.is_empty(), "these are provoked and need no excuse:\n{}", stale.join("\n"));
 }
 
-/// `None` after a skip.
+/// Merges the calls of all test binaries. Returns `None` if a record is missing and this test is skipped.
 fn all_calls() -> Option<Calls> {
     let mut all = Calls::new();
     for program in PROGRAMS {
@@ -79,17 +81,17 @@ fn all_calls() -> Option<Calls> {
     Some(all)
 }
 
-/// By function.
+/// Returns the documented errors of each function.
 fn documented() -> BTreeMap<String, Vec<String>> {
     let lines = include_str!("documented.txt").lines().filter(|line| !line.starts_with('#'));
     let fields = lines.map(|line| line.split(' ').map(str::to_owned));
     fields.map(|mut fields| (fields.next().expect("a name"), fields.collect())).collect()
 }
 
-/// How the heading begins of what some machines cannot show.
+/// Prefix of the heading for errors that can be provoked only on some machines.
 const MACHINE_DEPENDENT: &str = "# Shown where";
 
-/// `FUNCTION ERROR` under headings that say why: those under the headings that are meant.
+/// Returns the `FUNCTION ERROR` pairs from the sections of `not_provoked.txt` whose heading matches `filter`.
 fn not_provoked(filter: impl Fn(&str) -> bool) -> BTreeSet<(String, String)> {
     let paragraphs = include_str!("not_provoked.txt").split("\n\n").filter(|paragraph| filter(paragraph));
     let lines = paragraphs.flat_map(str::lines).filter(|line| !line.is_empty() && !line.starts_with('#'));

@@ -1,4 +1,5 @@
-//! The memory that a service leaves to the program that it becomes: checked as a whole before a word of it is believed.
+//! Encoding of the memory image that a service passes to its successor in a hand-over. The whole image is validated
+//! before any of it is used.
 
 use crate::handover::v1::{Attempt, Descriptor, Memory, Told};
 use bytes::Bytes;
@@ -6,13 +7,14 @@ use prost::Message;
 use proto::DecodeError;
 use proto::error::required;
 
-/// The form that this version writes and reads. In 2 the client socket may be open for every user: the program that takes it over asks the access list.
+/// Format version that this program writes and reads. Since version 2 the client socket may be open to every user, so
+/// the successor must enforce the access list.
 pub const FORMAT_VERSION: u32 = 2;
 
-/// What the bytes begin with.
+/// Magic bytes at the start of the image.
 const MAGIC: [u8; 8] = *b"quorateH";
 const HEADER_BYTES: usize = MAGIC.len() + 4;
-/// Of the seed of the release key.
+/// Length of the release key's seed.
 const SEED_BYTES: usize = 32;
 
 /// The wire types.
@@ -29,7 +31,7 @@ pub fn encode_memory(memory: &Memory) -> Vec<u8> {
     bytes
 }
 
-/// Refuses what is damaged, of another form, or says less than a successor needs.
+/// Decodes an image. Fails if it is corrupt, has another format version, or lacks something that the successor needs.
 pub fn decode_memory(bytes: &[u8]) -> Result<Memory, DecodeError> {
     let (header, body) = bytes.split_at_checked(HEADER_BYTES).ok_or(DecodeError::Missing("memory.head"))?;
     let (magic, checksum) = header.split_at(MAGIC.len());
@@ -76,7 +78,7 @@ fn check_attempt(attempt: &Attempt) -> Result<(), DecodeError> {
     Ok(())
 }
 
-/// The seed, for a signer.
+/// Returns the seed of the release key, from which the signer is built.
 pub fn seed(memory: &Memory) -> Result<[u8; SEED_BYTES], DecodeError> {
     let bytes: &Bytes = &memory.release_seed;
     bytes[..].try_into().map_err(|_| DecodeError::Invalid("memory.release_seed"))

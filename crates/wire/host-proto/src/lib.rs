@@ -1,4 +1,5 @@
-//! Between the processes of one node: a service and its resource host, and a service and the program that it becomes.
+//! Protobuf messages between the processes of one node: a service and its resource host, and a service and its
+//! successor in a hand-over.
 
 pub(crate) mod generated {
     #![allow(unreachable_pub, clippy::large_enum_variant, clippy::doc_lazy_continuation)]

@@ -1,4 +1,4 @@
-//! The start of an attempt, as a service orders it and a resource host keeps it.
+//! Wire conversion of `Start`, with which a service tells its resource host to start an attempt.
 
 use crate::host as wire;
 use model::checkpoint::Checkpoint;

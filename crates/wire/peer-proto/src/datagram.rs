@@ -1,7 +1,7 @@
-//! Datagrams between nodes: the wire form of `membership::message`, and the heartbeats of the log that travel with it.
+//! Datagrams between nodes: the wire form of `membership::message`, and the Raft heartbeats that are piggybacked on it.
 //!
-//! A resource host's last word is none of them: it has its own datagram, which the host itself signs
-//! (`resource_host::released`), and no node says it for another.
+//! Release messages are not included. A resource host signs and sends those itself, in a separate format
+//! (`resource_host::released`), and no node relays them.
 
 use crate::heartbeat as wire;
 use consensus::Beat;
@@ -15,23 +15,23 @@ use wire::datagram::Message as Wire;
 /// First byte of every datagram.
 pub const DATAGRAM_MAGIC: u8 = b'H';
 
-/// Largest datagram, in bytes: none is ever cut into pieces on its way.
+/// Maximum size of a datagram in bytes, small enough to avoid fragmentation.
 pub const DATAGRAM_BYTES_MAX: usize = 1_200;
 
-/// A datagram taken apart. Its sender is what it says: nothing here is proof. Never holds a `Released` when decoded.
+/// A decoded datagram. The sender is only claimed: nothing here is authenticated. Decoding never yields a `Released`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Datagram {
     pub cluster_instance: Guid,
     pub from: NodeId,
-    /// This or a beat is there, or both.
+    /// At least one of `message` and `beat` is present.
     pub message: Option<Message>,
-    /// Of the node that sends the datagram.
+    /// Raft heartbeat of the sending node.
     pub beat: Option<Beat>,
-    /// It went over one network only; so does the answer.
+    /// The datagram was sent over one network only, and so is its reply.
     pub single_network: bool,
 }
 
-/// The bytes to be sent. `None` for a `Released`, which only the resource host itself can say, and where there is nothing to say.
+/// Encodes a datagram. Returns `None` if it is empty or contains a `Released`, which only the resource host may send.
 pub fn encode_datagram(datagram: &Datagram) -> Option<Vec<u8>> {
     let message = match &datagram.message {
         Some(message) => Some(message_to_wire(message)?),
@@ -99,7 +99,7 @@ fn message_to_wire(message: &Message) -> Option<Wire> {
     })
 }
 
-/// Of a list, what is incomplete is left out.
+/// Decodes a message. Incomplete list entries are dropped.
 fn message_from_wire(message: Wire) -> Message {
     match message {
         Wire::Heartbeat(heartbeat) => Message::Heartbeat(heartbeat_from_wire(heartbeat)),
@@ -240,7 +240,7 @@ mod tests {
     #[test]
     fn oversized_datagram_is_rejected() {
         let mut bytes = encode_datagram(&every_message()[0]).expect("it is no last word");
-        // A field that no version knows is skipped.
+        // Pad with an unknown field, which the decoder skips.
         let filler = DATAGRAM_BYTES_MAX - bytes.len() - 3;
         bytes.extend([0x7a, (filler & 0x7f) as u8 | 0x80, (filler >> 7) as u8]);
         bytes.resize(DATAGRAM_BYTES_MAX, 0);

@@ -1,4 +1,4 @@
-//! Requests that a node brings to the leader.
+//! Replies to requests that a node forwards to the leader.
 
 use crate::peer;
 use model::{Refusal, VoterId};
@@ -6,13 +6,13 @@ use proto::DecodeError;
 use proto::answer::{Reply, answer_from_wire, answer_to_wire};
 use proto::error::required;
 
-/// What became of a forwarded command.
+/// Outcome of a forwarded command.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Forwarded {
     Answered(Result<Reply, Refusal>),
-    /// The node asked does not lead; it names who does, if it knows.
+    /// The receiving node is not the leader. Contains the leader, if it knows one.
     NotLeader(Option<VoterId>),
-    /// Nothing is known of the outcome: to be asked again with the same request id.
+    /// The outcome is unknown. Retry with the same request id.
     Retry,
 }
 

@@ -1,4 +1,4 @@
-//! Between nodes: the links of the replicated log, forwarded requests, and datagrams.
+//! Protobuf messages between nodes: Raft messages, forwarded requests and heartbeat datagrams.
 //!
 //! Start reading at `proto/peer.proto` and [`message`].
 

@@ -1,6 +1,6 @@
-//! Messages of the replicated log between nodes: the wire form of `consensus::io::Message`.
+//! Raft messages between nodes: the wire form of `consensus::io::Message`.
 //!
-//! The data of a snapshot is not in here: the wire holds only its head, and the data follows in chunks.
+//! A message contains only the header of a snapshot. The data follows separately, in chunks.
 
 use crate::peer as wire;
 use bytes::Bytes;
@@ -9,10 +9,10 @@ use model::VoterId;
 use proto::DecodeError;
 use proto::error::required;
 
-// What carries messages needs their types, and nothing else of the log.
+// Re-exported so that the transport needs no dependency on `consensus`.
 pub use consensus::io::{Message, Snapshot};
 
-/// Takes the message apart: its wire form, and the data of its snapshot if it has one.
+/// Splits a message into its wire form and the data of its snapshot, if it has one.
 pub fn message_to_wire(message: Message) -> (wire::ConsensusMessage, Option<Bytes>) {
     let (snapshot, data) = match message.snapshot {
         Some(snapshot) => {
@@ -46,7 +46,7 @@ pub fn message_to_wire(message: Message) -> (wire::ConsensusMessage, Option<Byte
     (wire, data)
 }
 
-/// Puts the message together again. `data` is that of the snapshot, and must be there exactly when the wire has a head.
+/// Reassembles a message. `data` is the snapshot data, which must be present exactly if `wire` has a snapshot header.
 pub fn message_from_wire(wire: wire::ConsensusMessage, data: Option<Bytes>) -> Result<Message, DecodeError> {
     let snapshot = match (wire.snapshot, data) {
         (None, None) => None,

@@ -1,6 +1,6 @@
-//! How long a large database takes as a snapshot: written, read, and derived again.
+//! Measures how long it takes to encode and decode a snapshot of a large database, and to rebuild the state from it.
 //!
-//!     cargo run --release -p proto --example snapshot_speed
+//!     cargo run --release -p store-proto --example snapshot_speed
 
 use cluster_state::State;
 use cluster_state::command::{Command, Entry, RegistryCommand};
@@ -26,7 +26,7 @@ fn timed<T>(work: impl FnOnce() -> T) -> (T, u128) {
     (result, started_at.elapsed().as_millis())
 }
 
-/// 64 MB of 64-byte values in keys of 1,000.
+/// Builds a state with 64 MB of 64-byte values, 1,000 per key.
 fn large_state() -> State {
     let mut state = State::empty();
     let mut index = 0;

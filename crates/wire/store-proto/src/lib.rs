@@ -1,6 +1,7 @@
-//! What is kept on disk: entries of the replicated log, and snapshots of the state.
+//! On-disk formats: entries of the replicated log, and snapshots of the state.
 //!
-//! Every conversion from bytes is total: what does not fit is a [`proto::DecodeError`], never a panic. What was stored once is read forever.
+//! Decoding never panics: invalid input is a [`proto::DecodeError`]. Data written by any earlier release must remain
+//! readable.
 //!
 //! Start reading at [`command`] and [`snapshot`].
 

@@ -1,8 +1,8 @@
-//! The replicated state as one snapshot: `proto/snapshot.proto`.
+//! Snapshot format of the replicated state: `proto/snapshot.proto`.
 //!
-//! Written and read record by record, so that a snapshot of any size needs no second copy of itself in memory. Reading is
-//! total: cut, damaged or foreign bytes are a [`DecodeError`]. Whether the parts of a state belong together is checked
-//! afterwards, by `State::from_image`. Equal states give equal bytes, which makes the bytes fit for comparing states.
+//! A snapshot is written and read record by record, so that it needs no second copy in memory. Truncated, corrupt or
+//! foreign bytes are a [`DecodeError`], never a panic. `State::from_image` checks afterwards that the parts are
+//! consistent. Equal states encode to equal bytes, so the bytes can be used to compare states.
 //!
 //! Start reading at [`write_snapshot`] and [`SnapshotReader`].
 
@@ -32,32 +32,32 @@ use proto::{DecodeError, hive};
 use std::sync::Arc;
 use wire::record::Record;
 
-/// The form that this version writes and reads.
+/// Format version that this program writes and reads.
 const FORMAT_VERSION: u32 = 1;
 
-/// Values of one record: a key of a million values must not become one record.
+/// Maximum number of values in one record, so that a key with a million values is split.
 const VALUES_PER_RECORD: usize = 256;
-/// Bytes after which a record of values is closed.
+/// Size in bytes at which a record of values is closed.
 const VALUE_BYTES_PER_RECORD: usize = 256 * 1024;
 
-/// Longest record a reader takes: far above any that is written, far below what would hurt.
+/// Maximum size of a record that the reader accepts: far above any that is written, yet harmless to allocate.
 const RECORD_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// The whole snapshot in one piece.
+/// Encodes a snapshot into one buffer.
 pub fn encode_snapshot(image: &StateImage) -> Bytes {
     let mut bytes = Vec::new();
     write_snapshot(image, |record| bytes.extend_from_slice(record));
     Bytes::from(bytes)
 }
 
-/// The whole snapshot from one piece.
+/// Decodes a snapshot from one buffer.
 pub fn decode_snapshot(bytes: &[u8]) -> Result<StateImage, DecodeError> {
     let mut reader = SnapshotReader::new();
     reader.push(bytes)?;
     reader.finish()
 }
 
-/// Hands the snapshot to `sink`, a record at a time and each with its length before it.
+/// Passes the snapshot to `sink`, one length-prefixed record at a time.
 pub fn write_snapshot(image: &StateImage, mut sink: impl FnMut(&[u8])) {
     write_records(image, |_, bytes| sink(bytes));
 }
@@ -154,9 +154,9 @@ impl<S: FnMut(&Record, &[u8])> Writer<S> {
     }
 }
 
-/// Reads a snapshot in whatever pieces it comes.
+/// Incremental snapshot decoder that accepts chunks of any size.
 pub struct SnapshotReader {
-    /// What is there of the record that is not yet whole.
+    /// Bytes received so far of an incomplete record.
     partial: Vec<u8>,
     records: u64,
     header: Option<wire::Header>,
@@ -185,7 +185,7 @@ impl SnapshotReader {
         }
     }
 
-    /// Takes the next bytes. After an error the reader is of no more use.
+    /// Decodes the next chunk. After an error the reader must not be used again.
     pub fn push(&mut self, bytes: &[u8]) -> Result<(), DecodeError> {
         if self.partial.is_empty() {
             let used = self.read_records(bytes)?;
@@ -200,7 +200,7 @@ impl SnapshotReader {
         Ok(())
     }
 
-    /// The image, when the snapshot was whole.
+    /// Returns the image. Fails if the snapshot is incomplete.
     pub fn finish(self) -> Result<StateImage, DecodeError> {
         if !self.ended {
             return Err(DecodeError::Missing("the end of the snapshot"));
@@ -242,7 +242,7 @@ impl SnapshotReader {
         })
     }
 
-    /// Takes every whole record at the start of `bytes`; answers how many bytes they were.
+    /// Decodes every complete record at the start of `bytes`, and returns the number of bytes consumed.
     fn read_records(&mut self, bytes: &[u8]) -> Result<usize, DecodeError> {
         let mut rest = bytes;
         while let Some((length, after)) = read_length(rest)? {
@@ -331,10 +331,10 @@ fn invalid_hive(_: Refused) -> DecodeError {
     DecodeError::Invalid("keys and values")
 }
 
-/// The length at the start and what follows it; `None` while it is not whole.
+/// Reads the length prefix, and returns it with the remaining bytes. Returns `None` if the prefix is incomplete.
 fn read_length(bytes: &[u8]) -> Result<Option<(usize, &[u8])>, DecodeError> {
     let mut length: u64 = 0;
-    // A varint of 5 bytes holds 35 bits: more than any length.
+    // Five varint bytes hold 35 bits, more than any valid length needs.
     for (index, byte) in bytes.iter().take(5).enumerate() {
         length |= u64::from(byte & 0x7f) << (7 * index);
         if byte & 0x80 == 0 {

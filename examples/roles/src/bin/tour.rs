@@ -1,8 +1,9 @@
-//! What programs for failover clustering do, from beginning to end: inspects the cluster, makes a group with two resources of which one needs the
-//! other, brings it online, moves it, changes the database by a batch that is not done and by one that is, backs the database up, and
-//! watches until a node is down.
+//! A tour of the failover clustering API. It inspects the cluster, creates a group with two resources of which one
+//! depends on the other, brings it online, moves it, runs one database batch that fails and one that commits, backs up
+//! the database, and waits for a node to go down.
 //!
-//! `tour CLUSTER FOLDER`: the cluster's name, and a folder for the backup. `crates/windows/tests/c/tour.c` is the same in C.
+//! Usage: `tour CLUSTER FOLDER`, with the cluster's name and a directory for the backup.
+//! `crates/windows/tests/c/tour.c` is the same program in C.
 
 #![allow(non_upper_case_globals)]
 
@@ -59,7 +60,7 @@ unsafe fn inspect(cluster: HCLUSTER) -> Result<()> {
     }
 }
 
-/// `Tour Server` needs `Tour Store`.
+/// Creates the group `Tour`, in which `Tour Server` depends on `Tour Store`.
 unsafe fn create_group(cluster: HCLUSTER) -> Result<HGROUP> {
     unsafe {
         let group = CreateClusterGroup(cluster, w!("Tour"));
@@ -86,7 +87,7 @@ unsafe fn create_group(cluster: HCLUSTER) -> Result<HGROUP> {
     }
 }
 
-/// A property list with one text.
+/// Builds a property list with one string property.
 fn string_property_list(name: &str, value: &str) -> Vec<u8> {
     let mut list = 1_u32.to_le_bytes().to_vec();
     for (syntax, text) in [(0x0004_0003_u32, name), (0x0001_0003, value)] {
@@ -114,7 +115,7 @@ unsafe fn bring_online_and_move(cluster: HCLUSTER, group: HGROUP) -> Result<()> 
     }
 }
 
-/// Its owner.
+/// Waits until the group is online and returns its owner.
 unsafe fn wait_until_online(group: HGROUP) -> String {
     loop {
         let (mut owner, mut length) = ([0_u16; 64], 64);
@@ -126,14 +127,14 @@ unsafe fn wait_until_online(group: HGROUP) -> String {
     }
 }
 
-/// A batch is done as a whole or not at all.
+/// Shows that a batch is atomic: either all of its commands take effect, or none.
 unsafe fn change_database(group: HGROUP) -> Result<()> {
     unsafe {
         let key = GetClusterGroupKey(group, KEY_ALL_ACCESS.0)?;
         let (one, two) = (1_u32.to_le_bytes(), 2_u32.to_le_bytes());
         let set = ClusterRegSetValue(key, w!("Version"), REG_DWORD.0, one.as_ptr(), 4);
         WIN32_ERROR(set).ok()?;
-        // Only if the version is 2 already, which it is not.
+        // This batch fails: it requires version 2, and the version is 1.
         let (code, failed) = batch(key, &two, &two);
         println!("the batch ended with {code} at command {failed}");
         let (code, _) = batch(key, &one, &two);
@@ -146,7 +147,7 @@ unsafe fn change_database(group: HGROUP) -> Result<()> {
     }
 }
 
-/// Sets the version, if it is `expected`. The code, and which command failed.
+/// Sets the version if it currently equals `expected`. Returns the result code and the index of the failed command.
 unsafe fn batch(key: HKEY, expected: &[u8; 4], version: &[u8; 4]) -> (i32, i32) {
     unsafe {
         let (mut batch, mut failed) = (HREGBATCH::default(), -1);

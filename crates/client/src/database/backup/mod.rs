@@ -1,8 +1,8 @@
-//! Backups of the cluster database, and bringing a cluster back to one.
+//! Backup and restore of the cluster database.
 //!
-//! A restoration does what an administrator would do, with the same commands: objects first ([`objects`]), then values
-//! ([`values`]). So nothing is started or stopped for it, every rule of the cluster holds on the way, and one that was
-//! interrupted is repeated.
+//! A restore uses the same commands as an administrator would: objects first ([`objects`]), then values ([`values`]).
+//! It therefore starts and stops nothing, never violates a rule of the cluster, and can be repeated if it is
+//! interrupted.
 
 mod objects;
 #[cfg(test)]
@@ -20,23 +20,23 @@ use proto::backup::{Backup, decode_backup};
 use proto::client::BackupRequest;
 use std::collections::BTreeSet;
 
-/// What bringing back did.
+/// Summary of a restore, returned by [`Client::restore`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Restored {
-    /// Values that were set or deleted.
+    /// Number of values that were set or deleted.
     pub values: usize,
-    /// Keys outside of objects that were made or deleted.
+    /// Number of keys outside of objects that were created or deleted.
     pub keys: usize,
-    /// Objects that the cluster no longer had: they were made again, with new ids, and are offline.
+    /// Objects that had been deleted since the backup. They were recreated with new ids and are offline.
     pub made_again: Vec<String>,
-    /// Objects that were made since: they stay as they are.
+    /// Objects that were created since the backup. They were left unchanged.
     pub made_since: Vec<String>,
-    /// Commands that changed names, owners, members, dependencies.
+    /// Number of commands that changed names, owners, members or dependencies.
     pub changes: usize,
 }
 
 impl Client {
-    /// The bytes of a file that holds the configuration of one moment, checked.
+    /// Returns the verified contents of a backup file: a consistent snapshot of the configuration.
     pub async fn backup(&self) -> Result<Vec<u8>, Refusal> {
         let mut chunks = self.call(|mut rpc| async move { rpc.backup(BackupRequest {}).await }).await?;
         let mut file = Vec::new();
@@ -47,15 +47,22 @@ impl Client {
         Ok(file)
     }
 
-    /// Brings the cluster back to what it was: names, owners, members, dependencies and properties of its objects, and all keys outside of
-    /// objects. Where objects were made or deleted since, only with `force`: those that were deleted are then made again, offline and with
-    /// new ids, and those that were made since are left alone. Nothing is started, stopped or deleted for it, so that nothing can run twice.
-    /// The access list and the tokens stay as they are.
+    /// Restores a backup: the names, owners, members, dependencies and properties of objects, and all keys outside of
+    /// objects. The access list and the tokens are not restored.
     ///
-    /// Refused with ERROR_INVALID_DATA for what is no sound backup, ERROR_INVALID_PARAMETER for one of another cluster,
-    /// ERROR_INVALID_STATE for one whose objects are others, ERROR_OBJECT_ALREADY_EXISTS where the name of a deleted object was given to
-    /// another one; until then nothing has changed. After that as the state refuses the commands: what came before is done, and the
-    /// restoration can be repeated.
+    /// If objects were created or deleted since the backup, `force` is required. Deleted objects are then recreated,
+    /// offline and with new ids, and newer objects are left alone. A restore never starts, stops or deletes an object,
+    /// so nothing can end up running twice.
+    ///
+    /// These errors occur before anything is changed:
+    ///
+    /// - ERROR_INVALID_DATA: `file` is not a valid backup.
+    /// - ERROR_INVALID_PARAMETER: the backup belongs to another cluster.
+    /// - ERROR_INVALID_STATE: objects were created or deleted since the backup, and `force` is not set.
+    /// - ERROR_OBJECT_ALREADY_EXISTS: another object now has the name of a deleted one.
+    ///
+    /// If the cluster refuses one of the commands after that, the earlier ones remain in effect and the restore can be
+    /// repeated.
     pub async fn restore(&self, file: &[u8], force: bool) -> Result<Restored, Refusal> {
         let (target, current) = (parse_backup(file)?, parse_backup(&self.backup().await?)?);
         if target.instance != current.instance {
@@ -94,7 +101,7 @@ fn parse_backup(file: &[u8]) -> Result<Backup, Refusal> {
     })
 }
 
-/// Of the keys below either, in the order in which a hive has them.
+/// Returns the names of the subkeys of both keys without duplicates: those of `target` first, each in hive order.
 fn subkey_names(current: Option<&Key>, target: Option<&Key>) -> Vec<String> {
     let mut seen = BTreeSet::new();
     let both = target.into_iter().chain(current).flat_map(Key::subkeys).map(|key| key.name().to_owned());

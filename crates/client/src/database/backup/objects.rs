@@ -1,4 +1,4 @@
-//! The objects of a backup: which the cluster no longer has, and which commands bring back how they hang together.
+//! Compares the objects of a backup with those of the cluster, to find the ones that were created or deleted since.
 
 use super::{list, subkey_names, text};
 use api::keys;
@@ -12,18 +12,19 @@ mod structure;
 
 pub(super) use structure::commands;
 
-/// A key of whose keys each is an object.
+/// An object class: a key that has one subkey per object.
 pub(super) struct Class {
     pub(super) key: &'static str,
-    /// One of them, for people.
+    /// Name of the class in messages, in the singular.
     title: &'static str,
-    /// The keys are ids.
+    /// Whether the subkeys are named by id rather than by object name.
     by_id: bool,
-    /// Values that say how objects hang together, or that follow from what happens to them: commands change these, if anything.
+    /// Values that describe relationships between objects or reflect runtime state. They are restored through commands
+    /// or not at all, never written directly.
     pub(super) structure: &'static [&'static str],
 }
 
-/// In the order in which objects are made: what names others comes after them.
+/// All classes in creation order: a class comes after those that it refers to.
 pub(super) const CLASSES: &[Class] = &[
     Class {
         key: keys::FAULT_DOMAINS,
@@ -71,10 +72,10 @@ pub(super) const CLASSES: &[Class] = &[
     Class { key: keys::AFFINITY_RULES, title: "Affinity rule", by_id: false, structure: &[keys::ID, keys::CONTAINS] },
 ];
 
-/// A property that decides which other sets a set may depend on.
+/// Property that determines which other group sets a set may depend on.
 const IS_GLOBAL: &str = "IsGlobal";
 
-/// The objects that only one of two hives has.
+/// The objects that exist in only one of two hives.
 pub(super) struct Difference {
     missing: Vec<ObjectRef>,
     created_since: Vec<ObjectRef>,
@@ -82,7 +83,7 @@ pub(super) struct Difference {
 
 struct ObjectRef {
     class: &'static Class,
-    /// Its key.
+    /// Name of the object's key.
     id: String,
     name: String,
 }
@@ -119,7 +120,7 @@ impl Difference {
         self.missing.iter().filter(|object| object.class.by_id).map(|object| object.id.clone()).collect()
     }
 
-    /// Of those that are missing, and of those that were made since.
+    /// Returns the display names of the missing objects and of those created since the backup.
     pub(super) fn titles(&self) -> (Vec<String>, Vec<String>) {
         let titles = |objects: &[ObjectRef]| objects.iter().map(ObjectRef::title).collect();
         (titles(&self.missing), titles(&self.created_since))
@@ -140,7 +141,7 @@ impl Difference {
         Err(Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("quorate cluster restore FILE --force"))
     }
 
-    /// What is to be made again may have a namesake by now.
+    /// Fails if a newer object has the name of one that must be recreated.
     pub(super) fn check_names_available(&self) -> Result<(), Refusal> {
         let name_key = |object: &ObjectRef| (object.class.key, fold(&object.name));
         let taken: BTreeMap<(&str, Folded), &ObjectRef> =

@@ -1,4 +1,4 @@
-//! Restorations against the state machine itself.
+//! Restore tests against the real state machine.
 
 use super::objects;
 use super::objects::{Difference, commands};
@@ -73,7 +73,7 @@ impl Cluster {
         self.must_apply(Command::Group(GroupCommand::SetProperties { group: group.into(), scope, changes }));
     }
 
-    /// As [`super::Client::restore`] does it; answers the number of commands and of values.
+    /// Restores `target` the way `Client::restore` does. Returns the number of commands and of changed values.
     fn restore(&mut self, target: &Hive) -> (usize, usize) {
         let missing = Difference::between(self.state.hive(), target).missing_ids();
         let target = renumbered(target, &missing, || self.new_id());
@@ -86,7 +86,7 @@ impl Cluster {
         (commands.len(), plan.values)
     }
 
-    /// Everything that a restoration brings back, with names in place of ids.
+    /// Returns everything that a restore covers, with ids replaced by names.
     fn snapshot(&self) -> BTreeMap<String, String> {
         let hive = self.state.hive();
         let mut names: Vec<(String, String)> = Vec::new();
@@ -103,7 +103,7 @@ impl Cluster {
             let facts = ["PersistentState", "DefaultOwner"];
             for (name, value) in key.values().filter(|(name, _)| !facts.contains(name)) {
                 let value = match value {
-                    // Members stand in the order in which they came.
+                    // Members are stored in insertion order, which a restore does not preserve.
                     Value::MultiSz(list) if name == keys::CONTAINS => {
                         let mut list: Vec<String> = list.iter().cloned().map(named).collect();
                         list.sort();
@@ -118,7 +118,7 @@ impl Cluster {
     }
 }
 
-/// Two groups with everything that objects can have to do with each other.
+/// Returns a cluster with three groups that uses every kind of relationship between objects.
 fn populated_cluster() -> Cluster {
     let mut cluster = Cluster::new();
     for (group, resources) in [("Web", ["address", "program"]), ("Data", ["disk", "base"]), ("Spare", ["x", "y"])] {
@@ -214,7 +214,7 @@ fn restore_reverts_changed_objects() {
     let (saved, before) = (cluster.state.hive().clone(), cluster.snapshot());
     let text = str::to_owned;
     let resource = |command| Command::Resource(command);
-    // Dependencies turned round, resources in other groups, names exchanged, sets mixed up.
+    // Reverse dependencies, move resources between groups, rename objects and shuffle the sets.
     for (dependent, provider) in [("program", "address"), ("base", "disk")] {
         let (dependent, provider) = (text(dependent), text(provider));
         let remove = ResourceCommand::RemoveDependency { resource: dependent.clone(), provider: provider.clone() };
@@ -249,7 +249,7 @@ fn restore_reverts_changed_objects() {
     assert_eq!(cluster.restore(&saved), (0, 0), "a restoration can be repeated");
 }
 
-/// One line for each that differs.
+/// Asserts that two snapshots are equal, and prints one line per difference.
 #[track_caller]
 fn assert_snapshots_equal(snapshot: &BTreeMap<String, String>, other: &BTreeMap<String, String>) {
     let differ =

@@ -1,4 +1,4 @@
-//! The values of a backup: which steps bring a hive back to them. What says how objects hang together is not among them: see
+//! Builds the registry batches that restore the values of a backup. Relationships between objects are restored by
 //! [`super::objects`].
 
 use super::objects::CLASSES;
@@ -11,10 +11,11 @@ use model::{Hive, Value};
 use proto::MESSAGE_BYTES_MAX;
 use proto::command::types::{BATCH_STEPS_MAX, BatchStep};
 
-/// Bytes of values that go into one batch.
+/// Maximum size of the values in one batch.
 const BATCH_BYTES_MAX: usize = MESSAGE_BYTES_MAX / 4;
 
-/// What is not brought back: the nodes and their keys, tokens, what alerts have reported, and what this version has no objects for.
+/// Keys that are not restored: nodes and their keys, tokens, the delivery state of alerts, and networks, which a
+/// restore does not handle.
 const SKIPPED_KEYS: &[&str] = &[
     keys::NODES,
     keys::EVICTED_NODES,
@@ -25,7 +26,8 @@ const SKIPPED_KEYS: &[&str] = &[
     keys::NETWORK_INTERFACES,
     api::alert::DELIVERIES,
 ];
-/// Values of the root that say what the cluster is, and not how it is set. And the access list, because an old one would grant what was revoked.
+/// Root values that are not restored, because they describe the cluster's identity and state rather than its settings.
+/// This includes the access list, because an old one would grant rights that have been revoked.
 const SKIPPED_ROOT_VALUES: &[&str] = &[
     keys::CLUSTER_NAME,
     keys::CLUSTER_INSTANCE_ID,
@@ -45,19 +47,19 @@ const SKIPPED_ROOT_VALUES: &[&str] = &[
 /// The private property of the cluster that holds its health faults.
 const HEALTH: &str = model::health::PROPERTY;
 
-/// The way from one hive to another.
+/// The writes that turn one hive into another.
 #[derive(Default)]
 pub(super) struct RestorePlan {
     pub(super) batches: Vec<Vec<BatchStep>>,
-    /// Keys whose own descriptors are others.
+    /// Keys whose own security descriptor differs, with the descriptor to set.
     pub(super) security: Vec<(String, Option<Bytes>)>,
-    /// Values that the batches set or delete.
+    /// Number of values that the batches set or delete.
     pub(super) values: usize,
-    /// Keys that they make or delete.
+    /// Number of keys that the batches create or delete.
     pub(super) keys: usize,
-    /// Bytes in the last batch.
+    /// Size of the last batch in bytes.
     bytes: usize,
-    /// The key that its last step acts on.
+    /// The key that the last step acts on.
     current_key: Option<String>,
 }
 
@@ -100,7 +102,7 @@ impl RestorePlan {
         }
     }
 
-    /// The key of private properties, which are deleted one by one.
+    /// Restores a key of private properties. The key itself is never deleted, only its values.
     fn restore_properties(&mut self, path: &str, current: Option<&Key>, target: Option<&Key>, skipped: &[&str]) {
         match target {
             Some(target) => self.restore_values(path, current, target, skipped),
@@ -114,7 +116,7 @@ impl RestorePlan {
         }
     }
 
-    /// A key outside of objects, with all below it.
+    /// Restores a key that is not an object, including its subtree.
     fn restore_key(&mut self, path: &str, current: Option<&Key>, target: Option<&Key>) {
         let Some(target) = target else {
             self.keys += 1;
@@ -155,7 +157,7 @@ impl RestorePlan {
 
     fn push_value_step(&mut self, path: &str, step: BatchStep, size: usize) {
         self.values += 1;
-        // The step may need one before it that says the key.
+        // Leave room for a preceding step that selects the key.
         let is_full = self.batches.last().is_some_and(|batch| batch.len() + 2 > BATCH_STEPS_MAX);
         if is_full || self.bytes + size > BATCH_BYTES_MAX {
             self.batches.push(Vec::new());
@@ -165,7 +167,7 @@ impl RestorePlan {
         self.push_step(step, size);
     }
 
-    /// Steps on values act on this key from here on.
+    /// Selects the key that the following value steps act on.
     fn select_key(&mut self, path: &str) {
         if self.current_key.as_deref() != Some(path) {
             self.push_step(BatchStep::CreateKey { path: path.into() }, path.len());
@@ -199,7 +201,7 @@ mod tests {
         hive
     }
 
-    /// As the state does it.
+    /// Applies the plan the way the state machine does.
     fn apply_plan(mut hive: Hive, plan: &RestorePlan) -> Hive {
         for batch in &plan.batches {
             let mut current = String::new();

@@ -1,10 +1,10 @@
-//! Memory that ends where the process may not read, for tests: a function that reads one byte too many crashes.
+//! Test buffer followed by a guard page, so that reading one byte too far crashes.
 
 use std::ptr::{NonNull, null_mut};
 
-/// Room for a list of a test.
+/// Usable size of the buffer.
 const CAPACITY: usize = 1 << 16;
-/// A multiple of every size that pages have.
+/// Size of the guard region, a multiple of every page size.
 const GUARD_SIZE: usize = 1 << 16;
 
 pub struct GuardedBuffer(NonNull<u8>);
@@ -12,7 +12,7 @@ pub struct GuardedBuffer(NonNull<u8>);
 impl Default for GuardedBuffer {
     fn default() -> GuardedBuffer {
         let (rights, kind) = (libc::PROT_READ | libc::PROT_WRITE, libc::MAP_PRIVATE | libc::MAP_ANONYMOUS);
-        // SAFETY: new memory, of which the second part is taken away.
+        // SAFETY: this creates a new mapping and protects its second half.
         let memory = unsafe {
             let memory = libc::mmap(null_mut(), CAPACITY + GUARD_SIZE, rights, kind, -1, 0);
             assert_ne!(memory, libc::MAP_FAILED);
@@ -24,10 +24,10 @@ impl Default for GuardedBuffer {
 }
 
 impl GuardedBuffer {
-    /// A copy that ends at the end. The one before is gone.
+    /// Copies `bytes` so that they end at the guard page. Overwrites the previous copy.
     pub fn copy(&mut self, bytes: &[u8]) -> *mut u8 {
         let offset = CAPACITY.checked_sub(bytes.len()).expect("it is small");
-        // SAFETY: it fits.
+        // SAFETY: the bytes fit in the buffer.
         unsafe {
             let start = self.0.as_ptr().add(offset);
             std::ptr::copy_nonoverlapping(bytes.as_ptr(), start, bytes.len());
@@ -38,7 +38,7 @@ impl GuardedBuffer {
 
 impl Drop for GuardedBuffer {
     fn drop(&mut self) {
-        // SAFETY: nobody else has it.
+        // SAFETY: this is the only owner of the mapping.
         unsafe { libc::munmap(self.0.as_ptr().cast(), CAPACITY + GUARD_SIZE) };
     }
 }

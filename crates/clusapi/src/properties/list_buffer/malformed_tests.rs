@@ -1,4 +1,4 @@
-//! Every function that reads a property list, and lists that lie. None of them reads behind the last byte, or panics.
+//! Feeds malformed property lists to every function that reads one. None may read past the end or panic.
 
 use super::guarded::GuardedBuffer;
 use crate::boundary::{Fail, Win32Result};
@@ -14,12 +14,12 @@ use core::ffi::c_void;
 use model::property_list::{ListedProperty, PropertyValue, encode_property_list};
 use std::ptr::{null, null_mut};
 
-/// Where the first property's value is in each list here: behind the count, and the name "A" with what stands before it.
+/// Offset of the first value in each test list: after the count and the name "A" with its header.
 const VALUE_OFFSET: usize = 16;
-/// Success, and that a property is not found, or that a list is refused.
+/// The acceptable results: success, property not found, and the codes for a rejected list.
 const ALLOWED_CODES: [u32; 5] = [0, 2, 13, 87, 122];
 
-/// A list that ends where the process may not read.
+/// A list that ends at a guard page.
 struct GuardedList {
     list: *const u8,
     size: u32,
@@ -27,11 +27,12 @@ struct GuardedList {
 
 impl GuardedList {
     fn bytes(&self) -> &[u8] {
-        // SAFETY: it is as long as is said.
+        // SAFETY: `size` is the length of the list.
         unsafe { std::slice::from_raw_parts(self.list, self.size as usize) }
     }
 
-    /// Has a cursor function read the first value, and looks where the cursor is then.
+    /// Reads the first value with a cursor function, and checks that the cursor's position and remaining size still
+    /// agree.
     fn read_at(&self, read: impl FnOnce(*const u8, *mut *mut u8, *mut u32) -> u32) -> u32 {
         let (mut cursor, mut left) = (self.list.wrapping_add(4).cast_mut(), self.size.saturating_sub(4));
         let code = read(self.list.wrapping_add(VALUE_OFFSET), &raw mut cursor, &raw mut left);
@@ -50,7 +51,8 @@ type GetSized<T, Listed> =
 fn find_number<T: Default + 'static>(find: Find<T>) -> Reader {
     Box::new(move |input| {
         let (name, mut number) = (to_wide("a"), T::default());
-        // SAFETY: the list is as long as is said, and there is a place for the number; so in all that follow.
+        // SAFETY: the size is the length of the list, and the output pointer is valid. The same applies to the readers
+        // below.
         unsafe { find(input.list.cast(), input.size, name.as_ptr(), &raw mut number) }
     })
 }
@@ -108,7 +110,7 @@ fn code<T>(result: Win32Result<T>) -> u32 {
     result.map_or_else(|Fail(code)| code.number(), |_| 0)
 }
 
-/// Those that take a list whatever is in it.
+/// Returns the readers that accept values of any format.
 fn generic_readers() -> [Reader; 4] {
     [
         Box::new(|input| unsafe { ResUtilVerifyPrivatePropertyList(input.list.cast(), input.size) }),
@@ -118,7 +120,7 @@ fn generic_readers() -> [Reader; 4] {
     ]
 }
 
-/// A value, and the functions that want one of its format.
+/// Returns a value of each format, with the readers for that format.
 fn readers_by_format() -> Vec<(PropertyValue, Vec<Reader>)> {
     let text = || "Größe".to_owned();
     vec![
@@ -162,7 +164,7 @@ fn readers_survive_malformed_lists() {
                 let code = run(reader, &list[..length]);
                 assert!(code != 0 && ALLOWED_CODES.contains(&code), "{label}, {index}: {code} for {length} bytes");
             }
-            // Replaces each number in the list: counts, syntaxes, lengths, and what is in the value.
+            // Corrupt each DWORD in turn: counts, syntaxes, lengths and value data.
             for at in (0..list.len()).step_by(4) {
                 let left = (list.len() - at) as u32;
                 for corrupt in [0, 1, 2, 3, 5, left - 4, left - 3, left, left + 1, u32::MAX / 2, u32::MAX - 3, u32::MAX]

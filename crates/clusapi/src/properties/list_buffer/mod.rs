@@ -1,4 +1,4 @@
-//! Property lists as callers hand them over, and as they want them back.
+//! The caller's input and output buffers for property lists.
 
 #[cfg(test)]
 pub mod guarded;
@@ -12,16 +12,17 @@ use core::ffi::c_void;
 use model::Win32Code;
 use model::property_list::{ListError, ListErrorKind, PropertyValue, RawProperties, RawProperty, RawValue};
 
-/// The bytes of a list; none of null.
+/// Returns the caller's list as a slice, or `None` for null.
 ///
 /// # Safety
-/// Null, or so many bytes.
+/// `list` is null or valid for `size` bytes.
 pub unsafe fn input_bytes<'a>(list: *const c_void, size: u32) -> Option<&'a [u8]> {
     // SAFETY: as above.
     (!list.is_null()).then(|| unsafe { std::slice::from_raw_parts(list.cast(), size as usize) })
 }
 
-/// The properties that a caller wants to have set. One that says it is longer than its buffer is ERROR_INSUFFICIENT_BUFFER.
+/// Parses the properties that a caller wants to set. A list that extends past its buffer yields
+/// ERROR_INSUFFICIENT_BUFFER.
 pub fn parse_input(list: &[u8]) -> Win32Result<Vec<RawProperty<'_>>> {
     let code = |error: ListError| {
         Fail(match error.kind {
@@ -33,40 +34,40 @@ pub fn parse_input(list: &[u8]) -> Win32Result<Vec<RawProperty<'_>>> {
     RawProperties::new(list).map_err(code)?.collect::<Result<_, _>>().map_err(code)
 }
 
-/// A value, if it is of this format and has data.
+/// Decodes a value if it has this format and is not empty.
 pub fn decode_as(value: &RawValue<'_>, format: CLUSTER_PROPERTY_FORMAT) -> Option<PropertyValue> {
     let value = value.read().ok().filter(|_| value.format().map(i32::from) == Some(format))?;
     (!matches!(value, PropertyValue::Empty(_))).then_some(value)
 }
 
-/// Gives a number to a caller who may not want it.
+/// Writes a numeric value to `out`, unless `out` is null.
 ///
 /// # Safety
-/// Null, or a place for a number of the value's format.
+/// `out` is null or valid for a number of the value's format.
 pub unsafe fn put_number<T>(value: &PropertyValue, out: *mut T) {
     let data = value.data();
     assert_eq!(data.len(), size_of::<T>(), "{value:?}");
     if !out.is_null() {
-        // SAFETY: as above. Numbers of C, and FILETIME, are their bytes.
+        // SAFETY: as above. C integers and FILETIME are plain bytes.
         unsafe { std::ptr::copy_nonoverlapping(data.as_ptr(), out.cast(), data.len()) };
     }
 }
 
-/// The caller's buffer for a list, and the places for its two sizes.
+/// The caller's output buffer for a list, and the pointers for its two sizes.
 pub struct OutputBuffer {
     buffer: *mut u8,
     capacity: usize,
-    /// Of the list; 0 unless it is there.
+    /// Receives the size of the list; 0 unless the list was written.
     returned: *mut u32,
-    /// What it takes; 0 unless the buffer is too small.
+    /// Receives the required size; 0 unless the buffer is too small.
     required: *mut u32,
 }
 
 impl OutputBuffer {
-    /// Tells two zeros, for whatever happens before there is a list.
+    /// Zeroes both sizes, so that they are defined if the call fails early.
     ///
     /// # Safety
-    /// Each is null or points at what it says, until the list is written.
+    /// Each pointer is null or stays valid until the list is written.
     pub unsafe fn new<T>(buffer: *mut T, capacity: u32, returned: *mut u32, required: *mut u32) -> OutputBuffer {
         // SAFETY: as above.
         unsafe {
@@ -77,13 +78,13 @@ impl OutputBuffer {
         OutputBuffer { buffer: buffer.cast(), capacity, returned, required }
     }
 
-    /// All of it, or nothing.
+    /// Writes the whole list, or nothing if it does not fit.
     pub fn write(self, list: &[u8]) -> Win32Result<()> {
         if self.returned.is_null() || self.required.is_null() {
             return Err(Fail(Win32Code::ERROR_BAD_ARGUMENTS));
         }
         let size = marshal::len_u32(list.len())?;
-        // SAFETY: what was promised when this was made; not more is written than fits.
+        // SAFETY: guaranteed by the contract of `new`; the write stays within the buffer.
         unsafe {
             if list.len() > self.capacity {
                 self.required.write(size);
@@ -105,7 +106,7 @@ mod tests {
     fn list_is_written_whole_or_not_at_all() {
         let write = |capacity: u32| {
             let (mut buffer, mut returned, mut required) = ([9_u8; 8], 7, 7);
-            // SAFETY: the buffer has room for more than any capacity below.
+            // SAFETY: the buffer is larger than any capacity below.
             let output =
                 unsafe { OutputBuffer::new(buffer.as_mut_ptr(), capacity, &raw mut returned, &raw mut required) };
             let result = output.write(&[1, 2, 3, 4]);
@@ -115,7 +116,7 @@ mod tests {
         assert_eq!(write(4), (Ok(()), vec![1, 2, 3, 4, 9], 4, 0));
         assert_eq!(write(3), (more, vec![9; 5], 0, 4));
         let (mut returned, mut required) = (7, 7);
-        // SAFETY: null, or a place for a number.
+        // SAFETY: each pointer is null or valid.
         unsafe {
             let nowhere = std::ptr::null_mut::<u8>();
             assert_eq!(OutputBuffer::new(nowhere, 99, &raw mut returned, &raw mut required).write(&[1]), more);

@@ -1,22 +1,22 @@
-//! Members of parameter blocks: where a program keeps the values of its properties.
+//! Reads and writes the members of a caller's parameter block.
 
 use crate::boundary::Win32Result;
 use crate::ffi::marshal::{LocalMem, len_u32, wide_slice};
 use crate::sys::*;
 
-/// How a member has its value.
+/// The memory layout of a member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MemberLayout {
-    /// So many bytes.
+    /// An inline number of this many bytes.
     Number(usize),
-    /// A pointer to a text.
+    /// A pointer to a NUL-terminated string.
     Text,
-    /// A pointer, and behind it the number of its bytes.
+    /// A pointer followed by a size in bytes.
     Sized,
 }
 
 impl MemberLayout {
-    /// Of a format (CLUSPROP_FORMAT); none for those that no block has.
+    /// Returns the layout for a CLUSPROP_FORMAT, or `None` if blocks cannot hold that format.
     pub fn from_format(format: u16) -> Option<MemberLayout> {
         Some(match i32::from(format) {
             CLUSPROP_FORMAT_DWORD | CLUSPROP_FORMAT_LONG => MemberLayout::Number(4),
@@ -30,10 +30,10 @@ impl MemberLayout {
     }
 }
 
-/// The bytes that a pointer leads to, texts with their NULs; none of null. The size is not looked at for a text.
+/// Returns the bytes behind a pointer, including a string's NUL, or `None` for null. `size` is ignored for strings.
 ///
 /// # Safety
-/// Null, or it points at what the layout says.
+/// `memory` is null or points to data of this layout.
 pub unsafe fn pointee_bytes<'a>(layout: MemberLayout, memory: *const u8, size: u32) -> Option<&'a [u8]> {
     let size = match layout {
         // SAFETY: as above.
@@ -44,7 +44,7 @@ pub unsafe fn pointee_bytes<'a>(layout: MemberLayout, memory: *const u8, size: u
     (!memory.is_null()).then(|| unsafe { std::slice::from_raw_parts(memory, size) })
 }
 
-/// A member of a block that lives as long as this does. Members need not be aligned.
+/// A member of a block, which must outlive it. Members need not be aligned.
 #[derive(Clone, Copy)]
 pub struct Member {
     address: *mut u8,
@@ -53,16 +53,16 @@ pub struct Member {
 
 impl Member {
     /// # Safety
-    /// The block has a member of this layout there.
+    /// The block has a member of this layout at `offset`.
     pub unsafe fn new(block: *mut u8, offset: usize, layout: MemberLayout) -> Member {
         // SAFETY: as above.
         Member { address: unsafe { block.add(offset) }, layout }
     }
 
-    /// The bytes of its value, texts with their NULs; none of a null pointer.
+    /// Returns the bytes of the value, including a string's NUL, or `None` for a null pointer.
     ///
     /// # Safety
-    /// A pointer in it is null, or points at what the layout says; so for all that follow.
+    /// A pointer in the member is null or points to data of its layout. The same applies to the methods below.
     pub unsafe fn data<'a>(&self) -> Option<&'a [u8]> {
         // SAFETY: as above.
         unsafe {
@@ -76,9 +76,9 @@ impl Member {
         }
     }
 
-    /// Of a text, the size is 0.
+    /// Returns the member's pointer and size. The size is 0 for a string.
     unsafe fn pointer(&self) -> (*mut u8, u32) {
-        // SAFETY: the member begins with a pointer.
+        // SAFETY: the member starts with a pointer.
         unsafe {
             let memory = self.address.cast::<*mut u8>().read_unaligned();
             match self.layout {
@@ -98,12 +98,12 @@ impl Member {
         }
     }
 
-    /// Frees what it points at, unless the same member of another block does too, and leaves null there.
+    /// Frees the member's memory and sets it to null, unless `other` shares the pointer.
     pub unsafe fn free(&self, other: Option<Member>) {
         if let MemberLayout::Number(_) = self.layout {
             return;
         }
-        // SAFETY: what blocks point at is of LocalAlloc.
+        // SAFETY: the memory that blocks point to comes from LocalAlloc.
         unsafe {
             let memory = self.pointer().0;
             if other.is_none_or(|other| other.pointer().0 != memory) {
@@ -114,7 +114,7 @@ impl Member {
     }
 }
 
-/// A value for a member, with the memory that it needs, so that putting it there cannot fail.
+/// A new value for a member, with its memory already allocated so that applying it cannot fail.
 pub struct MemberUpdate {
     member: Member,
     content: Content,
@@ -127,7 +127,7 @@ enum Content {
 }
 
 impl MemberUpdate {
-    /// Bytes as [`Member::data`] gives them.
+    /// Prepares an update from bytes in the form that [`Member::data`] returns.
     pub fn new(member: Member, data: Option<&[u8]>) -> Win32Result<MemberUpdate> {
         let content = match (member.layout, data) {
             (MemberLayout::Number(size), data) => Content::Number(data.map_or_else(|| vec![0; size], <[u8]>::to_vec)),
@@ -137,7 +137,7 @@ impl MemberUpdate {
         Ok(MemberUpdate { member, content })
     }
 
-    /// Puts it there, whatever was there before.
+    /// Writes the value without freeing the previous one.
     pub unsafe fn put(self) {
         // SAFETY: as above; numbers have the size of their members.
         unsafe {
@@ -151,7 +151,7 @@ impl MemberUpdate {
         }
     }
 
-    /// Frees what was there, and puts it there.
+    /// Frees the previous value and writes the new one.
     pub unsafe fn replace(self) {
         // SAFETY: as above.
         unsafe {
@@ -161,10 +161,10 @@ impl MemberUpdate {
     }
 }
 
-/// Gives blocks all that was prepared for them.
+/// Applies all prepared updates.
 ///
 /// # Safety
-/// They are still there.
+/// Their blocks are still alive.
 pub unsafe fn replace_all(updates: Vec<MemberUpdate>) {
     // SAFETY: as above.
     updates.into_iter().for_each(|update| unsafe { update.replace() });

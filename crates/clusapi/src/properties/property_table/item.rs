@@ -1,4 +1,4 @@
-//! The rows of property tables, read once from C (functions, "property-list", "Property table").
+//! Property tables and their rows, parsed once from the caller's C structs.
 
 use super::block::{Member, MemberLayout, MemberUpdate, pointee_bytes};
 use super::range::{Range, number};
@@ -13,14 +13,14 @@ use model::{Value, Win32Code};
 
 const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 
-/// A row: a property, where it is stored, and where a parameter block has it.
+/// A table row: a property, its location in the database and its offset in a parameter block.
 pub struct Item {
-    /// The table's own text.
+    /// The name pointer from the caller's table.
     pub name: PWSTR,
     pub path: ValuePath,
     format: u16,
     layout: MemberLayout,
-    /// Never none of a number.
+    /// Always `Some` for a number.
     default: Option<PropertyValue>,
     range: Range,
     flags: u32,
@@ -28,10 +28,10 @@ pub struct Item {
 }
 
 impl Item {
-    /// A format that no parameter block has is ERROR_INVALID_PARAMETER.
+    /// Parses a row. A format that parameter blocks cannot hold yields ERROR_INVALID_PARAMETER.
     ///
     /// # Safety
-    /// What the row points at is what its format asks for.
+    /// The row's pointers are valid for its format.
     pub unsafe fn read(row: &RESUTIL_PROPERTY_ITEM) -> Win32Result<Item> {
         // SAFETY: as above.
         let (name, subkey) =
@@ -49,7 +49,7 @@ impl Item {
                 range = Range::new(limit(&minimum[..size])?, limit(&maximum[..size])?);
                 Some(read(&default[..size])?)
             }
-            // SAFETY: as above. The field of the minimum has the size.
+            // SAFETY: as above. The `Minimum` field holds the size.
             _ => match unsafe { pointee_bytes(layout, row.Anonymous.lpDefault.cast(), row.Minimum) } {
                 None | Some([]) => None,
                 Some(data) => Some(read(data)?),
@@ -67,12 +67,12 @@ impl Item {
         self.format
     }
 
-    /// What holds where nothing is stored; none for a null pointer.
+    /// Returns the default value, or `None` if the row has a null pointer for it.
     pub fn default(&self) -> Option<&PropertyValue> {
         self.default.as_ref()
     }
 
-    /// As lists have a value: that of a null pointer is empty.
+    /// Returns the value as it appears in a list, where `None` becomes an empty value.
     pub fn or_empty(&self, value: Option<PropertyValue>) -> PropertyValue {
         value.unwrap_or_else(|| match i32::from(self.format) {
             CLUSPROP_FORMAT_SZ => PropertyValue::Sz(String::new()),
@@ -82,7 +82,8 @@ impl Item {
         })
     }
 
-    /// A stored value in the property's format; none when it is of another type. One kind of text is taken for the other.
+    /// Converts a stored value to the property's format; `None` if its type does not match. SZ and EXPAND_SZ are
+    /// interchangeable.
     pub fn convert_stored(&self, stored: &Value) -> Option<PropertyValue> {
         let type_matches = match i32::from(self.format) {
             CLUSPROP_FORMAT_SZ | CLUSPROP_FORMAT_EXPAND_SZ => matches!(stored, Value::Sz(_) | Value::ExpandSz(_)),
@@ -94,7 +95,7 @@ impl Item {
         type_matches.then(|| PropertyValue::from_data(self.format, &value::encode(stored)).ok()).flatten()
     }
 
-    /// What a list wants of this property, or with `None` that it returns to its default.
+    /// Validates a value from a list. `None` means that the property is reset to its default.
     pub fn accept(&self, value: &RawValue<'_>) -> Win32Result<Option<PropertyValue>> {
         if self.has_flag(RESUTIL_PROPITEM_READ_ONLY) || value.format() != Some(self.format) {
             return Err(INVALID);
@@ -111,16 +112,17 @@ impl Item {
     }
 
     /// # Safety
-    /// The block is of this table.
+    /// The table describes `block`.
     pub unsafe fn member(&self, block: *mut u8) -> Member {
         // SAFETY: as above.
         unsafe { Member::new(block, self.offset, self.layout) }
     }
 
-    /// The value that a block has; none of a null pointer. What is none of the property's format is ERROR_INVALID_PARAMETER.
+    /// Reads the property from a block; `None` for a null pointer. Data that is invalid for the format yields
+    /// ERROR_INVALID_PARAMETER.
     ///
     /// # Safety
-    /// As above, and what it points at is what the format asks for.
+    /// The table describes `block`, and the member's pointer is valid for the format.
     pub unsafe fn read_block(&self, block: *const u8) -> Win32Result<Option<PropertyValue>> {
         // SAFETY: as above; nothing is written.
         match unsafe { self.member(block.cast_mut()).data() } {
@@ -129,10 +131,11 @@ impl Item {
         }
     }
 
-    /// What has to be done for a block to have this value: nothing when it has it, where nothing is the same as an empty value.
+    /// Prepares the update that gives a block this value, or `None` if it already has it. A null pointer equals an
+    /// empty value.
     ///
     /// # Safety
-    /// As above.
+    /// As for `read_block`.
     pub unsafe fn prepare_update(
         &self,
         block: *mut u8,
@@ -147,9 +150,9 @@ impl Item {
     }
 }
 
-/// Default, minimum and maximum of a number, in the first bytes.
+/// Reads the default, minimum and maximum of a numeric row, each in the first `size` bytes.
 unsafe fn read_limits(row: &RESUTIL_PROPERTY_ITEM, size: usize) -> [[u8; 8]; 3] {
-    // SAFETY: the union is read as the format says. All three structures of large numbers are three times eight bytes.
+    // SAFETY: the format selects the union member. All three structs for large numbers consist of three 8-byte fields.
     unsafe {
         match (size, row.Anonymous.lpDefault) {
             (4, _) => [row.Anonymous.Default, row.Minimum, row.Maximum].map(|number| u64::from(number).to_le_bytes()),
@@ -171,10 +174,10 @@ impl std::ops::Deref for Table {
 }
 
 impl Table {
-    /// Null is ERROR_BAD_ARGUMENTS.
+    /// Parses a table. Null yields ERROR_BAD_ARGUMENTS.
     ///
     /// # Safety
-    /// Null, or rows up to one without a name.
+    /// `table` is null or an array of rows that ends with a null name.
     pub unsafe fn read(table: *const RESUTIL_PROPERTY_ITEM) -> Win32Result<Table> {
         if table.is_null() {
             return Err(Fail(Win32Code::ERROR_BAD_ARGUMENTS));
@@ -193,7 +196,7 @@ impl Table {
         self.iter().find(|item| fold::equals(&item.path.name, name))
     }
 
-    /// How many levels down the properties are stored.
+    /// Returns the depth of the deepest subkey that holds a property.
     pub fn depth(&self) -> u32 {
         self.iter().map(|item| item.path.depth()).max().unwrap_or(0)
     }

@@ -1,7 +1,8 @@
-//! Property tables (functions, "property-list"): what a resource type says of its private properties, and what is done by it between
-//! property lists and the cluster database. Parameter blocks are in [`crate::properties::parameter_block`].
+//! Property tables, in which a resource type describes its private properties, and the resutils functions that use them
+//! to convert between property lists and the cluster database. For parameter blocks, see
+//! [`crate::properties::parameter_block`].
 //!
-//! A table is read once from C ([`item`]); everything after that is about safe types. What a call changes in the database is one change.
+//! A table is parsed once from C ([`item`]); the rest works on safe types. Each call changes the database atomically.
 
 pub mod block;
 pub mod item;
@@ -28,7 +29,7 @@ use request::{SetRequest, add_unknown};
 pub const BAD_ARGUMENTS: Fail = Fail(Win32Code::ERROR_BAD_ARGUMENTS);
 
 exported! {
-    /// The names, each with its NUL, and one more.
+    /// Returns the property names as a MULTI_SZ.
     fn ResUtilEnumProperties(
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
         pszoutproperties: PWSTR,
@@ -41,7 +42,7 @@ exported! {
         out.write(&marshal::multi_sz_bytes(table.iter().map(|item| &item.path.name)))
     }
 
-    /// A list with the number of each property's format instead of its value.
+    /// Returns a list with each property's format number in place of its value.
     fn ResUtilGetPropertyFormats(
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
         poutpropertyformatlist: *mut c_void,
@@ -55,7 +56,7 @@ exported! {
         out.write(&encode_property_list(&table.iter().map(format).collect::<Vec<_>>()))
     }
 
-    /// The properties of the table, with their defaults where nothing is stored. A required one has to be.
+    /// Returns the table's properties, with defaults for missing values. A missing required property is an error.
     fn ResUtilGetProperties(
         hkeyclusterkey: HKEY,
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
@@ -75,7 +76,7 @@ exported! {
         out.write(&encode_property_list(&known(&table, &stored)?))
     }
 
-    /// The properties of the table, and everything else that is stored in the key and below it.
+    /// Returns the table's properties and all other values in the key and its subkeys.
     fn ResUtilGetAllProperties(
         hkeyclusterkey: HKEY,
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
@@ -91,8 +92,8 @@ exported! {
         out.write(&encode_property_list(&[known(&table, &stored)?, unknown(&table, &stored)].concat()))
     }
 
-    /// Appends what is stored and not in the table to the list in the buffer, whose size is told; 0 begins a new list. A buffer that is too
-    /// small keeps its list.
+    /// Appends the stored values that are not in the table to the list in the buffer. `*pcbbytesreturned` is the size
+    /// of that list; 0 starts a new one. A buffer that is too small is left unchanged.
     fn ResUtilAddUnknownProperties(
         hkeyclusterkey: HKEY,
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
@@ -108,17 +109,17 @@ exported! {
         if used > pcboutpropertylistsize {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
-        // A copy, because the buffer is written.
+        // Copy the list, because the buffer will be overwritten.
         let mut list = input_bytes(poutpropertylist, used).unwrap_or_default().to_vec();
         let unknown = unknown(&table, &StoredValues::read(&key, ALL_LEVELS)?);
         append(&mut list, &unknown)?;
-        // Only what is written replaces the size that the caller gave.
+        // The caller's size must change only if the list is written.
         let mut returned = 0;
         OutputBuffer::new(poutpropertylist, pcboutpropertylistsize, &raw mut returned, pcbrequired).write(&list)?;
         marshal::put_required(pcbbytesreturned, returned)
     }
 
-    /// Adds what the property takes in a list to the size, and 1 to the count.
+    /// Adds the property's encoded size to the size, and 1 to the count.
     fn ResUtilGetPropertySize(
         hkeyclusterkey: HKEY,
         ppropertytableitem: *const RESUTIL_PROPERTY_ITEM,
@@ -134,8 +135,8 @@ exported! {
         Ok(())
     }
 
-    /// The property as it stands in a list. Where the place points at a buffer, with its size, it is written there, and both go on behind it;
-    /// where it is null, it gets new memory, and the size of that.
+    /// Returns one property as it is encoded in a list. If `*poutpropertyitem` is a buffer, writes the property there
+    /// and advances the pointer and the remaining size. If it is null, allocates memory and returns its size.
     fn ResUtilGetProperty(
         hkeyclusterkey: HKEY,
         ppropertytableitem: *const RESUTIL_PROPERTY_ITEM,
@@ -157,7 +158,7 @@ exported! {
         Ok(())
     }
 
-    /// Checks a list by the table. With a block, that one gets the values of the list.
+    /// Validates a list against the table. If a block is given, it receives the list's values.
     fn ResUtilVerifyPropertyTable(
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
         _reserved: *const c_void,
@@ -174,7 +175,7 @@ exported! {
         Ok(())
     }
 
-    /// Checks a list by the table, and stores what differs from the database, which the block gets too.
+    /// Validates a list against the table, stores the values that differ from the database, and updates the block.
     fn ResUtilSetPropertyTable(
         hkeyclusterkey: HKEY,
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
@@ -188,7 +189,7 @@ exported! {
         set(hkeyclusterkey, ppropertytable, ballowunknownproperties != 0, list, false, poutparams)
     }
 
-    /// [`ResUtilSetPropertyTable`] that can store also what is there already.
+    /// Like [`ResUtilSetPropertyTable`]; `bforcewrite` also writes unchanged values.
     fn ResUtilSetPropertyTableEx(
         hkeyclusterkey: HKEY,
         ppropertytable: *const RESUTIL_PROPERTY_ITEM,
@@ -219,10 +220,10 @@ exported! {
     }
 }
 
-/// One property of a key, as it stands in a list.
+/// Reads one property from a key and encodes it as in a list.
 unsafe fn encode_one_property(key: HKEY, row: *const RESUTIL_PROPERTY_ITEM) -> Win32Result<bytes::Bytes> {
     let key = key::get_with(key, KEY_QUERY_VALUE)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let item = unsafe { Item::read(row.as_ref().ok_or(BAD_ARGUMENTS)?) }?;
     let stored = StoredValues::read(&key, item.path.depth())?;
     Ok(encode_property_list(&known(&[item], &stored)?).slice(COUNT_SIZE..))
@@ -237,12 +238,12 @@ unsafe fn set(
     block: *mut u8,
 ) -> Win32Result<()> {
     let key = key::get_with(key, KEY_SET_VALUE)?;
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that its pointers are valid.
     let table = unsafe { Table::read(table) }?;
     let properties = parse_input(list.ok_or(Fail(Win32Code::ERROR_INVALID_DATA))?)?;
     let request = SetRequest::read(&table, &properties, allow_unknown)?;
     let changes = request.changes()?;
-    // SAFETY: as above. All memory is there before anything is stored.
+    // SAFETY: as above. All memory is allocated before anything is stored.
     let updates = unsafe { request.block_updates(block) }?;
     changes.write(&key, &StoredValues::read(&key, changes.depth())?, force)?;
     // SAFETY: as above.

@@ -1,4 +1,4 @@
-//! What is stored, as a list that programs are told.
+//! Builds the property lists returned to callers from stored values.
 
 use super::item::{Item, Table};
 use crate::boundary::{Fail, Win32Result};
@@ -11,10 +11,11 @@ use model::property_list::{ListedProperty, RawProperties, encode_property_list};
 use std::collections::BTreeSet;
 
 const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
-/// The bytes of a list before its first property.
+/// Size of the property count at the start of a list.
 pub const COUNT_SIZE: usize = size_of::<u32>();
 
-/// The properties of the table: what is stored, or the default. What is stored in another type is ERROR_INVALID_PARAMETER.
+/// Returns the table's properties with their stored values or defaults. A stored value of the wrong type yields
+/// ERROR_INVALID_PARAMETER.
 pub fn known(table: &[Item], stored: &StoredValues) -> Win32Result<Vec<ListedProperty>> {
     let property = |item: &Item| {
         let value = match stored.value(&item.path) {
@@ -26,7 +27,7 @@ pub fn known(table: &[Item], stored: &StoredValues) -> Win32Result<Vec<ListedPro
     table.iter().map(property).collect()
 }
 
-/// What is stored elsewhere than the table says, and has none of its names.
+/// Returns the stored values that match no table row by location or name.
 pub fn unknown(table: &Table, stored: &StoredValues) -> Vec<ListedProperty> {
     let known: BTreeSet<Folded> =
         table.iter().flat_map(|item| [fold(&item.path.name), fold(&item.path.property_name())]).collect();
@@ -34,7 +35,8 @@ pub fn unknown(table: &Table, stored: &StoredValues) -> Vec<ListedProperty> {
     others.map(|(name, value)| stored_property(&name, value)).collect()
 }
 
-/// Appends properties to a list; no bytes are an empty one. What is no list is ERROR_INVALID_PARAMETER.
+/// Appends properties to an encoded list, which may be zero bytes long. A malformed list yields
+/// ERROR_INVALID_PARAMETER.
 pub fn append(list: &mut Vec<u8>, properties: &[ListedProperty]) -> Win32Result<()> {
     let new = encode_property_list(properties);
     if list.is_empty() {

@@ -1,8 +1,8 @@
-//! The numbers that a property may have.
+//! The valid range of a numeric property.
 
 use model::property_list::PropertyValue;
 
-/// Two zeros are no limits.
+/// An inclusive range. If both limits are 0, any number is valid.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Range {
     minimum: i128,
@@ -19,7 +19,7 @@ impl Range {
     }
 }
 
-/// The number that a value is; a DWORD may stand for a signed one.
+/// Returns a value as a number. With `signed`, a DWORD is read as signed.
 pub fn number(value: &PropertyValue, signed: bool) -> Option<i128> {
     Some(match value {
         PropertyValue::Dword(number) if signed => number.cast_signed().into(),

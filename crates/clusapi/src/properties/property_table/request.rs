@@ -1,4 +1,4 @@
-//! What a list wants to have changed, by a table, and what is done with it.
+//! Validates a property list against a table and turns it into database changes and block updates.
 
 use super::block::MemberUpdate;
 use super::item::{Item, Table};
@@ -9,17 +9,17 @@ use crate::sys::*;
 use model::Win32Code;
 use model::property_list::{PropertyValue, RawProperty};
 
-/// Values of properties of a table. `None` is no value: a null pointer in a block, and nothing in the database.
+/// Values for a table's properties. `None` is a null pointer in a block and an absent value in the database.
 pub type Values<'a> = Vec<(&'a Item, Option<PropertyValue>)>;
 
 pub struct SetRequest<'a> {
-    /// What a list gives no data is none.
+    /// The properties that are in the table; `None` where the list has no data.
     pub known: Values<'a>,
     unknown: Vec<&'a RawProperty<'a>>,
 }
 
 impl<'a> SetRequest<'a> {
-    /// Checks the properties of the table by it. Of one that the list has twice, the last word counts.
+    /// Validates the list against the table. If a property occurs twice, the last value wins.
     pub fn read(table: &'a Table, list: &'a [RawProperty<'a>], allow_unknown: bool) -> Win32Result<SetRequest<'a>> {
         let mut request = SetRequest { known: Vec::new(), unknown: Vec::new() };
         for property in list {
@@ -43,10 +43,10 @@ impl<'a> SetRequest<'a> {
         Ok(changes)
     }
 
-    /// As [`fillings`]; a property without a value gets its default.
+    /// Like [`block_updates`], but a property without a value gets its default.
     ///
     /// # Safety
-    /// As there.
+    /// See [`block_updates`].
     pub unsafe fn block_updates(self, block: *mut u8) -> Win32Result<Vec<MemberUpdate>> {
         let or_default = |(item, value): (&'a Item, Option<_>)| (item, value.or_else(|| item.default().cloned()));
         // SAFETY: as above.
@@ -54,7 +54,7 @@ impl<'a> SetRequest<'a> {
     }
 }
 
-/// To the database, but for what is in memory only, or cannot be changed.
+/// Adds the values to `changes`, except for in-memory and read-only properties.
 pub fn add_values(values: &Values<'_>, changes: &mut Changes) {
     for (item, value) in values {
         if !item.has_flag(RESUTIL_PROPITEM_IN_MEMORY | RESUTIL_PROPITEM_READ_ONLY) {
@@ -63,16 +63,16 @@ pub fn add_values(values: &Values<'_>, changes: &mut Changes) {
     }
 }
 
-/// The properties of a list that the table does not have.
+/// Adds the list's properties that are not in the table to `changes`.
 pub fn add_unknown(table: &Table, list: &[RawProperty<'_>], changes: &mut Changes) -> Win32Result<()> {
     let mut unknown = list.iter().filter(|property| table.find(&property.name).is_none());
     unknown.try_for_each(|property| private_properties::add(property, changes))
 }
 
-/// What has to be done for a block to have these values; nothing for a null one.
+/// Prepares the updates that give a block these values; none for a null block.
 ///
 /// # Safety
-/// Null, or a block of their table.
+/// `block` is null or described by the values' table.
 pub unsafe fn block_updates(values: Values<'_>, block: *mut u8) -> Win32Result<Vec<MemberUpdate>> {
     if block.is_null() {
         return Ok(Vec::new());

@@ -1,4 +1,5 @@
-//! Random tables, blocks and lists, through the functions as C calls them. What also needs a database is in `crates/windows/tests/clusapi`.
+//! Tests the exported functions with random tables, blocks and lists. Tests that need a database are in
+//! `crates/windows/tests/clusapi`.
 
 use super::*;
 use crate::boundary::last_error;
@@ -13,17 +14,17 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use std::ptr::{null, null_mut};
 
-/// Of a member; the largest has a pointer and a size.
+/// Size of a member slot; the largest member is a pointer and a size.
 const MEMBER_SIZE: usize = 16;
 
-/// A table as C has it, with the names that it points at.
+/// A C property table, with the names that its rows point to.
 struct TestTable {
     rows: Vec<RESUTIL_PROPERTY_ITEM>,
     names: Vec<Vec<u16>>,
 }
 
 impl TestTable {
-    /// P0, P1, ... of these formats.
+    /// Builds a table of properties P0, P1, ... with these formats.
     fn new(formats: impl IntoIterator<Item = u16>) -> TestTable {
         let formats: Vec<u16> = formats.into_iter().collect();
         let names = (0..formats.len()).map(|index| marshal::to_wide(&format!("P{index}"))).collect();
@@ -44,13 +45,13 @@ impl TestTable {
         self.rows.as_ptr()
     }
 
-    /// A block without any value.
+    /// Returns a zeroed block.
     fn block(&self) -> Block<'_> {
         Block { bytes: vec![0; self.names.len() * MEMBER_SIZE], rows: self }
     }
 }
 
-/// Frees what it points at.
+/// A parameter block that frees its members when dropped.
 struct Block<'a> {
     bytes: Vec<u8>,
     rows: &'a TestTable,
@@ -59,7 +60,7 @@ struct Block<'a> {
 impl Block<'_> {
     fn verify(&mut self, list: *const u8, size: usize) -> u32 {
         let (table, block) = (self.rows.as_ptr(), self.bytes.as_mut_ptr());
-        // SAFETY: table and block belong together, and the list is as long as is said.
+        // SAFETY: the table describes the block, and the size is the length of the list.
         unsafe { ResUtilVerifyPropertyTable(table, null(), 0, list.cast(), size as u32, block) }
     }
 
@@ -67,7 +68,7 @@ impl Block<'_> {
         let (mut none, mut returned, mut size) = (0, 0, 0);
         let call = |buffer: *mut u8, capacity: *mut u32, returned: *mut u32, required: *mut u32| {
             let (table, block) = (self.rows.as_ptr(), self.bytes.as_ptr());
-            // SAFETY: table and block belong together, and the buffer is as long as is said.
+            // SAFETY: the table describes the block, and the buffer has the given capacity.
             unsafe { ResUtilPropertyListFromParameterBlock(table, buffer.cast(), capacity, block, returned, required) }
         };
         assert_eq!(call(null_mut(), &raw mut none, &raw mut returned, &raw mut size), 234);
@@ -81,7 +82,7 @@ impl Block<'_> {
 
 impl Drop for Block<'_> {
     fn drop(&mut self) {
-        // SAFETY: table and block belong together.
+        // SAFETY: the table describes the block.
         unsafe { ResUtilFreeParameterBlock(self.bytes.as_mut_ptr(), null(), self.rows.as_ptr()) };
     }
 }
@@ -108,11 +109,11 @@ fn encode_values(values: &[PropertyValue]) -> Vec<u8> {
     encode_property_list(&values.iter().enumerate().map(property).collect::<Vec<_>>()).to_vec()
 }
 
-/// Asks for everything that a console asks for. Only that it ends is of interest.
+/// Runs the lookups that a management console would. Only checks that they return.
 fn find_all(list: *const u8, size: u32) {
     let name = marshal::to_wide("p1");
     let list = list.cast();
-    // SAFETY: the list is as long as is said; nothing is wanted.
+    // SAFETY: the size is the length of the list, and all outputs are null.
     unsafe {
         ResUtilFindSzProperty(list, size, name.as_ptr(), null_mut());
         ResUtilFindDwordProperty(list, size, name.as_ptr(), null_mut());
@@ -134,7 +135,7 @@ proptest! {
         prop_assert_eq!(block.verify(list.as_ptr(), list.len()), 0);
         prop_assert_eq!(&block.bytes, &before, "what is the same is left alone");
 
-        // SAFETY: the blocks are of this table.
+        // SAFETY: the table describes both blocks.
         let copied = unsafe { ResUtilDupParameterBlock(copy.bytes.as_mut_ptr(), before.as_ptr(), rows.as_ptr()) };
         prop_assert_eq!((copied, copy.list()), (0, block.list()));
         let mut shared = copy.bytes.clone();
@@ -157,14 +158,14 @@ proptest! {
         let mut block = rows.block();
         let first = encode_values(&present);
         prop_assert_eq!(block.verify(first.as_ptr(), first.len()), 0);
-        // Of the same formats where it can be, so that many values get far.
+        // Use matching formats where possible, so that most values pass the format check.
         let with_format = |format: u16| wanted.iter().find(|value| value.format_number() == format).cloned();
         let wanted: Vec<_> = present.iter().map(|value| with_format(value.format_number()).unwrap_or(value.clone())).collect();
         let list = encode_values(&wanted);
         for length in 0..list.len() {
             let (before, cut) = (block.bytes.clone(), guarded.copy(&list[..length]));
             prop_assert_eq!(block.verify(cut, length), 122, "{}", length);
-            // SAFETY: the list is as long as is said.
+            // SAFETY: the size is the length of the list.
             prop_assert_eq!(unsafe { ResUtilVerifyPrivatePropertyList(cut.cast(), length as u32) }, 122);
             find_all(cut, length as u32);
             prop_assert_eq!(&block.bytes, &before);
@@ -192,7 +193,7 @@ fn table_provides_names_formats_defaults_and_limits() {
     (rows.rows[1].Anonymous.Default, rows.rows[1].Maximum) = (7, 9);
     rows.rows[2].Anonymous.LargeIntData = &raw mut large;
     let (mut names, mut returned, mut required) = ([9_u16; 10], 0, 0);
-    // SAFETY: the buffers are as long as is said.
+    // SAFETY: the buffers have the given sizes.
     unsafe {
         let code = ResUtilEnumProperties(rows.as_ptr(), names.as_mut_ptr(), 20, &raw mut returned, &raw mut required);
         assert_eq!((code, returned, required), (0, 20, 0));
@@ -212,7 +213,7 @@ fn table_provides_names_formats_defaults_and_limits() {
         assert_eq!(formats[..returned as usize], encode_values(&expected));
     }
 
-    // A value without data asks for the default.
+    // A value without data resets the property to its default.
     let mut block = rows.block();
     let defaults = encode_values(&[PropertyValue::Empty(3), PropertyValue::Empty(2), PropertyValue::Empty(10)]);
     assert_eq!(block.verify(defaults.as_ptr(), defaults.len()), 0);
@@ -244,7 +245,7 @@ fn input_that_violates_table_is_rejected() {
     let other = encode_property_list(&[output_property("Other", text)]);
     let verify = |allow| {
         let (list, size) = (other.as_ptr().cast(), other.len() as u32);
-        // SAFETY: the list is as long as is said.
+        // SAFETY: the size is the length of the list.
         unsafe { ResUtilVerifyPropertyTable(rows.as_ptr(), null(), allow, list, size, null_mut()) }
     };
     assert_eq!((verify(0), verify(1)), (87, 0));
@@ -259,7 +260,7 @@ fn input_that_violates_table_is_rejected() {
     }
     let unknown = TestTable::new([CLUSPROP_FORMAT_SECURITY_DESCRIPTOR as u16]);
     let mut block = [0_u8; MEMBER_SIZE];
-    // SAFETY: table and block belong together.
+    // SAFETY: the table describes the block.
     let code = unsafe { ResUtilDupParameterBlock(block.as_mut_ptr(), [0; MEMBER_SIZE].as_ptr(), unknown.as_ptr()) };
     assert_eq!(code, 87);
 }

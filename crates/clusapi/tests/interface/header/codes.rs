@@ -1,4 +1,4 @@
-//! Every code of the system, because a program for Windows may name any, and ask for its text.
+//! Generates the list of all Win32 error codes, because a Windows program may use any of them or ask for its message.
 
 use model::Win32Code;
 
@@ -9,7 +9,7 @@ const PREAMBLE: &str = "\
 
 ";
 
-/// Names and numbers, in the order of the names.
+/// Names and values, sorted by name.
 pub struct Codes(Vec<(String, u32)>);
 
 impl Codes {
@@ -32,14 +32,14 @@ impl Codes {
         codes
     }
 
-    /// Those that another header has not.
+    /// Generates a header with the codes that `declared` does not define.
     pub fn header(&self, declared: &str) -> String {
         let missing = self.0.iter().filter(|(name, _)| !declared.contains(&format!("#define {name} ")));
         let codes: String = missing.map(|(name, number)| format!("#define {name} {number}\n")).collect();
         format!("{PREAMBLE}{codes}\n#endif\n")
     }
 
-    /// Rows for FormatMessage: those that the library has no name for.
+    /// Generates the FormatMessage rows for codes that the library has no name for.
     pub fn rows(&self) -> String {
         let unnamed = self.0.iter().filter(|(_, number)| Win32Code(*number).name() == "ERROR_UNKNOWN");
         let rows: String = unnamed.map(|(name, number)| format!("{{{number}, \"{name}\"}},\n")).collect();

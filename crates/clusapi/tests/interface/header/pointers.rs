@@ -1,4 +1,4 @@
-//! The types of pointers to the functions, for programs that look for them in a library (GetProcAddress).
+//! Generates the function pointer typedefs for programs that use GetProcAddress.
 
 use std::fmt::Write;
 
@@ -9,7 +9,7 @@ const PREAMBLE: &str = "\
 
 ";
 
-/// Names that do not follow from the function's.
+/// Typedef names that do not follow from the function name.
 const IRREGULAR_NAMES: &[(&str, &str)] = &[
     ("ClusterClearBackupStateForSharedVolume", "PCLUSTER_CLEAR_BACKUP_STATE_FOR_SHARED_VOLUME"),
     ("ClusterGetVolumeNameForVolumeMountPoint", "PCLUSTER_GET_VOLUME_NAME_FOR_VOLUME_MOUNT_POINT"),
@@ -36,7 +36,7 @@ pub fn header<'a>(functions: impl Iterator<Item = &'a str>) -> String {
     text + "\n#endif\n"
 }
 
-/// `PCLUSAPI_OPEN_CLUSTER` of `OpenCluster`, `PRESUTIL_DUP_STRING` of `ResUtilDupString`.
+/// Derives the typedef name: `PCLUSAPI_OPEN_CLUSTER` from `OpenCluster`, `PRESUTIL_DUP_STRING` from `ResUtilDupString`.
 fn typedef_name(name: &str) -> String {
     const LIBRARIES: [(&str, &str); 3] = [("ResUtils", "PRESUTILS_"), ("ResUtil", "PRESUTIL_"), ("", "PCLUSAPI_")];
     let in_library = |(prefix, library): &(&str, &'static str)| Some((*library, name.strip_prefix(prefix)?));

@@ -1,4 +1,4 @@
-//! The declarations as the headers of Windows have them, made of the header for Linux.
+//! Derives the Windows-style header from the Linux one.
 
 use model::Win32Code;
 use std::collections::BTreeMap;
@@ -12,7 +12,7 @@ const PREAMBLE: &str = "\
 
 const WCHAR_TYPEDEF: &str = "typedef wchar_t WCHAR;";
 
-/// What the metadata calls a number of 64 bits has halves in C.
+/// The metadata has plain 64-bit integers where C has these unions.
 const LARGE_INTEGERS: &str = "
 
 typedef union LARGE_INTEGER {
@@ -39,15 +39,15 @@ typedef union ULARGE_INTEGER {
   uint64_t QuadPart;
 } ULARGE_INTEGER, *PULARGE_INTEGER;";
 
-/// Parts of property lists whose data follows them: programs add its length to their size. The metadata gives each array one element. With the size
-/// that it has there, and that of C.
+/// Property list structs that are followed by their data, whose length programs add to the struct size. The metadata
+/// gives each array one element. Each entry is the name, the size in the metadata and the size in C.
 const FLEXIBLE_STRUCTS: &[(&str, &str, &str)] =
     &[("CLUSPROP_BINARY", "12", "8"), ("CLUSPROP_LIST", "16", "12"), ("CLUSPROP_SZ", "12", "8")];
 
-/// The members of each structure that has been read.
+/// The members of each struct parsed so far.
 type Bodies = BTreeMap<String, Vec<String>>;
 
-/// From the header for Linux, what that has for the type of characters, and the declarations in Rust.
+/// Builds the header from the Linux header, its WCHAR typedef and the Rust declarations.
 pub fn header(linux: &str, characters: &str, sys: &str) -> String {
     let enumerations = enumerations(sys);
     let start = linux.find("#ifndef CLUSAPI_H").expect("a guard");
@@ -68,7 +68,7 @@ pub fn header(linux: &str, characters: &str, sys: &str) -> String {
                 open = Some((name, members));
             }
             None if enumerations.values().flatten().any(|(name, _)| line.starts_with(&format!("#define {name} "))) => {
-                // With the empty line before it.
+                // Drop the preceding empty line too.
                 lines.pop();
             }
             None => {
@@ -89,10 +89,11 @@ pub fn header(linux: &str, characters: &str, sys: &str) -> String {
     format!("{PREAMBLE}{text}\n\n/* The other codes that the cluster gives. */\n{codes}")
 }
 
-/// Names and numbers of each kind of values.
+/// The member names and values of each enum.
 type Enumerations<'a> = BTreeMap<&'a str, Vec<(&'a str, &'a str)>>;
 
-/// Those whose names are written as words are enumerations there, so that C++ tells a state of a group from one of a resource.
+/// Collects the CamelCase constants, which are enums on Windows, so that C++ can tell a group state from a resource
+/// state.
 fn enumerations(sys: &str) -> Enumerations<'_> {
     let mut all = Enumerations::new();
     for constant in sys.split("pub const ").skip(1) {
@@ -114,7 +115,7 @@ fn enumeration(line: &str, enumerations: &Enumerations<'_>) -> Option<String> {
     Some(format!("typedef enum {name} {{\n{}\n}} {name};", members.join("\n")))
 }
 
-/// What a program gives is declared as it was before the metadata: with pointers that are not constant, and that which logs takes more.
+/// Declares callbacks as they were before the metadata: pointers are not const, and the log callback is variadic.
 fn callback(declaration: &str) -> String {
     if !declaration.starts_with("typedef ") || !declaration.contains("(*") {
         return declaration.to_owned();
@@ -122,8 +123,8 @@ fn callback(declaration: &str) -> String {
     declaration.replace("const ", "").replace("PCWSTR formatstring);", "PCWSTR formatstring, ...);")
 }
 
-/// Writes the members of a structure whose first line is there. In C++ it inherits those that are also another's, so that a pointer to it is one to
-/// that as well.
+/// Emits the members of a struct whose first line was already emitted. In C++ it inherits the members it shares with a
+/// base struct, so that its pointers convert to the base.
 fn inherit(lines: &mut Vec<String>, members: &[String], bodies: &Bodies, parents: &[String]) {
     let inherited: usize = parents.iter().map(|parent| bodies[parent].len()).sum();
     let (first, own) = members.split_at(inherited);
@@ -149,7 +150,7 @@ fn opened_struct(line: &str) -> Option<&str> {
     rest.strip_suffix(" {")
 }
 
-/// What a structure inherits are members of its own, and what has no name in C needs none.
+/// Translates a member: base structs are flattened, and anonymous structs and unions lose their name.
 fn member(owner: &str, line: &str, bodies: &Bodies) -> Vec<String> {
     let tokens: Vec<&str> = line.trim().trim_end_matches(';').split(' ').collect();
     match tokens[..] {
@@ -171,7 +172,7 @@ fn member(owner: &str, line: &str, bodies: &Bodies) -> Vec<String> {
     }
 }
 
-/// Each handle is a pointer of its own type, and a text is wide.
+/// Translates a declaration: each handle becomes a distinct pointer type, and string literals become wide.
 fn declaration(line: &str) -> String {
     if let Some(handle) = line.strip_prefix("typedef ptrdiff_t ") {
         let name = handle.trim_end_matches(';');
@@ -184,7 +185,8 @@ fn declaration(line: &str) -> String {
     }
 }
 
-/// An int where it fits, as there; flags with the highest bit are compared with a DWORD, so they are one.
+/// Formats a constant as an int where it fits, as on Windows. Flags with the highest bit are unsigned, because they are
+/// compared with DWORDs.
 fn constant(name: &str, value: &str) -> String {
     match value.trim_end_matches('u').parse::<i64>() {
         Ok(number) if number == i64::from(i32::MIN) || name == "CLUSTER_CHANGE_ALL" => {

@@ -1,9 +1,8 @@
-//! A change of the hive that is being prepared: nothing is visible before [`Apply::commit`], and a draft that is dropped
-//! has never been.
+//! Uncommitted changes to the hive. Nothing is visible before [`Apply::commit`], and dropping a draft discards it.
 //!
-//! Works on a clone of the hive, which costs nothing until it is changed: then everything on the way to the changed key is
-//! copied. Most requests change one value. So the first change of a value is only checked and waits for the commit, which
-//! makes it in place; a second one, or a look at the draft's hive, makes it in the clone.
+//! A draft works on a copy-on-write clone of the hive, where the first write copies the whole path to the changed key.
+//! Most requests change a single value, so the first value change is only validated and deferred; the commit then
+//! applies it in place. A second change, or reading the draft's hive, flushes it to the clone.
 
 use crate::apply::Apply;
 use crate::command::PropertyScope;
@@ -24,48 +23,48 @@ use std::sync::Arc;
 
 pub(crate) struct Draft {
     hive: Hive,
-    /// The one change so far, which the clone does not have yet.
+    /// The only change so far, not yet applied to the clone.
     deferred: Option<ValueChange>,
     now: WallTime,
-    /// Objects to be derived again.
+    /// Objects that must be derived again on commit.
     touched: BTreeSet<Object>,
     registry: Vec<RegistryChange>,
     properties: ChangesByObject,
 }
 
-/// What was changed of which object.
+/// Changed properties by object and scope.
 type ChangesByObject = BTreeMap<(Object, PropertyScope), PropertyChanges>;
 
 type PropertyChanges = Vec<ChangedProperty>;
 
-/// `None`: its default, or nothing where it has none.
+/// One property change. `None` means the default, or unset if the property has no default.
 pub(crate) struct ChangedProperty {
     pub(crate) name: String,
     pub(crate) before: Option<Value>,
     pub(crate) value: Option<Value>,
 }
 
-/// What was there before it was changed.
+/// The value before a change.
 struct Replaced(Option<Value>);
 
-/// A value of a key that is there; `None` removes one that is there.
+/// A validated change to a value of an existing key. A `value` of `None` deletes an existing value.
 struct ValueChange {
-    /// Whose own key it is, when the typed object follows it.
+    /// The object whose own key this is, if the typed object is derived from it.
     owner: Option<Object>,
     path: String,
     name: String,
     value: Option<Value>,
 }
 
-/// Whether a value that is set to what it is already has changed.
+/// Behaviour when a value is set to what it already is.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum IfUnchanged {
-    /// It was written: its key has a new time, and watchers are told.
+    /// Treat it as a write: update the key's timestamp and notify watchers.
     Write,
     Skip,
 }
 
-/// What watchers of the registry are told.
+/// A pending notification for registry watchers.
 struct RegistryChange {
     flag: u64,
     path: String,
@@ -84,24 +83,24 @@ impl Draft {
         }
     }
 
-    /// The hive with the changes so far.
+    /// Returns the hive with all changes so far.
     pub(crate) fn hive(&mut self) -> &Hive {
         self.flush_deferred();
         &self.hive
     }
 
-    /// The objects that the changes so far are about.
+    /// Returns the objects affected by the changes so far.
     pub(crate) fn touched(&self) -> &BTreeSet<Object> {
         &self.touched
     }
 
-    /// Adds the key of a new object.
+    /// Creates the key of a new object.
     pub(crate) fn create(&mut self, object: &Object) -> Result<(), Refused> {
         self.touched.insert(object.clone());
         self.create_key(&object.path())
     }
 
-    /// Removes an object's key with everything below it.
+    /// Removes an object's key and its subtree.
     pub(crate) fn remove(&mut self, object: &Object) -> Result<(), Refused> {
         self.touched.insert(object.clone());
         self.delete_key(&object.path(), true)
@@ -112,13 +111,13 @@ impl Draft {
         self.change(object, name, Some(value))
     }
 
-    /// Sets a value of an object's own key, or removes it.
+    /// Sets or removes a value of an object's own key.
     pub(crate) fn change(&mut self, object: &Object, name: &str, value: Option<Value>) -> Result<(), Refused> {
         self.touched.insert(object.clone());
         self.stage_value(Some(object), object.path(), name, value, IfUnchanged::Write).map(drop)
     }
 
-    /// Sets or removes a property, which is also told as such.
+    /// Sets or removes a property, and queues a property change notification.
     pub(crate) fn change_property(
         &mut self,
         object: &Object,
@@ -129,7 +128,8 @@ impl Draft {
         self.stage_property(object, scope, name, value, IfUnchanged::Write).map(drop)
     }
 
-    /// As [`Draft::change_property`], but nothing happens when the property is so already. Answers whether it was not.
+    /// Like [`Draft::change_property`], but does nothing if the property already has this value. Returns whether it
+    /// changed.
     pub(crate) fn change_property_if_different(
         &mut self,
         object: &Object,
@@ -175,7 +175,7 @@ impl Draft {
         Ok(true)
     }
 
-    /// Another property that follows; told when it changes.
+    /// Changes a property that is coupled to another one; notifies only if its value changes.
     pub(super) fn set_coupled(&mut self, object: &Object, name: &str, value: Option<Value>) -> Result<(), Refused> {
         let before = self.hive().value(&object.path(), name).cloned();
         if before != value {
@@ -186,7 +186,7 @@ impl Draft {
         Ok(())
     }
 
-    /// The object has to be derived again although its own key stays as it is.
+    /// Marks an object to be derived again although its own key is unchanged.
     pub(crate) fn touch(&mut self, object: &Object) {
         self.touched.insert(object.clone());
     }
@@ -210,7 +210,7 @@ impl Draft {
         self.stage_value(None, path.into(), name, value, IfUnchanged::Write).map(drop)
     }
 
-    /// `None`: it is no change.
+    /// Validates and stages a value change. Returns `None` if it is a no-op.
     fn stage_value(
         &mut self,
         owner: Option<&Object>,
@@ -253,7 +253,7 @@ impl Draft {
 }
 
 impl ValueChange {
-    /// Makes the change that was checked.
+    /// Applies the already validated change.
     fn apply_to(&self, hive: &mut Hive, now: WallTime) {
         let result = match self.value.clone() {
             Some(value) => hive.set_value(&self.path, &self.name, value, now),
@@ -268,7 +268,7 @@ impl ValueChange {
 }
 
 impl Apply<'_> {
-    /// Commits changes of a request, and leaves them in the history.
+    /// Commits a request's changes and records an event for each object whose properties changed.
     pub(crate) fn commit_and_record(&mut self, draft: Draft) {
         for ((object, scope), changed) in self.commit(draft) {
             let subject = self.state.subject(&object);
@@ -277,8 +277,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Makes a draft the hive, derives what it touched, and tells the watchers of the registry and of properties. Answers
-    /// the properties that it changed.
+    /// Installs the draft as the hive, derives the touched objects again, and notifies registry and property watchers.
+    /// Returns the changed properties.
     pub(crate) fn commit(&mut self, draft: Draft) -> ChangesByObject {
         let Draft { hive, deferred, now, touched, mut registry, properties } = draft;
         let ignored = self.state.config.cluster.ignore_persistent_state_on_startup;
@@ -288,7 +288,7 @@ impl Apply<'_> {
                 self.rederive(&touched, None);
             }
             Some(change) => {
-                // What is not shared is changed in place.
+                // Drop the clone first, so that the unshared hive is changed in place.
                 drop(hive);
                 change.apply_to(&mut self.state.hive, now);
                 self.rederive(&touched, Some(&change));
@@ -308,7 +308,8 @@ impl Apply<'_> {
         properties
     }
 
-    /// Derives the typed objects from the hive after a change, and marks what depends on them. `only`: nothing but this value has changed.
+    /// Derives the touched objects again and marks what depends on them for reconciliation. `only` is set if that value
+    /// is the only change.
     fn rederive(&mut self, touched: &BTreeSet<Object>, only: Option<&ValueChange>) {
         let only = only.and_then(|change| Some((change.owner.as_ref()?, change)));
         let timing = only.map_or(TakesEffect::Now, |(object, change)| effect_timing(object, &change.name));
@@ -383,7 +384,7 @@ impl Apply<'_> {
                 let flag = if common { group_flag::COMMON_PROPERTY } else { group_flag::PRIVATE_PROPERTY };
                 self.announce_group(*id, flag, list());
             }
-            // The private properties of resources and types may be secrets: their values are not told.
+            // Private properties of resources and types may be secrets, so notifications omit their values.
             Object::Resource(id) if common => self.announce_resource(*id, resource_flag::COMMON_PROPERTY, list()),
             Object::Resource(id) => self.announce_resource(*id, resource_flag::PRIVATE_PROPERTY, Vec::new()),
             Object::ResourceType(name) if common => self.announce_type(name, type_flag::COMMON_PROPERTY, list()),
@@ -400,13 +401,13 @@ impl Apply<'_> {
                 let flag = if common { interface_flag::COMMON_PROPERTY } else { interface_flag::PRIVATE_PROPERTY };
                 self.announce_interface(*id, flag, list());
             }
-            // Their notifications have no published flags; the registry's tell of them.
+            // These have no published notification flags; registry notifications cover them.
             Object::AffinityRule(_) | Object::FaultDomain(_) => {}
         }
     }
 }
 
-/// The changed values as a property list; a property that returned to its default has the default.
+/// Encodes the changed values as a property list. A property that was reset is listed with its default.
 fn property_list(object: &Object, scope: PropertyScope, changes: &[ChangedProperty]) -> Vec<u8> {
     let table = property::table(object.kind());
     let listed = changes.iter().map(|ChangedProperty { name, value, .. }| {
@@ -421,7 +422,7 @@ fn property_list(object: &Object, scope: PropertyScope, changes: &[ChangedProper
     encode_property_list(&listed.collect::<Vec<_>>()).to_vec()
 }
 
-/// The syntax of a property that no table knows.
+/// Returns the syntax for a property that is not in any table.
 fn syntax_of(value: &Value) -> property::Syntax {
     match value {
         Value::Sz(_) => property::Syntax::Sz,

@@ -1,10 +1,10 @@
-//! Requests that change the configuration: checked first, then written to the hive in one step.
+//! Requests that change the configuration. Each is validated first, then written to the hive atomically.
 //!
-//! Every handler follows one pattern: resolve the names, check every rule, write a [`Draft`] of the hive, commit it (which
-//! derives the typed objects again), tell the runtime, notify, and leave a cause. A refusal at any point before the commit
-//! has changed nothing.
+//! Every handler follows the same pattern: resolve names, check all rules, write a [`Draft`] of the hive, commit it
+//! (which derives the typed objects again), update the runtime, notify watchers and record an event. A refusal before
+//! the commit changes nothing.
 //!
-//! Start reading at [`draft`], then at the file of the object concerned.
+//! Start reading at [`draft`], then at the module for the kind of object.
 
 pub(crate) mod cluster;
 pub(crate) mod database;

@@ -1,5 +1,5 @@
-//! Requests about networks and network interfaces (policies 16). They come and go by the nodes' reports
-//! ([`super::network_report`]); an administrator gives names, roles, metrics and descriptions.
+//! Requests on networks and network interfaces (policies 16). Node reports create and remove them
+//! ([`super::network_report`]); administrators set names, roles, metrics and descriptions.
 
 use super::Draft;
 use crate::apply::Apply;
@@ -16,14 +16,15 @@ use model::{NetworkId, NodeId, Refused, ResourceId, Subnet, Value, Win32Code, fo
 use resource_types::ADDRESS_TYPES;
 use std::collections::BTreeSet;
 
-/// CLUSTER_NETWORK_ROLE.
+/// The CLUSTER_NETWORK_ROLE bit for client access.
 const ROLE_CLIENT: u32 = 2;
 
-/// The properties that place an address resource in a network.
+/// Properties that determine the network of an address resource.
 const NETWORK_PROPERTY: &str = "Network";
 const ADDRESS_PROPERTY: &str = "Address";
 
-/// What AutoMetric makes of a network (policies 16.4): internal traffic takes those first that only it may take.
+/// Automatic metric of an internal-only network (policies 16.4). It is low, so that internal traffic prefers such
+/// networks.
 const METRIC_INTERNAL_ONLY: u32 = 50;
 
 impl Apply<'_> {
@@ -41,7 +42,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Resources that name the network follow. Refuses 123 for a name without a character, 183 for one that is taken.
+    /// Renames a network and updates the resources that refer to it. Fails with 123 for a blank name and with 183 if
+    /// the name is taken.
     fn rename_network(&mut self, network: &str, new_name: &str) -> Result<Reply, Refused> {
         let id = self.state.resolve_network(network)?;
         name::check_network_name(new_name)?;
@@ -64,7 +66,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Resources whose Network is this name.
+    /// Returns the address resources whose Network property is `name`.
     fn resources_naming(&self, name: &str) -> Vec<ResourceId> {
         let named = |resource: &&ResourceId| {
             let network = self.own_private_text(**resource, NETWORK_PROPERTY);
@@ -80,7 +82,7 @@ impl State {
             .collect()
     }
 
-    /// What is served to clients, or may be: these addresses belong to no node.
+    /// Returns the configured client addresses, online or not. They belong to no node.
     pub fn client_addresses(&self) -> BTreeSet<IpAddr> {
         let resources = self.config.resources.values().filter(|resource| is_address(resource));
         resources.filter_map(|resource| self.own_private_text(resource.id, ADDRESS_PROPERTY)?.parse().ok()).collect()
@@ -93,7 +95,7 @@ impl State {
         }
     }
 
-    /// A resource that stands in the network.
+    /// Returns an address resource in the network, if there is one.
     fn first_resource_in(&self, network: &NetworkConfig) -> Option<&ResourceConfig> {
         let subnets = self.subnets_of(network.id);
         let resources = self.config.resources.values().map(|resource| &**resource);
@@ -102,7 +104,7 @@ impl State {
             .find(|resource| self.is_in_network(resource.id, network.id, &subnets))
     }
 
-    /// It names the network, or names none and has an address in one of its subnets.
+    /// Returns whether the resource names the network, or names none and has an address in one of its subnets.
     fn is_in_network(&self, resource: ResourceId, network: NetworkId, subnets: &[Subnet]) -> bool {
         match self.own_private_text(resource, NETWORK_PROPERTY).filter(|name| !name.is_empty()) {
             Some(name) => self.resolve_network(name).is_ok_and(|named| named == network),
@@ -112,7 +114,7 @@ impl State {
         }
     }
 
-    /// The network in which a client address is; `None` for other resources, and for what the nodes have not told of.
+    /// Returns the network of a client address; `None` for other resources and for subnets that no node has reported.
     pub(crate) fn network_of_address(&self, resource: &ResourceConfig) -> Option<NetworkId> {
         if !is_address(resource) {
             return None;
@@ -125,7 +127,7 @@ impl State {
         self.own_private_text(resource, ADDRESS_PROPERTY)?.parse().ok()
     }
 
-    /// What is set, or what the cluster chooses; 0 for a network that does not exist.
+    /// Returns the configured or automatic metric; 0 if the network does not exist.
     pub fn network_metric(&self, network: NetworkId) -> u32 {
         let set = self.hive.value(&Object::Network(network).path(), keys::METRIC).cloned();
         match set.or_else(|| self.automatic_metric(network)) {
@@ -134,7 +136,7 @@ impl State {
         }
     }
 
-    /// All subnets of a network, the one by which it is known first among those of its family.
+    /// Returns all subnets of a network. The identifying subnet comes first within its address family.
     pub fn subnets_of(&self, network: NetworkId) -> Vec<Subnet> {
         let path = Object::Network(network).path();
         let list = |name: &str| match self.hive.value(&path, name) {
@@ -146,7 +148,7 @@ impl State {
         subnets.filter_map(|(address, prefix)| format!("{address}/{prefix}").parse().ok()).collect()
     }
 
-    /// Role as it may be set (policies 16.2).
+    /// Validates a value for Role (policies 16.2).
     pub(super) fn check_role(&self, value: Option<&Value>) -> Result<(), Refused> {
         match value {
             Some(Value::Dword(ROLE_CLIENT)) => {
@@ -157,8 +159,9 @@ impl State {
         }
     }
 
-    /// Refuses what a draft makes of the roles of networks: 5066 when no internal one would be left (policies 16.6), 5067 when
-    /// clients of a resource could not reach it any more (policies 16.7). Costs nothing when it changes none.
+    /// Validates a draft's changes to network roles. Fails with 5066 if no internal network would remain (policies
+    /// 16.6), and with 5067 if clients could no longer reach a resource (policies 16.7). Cheap if the draft changes no
+    /// network.
     pub(super) fn check_roles(&self, draft: &mut Draft) -> Result<(), Refused> {
         let touched = draft.touched().iter().filter_map(|object| match object {
             Object::Network(id) => self.config.networks.get(id),
@@ -193,15 +196,15 @@ impl State {
         Ok(())
     }
 
-    /// The metric that a network has by itself.
+    /// Returns the metric that applies when none is configured.
     pub(crate) fn automatic_metric(&self, network: NetworkId) -> Option<Value> {
         let network = self.config.networks.get(&network)?;
         let default = property::find(property::table(ObjectKind::Network), keys::METRIC).map(property::default_value);
         if network.role == ROLE_INTERNAL { Some(Value::Dword(METRIC_INTERNAL_ONLY)) } else { default }
     }
 
-    /// Network of an address resource as its host is told: where a cluster network is named, the adapter that connects the
-    /// node to it, else the subnet (policies 16.15). Nothing for what names no cluster network.
+    /// Translates an address resource's Network property for the resource host: the node's adapter on that cluster
+    /// network, or else the subnet (policies 16.15). Returns `None` if it names no cluster network.
     pub(crate) fn network_for_host(&self, node: NodeId, type_name: &str, network: &str) -> Option<Value> {
         if network.is_empty() || !ADDRESS_TYPES.iter().any(|of_type| fold::equals(of_type, type_name)) {
             return None;
@@ -213,7 +216,8 @@ impl State {
 }
 
 impl Draft {
-    /// Setting Metric ends its being chosen; choosing it again forgets what was set (policies 16.3).
+    /// Couples Metric and AutoMetric: setting Metric turns AutoMetric off, and turning AutoMetric on clears Metric
+    /// (policies 16.3).
     pub(super) fn couple_metric(&mut self, object: &Object, name: &str, value: Option<&Value>) -> Result<(), Refused> {
         match (name, value) {
             (keys::METRIC, Some(_)) => self.set_coupled(object, keys::AUTO_METRIC, Some(Value::Dword(0))),

@@ -1,8 +1,9 @@
-//! Networks and interfaces as the nodes' reports make them (policies 16): one network for each subnet in use, one interface
-//! for each node in it.
+//! Builds networks and interfaces from the adapter reports of nodes (policies 16): one network per subnet in use, and
+//! one interface per node in it.
 //!
-//! A report tells everything that a life of a node has. What an administrator set stays, and an interface that has lost its
-//! carrier or its addresses stays where it was: only a subnet that no node has any more takes its network away.
+//! A report lists all adapters of one incarnation of a node. Administrator settings are preserved, and an interface
+//! that loses its carrier or addresses stays in its network. A network is removed only when no node has its subnet any
+//! more.
 
 use super::Draft;
 use crate::apply::Apply;
@@ -20,7 +21,7 @@ use model::property;
 use model::{Guid, Incarnation, NetInterfaceId, NetworkId, NodeId, Refused, Subnet, Value, Version, message};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The network of an adapter: one that there is, or one to be made.
+/// The network that an adapter belongs to: an existing one, or one to be created.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum NetworkRef {
     Known(NetworkId),
@@ -28,7 +29,7 @@ enum NetworkRef {
 }
 
 impl Apply<'_> {
-    /// Says nothing about another life than the active one.
+    /// Applies an adapter report. Reports from any incarnation but the active one are ignored.
     pub(crate) fn apply_adapter_report(
         &mut self,
         node: NodeId,
@@ -56,7 +57,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// The interfaces of an evicted node go with it, and networks that only it was in.
+    /// Removes the interfaces of an evicted node, and the networks in which it was the only node.
     pub(super) fn remove_interfaces(&mut self, node: NodeId) {
         let mut draft = Draft::new(self.state);
         let changes = self.state.draft_report(&mut draft, node, &BTreeMap::new());
@@ -65,7 +66,7 @@ impl Apply<'_> {
         self.commit_network_changes(draft, &changes);
     }
 
-    /// Commits, and tells what came and what went.
+    /// Commits the draft and announces the added and removed networks and interfaces.
     fn commit_network_changes(&mut self, draft: Draft, changes: &NetworkChanges) {
         self.commit(draft);
         for interface in &changes.interfaces_removed {
@@ -119,7 +120,7 @@ fn deleted_notification(object_type: u32, flag: u64, object_id: String, parent_i
     Notification { object_type, flag, object_id, parent_id, name: name.into(), type_name, buffer }
 }
 
-/// What a draft brings and takes away.
+/// Networks and interfaces that a draft adds and removes.
 #[derive(Default)]
 struct NetworkChanges {
     networks_added: Vec<NetworkId>,
@@ -129,8 +130,8 @@ struct NetworkChanges {
 }
 
 impl State {
-    /// The adapter that connects the node to each network. Of several in one network: the one that did so before, unless
-    /// another one is ready and it is not; else the first that is ready (policies 16.8).
+    /// Chooses the adapter that connects the node to each network. Among several in one network, the current one stays
+    /// unless it is not ready and another is; otherwise the first ready one wins (policies 16.8).
     fn chosen_adapters<'a>(&self, node: NodeId, adapters: &'a [Adapter]) -> BTreeMap<NetworkRef, &'a Adapter> {
         let mut chosen: BTreeMap<NetworkRef, &Adapter> = BTreeMap::new();
         let mut new_subnets: Vec<Subnet> = Vec::new();
@@ -155,8 +156,9 @@ impl State {
         chosen
     }
 
-    /// The network in which the adapter is now, while it still has an address there or none at all; else one that is known by
-    /// a subnet of it; else a new one, known by its first subnet. `found`: those that are to be made already.
+    /// Finds an adapter's network: its current one while it has an address there or no address at all; else an existing
+    /// network identified by one of its subnets; else a new one, identified by its first subnet. `new_subnets`
+    /// identifies the networks already due to be created.
     fn network_for_adapter(&self, node: NodeId, adapter: &Adapter, new_subnets: &[Subnet]) -> Option<NetworkRef> {
         let subnets: Vec<Subnet> = adapter.addresses.iter().map(Subnet::network).collect();
         let current = self.config.interfaces_of_node(node).find(|interface| interface.adapter == adapter.name);
@@ -174,7 +176,7 @@ impl State {
         shared.or(subnets.first()).map(|subnet| NetworkRef::New(*subnet))
     }
 
-    /// Writes what connects the node to what, and nothing else of it.
+    /// Writes the node's interfaces and their networks so that they match `chosen` exactly.
     fn draft_report(
         &self,
         draft: &mut Draft,
@@ -246,8 +248,8 @@ impl State {
         Ok(changes)
     }
 
-    /// A card that goes down may lose its IPv6 addresses alone, and has them back later than the others: the subnets of a family that
-    /// is gone are not forgotten (policies 16.10).
+    /// Retains the subnets of an address family that the adapter has lost entirely. A NIC that goes down may lose only
+    /// its IPv6 addresses, and get them back later than the others (policies 16.10).
     fn retain_lost_subnets(&self, draft: &mut Draft, id: NetInterfaceId, adapter: &Adapter) -> Result<(), Refused> {
         let path = Object::NetInterface(id).path();
         let subnets = |hive: &Hive| match hive.value(&path, keys::SUBNETS) {
@@ -265,7 +267,7 @@ impl State {
         draft.set(&Object::NetInterface(id), keys::SUBNETS, Value::MultiSz(now.iter().map(Subnet::to_string).collect()))
     }
 
-    /// A new network, with the role that new ones get (policies 16.5).
+    /// Writes a new network with the default role for new networks (policies 16.5).
     fn draft_network(&self, draft: &mut Draft, id: NetworkId, name: &str, subnet: Subnet) -> Result<(), Refused> {
         let object = Object::Network(id);
         draft.create(&object)?;
@@ -277,7 +279,8 @@ impl State {
         draft.change(&object, keys::ROLE, (default_role.as_ref() != Some(&role)).then_some(role))
     }
 
-    /// The subnets of a network are those of the adapters in it. One in which no node has an address any more is removed (policies 16.9).
+    /// Sets a network's subnets to those of its adapters. Removes the network if no node has an interface in it any
+    /// more (policies 16.9).
     fn draft_subnets(
         &self,
         draft: &mut Draft,
@@ -302,7 +305,7 @@ impl State {
             changes.networks_removed.extend(self.config.networks.get(&network).map(|network| (**network).clone()));
             return Ok(());
         }
-        // What an adapter had that is without addresses now is not forgotten.
+        // Include the stored subnets of adapters that currently have no address.
         let mut subnets: BTreeSet<Subnet> = BTreeSet::from([primary]);
         for interface in self.config.interfaces_of_network(network) {
             let stored = draft.hive().value(&Object::NetInterface(interface.id).path(), keys::SUBNETS);
@@ -349,7 +352,7 @@ fn draft_interface(
     Ok(())
 }
 
-/// Writes a value that is another than before. `told`: also as a change of a property.
+/// Writes a value if it differs from the stored one. With `notify`, also sends a property change notification.
 fn set_if_changed(draft: &mut Draft, object: &Object, name: &str, value: Value, notify: bool) -> Result<(), Refused> {
     if draft.hive().value(&object.path(), name) == Some(&value) {
         return Ok(());
@@ -360,7 +363,7 @@ fn set_if_changed(draft: &mut Draft, object: &Object, name: &str, value: Value, 
     }
 }
 
-/// Its own subnet first, then the others in their order.
+/// Builds a network's address properties: its identifying subnet first, then the others in sorted order.
 fn subnet_properties(primary: Subnet, subnets: &BTreeSet<Subnet>) -> Vec<(&'static str, Value)> {
     let list = |v4: bool, of: fn(&Subnet) -> String| {
         let first = Some(primary).filter(|primary| primary.address.is_ipv4() == v4);
@@ -380,7 +383,7 @@ fn subnet_properties(primary: Subnet, subnets: &BTreeSet<Subnet>) -> Vec<(&'stat
     ]
 }
 
-/// The first free name of a numbered row, from 1.
+/// Returns the first unused name in a numbered series that starts at 1.
 fn free_name(taken: &BTreeSet<model::fold::Folded>, name: impl Fn(usize) -> String) -> String {
     let mut names = (1..).map(name);
     names.find(|name| !taken.contains(&fold(name))).expect("the numbers do not end")
@@ -396,7 +399,7 @@ fn truncate_to_limits(adapters: &[Adapter]) -> Vec<Adapter> {
     truncated.collect()
 }
 
-/// New ids, the same on every node: drawn from the cluster's own id and the entry that needs them.
+/// Generates ids deterministically, by hashing the cluster's instance id, the log index and a counter.
 struct IdGenerator {
     instance: Guid,
     index: u64,
@@ -412,7 +415,7 @@ impl IdGenerator {
         let mut bytes = [0; 16];
         bytes[..8].copy_from_slice(&half(1).to_be_bytes());
         bytes[8..].copy_from_slice(&half(2).to_be_bytes());
-        // Version 8, "made in a way of one's own", of RFC 9562.
+        // UUID version 8 (custom) of RFC 9562.
         bytes[6] = bytes[6] & 0x0f | 0x80;
         bytes[8] = bytes[8] & 0x3f | 0x80;
         Guid(bytes)

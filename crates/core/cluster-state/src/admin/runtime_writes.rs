@@ -1,6 +1,6 @@
-//! What the policies of the runtime write to the configuration: the persistent states and the pause flag.
+//! Configuration writes made by the runtime policies, such as persistent states and the pause flag.
 //!
-//! Each is a checked internal change: writing what is already there does nothing.
+//! These are internal changes that cannot be refused. Most are skipped if the value is already set.
 
 use super::Draft;
 use crate::apply::Apply;
@@ -12,7 +12,7 @@ use model::{GroupId, NodeId, Refused, ResourceId, Value};
 const PERSISTENT_STATE: &str = "PersistentState";
 
 impl Apply<'_> {
-    /// A paused node that restarts comes back paused.
+    /// Persists the pause flag, so that a paused node is still paused after a restart.
     pub(crate) fn write_node_paused(&mut self, node: NodeId, paused: bool) {
         if self.state.config.node(node).paused == paused {
             return;
@@ -21,7 +21,7 @@ impl Apply<'_> {
         self.write(|draft| draft.change(&Object::Node(node), keys::PAUSED, value));
     }
 
-    /// The state last commanded for a group (policies 8).
+    /// Persists the state last requested for a group (policies 8).
     pub(crate) fn write_group_persistent(&mut self, group: GroupId, online: bool) {
         if self.state.config.group(group).persistent_online == online {
             return;
@@ -32,7 +32,7 @@ impl Apply<'_> {
         });
     }
 
-    /// The state last commanded for a resource; `None` follows its group (policies 2).
+    /// Persists the state last requested for a resource; with `None` it follows its group (policies 2).
     pub(crate) fn write_resource_persistent(&mut self, resource: ResourceId, online: Option<bool>) {
         if self.state.config.resource(resource).persistent_online == online {
             return;
@@ -43,13 +43,13 @@ impl Apply<'_> {
         });
     }
 
-    /// Non-volatile, until it is cleared (policies 4.12).
+    /// Persists maintenance mode until it is cleared (policies 4.12).
     pub(crate) fn write_maintenance(&mut self, resource: ResourceId, on: bool) {
         let value = on.then_some(Value::Dword(1));
         self.write(|draft| draft.change(&Object::Resource(resource), keys::MAINTENANCE_MODE, value));
     }
 
-    /// The node a group was last moved to on request (policies 9.13).
+    /// Persists the node that a group was last moved to on request (policies 9.13).
     pub(crate) fn write_default_owner(&mut self, group: GroupId, node: NodeId) {
         if self.state.config.group(group).default_owner == Some(node) {
             return;
@@ -58,7 +58,8 @@ impl Apply<'_> {
         self.write(|draft| draft.change_property(&Object::Group(group), PropertyScope::Common, "DefaultOwner", value));
     }
 
-    /// Read-only private properties that the type of a resource knows. What is none, or does not fit, is left out.
+    /// Writes read-only private properties reported by the resource's type. Unknown or writable properties, and values
+    /// of the wrong type, are ignored.
     pub(crate) fn write_read_only_properties(&mut self, resource: ResourceId, values: &[(String, Value)]) {
         let object = Object::Resource(resource);
         let (mut draft, mut any_changed) = (Draft::new(self.state), false);

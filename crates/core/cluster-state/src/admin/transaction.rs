@@ -1,7 +1,7 @@
-//! Changes of the configuration that are done together (policies 29).
+//! Transactions: several configuration changes applied atomically (policies 29).
 //!
-//! Each step is done as it is done alone, with every rule and every notification. When one is refused the whole state is again what it was
-//! before the first: a state is a few pointers, so keeping it costs nothing.
+//! Each step runs as it would alone, with all checks and notifications. If one is refused, the whole state is rolled
+//! back. The state is a few shared pointers, so saving it is cheap.
 
 use crate::apply::Apply;
 use crate::command::{
@@ -12,11 +12,12 @@ use crate::outcome::{Level, Reply};
 use api::keys::Object;
 use model::{Refused, Version, Win32Code, message, shell_word};
 
-/// Events of one transaction: a long one must not push out what happened before.
+/// Maximum number of events that the steps of a transaction record, so that a long one does not evict older events.
 const EVENTS_MAX: usize = 100;
 
 impl Apply<'_> {
-    /// Refuses ERROR_REVISION_MISMATCH when there is a later change than who asks has seen, and else what a step refuses, with its number.
+    /// Applies all steps or none. Fails with ERROR_REVISION_MISMATCH if there is a newer change than the caller has
+    /// seen, or with the error and index of the first refused step.
     pub(crate) fn apply_transaction(&mut self, transaction: &Transaction) -> Result<Reply, Refused> {
         let Transaction { steps, seen } = transaction;
         self.state.check_level(Version::SECOND)?;
@@ -52,7 +53,7 @@ impl Apply<'_> {
     }
 }
 
-/// The next command must not name what only the steps before had made.
+/// Drops the suggested next command if it names an object that only the rolled-back steps created.
 fn drop_stale_suggestion(refused: Refused, earlier_steps: &[Command]) -> Refused {
     let names = earlier_steps.iter().filter_map(created_name).map(shell_word);
     match names.into_iter().any(|name| refused.next.contains(&name)) {
@@ -61,7 +62,7 @@ fn drop_stale_suggestion(refused: Refused, earlier_steps: &[Command]) -> Refused
     }
 }
 
-/// The name of what a step makes.
+/// Returns the name of the object that a step creates.
 fn created_name(step: &Command) -> Option<&str> {
     match step {
         Command::Group(GroupCommand::Create { name, .. })

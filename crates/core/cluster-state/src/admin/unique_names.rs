@@ -1,4 +1,4 @@
-//! Uniqueness: a name may not equal the name or the id of another object of its class (policies 24.3).
+//! Uniqueness checks: a name must not equal the name or id of another object of the same class (policies 24.3).
 
 use crate::config::shorten;
 use crate::state::State;
@@ -7,7 +7,7 @@ use model::fold::{Folded, fold};
 use model::{GroupId, GroupSetId, Guid, NetworkId, NodeId, Refused, ResourceId, Win32Code, message};
 
 impl State {
-    /// `who` is the object that is to have the name; it may have it already.
+    /// Checks that no other group uses `name`. `owner` is the group that is to get the name; it may have it already.
     pub(super) fn check_group_name_free(&self, name: &str, owner: GroupId, code: Win32Code) -> Result<(), Refused> {
         let taken = is_taken_by_other(&self.config.group_names, name, &owner)
             || name.parse().is_ok_and(|id: GroupId| id != owner && self.config.groups.contains_key(&id));
@@ -48,7 +48,7 @@ impl State {
         refuse_if(taken, Win32Code::ERROR_ALREADY_EXISTS, ObjectKind::Network, name, "quorate network list")
     }
 
-    /// A new id: not another object's, and not what another object is called.
+    /// Checks that a new id is neither the id nor the name of another group.
     pub(super) fn check_group_id_free(&self, id: GroupId) -> Result<(), Refused> {
         let taken = self.config.groups.contains_key(&id) || is_used_as_name(&self.config.group_names, id.0);
         let code = Win32Code::ERROR_OBJECT_ALREADY_EXISTS;

@@ -1,5 +1,6 @@
-//! The cluster's keys in their wrapped form (docs/decisions/0011-keys.md). What is here opens nothing: each generation of the key is
-//! kept once for each node, encrypted to that node's own key, whose other half never leaves its machine.
+//! Stores the cluster's keys in wrapped form (docs/decisions/0011-keys.md). Nothing stored here can decrypt anything:
+//! each key generation is stored once per node, encrypted to that node's public key, whose private half never leaves
+//! its machine.
 
 use super::Draft;
 use crate::apply::Apply;
@@ -11,9 +12,9 @@ use bytes::Bytes;
 use model::hive::join;
 use model::{Message, NodeId, NodeKeys, Pass, PublicKey, Refused, Value, Win32Code, message};
 
-/// Bytes of a node's public key.
+/// Length of a node's public key.
 pub const PUBLIC_BYTES: usize = 32;
-/// Bytes of a wrapped key: the public half of the key that wrapped it, the key, and the tag.
+/// Length of a wrapped key: the public half of the wrapping key, the encrypted key, and the tag.
 pub const WRAP_BYTES: usize = 32 + 32 + 16;
 
 const RULE: &str = "decisions 0011";
@@ -33,7 +34,8 @@ impl Apply<'_> {
         }
     }
 
-    /// What was wrapped for an earlier key of the node is dropped: it has lost the other half, and is given everything again.
+    /// Stores a node's keys. If its sealing key changed, the old wraps are dropped: the node has lost that private key
+    /// and gets every generation again.
     fn set_node_keys(&mut self, node: NodeId, known: &[(&str, &[u8])]) -> Result<Reply, Refused> {
         let name = match self.state.config.nodes.get(&node) {
             Some(known) => known.name.clone(),
@@ -94,7 +96,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// For a node that was not there when the generation was made, or has another key since.
+    /// Stores a wrap for a node that was absent when the generation was created, or has changed its key since.
     fn add_wrap(&mut self, generation: u32, node: NodeId, public: &Bytes, wrap: &Bytes) -> Result<Reply, Refused> {
         if wrap.len() != WRAP_BYTES {
             return Err(invalid(message!(WrappedKeyLength)));
@@ -116,7 +118,7 @@ impl Apply<'_> {
     }
 }
 
-/// A node that is evicted, or has another key, opens nothing that was wrapped for it.
+/// Removes the keys and wraps of a node that was evicted or has a new key.
 pub(super) fn remove_node_keys(draft: &mut Draft, state: &State, node: NodeId) -> Result<(), Refused> {
     let name = node.to_string();
     let generations = (1..=state.key_generation()).map(generation_path);
@@ -129,7 +131,7 @@ pub(super) fn remove_node_keys(draft: &mut Draft, state: &State, node: NodeId) -
 }
 
 impl State {
-    /// The generation that is encrypted with; 0 while there is none.
+    /// Returns the key generation used for encryption; 0 if there is none yet.
     pub fn key_generation(&self) -> u32 {
         match self.hive.value(keys::VAULT, keys::VAULT_GENERATION) {
             Some(Value::Dword(generation)) => *generation,
@@ -137,27 +139,27 @@ impl State {
         }
     }
 
-    /// The public half of a node's own key.
+    /// Returns a node's public sealing key.
     pub fn node_key(&self, node: NodeId) -> Option<Bytes> {
         self.vault_value(keys::VAULT_NODES, node)
     }
 
-    /// The key of a node's certificate. Known from the second functional level on.
+    /// Returns the public key of a node's certificate. Available from functional level 2 on.
     pub fn signing_key(&self, node: NodeId) -> Option<PublicKey> {
         self.vault_value(keys::VAULT_SIGNING, node)?.as_ref().try_into().ok()
     }
 
-    /// What members show to the node.
+    /// Returns the pass that members present to the node to prove their membership.
     pub fn node_pass(&self, node: NodeId) -> Option<Pass> {
         self.vault_value(keys::VAULT_PASSES, node)?.as_ref().try_into().ok()
     }
 
-    /// Both of a node's keys.
+    /// Returns a node's sealing and signing keys.
     pub fn node_keys(&self, node: NodeId) -> Option<NodeKeys> {
         Some(NodeKeys { sealing: self.node_key(node)?.as_ref().try_into().ok()?, signing: self.signing_key(node)? })
     }
 
-    /// A generation as it was wrapped for a node.
+    /// Returns a key generation as wrapped for a node.
     pub fn wrapped_key(&self, generation: u32, node: NodeId) -> Option<Bytes> {
         self.vault_value(&generation_path(generation), node)
     }

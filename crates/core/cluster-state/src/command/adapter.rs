@@ -1,23 +1,23 @@
-//! What nodes say of their network adapters.
+//! Network adapters as nodes report them.
 
 use model::Subnet;
 
-/// What is taken of one report: adapters, and addresses of each of them.
+/// Limits per report: the number of adapters, and of addresses per adapter. Any excess is ignored.
 pub const ADAPTERS_MAX: usize = 128;
 pub const ADDRESSES_MAX: usize = 64;
 
-/// A network adapter of a node as the node sees it.
+/// A network adapter as its node sees it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Adapter {
-    /// As the system calls it: `eth0`.
+    /// Interface name, such as `eth0`.
     pub name: String,
-    /// Its hardware address, or empty.
+    /// Hardware address, or empty.
     pub id: String,
-    /// Up, with carrier.
+    /// Whether the link is up and has carrier.
     pub ready: bool,
-    /// An address of it comes from DHCP.
+    /// Whether any of its addresses comes from DHCP.
     pub dhcp: bool,
-    /// Its own addresses, each with the prefix of its subnet, in the order of the system; those that the cluster serves to
-    /// clients are not among them. None: it has lost them.
+    /// Addresses with their prefix lengths, in system order, excluding the cluster's client addresses. Empty if the
+    /// adapter has lost them.
     pub addresses: Vec<Subnet>,
 }

@@ -1,4 +1,4 @@
-//! What the replicated log carries: what clients ask for, reports of nodes, and the passing of time.
+//! The contents of the replicated log: client requests, reports from nodes, and timer ticks.
 
 mod adapter;
 pub(crate) mod report;
@@ -19,39 +19,42 @@ use model::{
 /// One entry of the log.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Entry {
-    /// Last applied time plus the leader's monotonic time since; `apply` takes the maximum of it and what it knows.
+    /// The last applied time plus the leader's monotonic time since then. `apply` uses the later of this and the
+    /// state's time.
     pub time: ClusterTime,
     pub wall: WallTime,
-    /// Local time less UTC at `wall`, in seconds, in the leader's time zone: for the hours of failback windows (policies 7.6).
+    /// Offset of the leader's time zone from UTC at `wall`, in seconds. Used for failback windows (policies 7.6).
     pub zone_offset_s: i32,
-    /// Requests of clients carry one; a request whose id was answered is not applied again.
+    /// Id of a client request. A request whose id already has a reply is not applied again.
     pub request: Option<RequestId>,
-    /// How long ago the client asked for it first, when this is a retry: what was asked too long ago is not done (requests 3).
+    /// For a retry, the time since the client first sent the request. A request that is too old is refused (requests
+    /// 3).
     pub request_age_ms: u64,
-    /// Why a client asked for it, for the record of events.
+    /// The client's reason for the request, recorded in events.
     pub reason: Option<Reason>,
-    /// Who asked for it, for the record of events. Absent at functional level 1.
+    /// The sender of the request, recorded in events. Absent at functional level 1.
     pub requester: Option<Requester>,
     pub command: LogCommand,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum LogCommand {
-    /// The first command of a cluster's life. Refused on a cluster that exists.
+    /// Creates the cluster; always the first command. Refused if the cluster already exists.
     Form(Form),
-    /// What a client asks for.
+    /// A client request.
     Client(Command),
-    /// The same, done only while nothing has happened since it was planned (policies 20.4). From functional level 2 on.
+    /// A client request that is executed only if no event was recorded since it was planned (policies 20.4). Requires
+    /// functional level 2.
     Planned {
-        /// Number of the next event at that time.
+        /// Sequence number of the next event at the time of planning.
         next_event: u64,
         command: Command,
     },
     Member(MemberCommand),
     Vault(VaultCommand),
-    /// What a node's resource host saw, in batches.
+    /// A batch of reports from a node's resource host.
     Reports(Reports),
-    /// Time has passed: something in the state is due.
+    /// Advances time because a timer is due.
     Tick,
 }
 
@@ -68,7 +71,7 @@ impl From<MemberCommand> for LogCommand {
 }
 
 impl LogCommand {
-    /// The functional level that first had a command of this form: an older program cannot read it in the log.
+    /// Returns the functional level that introduced this command. Older releases cannot decode it from the log.
     pub fn min_version(&self) -> Version {
         match self {
             LogCommand::Client(
@@ -97,127 +100,130 @@ pub struct Form {
     /// Becomes ClusterInstanceID.
     pub instance: Guid,
     pub nodes: Vec<NewNode>,
-    /// Ids for the core objects, in this order: `Cluster Group`, `Available Storage` (groups), `Cluster Name` (resource).
+    /// Ids of the core objects, in this order: `Cluster Group`, `Available Storage` (groups), `Cluster Name`
+    /// (resource).
     pub cluster_group: GroupId,
     pub available_storage: GroupId,
     pub cluster_name_resource: ResourceId,
-    /// The version of the rules by which the cluster begins.
+    /// The initial functional level.
     pub version: Version,
 }
 
-/// A node as it is added: Down until it joins.
+/// A node to add. It is Down until it joins.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NewNode {
     pub id: NodeId,
     pub name: String,
-    /// Generation of its storage (see [`model::VoterId`]). 0 has the cluster choose one that the node's id never had.
+    /// Storage generation (see [`model::VoterId`]). With 0, the cluster picks one that this node id has never had.
     pub storage: u32,
-    /// `host:port` of the node-to-node service; heartbeats use the same number over UDP.
+    /// `host:port` of the node-to-node service. Heartbeats use the same port over UDP.
     pub address: String,
 }
 
-/// Which nodes there are, and which of them are members now. Said by services.
+/// Membership changes and node reports, proposed by services.
 #[derive(Clone, PartialEq, Debug)]
 pub enum MemberCommand {
     Add(NewNode),
-    /// A node's service is ready to be a member. Accepted only while the node is Down: a join proves nothing about what
-    /// an earlier incarnation left running.
+    /// The node's service is ready to become a member. Accepted only while the node is Down, because a join proves
+    /// nothing about what an earlier incarnation left running.
     Join {
         node: NodeId,
         incarnation: Incarnation,
         release_key: Bytes,
-        /// Of the program, for people.
+        /// Release version, for display only.
         version: String,
         pid: u32,
-        /// The versions of the rules that it can run (policies 18.2).
+        /// The functional levels that the node supports (policies 18.2).
         versions: VersionRange,
-        /// If the cluster starts with this node, nothing of it is brought online (policies 8.8).
+        /// If this node starts the cluster, nothing is brought online (policies 8.8).
         ignore_persistent_state: bool,
-        /// Its previous life ended because it lost its lease (policies 7.15).
+        /// The previous incarnation ended because it lost its lease (policies 7.15).
         lost_lease: bool,
     },
-    /// The leader's proof by waiting: lease, margin and release time have passed since the last possible grant.
+    /// The leader has waited out the lease, the clock margin and the release time since the last possible grant.
     Down {
         node: NodeId,
         incarnation: Incarnation,
         cause: DownCause,
-        /// How long the leader had not heard the node; 0 when it does not know. For people only.
+        /// Time since the leader last saw the node; 0 if unknown. For display only.
         silent_ms: u32,
     },
-    /// The resource host's own word, checked against the release key by the node that proposes it: everything it ran is gone and it
-    /// will start nothing again. Ends the incarnation. `groups` are those it was told of, with their epochs.
+    /// The resource host confirms that everything it ran is gone and that it will start nothing more, which ends the
+    /// incarnation. The proposing node has verified the message against the release key. `groups` lists the groups that
+    /// the host was given, with their epochs.
     Released {
         node: NodeId,
         incarnation: Incarnation,
         cause: ReleaseCause,
         groups: Vec<(GroupId, Epoch)>,
     },
-    /// The service of this incarnation is about to become another program, and wants leases of this length for that time
-    /// (leases 12). `number` counts the hand-overs of the incarnation, from 1.
+    /// The service of this incarnation is about to replace its binary and requests leases of `lease_ms` meanwhile
+    /// (leases 12). `number` counts the incarnation's hand-overs from 1.
     HandOver {
         node: NodeId,
         incarnation: Incarnation,
         number: u32,
         lease_ms: u64,
     },
-    /// It has, or it could not: its leases are of the usual length again (leases 17).
+    /// The hand-over has completed or failed, and leases return to their normal length (leases 17).
     HandedOver {
         node: NodeId,
         incarnation: Incarnation,
         number: u32,
-        /// Of the program that runs now, and what it can run.
+        /// Release version of the binary that runs now, and the functional levels that it supports.
         version: String,
         versions: VersionRange,
     },
-    /// The node's service is about to stop: its groups are moved away, and it takes no more (DrainOnShutdown).
+    /// The node's service is about to stop. Its groups are moved away and it accepts no new ones (DrainOnShutdown).
     Stopping {
         node: NodeId,
         incarnation: Incarnation,
     },
-    /// What this life of the node has for adapters now, all of them: when it has joined, and when they change (policies 16).
+    /// The complete list of this incarnation's network adapters, sent after it joins and on every change (policies 16).
     Adapters {
         node: NodeId,
         incarnation: Incarnation,
         adapters: Vec<Adapter>,
     },
-    /// Which interfaces of other nodes do not answer this life of the node, although those nodes do over another network: all of them, when they
-    /// change (policies 16). From functional level 2 on.
+    /// The complete list of peer interfaces that this incarnation cannot reach although their nodes respond on another
+    /// network, sent on every change (policies 16). Requires functional level 2.
     UnreachableInterfaces {
         node: NodeId,
         incarnation: Incarnation,
         interfaces: Vec<NetInterfaceId>,
     },
-    /// A power agent has switched the node's machine off, and found it off: nothing runs there (leases 23). `incarnation`: the life that the node
-    /// had when that was begun, if it had one. From functional level 2 on.
+    /// Power fencing succeeded: a power agent has powered the machine off and verified it, so nothing runs there
+    /// (leases 23). `incarnation` is the node's incarnation when fencing started, if any. Requires functional level 2.
     PoweredOff {
         node: NodeId,
         incarnation: Option<Incarnation>,
     },
-    /// A service of systemd that is a resource ran on the node although the cluster had not started it there, and was stopped (policies 22.5). From
-    /// functional level 2 on.
+    /// The systemd service of a resource was found running on a node where the cluster had not started it, and was
+    /// stopped (policies 22.5). Requires functional level 2.
     RanOutsideCluster {
         node: NodeId,
         incarnation: Incarnation,
         resource: ResourceId,
         service: String,
     },
-    /// The type of an online resource has something new to say of it (policies 28). From functional level 2 on.
+    /// The type of an online resource reports a new description (policies 28). Requires functional level 2.
     Described {
         node: NodeId,
         incarnation: Incarnation,
         description: Description,
     },
-    /// The memory of a virtual machine is on the target of its group's move, or cannot get there (policies 31). From functional level 2 on.
+    /// Copying a virtual machine's memory to the target of its group's move has finished or failed (policies 31).
+    /// Requires functional level 2.
     MemoryCopied {
         node: NodeId,
         incarnation: Incarnation,
         resource: ResourceId,
         attempt: Attempt,
-        /// Why it cannot; empty when it has.
+        /// The error; empty on success.
         problem: String,
     },
-    /// The shared volumes that this life of the node does not have, by their disks, and why: all of them, when they change (policies 17.6). From
-    /// functional level 2 on.
+    /// The complete list of shared volumes that are unavailable to this incarnation, by disk and with the reason, sent
+    /// on every change (policies 17.6). Requires functional level 2.
     MissingVolumes {
         node: NodeId,
         incarnation: Incarnation,
@@ -226,17 +232,18 @@ pub enum MemberCommand {
     Evict {
         node: String,
     },
-    /// How long a request to the witness takes; 0 if leases need not allow for it (policies 15.2). From functional level 3 on.
+    /// Latency of a request to the witness; 0 if leases need not allow for it (policies 15.2). Requires functional
+    /// level 3.
     WitnessLatency {
         ms: u32,
     },
-    /// Every node sums up the state that it has after this entry (policies 23).
+    /// Makes every node checksum its state as of this entry (policies 23).
     Compare,
-    /// It has.
+    /// A node's checksums in response to `Compare`.
     Digest {
         node: NodeId,
         incarnation: Incarnation,
-        /// Of the entry.
+        /// Log index of the `Compare` entry.
         index: u64,
         digest: Digest,
     },
@@ -244,8 +251,8 @@ pub enum MemberCommand {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DownCause {
-    /// No renewal was granted for so long that the lease is certain to have expired.
+    /// No renewal was granted for so long that the lease has certainly expired.
     LeaseExpired,
-    /// The same node is heard under a new incarnation and the old one's lease is certain to have expired.
+    /// The node has reappeared under a new incarnation, and the lease of the old one has certainly expired.
     Restarted,
 }

@@ -1,18 +1,19 @@
-//! What services say about the cluster's keys.
+//! Log commands that distribute the cluster's encryption keys.
 
 use bytes::Bytes;
 use model::{NodeId, NodeKeys, Pass};
 
-/// The cluster's keys, in the form in which only nodes open them (docs/decisions/0011-keys.md). Said by services.
+/// A change to the cluster's keys, proposed by services. Keys are wrapped so that only nodes can unwrap them
+/// (docs/decisions/0011-keys.md).
 #[derive(Clone, PartialEq, Debug)]
 pub enum VaultCommand {
-    /// The public half of a node's own key. What was wrapped for another one of it is dropped. At the first functional level.
+    /// Sets a node's public key and drops everything wrapped for its previous key. Used at functional level 1.
     NodeKey { node: NodeId, public: Bytes },
-    /// The next generation of the cluster's key, wrapped for each node that has a key.
+    /// Adds the next generation of the cluster key, wrapped for each node that has a key.
     Generation { generation: u32, wraps: Vec<(NodeId, Bytes)> },
-    /// A generation for a node that lacks it, wrapped for its present key.
+    /// Adds a generation that a node lacks, wrapped for its current key.
     Wrap { generation: u32, node: NodeId, public: Bytes, wrap: Bytes },
-    /// Both of a node's keys, in place of [`VaultCommand::NodeKey`]. From the second functional level on.
-    /// Only the node itself knows its pass.
+    /// Sets both keys of a node. Replaces [`VaultCommand::NodeKey`] from functional level 2. Only the node itself knows
+    /// its pass.
     NodeKeys { node: NodeId, keys: NodeKeys, pass: Option<Pass> },
 }

@@ -1,7 +1,7 @@
-//! Reading typed objects out of the hive.
+//! Derives typed objects from the hive.
 //!
-//! After a command only the objects whose keys it touched are read again; a snapshot is read whole. Reading never panics:
-//! a hive that does not hold what an object needs is [`Corruption`], which a command cannot cause and a snapshot can.
+//! After a command, only the objects whose keys it touched are derived again; a snapshot is derived in full. Invalid
+//! data never panics but yields [`Corruption`], which a snapshot can cause and a command cannot.
 
 use super::lease_lengths::lease_for_witness_ms;
 use super::{
@@ -21,7 +21,7 @@ use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
 
-/// Where the hive does not hold what an object needs, in words.
+/// Error for a hive or image with missing or invalid data. Holds a description.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Corruption(pub String);
 
@@ -34,7 +34,7 @@ impl fmt::Display for Corruption {
 impl std::error::Error for Corruption {}
 
 impl Config {
-    /// Reads every object.
+    /// Derives every object and validates the references between them.
     pub(crate) fn derive_all(hive: &Hive) -> Result<Config, Corruption> {
         let mut config = Config::default();
         config.derive(hive, &Object::Cluster)?;
@@ -71,7 +71,7 @@ impl Config {
         Ok(config)
     }
 
-    /// Reads one object again; one whose key is gone is forgotten.
+    /// Derives one object again, or removes it if its key no longer exists.
     pub(crate) fn derive(&mut self, hive: &Hive, object: &Object) -> Result<(), Corruption> {
         let path = object.path();
         let key = hive.key(&path).map(|key| KeyReader { key, path: &path });
@@ -101,7 +101,7 @@ impl Config {
             Ok(u64::from(delay_ms) * u64::from(threshold))
         };
         let version = reader.version()?;
-        // Before level 3 the value is the user's own, of any type.
+        // Before level 3 this value is user data and may have any type.
         let latency_ms = reader.dword(keys::WITNESS_LATENCY).ok().flatten().filter(|_| version >= Version::THIRD);
         let witness_latency_ms = latency_ms.unwrap_or(0);
         self.cluster = Arc::new(ClusterConfig {
@@ -211,7 +211,7 @@ impl Config {
             depends_on_set: reader.parsed(keys::DEPENDS_ON_SET)?,
             anti_affinity: reader.class_names()?,
             preferred_site: reader.text("PreferredSite")?.unwrap_or_default(),
-            // The numbers are read below.
+            // Placeholders, overwritten from the numeric properties below.
             persistent_online: false,
             failover_threshold: None,
             failover_period_hours: 0,
@@ -255,7 +255,7 @@ impl Config {
             of_type.ok_or_else(|| reader.corruption(&format!("is of type \"{type_name}\", which is missing")))?;
         let group = self.resource_groups.get(&id).copied().ok_or_else(|| reader.corruption("is in no group"))?;
         let own_interval = |name, type_default: u32| -> Result<u32, Corruption> {
-            // Without a limit of its own it has the type's.
+            // Fall back to the type's interval if the resource has none.
             Ok(reader.dword(name)?.and_then(limit::from_number).unwrap_or(type_default))
         };
         let possible_owners = reader.ids(keys::POSSIBLE_OWNERS)?;
@@ -276,7 +276,7 @@ impl Config {
             is_alive_ms: own_interval("IsAlivePollInterval", of_type.is_alive_ms)?,
             in_maintenance: reader.dword(keys::MAINTENANCE_MODE)?.unwrap_or(0) != 0,
             core: reader.dword(keys::FLAGS)?.unwrap_or(0) & keys::FLAG_CORE != 0,
-            // The numbers are read below.
+            // Placeholders, overwritten from the numeric properties below.
             persistent_online: None,
             restart_action: 0,
             restart_threshold: 0,
@@ -310,7 +310,7 @@ impl Config {
             possible_owners: reader.ids(keys::POSSIBLE_OWNERS)?,
             characteristics: reader.dword(keys::CHARACTERISTICS)?.unwrap_or(0)
                 | built_in.map_or(0, |known| known.characteristics),
-            // At the first level it has no effect, so it need not wait for the second.
+            // This has no effect at functional level 1, so it need not be gated on level 2.
             starts_elsewhere: resource_types::implementation(name).is_some_and(|known| known.may_outlive_host()),
         };
         let previous = self.types.insert(fold(name), Arc::new(of_type));
@@ -320,14 +320,14 @@ impl Config {
         Ok(())
     }
 
-    /// Resources hold the values they take from their type.
+    /// Derives all resources of a type again, because they cache values from it.
     fn derive_resources_of(&mut self, hive: &Hive, type_name: &str) -> Result<(), Corruption> {
         let has_type = |resource: &&Arc<ResourceConfig>| fold::equals(&resource.type_name, type_name);
         let ids: Vec<ResourceId> = self.resources.values().filter(has_type).map(|resource| resource.id).collect();
         ids.into_iter().try_for_each(|id| self.derive(hive, &Object::Resource(id)))
     }
 
-    /// Every id that an object names is that of an object that exists, and dependencies stay inside one group.
+    /// Checks that every referenced id exists and that dependencies stay within one group.
     fn check_references(&self) -> Result<(), Corruption> {
         for group in self.groups.values() {
             if let Some(resource) = group.resources.iter().find(|id| !self.resources.contains_key(*id)) {
@@ -375,7 +375,7 @@ pub(super) fn unindex_name<Id: PartialEq + Clone>(names: &mut imbl::OrdMap<Folde
     }
 }
 
-/// Nothing to write for most changes: the name is what it was.
+/// Updates a name index. Writes nothing in the common case that the name is unchanged.
 pub(super) fn index_name<Id: PartialEq + Clone>(
     names: &mut imbl::OrdMap<Folded, Id>,
     old: Option<Folded>,
@@ -396,7 +396,7 @@ pub(super) fn index_name<Id: PartialEq + Clone>(
     }
 }
 
-/// The key of one object, with its path for the words of [`Corruption`].
+/// Typed access to one object's key. The path is used in [`Corruption`] messages.
 pub(super) struct KeyReader<'a> {
     pub(super) key: &'a Key,
     path: &'a str,
@@ -436,7 +436,7 @@ impl KeyReader<'_> {
         }
     }
 
-    /// A common property, or the default of its table.
+    /// Reads a common DWORD property, or its default from the property table.
     pub(super) fn number(&self, kind: ObjectKind, name: &str) -> Result<u32, Corruption> {
         if let Some(number) = self.dword(name)? {
             return Ok(number);
@@ -448,7 +448,7 @@ impl KeyReader<'_> {
         Ok(self.number(kind, name)? != 0)
     }
 
-    /// Of the cluster's security descriptor.
+    /// Reads the access list from the cluster's security descriptor.
     fn access_list(&self) -> Result<Option<AccessList>, Corruption> {
         match self.key.value(access::PROPERTY) {
             None => Ok(None),
@@ -467,7 +467,7 @@ impl KeyReader<'_> {
         ids.map(Some).ok_or_else(|| self.corruption(&format!("has an entry in {name} that is no id")))
     }
 
-    /// Both ends have to be hours of the day (policies 7.5).
+    /// Reads the failback window. Both ends must be valid hours of the day (policies 7.5).
     fn failback_window(&self) -> Result<Option<FailbackWindow>, Corruption> {
         let hour = |name| Ok(self.dword(name)?.filter(|hour| *hour < 24));
         let (start, end) = (hour("FailbackWindowStart")?, hour("FailbackWindowEnd")?);
@@ -482,7 +482,7 @@ impl KeyReader<'_> {
     }
 }
 
-/// The default of a DWORD among the common properties.
+/// Returns the default of a common DWORD property.
 pub(super) fn default_number(kind: ObjectKind, name: &str) -> u32 {
     let row = property::find(property::table(kind), name);
     match row.map(property::default_value) {
@@ -491,7 +491,7 @@ pub(super) fn default_number(kind: ObjectKind, name: &str) -> u32 {
     }
 }
 
-/// Ids as the hive writes them.
+/// An id type that can be parsed from its text form in the hive.
 pub(super) trait ParseId: Sized {
     fn from_text(text: &str) -> Option<Self>;
 }

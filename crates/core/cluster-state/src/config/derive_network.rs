@@ -1,4 +1,4 @@
-//! Reading cluster networks and network interfaces.
+//! Derives cluster networks and network interfaces from the hive.
 
 use super::derive::{Corruption, KeyReader, index_name, unindex_name};
 use super::{Config, NetInterfaceConfig, NetworkConfig};
@@ -58,7 +58,8 @@ impl Config {
         Ok(())
     }
 
-    /// Before interfaces are derived again that may have taken names from each other.
+    /// Removes the touched interfaces from the name index. Call it before deriving them again, because they may have
+    /// swapped names.
     pub(crate) fn release_interface_names(&mut self, touched: &BTreeSet<Object>) {
         for object in touched {
             if let Object::NetInterface(id) = object
@@ -69,7 +70,7 @@ impl Config {
         }
     }
 
-    /// Interfaces connect nodes that exist to networks that exist, each pair once.
+    /// Checks that interfaces connect existing nodes to existing networks, at most one per pair.
     pub(super) fn check_network_references(&self) -> Result<(), Corruption> {
         for interface in self.interfaces.values() {
             if !self.nodes.contains_key(&interface.node) || !self.networks.contains_key(&interface.network) {
@@ -85,19 +86,19 @@ impl Config {
         }
     }
 
-    /// The interfaces of a network, by node.
+    /// Returns the interfaces of a network, ordered by node.
     pub fn interfaces_of_network(&self, network: NetworkId) -> impl Iterator<Item = &NetInterfaceConfig> {
         let range = (network, NodeId(0))..=(network, NodeId(u32::MAX));
         self.interface_index.range(range).filter_map(|(_, id)| self.interfaces.get(id)).map(|interface| &**interface)
     }
 
-    /// The interfaces of a node, by network.
+    /// Returns the interfaces of a node, ordered by network.
     pub fn interfaces_of_node(&self, node: NodeId) -> impl Iterator<Item = &NetInterfaceConfig> {
         let ids = self.networks.keys().filter_map(move |network| self.interface_index.get(&(*network, node)));
         ids.filter_map(|id| self.interfaces.get(id)).map(|interface| &**interface)
     }
 
-    /// GetClusterNetInterface: the connection of a node to a network.
+    /// Returns the interface that connects a node to a network (GetClusterNetInterface).
     pub fn interface_between(&self, node: NodeId, network: NetworkId) -> Option<&NetInterfaceConfig> {
         self.interface_index.get(&(network, node)).and_then(|id| self.interfaces.get(id)).map(|interface| &**interface)
     }

@@ -1,4 +1,5 @@
-//! Reading what placement goes by: affinity rules, fault domains, classes of anti-affinity, needs.
+//! Derives the inputs of placement from the hive: affinity rules, fault domains, anti-affinity classes and capacity
+//! needs.
 
 use super::derive::{Corruption, KeyReader, index_name, unindex_name};
 use super::{AffinityRuleConfig, Config, Demands, FaultDomainConfig, GroupConfig, Needs, ResourceConfig};
@@ -68,7 +69,7 @@ impl Config {
         }
     }
 
-    /// Adds to the demands of groups what a resource demands now, and takes away what it demanded before.
+    /// Updates the per-group totals: adds a resource's new demands and subtracts its old ones.
     pub(super) fn update_demands(&mut self, before: Option<&ResourceConfig>, after: Option<&ResourceConfig>) {
         let group_and_demands =
             |resource: Option<&ResourceConfig>| resource.map(|resource| (resource.group, resource.demands));
@@ -92,7 +93,8 @@ impl Config {
         }
     }
 
-    /// Rules name groups that exist; fault domains and nodes lie in fault domains that exist and stand above them.
+    /// Checks that rules list existing groups, and that the parent of every fault domain and node exists and is of a
+    /// higher level.
     pub(super) fn check_placement_references(&self) -> Result<(), Corruption> {
         for rule in self.affinity_rules.values() {
             if let Some(group) = rule.groups.iter().find(|group| !self.groups.contains_key(*group)) {
@@ -130,7 +132,7 @@ impl AffinityRuleConfig {
 }
 
 impl KeyReader<'_> {
-    /// An id; `None` where there is no value or an empty one.
+    /// Reads an id; `None` if the value is missing or empty.
     pub(super) fn optional_id<T: FromStr>(&self, name: &str) -> Result<Option<T>, Corruption> {
         match self.text(name)?.as_deref() {
             None | Some("") => Ok(None),
@@ -143,7 +145,7 @@ impl KeyReader<'_> {
         Ok(Needs { memory_mb, cpu_percent })
     }
 
-    /// AntiAffinityClassNames: in the order of their folded forms, each once; empty strings do not count.
+    /// Reads AntiAffinityClassNames: case-folded, sorted and deduplicated, without empty strings.
     pub(super) fn class_names(&self) -> Result<Vec<Folded>, Corruption> {
         let list = match self.key.value("AntiAffinityClassNames") {
             None => return Ok(Vec::new()),

@@ -1,4 +1,4 @@
-//! Which group starts after which: group sets, and the relations that are looked up from the provider's side (policies 11).
+//! Derives the start order of groups: group sets, and reverse indexes from providers to their dependents (policies 11).
 
 use super::derive::{Corruption, KeyReader, index_name, unindex_name};
 use super::{Config, GroupConfig, GroupSetConfig};
@@ -10,7 +10,7 @@ use model::{GroupId, GroupSetId, dependency, limit};
 use std::str::FromStr;
 use std::sync::Arc;
 
-/// Relations derived from groups and sets. No set in it is empty.
+/// Indexes derived from groups and group sets. They contain no empty entries.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct GroupDependencies {
     pub(crate) set_of: OrdMap<GroupId, GroupSetId>,
@@ -24,7 +24,7 @@ pub(crate) struct GroupDependencies {
 }
 
 impl GroupDependencies {
-    /// No group and no set waits for anything.
+    /// Returns whether no group or set waits for anything.
     pub(crate) fn is_empty(&self) -> bool {
         self.set_of.is_empty()
             && self.group_dependents.is_empty()
@@ -32,7 +32,7 @@ impl GroupDependencies {
             && self.global.is_empty()
     }
 
-    /// Writes nothing for a group whose dependencies are what they were.
+    /// Updates the indexes for a group. Writes nothing if its dependencies are unchanged.
     pub(super) fn update_group(&mut self, old: Option<&GroupConfig>, group: &GroupConfig) {
         let same = |old: &GroupConfig| old.depends_on == group.depends_on && old.depends_on_set == group.depends_on_set;
         if old.is_some_and(same) {
@@ -132,7 +132,7 @@ impl Config {
         Ok(())
     }
 
-    /// Every group and set that stands in the start order exists.
+    /// Checks that every group and set referenced in the start order exists.
     pub(super) fn check_start_order(&self) -> Result<(), Corruption> {
         let missing = |name: &str| Err(Corruption(format!("\"{name}\" depends on what is missing")));
         for group in self.groups.values() {
@@ -152,12 +152,12 @@ impl Config {
         Ok(())
     }
 
-    /// For ids that came out of the configuration itself.
+    /// Returns a group set. Panics if it does not exist, so pass only ids taken from the configuration.
     pub(crate) fn group_set(&self, id: GroupSetId) -> &Arc<GroupSetConfig> {
         self.group_sets.get(&id).unwrap_or_else(|| panic!("{id:?} is not in the configuration"))
     }
 
-    /// The set that a group is in.
+    /// Returns the set that contains the group.
     pub fn set_of(&self, group: GroupId) -> Option<GroupSetId> {
         self.group_dependencies.set_of.get(&group).copied()
     }
@@ -168,7 +168,7 @@ impl KeyReader<'_> {
         self.providers()
     }
 
-    /// The ids of an expression that joins with "and" only.
+    /// Parses the provider ids of an expression that uses only "and".
     fn providers<T: FromStr>(&self) -> Result<Vec<T>, Corruption> {
         let text = self.text(keys::DEPENDS_ON)?.unwrap_or_default();
         let invalid = || self.corruption(&format!("has \"{text}\" in {}", keys::DEPENDS_ON));

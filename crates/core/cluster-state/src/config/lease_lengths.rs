@@ -1,22 +1,23 @@
-//! How long a lease lasts between two nodes: the farther they are from each other, the longer messages may take (policies 15). From functional
-//! level 2 on.
+//! Lease length between two nodes. From functional level 2 on it grows with their distance (subnet, site), because
+//! messages may take longer (policies 15).
 
 use super::Config;
 use model::{NodeId, Version};
 
-/// Leases allow for no slower witness.
+/// Highest witness latency that leases allow for.
 pub const WITNESS_LATENCY_MS_MAX: u32 = 1_500;
 
-/// Delay times threshold, for each distance.
+/// Lease length for each distance: heartbeat delay times threshold.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct LeasesByDistance {
-    /// SameSubnetDelay and SameSubnetThreshold, or what a slow witness needs: no lease is shorter.
+    /// The shortest lease: SameSubnetDelay times SameSubnetThreshold, or more if a slow witness requires it.
     pub near_ms: u64,
     pub across_subnets_ms: u64,
     pub across_sites_ms: u64,
 }
 
-/// The shortest lease that a node keeps through an election with a witness this slow: a second for the election, and four requests (witness 12).
+/// Returns the shortest lease that outlasts an election at this witness latency: one second for the election plus four
+/// requests (witness 12).
 pub(super) fn lease_for_witness_ms(latency_ms: u32) -> u64 {
     match latency_ms.min(WITNESS_LATENCY_MS_MAX) {
         0 => 0,
@@ -25,7 +26,7 @@ pub(super) fn lease_for_witness_ms(latency_ms: u32) -> u64 {
 }
 
 impl Config {
-    /// What a leader on the one node grants the other one.
+    /// Returns the lease length that a leader on `one` grants to `other`.
     pub fn lease_between_ms(&self, one: NodeId, other: NodeId) -> u64 {
         let leases = &self.cluster.leases;
         let distance_ms = match () {
@@ -37,7 +38,7 @@ impl Config {
         distance_ms.max(leases.near_ms)
     }
 
-    /// The longest that any leader grants any node.
+    /// Returns the longest lease that any leader grants to any node.
     pub fn longest_lease_ms(&self) -> u64 {
         let LeasesByDistance { near_ms, across_subnets_ms, across_sites_ms } = self.cluster.leases;
         if self.cluster.version < Version::SECOND || across_subnets_ms.max(across_sites_ms) <= near_ms {
@@ -54,7 +55,8 @@ impl Config {
         site(one).zip(site(other)).is_some_and(|(one, other)| one != other)
     }
 
-    /// No network has both. A node that has told of none yet is as near as any.
+    /// Returns whether the nodes share no network. A node that has not reported any yet counts as being in the same
+    /// subnet.
     fn are_in_different_subnets(&self, one: NodeId, other: NodeId) -> bool {
         let is_known = |node| self.interfaces_of_node(node).next().is_some();
         let shares = |node| self.interfaces_of_node(one).any(|at| self.interface_between(node, at.network).is_some());

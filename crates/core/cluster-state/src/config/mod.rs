@@ -1,7 +1,7 @@
-//! Typed objects derived from the hive. `derive` is the only writer: commands change the hive, and the objects under the
-//! keys they touched are read again. Policies read these, never the hive.
+//! Typed objects derived from the hive. `derive` is the only writer: commands change the hive, and the objects under
+//! the touched keys are then derived again. Policies read these objects, never the hive.
 //!
-//! Private properties of an object are the values of `<class>\<id>\Parameters`.
+//! An object's private properties are the values under `<class>\<id>\Parameters`.
 
 pub(crate) mod derive;
 mod derive_network;
@@ -35,10 +35,10 @@ pub struct Config {
     pub nodes: OrdMap<NodeId, Arc<NodeConfig>>,
     pub groups: OrdMap<GroupId, Arc<GroupConfig>>,
     pub resources: OrdMap<ResourceId, Arc<ResourceConfig>>,
-    /// By folded type name: the name is the key.
+    /// Resource types by case-folded name, which is their key.
     pub types: OrdMap<Folded, Arc<TypeConfig>>,
     pub group_sets: OrdMap<GroupSetId, Arc<GroupSetConfig>>,
-    /// By folded name: the name is the key.
+    /// Affinity rules by case-folded name, which is their key.
     pub affinity_rules: OrdMap<Folded, Arc<AffinityRuleConfig>>,
     pub fault_domains: OrdMap<FaultDomainId, Arc<FaultDomainConfig>>,
     pub networks: OrdMap<NetworkId, Arc<NetworkConfig>>,
@@ -48,181 +48,181 @@ pub struct Config {
     pub(crate) resource_names: OrdMap<Folded, ResourceId>,
     pub(crate) group_set_names: OrdMap<Folded, GroupSetId>,
     pub(crate) group_dependencies: GroupDependencies,
-    /// The group that lists each resource.
+    /// The group that contains each resource.
     pub(crate) resource_groups: OrdMap<ResourceId, GroupId>,
     pub(crate) fault_domain_names: OrdMap<Folded, FaultDomainId>,
     pub(crate) network_names: OrdMap<Folded, NetworkId>,
     pub(crate) interface_names: OrdMap<Folded, NetInterfaceId>,
-    /// The one interface that a node has in a network.
+    /// The interface of each node in each network; there is at most one.
     pub(crate) interface_index: OrdMap<(NetworkId, NodeId), NetInterfaceId>,
-    /// The rules that name a group, enabled or not; no entry for a group that none names.
+    /// The affinity rules, enabled or not, that list each group. Groups without rules have no entry.
     pub(crate) rules_by_group: OrdMap<GroupId, OrdSet<Folded>>,
-    /// The groups that have a string in their AntiAffinityClassNames.
+    /// Groups by each class name in their AntiAffinityClassNames.
     pub(crate) anti_affinity: OrdMap<Folded, OrdSet<GroupId>>,
-    /// What the resources of a group demand of its owner; no entry for a group that any node can run.
+    /// Total demands of each group's resources on its owner. Groups that any node can run have no entry.
     pub(crate) demands: OrdMap<GroupId, Demands>,
-    /// Groups to be deleted once nothing of them runs.
+    /// Groups to be deleted once all their resources have stopped.
     pub(crate) deleting: OrdSet<GroupId>,
 }
 
-/// The root key.
+/// Cluster-wide settings, from the root key.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct ClusterConfig {
     pub name: String,
     pub instance: Guid,
-    /// SameSubnetDelay: how often a heartbeat is sent.
+    /// SameSubnetDelay: the heartbeat interval.
     pub heartbeat_ms: u32,
     pub leases: LeasesByDistance,
     pub ignore_persistent_state_on_startup: bool,
-    /// How long a group waits for a node that it prefers (policies 7.10).
+    /// Time that a group waits for a preferred node (policies 7.10).
     pub group_wait_delay_s: u32,
-    /// From this priority on a group may take others offline (policies 8.13).
+    /// Minimum priority at which a group may preempt others (policies 8.13).
     pub minimum_preemptor_priority: u32,
-    /// From this priority on a group is not taken offline for others (policies 8.14).
+    /// Minimum priority at which a group is never preempted (policies 8.14).
     pub minimum_never_preempt_priority: u32,
     pub disable_preferred_owner_randomization: bool,
     pub drain_on_shutdown: bool,
     pub shutdown_timeout_min: u32,
-    /// Unclean ends of a node's lives within an hour after which it is quarantined; 0 = never.
+    /// Number of unclean exits within an hour after which a node is quarantined; 0 = never.
     pub quarantine_threshold: u32,
-    /// `None`: until an administrator clears it.
+    /// Length of a quarantine; `None` = until an administrator clears it.
     pub quarantine_duration_s: Option<u32>,
     /// ClusterEnforcedAntiAffinity: AntiAffinityClassNames is a hard rule.
     pub enforced_anti_affinity: bool,
     /// PlacementOptions.
     pub placement_options: u32,
-    /// Name of a site, or empty.
+    /// Name of the preferred site, or empty.
     pub preferred_site: String,
     pub cluster_group: Option<GroupId>,
     pub available_storage: Option<GroupId>,
     pub cluster_name_resource: Option<ResourceId>,
-    /// Longest wait of a group for what it depends on; `None` = forever (policies 11.19).
+    /// Maximum time that a group waits for its providers; `None` = forever (policies 11.19).
     pub group_dependency_timeout_s: Option<u32>,
-    /// Wait after an eviction before a node may be added (policies 12.34).
+    /// Delay after an eviction before a node may be added (policies 12.34).
     pub add_evict_delay_s: u32,
-    /// By which version of the rules the cluster runs (policies 18).
+    /// Functional level and revision that the cluster runs at (policies 18).
     pub version: Version,
-    /// The level was raised and the upgrade is not yet called complete (policies 18.12).
+    /// The level was raised, but the upgrade is not yet marked complete (policies 18.12).
     pub upgrade_in_progress: bool,
-    /// Role of networks that are found from now on.
+    /// Role given to newly discovered networks.
     pub default_network_role: u32,
     /// DynamicQuorum.
     pub dynamic_quorum: bool,
     /// LowerQuorumPriorityNodeId.
     pub lower_quorum_priority_node: Option<NodeId>,
-    /// What votes beside the nodes (policies 14).
+    /// The witness, which votes in addition to the nodes (policies 14).
     pub witness: Option<WitnessConfig>,
-    /// How many places for a witness the cluster has had.
+    /// Number of witness locations that the cluster has had.
     pub witness_location_count: u16,
-    /// Of one request, as the leader has measured it; 0 if leases need not allow for it.
+    /// Latency of one witness request as measured by the leader; 0 if leases need not allow for it.
     pub witness_latency_ms: u32,
     /// FixQuorum: the cluster runs without a majority of its votes.
     pub forced_quorum: bool,
     /// The cluster was destroyed (policies 19.14).
     pub destroyed: bool,
-    /// Who may read and who may change the cluster; `None`: there is no access list.
+    /// Access control list (ACL) for reading and changing the cluster; `None` if there is none.
     pub access: Option<Arc<AccessList>>,
 }
 
-/// The resource that stands for the witness.
+/// The resource that represents the witness.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct WitnessConfig {
     pub resource: ResourceId,
-    /// Counts the places that the cluster has had for one: at another it is another voter.
+    /// Sequence number of the witness's location. A witness at a new location is a different voter.
     pub place: u16,
 }
 
-/// `Nodes\<id>`.
+/// A node, from `Nodes\<id>`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeConfig {
     pub id: NodeId,
     pub name: String,
     pub storage: u32,
     pub address: String,
-    /// The persistent pause flag: a paused node that restarts comes back paused.
+    /// Persistent pause flag: a paused node is still paused after a restart.
     pub paused: bool,
     /// NodeWeight.
     pub may_vote: bool,
-    /// What its program can run; `None` before its first join.
+    /// Versions that the node's program supports; `None` before its first join.
     pub versions: Option<VersionRange>,
-    /// The site, rack or chassis it is in.
+    /// The site, rack or chassis that contains the node.
     pub fault_domain: Option<FaultDomainId>,
-    /// What its groups may need together; 0 = no limit.
+    /// Capacity available to the node's groups in total; 0 = unlimited.
     pub offered: Needs,
 }
 
-/// What runs takes of a node.
+/// An amount of node capacity: memory and CPU.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Needs {
     pub memory_mb: u64,
-    /// In hundredths of a CPU.
+    /// CPU in hundredths of a core.
     pub cpu_percent: u64,
 }
 
-/// What the resources of a group demand together.
+/// Requirements of a resource on its node, or their total for a group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Demands {
     pub needs: Needs,
-    /// Resources that not every node may run.
+    /// Number of resources that not every node may run.
     pub restricted: u32,
 }
 
-/// `Groups\<guid>`.
+/// A group, from `Groups\<guid>`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct GroupConfig {
     pub id: GroupId,
     pub name: String,
     pub group_type: u32,
     pub preferred_owners: Vec<NodeId>,
-    /// In the order they were added.
+    /// The group's resources, in the order in which they were added.
     pub resources: Vec<ResourceId>,
-    /// Wanted online, as last commanded (policies 8).
+    /// Whether the last requested state is online (policies 8).
     pub persistent_online: bool,
-    /// `None`: the number of nodes less one (policies 6).
+    /// FailoverThreshold; `None` = the number of nodes minus one (policies 6).
     pub failover_threshold: Option<u32>,
     pub failover_period_hours: u32,
-    /// 0 = never started automatically.
+    /// Priority; 0 = never started automatically.
     pub priority: u32,
-    /// Not moved on request (policies 10, locked mode).
+    /// Requests to move the group are refused (policies 10, locked mode).
     pub locked_from_moving: bool,
-    /// AutoFailbackType 1: it may go back to nodes that it prefers (policies 7).
+    /// AutoFailbackType 1: the group may fail back to its preferred nodes (policies 7).
     pub failback_allowed: bool,
-    /// `None` = at any hour.
+    /// Hours in which failback is allowed; `None` = any hour.
     pub failback_window: Option<FailbackWindow>,
-    /// Where it was last moved to on request (policies 9.14); perhaps a node that is gone.
+    /// The node that the group was last moved to on request (policies 9.14). It may no longer exist.
     pub default_owner: Option<NodeId>,
-    /// Whether it starts when the whole cluster does (policies 8.4 to 8.6).
+    /// Whether the group starts at a cold start of the cluster (policies 8.4 to 8.6).
     pub cold_start: bool,
-    /// Before it is brought online at the start of the cluster (policies 8.12).
+    /// Delay before the group is brought online at cluster start (policies 8.12).
     pub start_delay_ms: u32,
     pub core: bool,
-    /// Being deleted with its resources: requests are refused, nothing is started (policies 19, force).
+    /// The group is being deleted with its resources: requests are refused and nothing is started (policies 19, force).
     pub deleting: bool,
-    /// Groups after which it starts (policies 11).
+    /// Groups that must start before this one (policies 11).
     pub depends_on: Vec<GroupId>,
-    /// The group set after which it starts.
+    /// Group set that must start before this group.
     pub depends_on_set: Option<GroupSetId>,
-    /// AntiAffinityClassNames, in the order of their folded forms, each once.
+    /// AntiAffinityClassNames: case-folded, sorted and deduplicated.
     pub anti_affinity: Vec<Folded>,
-    /// Name of a site, or empty.
+    /// Name of the preferred site, or empty.
     pub preferred_site: String,
 }
 
-/// `GroupSets\<guid>`: groups that are started before or after others (policies 11).
+/// A group set, from `GroupSets\<guid>`: groups that start before or after others (policies 11).
 #[derive(Clone, PartialEq, Debug)]
 pub struct GroupSetConfig {
     pub id: GroupSetId,
     pub name: String,
-    /// In the order they were added. A group is in one set at most.
+    /// Members, in the order in which they were added. A group is in at most one set.
     pub groups: Vec<GroupId>,
-    /// Sets after which its groups start.
+    /// Sets that must start before this set's groups.
     pub depends_on: Vec<GroupSetId>,
-    /// Every other set and group starts after it.
+    /// Whether all other sets and groups start after this set.
     pub is_global: bool,
-    /// Groups that must meet `startup_setting`; `None` = all.
+    /// Number of groups that must meet `startup_setting`; `None` = all.
     pub startup_count: Option<u32>,
     pub startup_delay_s: u32,
-    /// 1 delay, 2 online, 3 OS heartbeat, 4 application ready.
+    /// Readiness condition: 1 delay, 2 online, 3 OS heartbeat, 4 application ready.
     pub startup_setting: u32,
 }
 
@@ -233,40 +233,41 @@ pub struct FailbackWindow {
     pub end: u32,
 }
 
-/// `Resources\<guid>`.
+/// A resource, from `Resources\<guid>`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ResourceConfig {
     pub id: ResourceId,
     pub name: String,
     pub type_name: String,
-    /// As `types` has it: a resource is derived again when its type changes.
+    /// The same value as in [`Config::types`]; a resource is derived again when its type changes.
     pub of_type: Arc<TypeConfig>,
     pub group: GroupId,
-    /// `None` = all nodes, also those that come later.
+    /// Possible owners; `None` = all nodes, including those added later.
     pub possible_owners: Option<Vec<NodeId>>,
     pub dependencies: Expression<ResourceId>,
-    /// `None` = the group's value is used.
+    /// Last requested state; `None` = use the group's.
     pub persistent_online: Option<bool>,
-    /// 0 none, 1 restart without failover, 2 restart then failover.
+    /// RestartAction: 0 none, 1 restart without failover, 2 restart then failover.
     pub restart_action: u32,
     pub restart_threshold: u32,
     pub restart_period_ms: u32,
     pub restart_delay_ms: u32,
-    /// `None`: never.
+    /// RetryPeriodOnFailure; `None` = never retry.
     pub retry_period_ms: Option<u32>,
     pub pending_timeout_ms: u32,
     pub deadlock_timeout_ms: u32,
-    /// Resolved: the resource's own, else the type's.
+    /// Effective interval: the resource's own, or else its type's.
     pub looks_alive_ms: u32,
     pub is_alive_ms: u32,
     pub separate_monitor: bool,
-    /// Its health does not count, and what ends by itself is not recovered, until the mode is cleared.
+    /// Maintenance mode: until it is cleared, health checks are ignored and a resource that stops by itself is not
+    /// recovered.
     pub in_maintenance: bool,
     pub core: bool,
     pub demands: Demands,
 }
 
-/// `ResourceTypes\<name>`.
+/// A resource type, from `ResourceTypes\<name>`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TypeConfig {
     pub name: String,
@@ -276,27 +277,28 @@ pub struct TypeConfig {
     pub is_alive_ms: u32,
     pub pending_timeout_ms: u32,
     pub deadlock_timeout_ms: u32,
-    /// `None` = all nodes.
+    /// Nodes that support the type; `None` = all nodes.
     pub possible_owners: Option<Vec<NodeId>>,
-    /// CLUS_CHAR_*: what a built-in type has, and what the database says of it.
+    /// CLUS_CHAR_* flags: those of the built-in type combined with those in the database.
     pub characteristics: u32,
-    /// As [`resource_types::BuiltInType::starts_elsewhere`].
+    /// See [`resource_types::BuiltInType::starts_elsewhere`].
     pub starts_elsewhere: bool,
 }
 
-/// `AffinityRules\<name>`.
+/// An affinity rule, from `AffinityRules\<name>`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct AffinityRuleConfig {
     pub name: String,
     pub id: Guid,
-    /// `None` for a rule without a kind, which has no effect.
+    /// Rule type; `None` if it has none, in which case the rule has no effect.
     pub kind: Option<AffinityType>,
-    /// In the order they were added.
+    /// The rule's groups, in the order in which they were added.
     pub groups: Vec<GroupId>,
     pub enabled: bool,
 }
 
-/// `FaultDomains\<guid>`: a site, a rack or a chassis. The nodes are the leaves of the tree, and objects of their own.
+/// A site, rack or chassis, from `FaultDomains\<guid>`. The leaves of the tree are the nodes, which are separate
+/// objects.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FaultDomainConfig {
     pub id: FaultDomainId,
@@ -305,15 +307,15 @@ pub struct FaultDomainConfig {
     pub parent: Option<FaultDomainId>,
 }
 
-/// CLUSTER_NETWORK_ROLE: what nodes say to each other.
+/// The CLUSTER_NETWORK_ROLE bit for traffic between nodes.
 pub(crate) const ROLE_INTERNAL: u32 = 1;
 
-/// `Networks\<guid>`: what one subnet of the nodes is to the cluster (policies 16).
+/// A cluster network, from `Networks\<guid>`. It represents one subnet of the nodes (policies 16).
 #[derive(Clone, PartialEq, Debug)]
 pub struct NetworkConfig {
     pub id: NetworkId,
     pub name: String,
-    /// By which it is known: the first subnet of the adapters in it.
+    /// The subnet that identifies the network: the first subnet of its adapters.
     pub subnet: Subnet,
     /// CLUSTER_NETWORK_ROLE.
     pub role: u32,
@@ -321,20 +323,20 @@ pub struct NetworkConfig {
 }
 
 impl NetworkConfig {
-    /// Nodes may speak to each other over it.
+    /// Returns whether the network may carry traffic between nodes.
     pub fn is_internal(&self) -> bool {
         self.role & ROLE_INTERNAL != 0
     }
 }
 
-/// `NetworkInterfaces\<guid>`: the connection of one node to one network.
+/// The connection of one node to one network, from `NetworkInterfaces\<guid>`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NetInterfaceConfig {
     pub id: NetInterfaceId,
     pub name: String,
     pub node: NodeId,
     pub network: NetworkId,
-    /// The name that the node's system gives to the adapter.
+    /// Name of the adapter on the node, such as `eth0`.
     pub adapter: String,
 }
 

@@ -1,5 +1,5 @@
-//! Numbers among the properties of groups and resources from which nothing else is derived. Where one of them changes, it
-//! alone is read again: the rest of its object stays as it is, and so does every index.
+//! Fast path for numeric group and resource properties from which nothing else is derived. When one changes, only its
+//! field is updated; the rest of the object and all indexes stay as they are.
 
 use super::derive::{Corruption, KeyReader, default_number};
 use super::{Config, GroupConfig, ResourceConfig};
@@ -9,33 +9,33 @@ use model::hive::Hive;
 use model::{NodeId, Value, limit};
 use std::sync::Arc;
 
-/// ColdStartSetting (policies 8.5); 0 and 2 both permit the start.
+/// The ColdStartSetting that forbids the start (policies 8.5); 0 and 2 both allow it.
 const COLD_START_NEVER: u32 = 1;
 
-/// What of an object follows a number.
+/// Function that stores a numeric property in an object.
 enum Setter<T> {
-    /// The number, or the default of the property tables.
+    /// Receives the value, or the default from the property table.
     WithDefault(fn(&mut T, u32)),
-    /// The number, if there is one.
+    /// Receives the value, or `None` if it is unset.
     Optional(fn(&mut T, Option<u32>)),
 }
 
 use Setter::{Optional, WithDefault};
 
-/// When a property is looked at.
+/// Time at which a property change takes effect.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum TakesEffect {
-    /// Reconciliation or placement looks at it: the objects that it is about have to be looked at again.
+    /// Reconciliation or placement reads it, so the affected objects must be reconciled again.
     Now,
-    /// What is under way with the group looks at it, or what others wait for; a group with nothing under way goes on as it is.
+    /// Only operations in progress on the group, or others that wait for it, read it. An idle group is unaffected.
     IfInProgress,
-    /// Only what happens later asks for it: a failure, a start of the cluster, the start of an attempt.
+    /// Only future events read it: a failure, a cluster start, the start of an attempt.
     Later,
 }
 
 use TakesEffect::{IfInProgress, Later, Now};
 
-/// By the names of the property tables.
+/// Table of numeric properties, keyed by their names in the property tables.
 type NumericProperties<T> = &'static [(&'static str, TakesEffect, Setter<T>)];
 
 const GROUP_PROPERTIES: NumericProperties<GroupConfig> = &[
@@ -101,7 +101,7 @@ fn read_all<T>(
     Ok(())
 }
 
-/// When what follows one value of an object's key is looked at.
+/// Returns when a change to this value of the object's key takes effect.
 pub(crate) fn effect_timing(object: &Object, name: &str) -> TakesEffect {
     fn find<T>(table: NumericProperties<T>, name: &str) -> TakesEffect {
         table.iter().find(|(known, ..)| *known == name).map_or(Now, |(_, effect_timing, _)| *effect_timing)
@@ -114,7 +114,7 @@ pub(crate) fn effect_timing(object: &Object, name: &str) -> TakesEffect {
 }
 
 impl Config {
-    /// Follows the change of one value of an object's key, which the hive has already: `None` if it was removed.
+    /// Updates an object after one value of its key has changed in the hive. `value` is `None` if it was removed.
     pub(crate) fn derive_value(
         &mut self,
         hive: &Hive,
@@ -133,7 +133,7 @@ impl Config {
     }
 }
 
-/// `None`: the value is not one of these numbers.
+/// Updates one numeric field. Returns `None` if the value is not in the table or not a DWORD.
 fn update_one<T: Clone>(
     object: Option<&mut Arc<T>>,
     table: NumericProperties<T>,

@@ -1,5 +1,5 @@
-//! From the name or the id that a request gives to the object it means. Names come first; no object may have the id of
-//! another one as its name (policies 24.3).
+//! Resolves the name or id in a request to an object. Names take precedence; no object may be named after another's id
+//! (policies 24.3).
 
 use super::{AffinityRuleConfig, Config, GroupConfig, NodeConfig, ResourceConfig, TypeConfig, shorten};
 use crate::state::State;
@@ -11,7 +11,7 @@ use model::{message, near_name};
 use std::sync::Arc;
 
 impl State {
-    /// Refuses ERROR_GROUP_NOT_FOUND.
+    /// Resolves a group by name or id. Fails with ERROR_GROUP_NOT_FOUND.
     pub fn resolve_group(&self, name: &str) -> Result<GroupId, Refused> {
         let by_id = || name.parse().ok().filter(|id| self.config.groups.contains_key(id));
         self.config.group_names.get(&Probe::new(name)).copied().or_else(by_id).ok_or_else(|| {
@@ -20,7 +20,7 @@ impl State {
         })
     }
 
-    /// Refuses ERROR_RESOURCE_NOT_FOUND.
+    /// Resolves a resource by name or id. Fails with ERROR_RESOURCE_NOT_FOUND.
     pub fn resolve_resource(&self, name: &str) -> Result<ResourceId, Refused> {
         let by_id = || name.parse().ok().filter(|id| self.config.resources.contains_key(id));
         self.config.resource_names.get(&Probe::new(name)).copied().or_else(by_id).ok_or_else(|| {
@@ -29,7 +29,7 @@ impl State {
         })
     }
 
-    /// Refuses ERROR_CLUSTER_NODE_NOT_FOUND.
+    /// Resolves a node by name or id. Fails with ERROR_CLUSTER_NODE_NOT_FOUND.
     pub fn resolve_node(&self, name: &str) -> Result<NodeId, Refused> {
         let by_id = || name.parse().ok().map(NodeId).filter(|id| self.config.nodes.contains_key(id));
         self.config.node_names.get(&Probe::new(name)).copied().or_else(by_id).ok_or_else(|| {
@@ -38,7 +38,7 @@ impl State {
         })
     }
 
-    /// Refuses ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND. A type has no id: its name is its key.
+    /// Resolves a resource type by name; types have no id. Fails with ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND.
     pub fn resolve_type(&self, name: &str) -> Result<Arc<TypeConfig>, Refused> {
         self.config.types.get(&Probe::new(name)).cloned().ok_or_else(|| {
             let names = self.config.types.values().map(|of_type| of_type.name.as_str());
@@ -47,7 +47,7 @@ impl State {
         })
     }
 
-    /// Refuses ERROR_GROUPSET_NOT_FOUND.
+    /// Resolves a group set by name or id. Fails with ERROR_GROUPSET_NOT_FOUND.
     pub fn resolve_group_set(&self, name: &str) -> Result<GroupSetId, Refused> {
         let by_id = || name.parse().ok().filter(|id| self.config.group_sets.contains_key(id));
         self.config.group_set_names.get(&Probe::new(name)).copied().or_else(by_id).ok_or_else(|| {
@@ -56,7 +56,7 @@ impl State {
         })
     }
 
-    /// Refuses ERROR_FILE_NOT_FOUND. A rule is known by its name only.
+    /// Resolves an affinity rule, by name only. Fails with ERROR_FILE_NOT_FOUND.
     pub fn resolve_rule(&self, name: &str) -> Result<Arc<AffinityRuleConfig>, Refused> {
         self.config.affinity_rules.get(&Probe::new(name)).cloned().ok_or_else(|| {
             let names = self.config.affinity_rules.values().map(|rule| rule.name.as_str());
@@ -64,7 +64,7 @@ impl State {
         })
     }
 
-    /// Refuses ERROR_FILE_NOT_FOUND. Nodes are not among them.
+    /// Resolves a site, rack or chassis, but not a node. Fails with ERROR_FILE_NOT_FOUND.
     pub fn resolve_fault_domain(&self, name: &str) -> Result<FaultDomainId, Refused> {
         let by_id = || name.parse().ok().filter(|id| self.config.fault_domains.contains_key(id));
         self.config.fault_domain_names.get(&Probe::new(name)).copied().or_else(by_id).ok_or_else(|| {
@@ -79,7 +79,7 @@ impl State {
         })
     }
 
-    /// Refuses ERROR_CLUSTER_NETWORK_NOT_FOUND.
+    /// Resolves a network by name or id. Fails with ERROR_CLUSTER_NETWORK_NOT_FOUND.
     pub fn resolve_network(&self, name: &str) -> Result<NetworkId, Refused> {
         let by_id = || name.parse().ok().filter(|id| self.config.networks.contains_key(id));
         self.config.network_names.get(&Probe::new(name)).copied().or_else(by_id).ok_or_else(|| {
@@ -94,7 +94,7 @@ impl State {
         })
     }
 
-    /// Refuses ERROR_CLUSTER_NETINTERFACE_NOT_FOUND.
+    /// Resolves a network interface by name or id. Fails with ERROR_CLUSTER_NETINTERFACE_NOT_FOUND.
     pub fn resolve_interface(&self, name: &str) -> Result<NetInterfaceId, Refused> {
         let by_id = || name.parse().ok().filter(|id| self.config.interfaces.contains_key(id));
         self.config.interface_names.get(&Probe::new(name)).copied().or_else(by_id).ok_or_else(|| {
@@ -104,7 +104,7 @@ impl State {
         })
     }
 
-    /// The object of a kind that has properties. The cluster needs no name.
+    /// Resolves an object of any kind that has properties. For the cluster, `name` is ignored.
     pub(crate) fn resolve_object(&self, kind: ObjectKind, name: &str) -> Result<Object, Refused> {
         match kind {
             ObjectKind::Cluster => Ok(Object::Cluster),
@@ -124,7 +124,7 @@ impl State {
 }
 
 impl Config {
-    /// For ids that came out of the configuration itself.
+    /// Returns a group. Panics if it does not exist, so pass only ids taken from the configuration.
     pub(crate) fn group(&self, id: GroupId) -> &Arc<GroupConfig> {
         self.groups.get(&id).unwrap_or_else(|| panic!("{id:?} is not in the configuration"))
     }

@@ -1,10 +1,10 @@
-//! Where nodes stand: the tree of fault domains, site > rack > chassis > node.
+//! Queries on the tree of fault domains: site > rack > chassis > node.
 
 use super::{Config, FaultDomainConfig};
 use model::fold::fold;
 use model::{FaultDomainId, FaultDomainType, NodeId};
 
-/// The outermost fault domain that a node is in: a site where sites are, else the node itself.
+/// The outermost fault domain that contains a node, usually a site; the node itself if it is in none.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Outermost {
     Domain(FaultDomainId),
@@ -12,12 +12,13 @@ pub enum Outermost {
 }
 
 impl Config {
-    /// The fault domains that a node is in, from the outermost.
+    /// Returns the fault domains that contain a node, outermost first.
     pub fn domains_of_node(&self, node: NodeId) -> Vec<&FaultDomainConfig> {
         self.domains_from(self.nodes.get(&node).and_then(|node| node.fault_domain))
     }
 
-    /// A fault domain and those that it is in, from the outermost. Types grow on the way down, so the way has an end.
+    /// Returns a fault domain and its ancestors, outermost first. The loop terminates because a parent is always of a
+    /// higher level.
     pub(crate) fn domains_from(&self, innermost: Option<FaultDomainId>) -> Vec<&FaultDomainConfig> {
         let mut chain: Vec<&FaultDomainConfig> = Vec::new();
         let mut next = innermost;
@@ -38,7 +39,7 @@ impl Config {
         self.domains_of_node(node).first().map_or(Outermost::Node(node), |domain| Outermost::Domain(domain.id))
     }
 
-    /// The site of this name; `None` for an empty name, and for what is no site.
+    /// Looks up a site by name. Returns `None` for an empty name and for other kinds of fault domain.
     pub(crate) fn site_named(&self, name: &str) -> Option<FaultDomainId> {
         if name.is_empty() {
             return None;
@@ -47,7 +48,7 @@ impl Config {
         self.fault_domains.get(&id).filter(|domain| domain.kind == FaultDomainType::Site).map(|domain| domain.id)
     }
 
-    /// FaultDomain of a node: `Site:x`, `Rack:y`, `Chassis:z`, `Node:n`.
+    /// Returns a node's FaultDomain property: `Site:x`, `Rack:y`, `Chassis:z`, `Node:n`.
     pub(crate) fn fault_domain_path(&self, node: NodeId) -> Vec<String> {
         let name = self.nodes.get(&node).map(|node| node.name.clone()).unwrap_or_default();
         let domains = self.domains_of_node(node).into_iter().map(|domain| format!("{}:{}", domain.kind, domain.name));

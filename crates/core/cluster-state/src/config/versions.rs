@@ -1,11 +1,11 @@
-//! Versions of the rules as the hive writes them (policies 18).
+//! Reads the functional levels of the cluster and its nodes from the hive (policies 18).
 
 use super::derive::{Corruption, KeyReader};
 use api::keys;
 use model::{Version, VersionRange};
 
 impl KeyReader<'_> {
-    /// The cluster's. One that was formed before there were levels is at the first.
+    /// Reads the cluster's version. A cluster formed before levels existed is at level 1.
     pub(super) fn version(&self) -> Result<Version, Corruption> {
         let part = |name: &str, default: u16| -> Result<u16, Corruption> {
             let number = self.dword(name)?.unwrap_or(default.into());
@@ -17,7 +17,7 @@ impl KeyReader<'_> {
         })
     }
 
-    /// A node's, once it has joined.
+    /// Reads the versions that a node supports; `None` until it has joined.
     pub(super) fn version_range(&self) -> Result<Option<VersionRange>, Corruption> {
         let lowest = self.dword(keys::LOWEST_VERSION)?.map(Version::from_dword);
         let highest = self.dword(keys::HIGHEST_VERSION)?.map(Version::from_dword);

@@ -1,4 +1,4 @@
-//! What becomes of groups in the simulation: which move, start and stop, and for how long a group does not run meanwhile.
+//! Tracks how groups change during a simulation: which ones move, start or stop, and their downtime.
 
 use crate::outcome::{Event, ObjectKind};
 use crate::state::State;
@@ -6,25 +6,25 @@ use imbl::ordmap::DiffItem;
 use model::{ClusterTime, Epoch, GroupId, GroupState, Message, NodeId, ResourceId, ResourceState};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What becomes of a group, in a word.
+/// The overall effect on a group. The variant names are hashed into the plan's fingerprint.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Effect {
     Created,
     Deleted,
-    /// It runs on another node.
+    /// The group runs on another node.
     Moves,
-    /// Something of it stops and starts again on its node.
+    /// Some of its resources restart on the same node.
     Restarts,
     Starts,
     Stops,
-    /// It has another owner, and does not run there.
+    /// The group changes its owner but does not run both before and after.
     Goes,
-    /// It is in another state, or some of its resources are.
+    /// The state of the group, or of some of its resources, changes.
     Changes,
 }
 
 impl Effect {
-    /// As in JSON.
+    /// Returns the name used in JSON.
     pub fn name(self) -> &'static str {
         match self {
             Effect::Created => "created",
@@ -38,7 +38,7 @@ impl Effect {
         }
     }
 
-    /// It has no end to wait for.
+    /// Returns whether the effect is permanent, and so has no duration.
     pub fn is_permanent(self) -> bool {
         !matches!(self, Effect::Moves | Effect::Restarts | Effect::Starts)
     }
@@ -49,18 +49,18 @@ pub struct GroupChange {
     pub id: GroupId,
     pub name: String,
     pub effect: Effect,
-    /// Names of its owners; empty before it is created and after it is deleted.
+    /// Names of the old and the new owner; empty for a group that is created or deleted, respectively.
     pub from: String,
     pub to: String,
     pub before: GroupState,
     pub after: GroupState,
-    /// After the beginning of the play.
+    /// Offset from the start of the simulation.
     pub begins_ms: u64,
-    /// How long it does not run, or takes to start; `None` when that has no end, or is not known.
+    /// Downtime, or time to start; `None` if the effect is permanent or its duration is unknown.
     pub lasts_ms: Option<u64>,
-    /// Why it does not run afterwards although it is to.
+    /// Reason why the group does not run afterwards although it should.
     pub because: Option<Message>,
-    /// Nodes that do not take it then.
+    /// Nodes that reject the group in that case, with their reasons.
     pub refused: Vec<(NodeId, Message)>,
     pub resources: Vec<ResourceChange>,
 }
@@ -68,29 +68,29 @@ pub struct GroupChange {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ResourceChange {
     pub name: String,
-    /// `None` before it is created and after it is deleted.
+    /// States before and after; `None` for a resource that is created or deleted, respectively.
     pub before: Option<ResourceState>,
     pub after: Option<ResourceState>,
-    /// It ran, and is restarted.
+    /// The resource was online and is restarted.
     pub restarts: bool,
 }
 
-/// What has happened so far.
+/// The changes observed so far in a simulation.
 #[derive(Clone)]
 pub(super) struct ChangeTracker {
     before: State,
     timelines: BTreeMap<GroupId, GroupTimeline>,
-    /// Groups with a resource of which it is not known how long it takes.
+    /// Groups with a resource whose start or stop time is unknown.
     untimed: BTreeSet<GroupId>,
 }
 
 #[derive(Clone, Copy)]
 struct GroupTimeline {
     started_at: ClusterTime,
-    /// Since when it does not run; `None` while it does.
+    /// Start of the current outage; `None` while the group runs.
     down_since: Option<ClusterTime>,
     down_ms: u64,
-    /// Under this epoch it ran on a machine that has failed, whatever the state says of it.
+    /// Epoch under which the group ran on a failed machine. It counts as down in that epoch, whatever the state says.
     lost_epoch: Option<Epoch>,
 }
 
@@ -99,14 +99,14 @@ impl ChangeTracker {
         ChangeTracker { before: state.clone(), timelines: BTreeMap::new(), untimed: BTreeSet::new() }
     }
 
-    /// What was decided about these resources.
+    /// Updates the groups of the resources that an entry has touched.
     pub fn observe(&mut self, state: &State, touched: &[ResourceId], now: ClusterTime) {
         let group_of = |id: &ResourceId| state.config.resources.get(id).map(|resource| resource.group);
         let groups: BTreeSet<GroupId> = touched.iter().filter_map(group_of).collect();
         groups.into_iter().for_each(|group| self.update_downtime(state, group, now));
     }
 
-    /// The machine of their owner fails.
+    /// Marks the groups as down because their owner's machine has failed.
     pub fn mark_lost(&mut self, state: &State, groups: &[GroupId], now: ClusterTime) {
         for group in groups {
             self.timeline(*group, now).lost_epoch = state.group_runtime(*group).map(|runtime| runtime.epoch);
@@ -114,12 +114,12 @@ impl ChangeTracker {
         }
     }
 
-    /// One of its resources has never done before what it does now.
+    /// Marks the group's duration as unknown: one of its resources has no recorded time for its current start or stop.
     pub fn mark_untimed(&mut self, group: GroupId) {
         self.untimed.insert(group);
     }
 
-    /// Whether it is known of all resources how long they take.
+    /// Returns whether the durations of all resources are known.
     pub fn is_timed(&self) -> bool {
         self.untimed.is_empty()
     }
@@ -145,13 +145,13 @@ impl ChangeTracker {
         }
     }
 
-    /// What is otherwise now than it was. `events`: what was recorded meanwhile.
+    /// Returns the groups that changed since the simulation started. `events` are the events recorded since then.
     pub fn groups(&self, state: &State, events: &[Event]) -> Vec<GroupChange> {
         let mut groups: BTreeSet<GroupId> = self.timelines.keys().copied().collect();
         for item in self.before.runtime.groups.diff(&state.runtime.groups) {
             match item {
                 DiffItem::Add(id, _) | DiffItem::Remove(id, _) => drop(groups.insert(*id)),
-                // Nothing of a group without resources is ever touched.
+                // A group without resources is never touched, so its move is only detected here.
                 DiffItem::Update { old, new } if old.1.owner != new.1.owner => drop(groups.insert(*new.0)),
                 DiffItem::Update { .. } => {}
             }
@@ -211,7 +211,7 @@ impl ChangeTracker {
         }
     }
 
-    /// The resources of the group that are in another state, or were restarted.
+    /// Returns the group's resources that changed state or were restarted.
     fn resources(&self, state: &State, group: GroupId) -> Vec<ResourceChange> {
         let here = |state: &State| state.resources_of(group).to_vec();
         let mut ids = here(&self.before);
@@ -234,7 +234,7 @@ impl ChangeTracker {
 }
 
 impl State {
-    /// What becomes of the groups when the nodes that are left have no majority.
+    /// Returns the changes that a loss of quorum causes: every running group stops.
     pub fn quorum_loss_changes(&self) -> Vec<GroupChange> {
         let running = self.groups_by_name().filter(|group| runs(self.group_state(group.id)));
         let stops = running.map(|group| GroupChange {
@@ -264,7 +264,7 @@ fn owner_name(state: &State, group: GroupId) -> String {
     owner.map(|node| node.name.clone()).unwrap_or_default()
 }
 
-/// The latest event about each group that tells which nodes did not take it.
+/// Returns, for each group, the latest event that lists rejected nodes.
 fn refused_by_group(events: &[Event]) -> BTreeMap<&str, &Event> {
     let about_group = |event: &&Event| event.subject.kind == ObjectKind::Group && !event.refused.is_empty();
     events.iter().filter(about_group).map(|event| (event.subject.id.as_str(), event)).collect()

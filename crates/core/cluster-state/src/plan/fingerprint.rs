@@ -1,12 +1,12 @@
-//! A plan in a number, to see whether another one is the same.
+//! Hashes a plan, so that two plans can be compared.
 
 use super::changes::GroupChange;
 use crate::hash::StableHash;
 use crate::outcome::Event;
 use model::{Message, MessageArg};
 
-/// The same for everything that would happen in the same way: names count, and neither ids nor times. In which order things happen
-/// that take different times does not count either.
+/// Returns a hash that is equal for plans with the same outcome. It covers names, but not ids, durations or the order
+/// of groups and events.
 pub(super) fn of(groups: &[GroupChange], events: &[Event]) -> u64 {
     let group_hashes = groups.iter().map(|group| {
         let fields = (&group.name, group.effect, &group.from, &group.to, group.before, group.after);

@@ -1,9 +1,10 @@
-//! What would happen. The state machine is pure, so steps are tried on a clone of the state, and the resource hosts are played here until
-//! everything is at rest: every start succeeds and every stop ends, in the time that it took last.
+//! Dry runs, behind `quorate plan`. The state machine is pure, so the steps are applied to a clone of the state, with
+//! simulated resource hosts, until the cluster is stable. Every start and stop succeeds, and takes as long as it did
+//! last time.
 //!
-//! Nothing of this is replicated and no decision follows from it, so it may change at any time.
+//! Nothing here is replicated or feeds into a decision, so it may change in any release.
 //!
-//! [`hosts`] plays, [`account`] tells what has changed by it, [`losses`] tries the loss of each one node.
+//! `simulation` drives the state, `changes` collects the results, and `node_loss` simulates the loss of each node.
 
 mod changes;
 mod fingerprint;
@@ -19,41 +20,41 @@ use crate::state::State;
 use model::{ClusterTime, LocalTime, NodeId, Refusal, Refused, WallTime, Win32Code, message};
 use simulation::Simulation;
 
-/// Something that is supposed to be done. Nodes are named by name or id.
+/// One hypothetical action. Nodes are given by name or id.
 #[derive(Clone, PartialEq, Debug)]
 pub enum PlanStep {
     Client(Command),
     Evict(String),
-    /// These machines fail in the same moment, of which the others can be certain so long afterwards.
+    /// These machines fail simultaneously, and the others are certain of it after `noticed_ms`.
     NodeLoss {
         nodes: Vec<String>,
         noticed_ms: u64,
     },
-    /// The service of the node is stopped in order.
+    /// The node's service is stopped gracefully.
     Stop(String),
 }
 
-/// What some steps would bring about.
+/// The result of a dry run.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DryRun {
-    /// To the last step.
+    /// The reply to the last step.
     pub reply: Reply,
-    /// In the order in which they begin.
+    /// Changed groups, in the order in which their changes start.
     pub groups: Vec<GroupChange>,
-    /// What would be recorded, oldest first.
+    /// Events that would be recorded, oldest first.
     pub events: Vec<Event>,
-    /// Until everything is at rest; `None` when it is not known how long a resource takes.
+    /// Time until the cluster is stable; `None` if the duration of a resource is unknown.
     pub duration_ms: Option<u64>,
     pub is_stable: bool,
-    /// The same for everything that would happen in the same way, however long it takes.
+    /// A hash that is equal for plans with the same outcome, regardless of durations.
     pub fingerprint: u64,
-    /// How it all would be.
+    /// The resulting state.
     pub state: State,
 }
 
 impl State {
-    /// What the steps would bring about, one after the other, if nothing else happened. `wall`: the time of day at which that is asked.
-    /// Refused as the first step is that would be.
+    /// Simulates the steps in order, starting at time `wall` and assuming that nothing else happens. Returns the
+    /// refusal of the first step that would be refused.
     pub fn dry_run(&self, steps: &[PlanStep], wall: WallTime) -> Result<DryRun, Refusal> {
         let now = self.as_of(wall);
         let mut simulation = Simulation::new(&now);
@@ -75,8 +76,8 @@ impl State {
         })
     }
 
-    /// The state with its clocks at this time of day. What has become due since the latest entry would have been decided, so time goes no
-    /// further than that.
+    /// Returns a copy of the state with its clocks advanced to `wall`, but not past the next timer: a timer that was
+    /// due would already have fired.
     pub fn as_of(&self, wall: WallTime) -> State {
         let passed = self.time.plus_ms(wall.0.saturating_sub(self.wall.0));
         let time = self.next_due().map_or(passed, |due| passed.min(due)).max(self.time);
@@ -87,7 +88,7 @@ impl State {
         state
     }
 
-    /// An entry that is not in the log.
+    /// Builds an entry that is applied to a copy of the state and never logged.
     pub(crate) fn hypothetical_entry(&self, time: ClusterTime, command: LogCommand) -> Entry {
         Entry {
             time,
@@ -125,7 +126,7 @@ impl Simulation {
         self.apply(command).unwrap_or(Ok(Reply::Done))
     }
 
-    /// Refuses ERROR_CLUSTER_NODE_DOWN for one that has nothing to lose.
+    /// Resolves a node name. Refuses with ERROR_CLUSTER_NODE_DOWN if the node is already down.
     fn active_node(&self, name: &str) -> Result<NodeId, Refused> {
         let node = self.state.resolve_node(name)?;
         if self.state.active_incarnation(node).is_some() {

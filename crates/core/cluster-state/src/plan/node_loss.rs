@@ -1,22 +1,22 @@
-//! What the loss of each one node would stop: the standing proof that the cluster can bear it.
+//! Simulates the loss of each node in turn, as a continuous check that the cluster can survive it.
 
 use super::changes::{Effect, GroupChange};
 use super::simulation::Simulation;
 use crate::state::State;
 use model::{NodeId, WallTime};
 
-/// What would become of the groups of one node, and of others for their sake, if its machine failed now.
+/// The effect that an immediate failure of one node would have on its groups, and through them on others.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeLoss {
     pub node: NodeId,
-    /// Groups that go on elsewhere.
+    /// Number of groups that fail over to another node.
     pub moves: usize,
-    /// Groups that ran, and do not any more.
+    /// Groups that were running and would stop.
     pub stops: Vec<GroupChange>,
 }
 
 impl State {
-    /// The loss of each node that is there. `noticed_ms`: after so long the others are certain of it.
+    /// Simulates the loss of each active node. `noticed_ms` is the time until the others are certain of the failure.
     pub fn plan_node_losses(&self, noticed_ms: u64, wall: WallTime) -> Vec<NodeLoss> {
         let mut baseline = Simulation::new(&self.as_of(wall));
         baseline.settle();
@@ -26,7 +26,8 @@ impl State {
         nodes.into_iter().map(|node| plan_node_loss(&baseline, node, noticed_ms)).collect()
     }
 
-    /// Whether nothing differs that a loss would show: the nodes that are up, the configuration, and where everything is.
+    /// Returns whether both states agree in everything that affects a node loss: active nodes, configuration and group
+    /// ownership.
     pub fn has_same_placement(&self, other: &State) -> bool {
         let (config, known) = (&self.config, &other.config);
         config.groups.ptr_eq(&known.groups)

@@ -1,4 +1,5 @@
-//! Simulated resource hosts that never fail: they do what is wanted of them, in the time that it took last.
+//! Runs a copy of the state against simulated resource hosts. Every start and stop succeeds, and takes as long as it
+//! did last time.
 
 use super::changes::ChangeTracker;
 use crate::command::{DownCause, LogCommand, MemberCommand, ReportAges, ReportStatus, Reports, ResourceReport};
@@ -9,12 +10,12 @@ use imbl::OrdSet;
 use model::{Attempt, ClusterTime, Epoch, GroupId, NodeId, Refusal, ReleaseCause, ResourceId, ResourceState};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// How long to wait for what starts by itself after everything else has ended.
+/// How far ahead to wait for a timer that starts something, once nothing else is pending.
 const SETTLE_TIMEOUT_MS: u64 = 15 * 60_000;
-/// A simulation with more entries has no end.
+/// A simulation that needs more entries than this is considered endless.
 const ENTRIES_MAX: usize = 50_000;
 
-/// What a host is about to report of a resource.
+/// A report that a simulated host will send for a resource.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct PendingReport {
     at: ClusterTime,
@@ -29,16 +30,16 @@ pub(super) struct Simulation {
     pub changes: ChangeTracker,
     now: ClusterTime,
     pending: BTreeMap<ResourceId, PendingReport>,
-    /// The same, in the order in which they are said.
+    /// The pending reports in the order in which they are sent.
     order: BTreeSet<(ClusterTime, NodeId, ResourceId)>,
-    /// Machines of which nothing is heard any more.
+    /// Failed machines, which send no more reports.
     failed_nodes: BTreeSet<NodeId>,
-    /// What was due before the play began comes by itself: it is not waited for.
+    /// Timers that were set before the simulation started. They fire regardless, so they are not waited for.
     initial_timers: OrdSet<(ClusterTime, Timer)>,
     entries: usize,
 }
 
-/// What happens next.
+/// The next event of the simulation.
 #[derive(Clone, Copy)]
 enum NextEvent {
     Report(ClusterTime),
@@ -86,7 +87,7 @@ impl Simulation {
         outcome.reply
     }
 
-    /// They run meanwhile, so it does not matter how long that takes.
+    /// Completes all memory copies instantly. The machines keep running during a copy, so its duration does not matter.
     fn complete_memory_copies(&mut self) {
         for (node, resource, attempt) in self.state.memory_copies() {
             if let Some(incarnation) =
@@ -98,7 +99,7 @@ impl Simulation {
         }
     }
 
-    /// Goes on until everything is at rest; `false` when it never is.
+    /// Runs until the cluster is stable. Returns `false` if it never is.
     pub fn settle(&mut self) -> bool {
         while self.entries < ENTRIES_MAX {
             match self.next() {
@@ -109,7 +110,7 @@ impl Simulation {
         false
     }
 
-    /// The machines fail now.
+    /// Simulates the failure of these machines, which is detected after `noticed_ms`.
     pub fn fail_nodes(&mut self, nodes: &[NodeId], noticed_ms: u64) {
         self.failed_nodes.extend(nodes);
         let unsent: Vec<ResourceId> =
@@ -127,7 +128,7 @@ impl Simulation {
         }
     }
 
-    /// The service moves its groups away, as far as it may, and ends with what is left.
+    /// Simulates an orderly stop: the service drains what it can, then releases the remaining groups.
     pub fn stop_service(&mut self, node: NodeId) {
         let Some(incarnation) = self.state.active_incarnation(node) else { return };
         self.apply(MemberCommand::Stopping { node, incarnation });
@@ -138,7 +139,7 @@ impl Simulation {
         self.apply(MemberCommand::Released { node, incarnation, cause, groups });
     }
 
-    /// Time passes, with all that happens in it.
+    /// Advances time to `to`, processing all reports and timers on the way.
     fn advance(&mut self, to: ClusterTime) {
         while let Some(next) = self.next().filter(|next| next.at() <= to && self.entries < ENTRIES_MAX) {
             self.process(next);
@@ -149,7 +150,7 @@ impl Simulation {
     fn next(&self) -> Option<NextEvent> {
         let report_at = self.order.first().map(|(at, ..)| *at);
         match (report_at, self.state.next_due()) {
-            // A report at the last moment is in time.
+            // A report that arrives exactly at the deadline is in time.
             (Some(at), due) if due.is_none_or(|due| at <= due) => Some(NextEvent::Report(at)),
             (_, due) => due.map(NextEvent::Tick),
         }
@@ -163,14 +164,14 @@ impl Simulation {
         }
     }
 
-    /// Something that the play has brought about begins by itself before long.
+    /// Returns whether a timer set by this simulation will start something within the timeout.
     fn is_waiting(&self) -> bool {
         let until = self.now.plus_ms(SETTLE_TIMEOUT_MS);
         let soon = self.state.runtime.timers.iter().take_while(|(at, _)| *at <= until);
         soon.into_iter().any(|due| may_start_something(due.1) && !self.initial_timers.contains(due))
     }
 
-    /// One host says all that it has to say at this moment.
+    /// Applies all reports that one host sends at this time.
     fn send_reports(&mut self, at: ClusterTime) {
         let Some(&(_, node, _)) = self.order.first() else { return };
         let of_host = self.order.iter().take_while(|(when, of, _)| (*when, *of) == (at, node));
@@ -202,7 +203,7 @@ impl Simulation {
         })
     }
 
-    /// What is wanted of a host for the resource may have changed.
+    /// Reschedules the resource's pending report, because the demand on its host may have changed.
     fn reschedule(&mut self, id: ResourceId) {
         let report = self.next_report(id);
         let same =
@@ -243,13 +244,13 @@ impl Simulation {
             self.changes.mark_untimed(wanted.group);
         }
         let at = runtime.durations.pending_since.plus_ms(took_ms.unwrap_or(0).into());
-        // It has succeeded the last time, so it is in time now.
+        // The operation succeeded last time, so assume that it meets its deadline.
         let at = runtime.pending_until.map_or(at, |until| at.min(until)).max(self.now);
         Some(PendingReport { at, node, attempt: wanted.attempt, status })
     }
 }
 
-/// Whether groups or resources start when it is due, or may.
+/// Returns whether the timer may start groups or resources when it fires.
 fn may_start_something(timer: Timer) -> bool {
     match timer {
         Timer::Recovery(_)

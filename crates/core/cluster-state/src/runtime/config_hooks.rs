@@ -1,4 +1,5 @@
-//! What the configuration side tells the runtime after it has changed an object. The typed objects are already new.
+//! Hooks that `admin` calls to update the runtime state after it has changed the configuration. The typed objects
+//! already have their new values.
 
 use super::{Durations, EarlierLease, GroupRuntime, Hold, LeaseLengths, Recovery, ResourceRuntime, Timer};
 use crate::apply::Apply;
@@ -36,7 +37,7 @@ impl GroupRuntime {
 }
 
 impl ResourceRuntime {
-    /// What its type says of it, or the cluster; empty when there is nothing.
+    /// Returns the status text set by the resource type or the cluster; empty if there is none.
     pub fn status_string(&self) -> String {
         self.status_text.as_ref().map(ToString::to_string).unwrap_or_default()
     }
@@ -74,7 +75,7 @@ impl Apply<'_> {
         self.dirty.insert(group);
     }
 
-    /// Called after its resources were deleted.
+    /// Called after the group's resources were deleted.
     pub(crate) fn group_deleted(&mut self, group: GroupId) {
         if let Some(runtime) = self.state.runtime.groups.remove(&group) {
             self.disown(runtime.owner, group);
@@ -88,7 +89,7 @@ impl Apply<'_> {
         self.dirty.remove(&group);
     }
 
-    /// Called after its group's list has it.
+    /// Called after the resource was added to its group's list.
     pub(crate) fn resource_created(&mut self, resource: ResourceId) {
         let runtime = ResourceRuntime::new(self.state.wall);
         self.state.runtime.resources.insert(resource, Arc::new(runtime));
@@ -96,7 +97,7 @@ impl Apply<'_> {
         self.dirty.insert(self.state.config.resource(resource).group);
     }
 
-    /// The caller has made sure that nothing of it is running.
+    /// The caller must ensure that nothing of the resource is running.
     pub(crate) fn resource_deleted(&mut self, resource: ResourceId) {
         if let Some(runtime) = self.state.runtime.resources.remove(&resource) {
             self.move_timer(Timer::Pending(resource), runtime.pending_until, None);
@@ -114,13 +115,14 @@ impl Apply<'_> {
         self.dirty.insert(self.state.config.resource(resource).group);
     }
 
-    /// A change of group counts as a change of state.
+    /// Moving a resource to another group counts as a state change.
     pub(crate) fn group_changed(&mut self, resource: ResourceId, from: GroupId, to: GroupId) {
         self.change_resource(resource, |resource| resource.state_sequence += 1);
         self.dirty.extend([from, to]);
     }
 
-    /// After each change of the configuration. The longest length that may still be running is remembered for twice its time (leases, L*).
+    /// Updates the lease lengths after each configuration change. The longest length that may still be valid is
+    /// remembered for twice its duration (leases, L*).
     pub(crate) fn update_lease_lengths(&mut self) {
         let current_ms = self.state.config.longest_lease_ms();
         let before = self.state.runtime.lease;
@@ -138,7 +140,8 @@ impl Apply<'_> {
         self.state.runtime.lease = LeaseLengths { current_ms, earlier };
     }
 
-    /// IgnorePersistentStateOnStartup changed; clearing it starts what it held back (policies 8).
+    /// Handles a change of IgnorePersistentStateOnStartup. Clearing it starts the resources that it held offline
+    /// (policies 8).
     pub(crate) fn startup_settings_changed(&mut self) {
         if self.state.config.cluster.ignore_persistent_state_on_startup {
             return;

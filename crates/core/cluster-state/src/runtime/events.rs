@@ -1,4 +1,5 @@
-//! What causes are made of: names, lengths of time, and why something happened.
+//! Building blocks for the events that policies record: object names, durations, counts and the causes of a node going
+//! down.
 
 use crate::apply::Apply;
 use crate::command::DownCause;
@@ -32,9 +33,9 @@ pub(super) fn counted(number: usize, of: CountUnit) -> MessageArg {
 pub(crate) struct IncarnationEnd {
     pub level: Level,
     pub rule: &'static str,
-    /// A sentence about the node.
+    /// A full sentence about the node.
     pub node_message: Message,
-    /// The half of a sentence after "because", about its groups.
+    /// The clause after "because" in the events of its groups.
     pub group_reason: Message,
 }
 

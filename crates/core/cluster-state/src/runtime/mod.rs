@@ -1,16 +1,16 @@
-//! The facts of now, and every policy that changes them.
+//! The runtime state (owners, epochs, states and timers) and every policy that changes it.
 //!
-//! Never here: the hive. Policies read the typed objects of `config` and write only [`Runtime`]; when a request changes
-//! configuration (persistent state, the pause flag) they ask `config` to write it.
+//! Out of scope: the hive. Policies read the typed objects of `config` and write only [`Runtime`]. When a request
+//! changes the configuration (persistent state, the pause flag), they have `admin` write it.
 //!
-//! One rule stands above all others, **R0** of decision 0002: the owner of a group changes only while nothing of the group
-//! can be running, or through the end of its owner's incarnation. [`ResourceRuntime::may_be_running`] is how the state knows
-//! what can be running; `relocate::change_owner` is the only writer of an owner and checks it.
+//! The overriding rule is **R0** of decision 0002: a group changes its owner only while nothing of it can be running,
+//! or when its owner's incarnation ends. [`ResourceRuntime::may_be_running`] tracks what can be running.
+//! `Apply::change_owner` is the only writer of an owner, and enforces the rule.
 //!
-//! Start reading at [`reconcile`]: every request, report and timer only changes what is wanted or known, marks the group
-//! dirty, and reconciliation takes the group as far as it can go. What may start and what must stop is decided in
-//! [`resource_steps`], what holds the start of a group back in [`waiting`], where a group runs in [`placement`], what follows a failure
-//! in [`recovery`]; these are pure.
+//! Start reading at `reconcile`. Requests, reports and timers only update the desired or observed state and mark the
+//! group dirty; reconciliation then advances the group as far as it can. The decisions are pure functions:
+//! `resources::dependency_order` decides what may start and what must stop, `groups::waiting` what blocks a group's
+//! start, [`placement`] where a group runs, and `resources::recovery` what follows a failure.
 
 pub mod explain;
 pub mod placement;
@@ -66,69 +66,70 @@ pub struct Runtime {
     pub resources: OrdMap<ResourceId, Arc<ResourceRuntime>>,
     pub group_sets: OrdMap<GroupSetId, GroupSetRuntime>,
     pub lease: LeaseLengths,
-    /// When a node was evicted last (policies 12.34).
+    /// Time of the last eviction (policies 12.34).
     pub last_eviction: Option<ClusterTime>,
-    /// The latest storage generation of ids whose nodes were evicted: none of them votes again (Raft 5.2: a voter that lost its
-    /// log has forgotten its vote).
+    /// The latest storage generation of each evicted node id. None of these may vote again, because a voter that has
+    /// lost its log has forgotten its vote (Raft 5.2).
     pub used_storage: OrdMap<NodeId, u32>,
-    /// The clock of the leader that made the latest entry; unlike the time of events it may go back.
+    /// Local time of the leader that proposed the latest entry. Unlike event times, it may go back.
     pub local: LocalTime,
-    /// What the start of the cluster still waits for (policies 8).
+    /// Progress of the cluster startup (policies 8).
     pub startup: Startup,
     /// The latest comparison of the nodes' states (policies 23).
     pub comparison: Option<Comparison>,
-    /// Virtual machines that go to another node while they run (policies 31).
+    /// Live migrations of virtual machines (policies 31).
     pub migrations: OrdMap<ResourceId, Migration>,
-    /// When `local` shows the next full hour, while a group waits for its failback window (policies 7.6).
+    /// The time at which `local` reaches the next full hour; set while a group waits for its failback window (policies
+    /// 7.6).
     pub next_hour: Option<ClusterTime>,
-    /// What is due when, ordered by time. Derived from the objects: see [`Runtime::rebuild_indexes`].
+    /// All timers, ordered by deadline. Derived from the objects: see [`Runtime::rebuild_indexes`].
     pub(crate) timers: OrdSet<(ClusterTime, Timer)>,
     /// Groups by owner. Derived.
     pub(crate) owned: OrdMap<NodeId, OrdSet<GroupId>>,
-    /// Groups on a node that cannot run them. Derived.
+    /// Groups that are kept offline on a node that cannot run them. Derived.
     pub(crate) parked: OrdSet<GroupId>,
-    /// What groups offer to those that start after them, and which groups wait. Derived.
+    /// Status of the groups that others depend on, and the groups that wait for them. Derived.
     pub(crate) providers: ProviderIndex,
     /// Groups with a queued move. Derived.
     pub(crate) queued: OrdSet<GroupId>,
-    /// Groups that have a part in the start of the cluster, by stage, then those of higher priority first. Derived.
+    /// Groups that take part in the cluster startup, by stage and then by descending priority. Derived.
     pub(crate) starting: OrdSet<(StartKind, Reverse<u32>, GroupId)>,
     /// Groups that wait for their failback window. Derived.
     pub(crate) window_waits: OrdSet<GroupId>,
-    /// What groups take of nodes. Derived.
+    /// Allocations of groups on nodes. Derived.
     pub(crate) occupancy: placement::occupancy::Occupancy,
 }
 
-/// A moment at which a decision is due.
+/// A deadline at which a decision is due.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Timer {
-    /// Silence of a pending resource has lasted too long (policies 3).
+    /// A pending resource has reported no progress within its timeout (policies 3).
     Pending(ResourceId),
-    /// RestartDelay or RetryPeriodOnFailure is over (policies 5.2, 5.4).
+    /// RestartDelay or RetryPeriodOnFailure expires (policies 5.2, 5.4).
     Recovery(ResourceId),
-    /// GroupDependencyTimeout is over for a group that waits (policies 11.19).
+    /// GroupDependencyTimeout expires for a waiting group (policies 11.19).
     ProviderWait(GroupId),
-    /// StartupDelay of a set is over (policies 11.15).
+    /// The StartupDelay of a set expires (policies 11.15).
     SetReady(GroupSetId),
-    /// The lease length before the present one can no longer be running (0002 leases, L*).
+    /// No lease of the previous length can be valid any more (0002 leases, L*).
     LeaseLength,
-    /// The same for the lease of one incarnation, or its hand-over ends by itself (leases 12, 17).
+    /// The same for one incarnation's hand-over lease, or the hand-over times out (leases 12, 17).
     HandOverLease(NodeId),
-    /// The node's quarantine is over (policies 13).
+    /// The node's quarantine expires (policies 13).
     Quarantine(NodeId),
-    /// Groups have waited for their preferred nodes long enough (policies 7.10).
+    /// The wait for preferred nodes expires (policies 7.10).
     PreferredWait,
-    /// The groups of one level of priority have held back the lower ones long enough (policies 8.11).
+    /// One priority level has blocked the lower ones for the maximum time (policies 8.11).
     StartLevel,
-    /// GroupStartDelay is over (policies 8.12).
+    /// GroupStartDelay expires (policies 8.12).
     StartDelay(GroupId),
-    /// The leader's clock shows a full hour: failback windows begin (policies 7.6).
+    /// The leader's clock reaches a full hour, at which failback windows open (policies 7.6).
     LocalHour,
-    /// `terminate` has had its time on the node that the group has left (policies 22.1).
+    /// The time allowed for `terminate` on the group's previous node expires (policies 22.1).
     LeftoverWait(GroupId),
 }
 
-/// The longest L now, and the longest one before while it may still be running (0002 leases, words).
+/// The longest current lease length L, and the previous one while such a lease may still be valid (0002 leases, words).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct LeaseLengths {
     pub current_ms: u64,
@@ -138,12 +139,12 @@ pub struct LeaseLengths {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct EarlierLease {
     pub length_ms: u64,
-    /// Twice the length after the change: from then on no lease of that length runs.
+    /// The time after which no lease of this length is valid: twice the length after the change.
     pub until: ClusterTime,
 }
 
 impl LeaseLengths {
-    /// L*: the longest lease that may still be running.
+    /// Returns L*, the longest lease that may still be valid.
     pub fn longest_ms(&self) -> u64 {
         self.earlier.map_or(self.current_ms, |earlier| earlier.length_ms.max(self.current_ms))
     }
@@ -153,32 +154,32 @@ impl LeaseLengths {
 pub struct NodeRuntime {
     /// Up, Paused or Down.
     pub state: NodeState,
-    /// The life that is a member now; `None` while Down.
+    /// The active incarnation; `None` while Down.
     pub incarnation: Option<Incarnation>,
-    /// Verifies that life's `Released`; empty while Down.
+    /// Key that verifies that incarnation's `Released`; empty while Down.
     pub release_key: Bytes,
     pub version: String,
     pub pid: u32,
-    /// While its service hands over to a newer one, and for a while after that (leases 12).
+    /// Set during a service hand-over and for a while after it (leases 12).
     pub hand_over_lease: Option<HandOverLease>,
-    /// The latest drain of the node, until it is resumed (policies 12).
+    /// The node's latest drain, kept until the node is resumed (policies 12).
     pub drain: Option<Drain>,
-    /// The status AvoidPlacement: taken only when no other node is left (policies 9.21). Set by a drain that asks for it until
-    /// the node is paused or drained again without; outlives the life of the service.
+    /// The AvoidPlacement status: the node is chosen only if no other is left (policies 9.21). Set by a drain with that
+    /// flag, and cleared by a pause or a drain without it. Survives a restart of the service.
     pub avoid_placement: bool,
-    /// Its service is about to stop: it takes no groups any more (policies 12, DrainOnShutdown).
+    /// The service is about to stop and accepts no more groups (policies 12, DrainOnShutdown).
     pub stopping: bool,
-    /// It stops because the whole cluster does (policies 12.35).
+    /// The service is stopping as part of a cluster shutdown (policies 12.35).
     pub shut_down: bool,
-    /// When its lives ended without having been stopped, oldest first (policies 13).
+    /// Times at which incarnations ended without a graceful stop, oldest first (policies 13).
     pub unclean_exits: Vector<ClusterTime>,
-    /// What its active life has said of its adapters; `None` before that (policies 16).
+    /// The adapters reported by the active incarnation; `None` until its first report (policies 16).
     pub adapters: Option<Vec<Adapter>>,
-    /// Interfaces of other nodes that do not answer it, although those nodes do over another network.
+    /// Peer interfaces that the node cannot reach although their nodes respond on another network.
     pub unreachable_interfaces: BTreeSet<NetInterfaceId>,
-    /// Disks of shared volumes that it does not have, each with the reason (policies 17.6).
+    /// Disks of the shared volumes that are unavailable on the node, each with the reason (policies 17.6).
     pub missing_volumes: BTreeMap<ResourceId, String>,
-    /// It may not join (policies 13).
+    /// Set while the node may not join (policies 13).
     pub quarantine: Option<Quarantine>,
 }
 
@@ -186,49 +187,50 @@ pub struct NodeRuntime {
 pub struct GroupRuntime {
     pub owner: NodeId,
     pub epoch: Epoch,
-    /// A move or failover under way: everything is taken offline first.
+    /// A move or failover in progress. All resources are taken offline first.
     pub moving: Option<Moving>,
-    /// It came to its owner by a move on request and has not reached its state there yet (policies 10).
+    /// Set after a requested move until the group has reached its desired state on the new owner (policies 10).
     pub arrival: Option<Arrival>,
-    /// A move that something stands against, to be tried again (policies 10, QUEUE_ENABLED).
+    /// A blocked move that will be retried (policies 10, QUEUE_ENABLED).
     pub queued: Option<QueuedMove>,
-    /// The paused node from which it was drained, until it returns or is moved on request (policies 12).
+    /// The paused node from which the group was drained. Cleared when it returns or is moved on request (policies 12).
     pub drained_from: Option<NodeId>,
-    /// A drain of its owner cannot move it: the code of the error (policies 12).
+    /// Error code if the drain of its owner cannot move the group (policies 12).
     pub drain_error: Option<u32>,
-    /// Kept offline on a node that cannot run it, until one comes up that can (policies 9).
+    /// The group is kept offline on a node that cannot run it, until a suitable node is available (policies 9).
     pub parked: bool,
-    /// The owner was chosen for what runs or is to run: what keeps groups apart acts at the next start or move (policies 9.27).
+    /// The owner has been accepted for what runs or is about to run. Affinity and capacity are checked again only at
+    /// the next start or move (policies 9.27).
     pub settled: bool,
-    /// Something of it was started since it came to its owner, or since it was last offline: what holds back the start of a
-    /// group (see [`waiting`]) does not hold it back any more.
+    /// A resource was started since the group arrived on its owner or was last offline. Conditions that block only the
+    /// start of a group (see `groups::waiting`) no longer apply.
     pub started: bool,
-    /// What may be left of it on a node whose life has ended (policies 22).
+    /// Set while the group may have leftovers on a node whose incarnation has ended (policies 22).
     pub leftover_wait: Option<LeftoverWait>,
-    /// What it waits for before it starts (policies 11).
+    /// The provider that the group waits for before it starts (policies 11).
     pub provider_wait: Option<ProviderWait>,
-    /// Its part in the start of the cluster, until it is online or has failed (policies 8.10).
+    /// The group's progress in the cluster startup, until it is online or has failed (policies 8.10).
     pub starting: Option<Starting>,
-    /// It is to go back to a node that it prefers (policies 7).
+    /// A pending failback to a preferred node (policies 7).
     pub failback: Option<Failback>,
-    /// It is taken offline, or waits, to make room for this group of higher priority (policies 8.15).
+    /// The group of higher priority for which this one is being taken offline, or is waiting (policies 8.15).
     pub preempted_by: Option<GroupId>,
-    /// Others are being taken offline to make room for it.
+    /// Set while other groups are being taken offline to free capacity for this one.
     pub preemption: Option<Preemption>,
-    /// When the group failed over because a resource failed, oldest first (policies 6).
+    /// Times of the failovers caused by resource failures, oldest first (policies 6).
     pub failovers: Vector<ClusterTime>,
-    /// The phases of the failover or move after which it is not Online yet.
+    /// Phase timings of the current failover or move, until the group is Online.
     pub phase_times: PhaseTimes,
-    /// As last computed, to see changes.
+    /// The last computed state, used to detect changes.
     pub state: GroupState,
     pub state_sequence: u64,
-    /// When `state` last changed, or the group was created.
+    /// Time of the last change of `state`, or of the group's creation.
     pub state_changed: WallTime,
-    /// When it last changed its owner.
+    /// Time of the last owner change.
     pub last_move: Option<LastMove>,
 }
 
-/// Of a group to its present owner.
+/// The time at which a group moved to its current owner.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LastMove {
     pub at: ClusterTime,
@@ -246,19 +248,21 @@ pub struct Moving {
 pub enum MoveCause {
     Requested,
     ResourceFailed(ResourceId),
-    /// Its owner is drained (policies 12).
+    /// The owner is being drained (policies 12).
     Drained,
-    /// Its owner is drained, and no other node can run it: it is kept offline there (policies 12.10).
+    /// The owner is being drained and no other node can run the group, so it is kept offline on the target (policies
+    /// 12.10).
     Parked,
-    /// Back to a node that is resumed (policies 12).
+    /// The group returns to a resumed node (policies 12).
     Resumed,
-    /// A move on request failed at its target by this resource (policies 10: RETURN_TO_SOURCE, FAILBACK).
+    /// A requested move is reverted because this resource failed on the target (policies 10: RETURN_TO_SOURCE,
+    /// FAILBACK).
     Returning(ResourceId),
-    /// A move on request was cancelled after the owner had changed (policies 10).
+    /// A requested move was cancelled after the owner had changed (policies 10).
     Cancelled,
-    /// It prefers the node (policies 7).
+    /// The group fails back to a preferred node (policies 7).
     Failback,
-    /// Clients do not reach this address on its owner any more (policies 16.25).
+    /// Clients can no longer reach this address on the owner (policies 16.25).
     CutOff(ResourceId),
 }
 
@@ -267,7 +271,8 @@ impl MoveCause {
         matches!(self, MoveCause::Drained | MoveCause::Parked)
     }
 
-    /// An administrator wants the group there, so it goes there also when its owner dies meanwhile.
+    /// Returns whether an administrator chose the target, in which case the group goes there even if its owner dies
+    /// during the move.
     pub fn is_on_request(self) -> bool {
         matches!(
             self,
@@ -276,17 +281,17 @@ impl MoveCause {
     }
 }
 
-/// A group that was moved on request and comes to its state at the target.
+/// A requested move whose group is still reaching its desired state on the target.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Arrival {
     pub from: NodeId,
     pub flags: MoveFlags,
 }
 
-/// A move that waits until nothing stands against it.
+/// A move that waits until nothing blocks it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct QueuedMove {
-    /// `None`: where the cluster chooses.
+    /// The requested target; with `None` the cluster chooses.
     pub to: Option<NodeId>,
     pub flags: MoveFlags,
 }
@@ -295,53 +300,55 @@ pub struct QueuedMove {
 pub struct ResourceRuntime {
     pub state: ResourceState,
     pub state_sequence: u64,
-    /// When `state` last changed, or the resource was created.
+    /// Time of the last change of `state`, or of the resource's creation.
     pub state_changed: WallTime,
-    /// Number of the latest start; never used twice.
+    /// Number of the latest start. Never reused.
     pub attempt: Attempt,
-    /// The epoch of the group when `attempt` was started.
+    /// The group's epoch when `attempt` was started.
     pub epoch: Epoch,
-    /// Something of `attempt` may be running on the group's owner. The owner cannot change while this is so (leases R0).
+    /// Something of `attempt` may be running on the group's owner. The owner cannot change while this is set (leases
+    /// R0).
     pub may_be_running: bool,
-    /// Terminate what is left instead of stopping it in order.
+    /// The attempt is to be terminated rather than stopped gracefully.
     pub terminating: bool,
-    /// Latest report taken of this attempt; 0 before the first.
+    /// Sequence number of the latest accepted report for this attempt; 0 before the first.
     pub report_sequence: u64,
     pub checkpoint: u32,
-    /// When the pending state ends in failure; `None` = no limit, or not pending.
+    /// Deadline after which a pending resource fails; `None` if there is no timeout or it is not pending.
     pub pending_until: Option<ClusterTime>,
-    /// Restarts in place, oldest first; those older than RestartPeriod do not count (policies 5.2).
+    /// Times of the restarts in place, oldest first. Those older than RestartPeriod do not count (policies 5.2).
     pub restarts: Vector<ClusterTime>,
-    /// What a failure left to wait for.
+    /// What the resource waits for after a failure.
     pub recovery: Recovery,
-    /// Kept offline although its persistent state is online.
+    /// Reason why the resource is kept offline although its persistent state is online.
     pub hold: Option<Hold>,
-    /// What was last asked for without changing the persistent state, where it differs from that: while the group stays
-    /// with its owner (policies 10, DO_NOT_UPDATE_PERSISTENT_STATE).
+    /// The state last requested without updating the persistent state, if it differs from that. Applies while the group
+    /// stays on its owner (policies 10, DO_NOT_UPDATE_PERSISTENT_STATE).
     pub requested_online: Option<bool>,
-    /// Its type has locked it: it is not operated on while the attempt lasts (policies 10, locked mode).
+    /// The resource is locked by its type and refuses requests, at most until the attempt ends (policies 10, locked
+    /// mode).
     pub locked: bool,
-    /// Ended at once when it is to stop (policies 10, FORCE_WITH_TERMINATION).
+    /// Terminate the resource instead of stopping it gracefully (policies 10, FORCE_WITH_TERMINATION).
     pub force_stop: bool,
-    /// The type's own code and words: for the latest failure, or about what is online.
+    /// Type-specific status code and text, for the latest failure or for the online resource.
     pub status_code: u32,
     pub status_text: Option<Message>,
-    /// How long it takes.
+    /// Durations of the last start and stop.
     pub durations: Durations,
 }
 
-/// When a resource that is wanted online may be started.
+/// When a resource that should be online may be started.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Recovery {
-    /// As soon as its providers are online.
+    /// Start as soon as the providers are online.
     Free,
-    /// It failed and is restarted in place after RestartDelay (policies 5.2).
+    /// The resource failed and is restarted in place after RestartDelay (policies 5.2).
     RestartAt(ClusterTime),
-    /// It failed for good; RetryPeriodOnFailure brings a new attempt with a fresh budget (policies 5.4).
+    /// Recovery was exhausted. After RetryPeriodOnFailure the resource is retried with a fresh budget (policies 5.4).
     RetryAt(ClusterTime),
-    /// It failed for good; only a request starts it again.
+    /// Recovery was exhausted. Only a request starts the resource again.
     StayFailed,
-    /// It failed while in maintenance mode; recovery begins when the mode is cleared.
+    /// The resource failed in maintenance mode. Recovery starts when the mode is cleared.
     AfterMaintenance,
 }
 
@@ -356,18 +363,19 @@ impl Recovery {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Hold {
-    /// Stopped to be started again (RestartClusterResource); ends when nothing of it is left.
+    /// Stopped for a restart (RestartClusterResource). Ends when the old attempt is gone.
     Restarting,
-    /// Not started by itself: IgnorePersistentStateOnStartup (policies 8). Ends with a request, or with the property.
+    /// Not started automatically because of IgnorePersistentStateOnStartup (policies 8). Ends with a request, or when
+    /// the property is cleared.
     PersistentStateIgnored,
-    /// Not started by itself: the group's Priority is 0 (policies 8.3). Ends with a request.
+    /// Not started automatically because the group's Priority is 0 (policies 8.3). Ends with a request.
     NoAutomaticStart,
-    /// Not started by itself: the cluster started, and the group's ColdStartSetting is 1 (policies 8.5). Ends with a request.
+    /// Not started at cluster startup because the group's ColdStartSetting is 1 (policies 8.5). Ends with a request.
     ColdStart,
 }
 
 impl Runtime {
-    /// Derives the indexes from the objects, as after a snapshot was read.
+    /// Rebuilds the indexes from the objects, for example after loading a snapshot.
     pub(crate) fn rebuild_indexes(&mut self, config: &Config) {
         self.owned.clear();
         self.parked.clear();

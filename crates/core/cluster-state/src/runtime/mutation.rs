@@ -1,5 +1,6 @@
-//! The only writers of the runtime's objects. Each compares before and after, so that sequence numbers, timers, indexes,
-//! notifications and the list of touched resources follow from the change itself and cannot be forgotten.
+//! The only functions that mutate runtime objects. Each compares the object before and after, so that sequence numbers,
+//! timers, indexes, notifications and the list of touched resources follow from the change itself and cannot be
+//! forgotten.
 
 use super::{Failback, GroupRuntime, LastMove, NodeRuntime, ProviderWait, Quarantine, ResourceRuntime, Timer};
 use crate::apply::Apply;
@@ -11,7 +12,7 @@ use std::sync::Arc;
 impl Apply<'_> {
     pub(super) fn change_resource(&mut self, id: ResourceId, change: impl FnOnce(&mut ResourceRuntime)) {
         let now = self.state.wall;
-        // Programs of the first level do not keep it.
+        // Level 1 releases do not record durations.
         let records_duration = self.state.config.cluster.version >= Version::SECOND;
         let slot = self.state.runtime.resources.get_mut(&id);
         let resource = Arc::make_mut(slot.unwrap_or_else(|| panic!("{id:?} has no runtime part")));
@@ -89,7 +90,7 @@ impl Apply<'_> {
         }
     }
 
-    /// The index and the timer of a wait.
+    /// Updates the index and the timer after a provider wait has changed.
     pub(super) fn move_provider_wait(&mut self, id: GroupId, from: Option<ProviderWait>, to: Option<ProviderWait>) {
         let until = |wait: Option<ProviderWait>| wait.and_then(|wait| wait.until);
         self.move_timer(Timer::ProviderWait(id), until(from), until(to));
@@ -97,7 +98,7 @@ impl Apply<'_> {
         self.state.runtime.providers.move_waiting(id, provider(from), provider(to));
     }
 
-    /// Takes a group from the index of its owner.
+    /// Removes a group from its owner's index.
     pub(super) fn disown(&mut self, owner: NodeId, group: GroupId) {
         if let Some(groups) = self.state.runtime.owned.get_mut(&owner) {
             groups.remove(&group);

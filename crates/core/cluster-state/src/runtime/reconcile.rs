@@ -1,8 +1,9 @@
-//! Takes each touched group as far as it can go now.
+//! The reconciliation loop: advances each dirty group as far as it can go now.
 //!
-//! Level-triggered: what is wanted (persistent states, moves, holds) is compared with what is (states, residue, the owner),
-//! and the difference decides the next step, whatever happened before. A step never finishes at once what takes time, so a
-//! group comes to rest after a few rounds and is taken up again by the next report, request or timer.
+//! It is level-triggered. The desired state (persistent states, moves, holds) is compared with the actual state
+//! (resource states, what may be running, the owner), and the difference determines the next step, whatever happened
+//! before. A step only initiates work that takes time, so a group is stable after a few rounds and is picked up again
+//! by the next report, request or timer.
 
 use super::events::{name_of_group, name_of_node, name_of_resource};
 use super::resources::dependency_order::{self, Member, Steps};
@@ -14,7 +15,7 @@ use model::dependency::Expression;
 use model::{Attempt, ClusterTime, GroupId, GroupState, ResourceId, ResourceState, limit, message};
 
 impl Apply<'_> {
-    /// Reconciles the groups marked dirty, and those that may start because of it.
+    /// Reconciles the dirty groups, and the groups that may start as a result.
     pub(crate) fn reconcile_dirty(&mut self) {
         self.downgrade_dirty_providers();
         self.reconcile_marked();
@@ -30,7 +31,7 @@ impl Apply<'_> {
                     self.update_allocation(group);
                     self.reconcile(group);
                 }
-                // Its own changes marked it again.
+                // Reconciling the group has marked it dirty again.
                 self.dirty.remove(&group);
             }
             if !std::mem::take(&mut self.obstacles_changed) || self.state.runtime.queued.is_empty() {
@@ -85,7 +86,8 @@ impl Apply<'_> {
         }
     }
 
-    /// A group that was started, or is to be: if nothing of it runs and nothing is wanted, it has yet to be started again.
+    /// Resets `started` and `settled` once nothing of the group runs or should run, so that its next start is checked
+    /// afresh.
     fn reset_if_stopped(&mut self, group: GroupId) {
         if !self.state.group_may_be_running(group) && !self.state.group_desired_online(group) {
             self.change_group(group, |group| {
@@ -95,7 +97,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Goes on with what is under way with the group, or is to be. One look says of most groups that there is nothing.
+    /// Advances the group's move, preemption, startup, drain or queued move. Most groups have none, which one lookup
+    /// shows.
     fn advance_operations(&mut self, group: GroupId) -> bool {
         let runtime = self.state.group(group);
         let (moves, queued) = (runtime.moving.is_some(), runtime.queued.is_some());
@@ -108,7 +111,7 @@ impl Apply<'_> {
             || (queued && self.try_queued_move(group))
     }
 
-    /// A resource that was stopped only to be started again may start once nothing of it is left.
+    /// Clears the hold of each restarting resource whose old attempt is gone.
     fn end_holds(&mut self, group: GroupId) -> bool {
         let ends = |id: &ResourceId| {
             let resource = self.state.resource(*id);
@@ -121,7 +124,7 @@ impl Apply<'_> {
         !ended.is_empty()
     }
 
-    /// A new attempt. From here on something of it may be running on the owner.
+    /// Starts a new attempt. From here on, the resource may be running on the owner.
     fn start(&mut self, id: ResourceId) {
         let pending_until = self.state.pending_deadline(id);
         let group = self.state.config.resource(id).group;
@@ -146,7 +149,7 @@ impl Apply<'_> {
         });
     }
 
-    /// What is online is stopped in order; a start that is not finished cannot be, and is ended.
+    /// Stops an online resource gracefully. One that is still starting cannot be stopped that way and is terminated.
     fn stop(&mut self, id: ResourceId) {
         let pending_until = self.state.pending_deadline(id);
         self.change_resource(id, |resource| {
@@ -183,7 +186,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// The next steps of a group.
+    /// Returns the group's next steps.
     fn plan_group(&self, group: GroupId) -> Steps {
         let (config, runtime) = (self.config.group(group), self.group(group));
         let may_start = self.start_obstacle_of(group, runtime).is_none();
@@ -212,7 +215,7 @@ impl State {
         dependency_order::plan_steps(&members)
     }
 
-    /// A failed resource that is not about to be started again.
+    /// Returns a failed resource that is not about to be restarted.
     fn permanently_failed(&self, group: GroupId) -> Option<ResourceId> {
         let moving = self.group(group).moving.is_some();
         self.resources_of(group).iter().copied().find(|id| {
@@ -222,7 +225,7 @@ impl State {
         })
     }
 
-    /// When the silence that begins now has lasted too long (policies 3).
+    /// Returns the pending deadline, counted from now (policies 3).
     pub(super) fn pending_deadline(&self, resource: ResourceId) -> Option<ClusterTime> {
         let timeout_ms = self.config.resource(resource).pending_timeout_ms;
         limit::from_number(timeout_ms).map(|timeout_ms| self.time.plus_ms(timeout_ms.into()))

@@ -1,4 +1,4 @@
-//! Notifications of what the runtime changes.
+//! Emits the notifications for changes of runtime state: states, owners and membership.
 
 use crate::apply::Apply;
 use crate::notifications::{
@@ -20,13 +20,13 @@ impl Apply<'_> {
         self.announce_group(id, group_flag::STATE, dword_buffer(number as u32));
     }
 
-    /// The set's StatusInformation, by analogy with the others: WSFC does not say what the buffer holds.
+    /// The buffer holds the set's StatusInformation, by analogy with other objects. WSFC does not document its content.
     pub(super) fn notify_group_set_state(&mut self, id: GroupSetId) {
         let status = self.state.group_set_status_information(id);
         self.announce_group_set(id, group_set_flag::STATE, status.to_le_bytes().to_vec());
     }
 
-    /// The group's new owner, and both nodes' side of it.
+    /// Emits the group's new owner, plus GROUP_LOST and GROUP_GAINED for the two nodes.
     pub(super) fn notify_owner(&mut self, group: GroupId, from: NodeId, to: NodeId) {
         self.announce_group(group, group_flag::OWNER_NODE, text_buffer(&to.to_string()));
         let group = text_buffer(&group.to_string());
@@ -42,8 +42,8 @@ impl Apply<'_> {
         }
     }
 
-    /// CLUSTER_MEMBERSHIP_INFO in its wire form: hasQuorum, a count, and one byte for each active node. Whatever is applied
-    /// has quorum, and a cluster has at most 64 nodes.
+    /// Emits CLUSTER_MEMBERSHIP_INFO in its wire form: hasQuorum, a count, and one byte per active node. An applied
+    /// entry implies quorum, and a cluster has at most 64 nodes.
     pub(super) fn notify_membership(&mut self) {
         let active = self.state.runtime.nodes.iter().filter(|(_, node)| node.incarnation.is_some());
         let ids: Vec<u8> = active.map(|(id, _)| u8::try_from(id.0).unwrap_or(u8::MAX)).collect();

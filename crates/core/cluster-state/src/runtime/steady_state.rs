@@ -1,8 +1,8 @@
-//! Whether one look at a group says that there is nothing to do for it. Much marks a group dirty that turns out not to
-//! concern it.
+//! Fast path of reconciliation: a cheap check that a group is in a steady state. Many changes mark groups dirty without
+//! affecting them.
 //!
-//! A short cut, and no policy: what does not surely rest is reconciled step by step. Debug builds, and so every test, take the
-//! steps in any case, and insist that nothing changes.
+//! This is an optimization, not a policy: any group that is not certainly steady is reconciled in full. Debug builds,
+//! and so all tests, always reconcile in full and assert that nothing changes.
 
 use super::groups::members::Member;
 use super::{Drain, DrainStatus, GroupRuntime, NodeRuntime};
@@ -11,7 +11,8 @@ use crate::state::State;
 use model::{GroupId, GroupState, NodeId, NodeState, ResourceState};
 
 impl Apply<'_> {
-    /// A number of the group has changed that only what is under way looks at: whether the group has to be looked at again.
+    /// Returns whether the group must be reconciled after a change to a numeric setting that only operations in
+    /// progress read.
     pub(crate) fn needs_reconcile_after_setting_change(&mut self, group: GroupId) -> bool {
         if self.dirty.contains(&group) || self.state.has_operation_in_progress(group) {
             return true;
@@ -22,7 +23,7 @@ impl Apply<'_> {
         false
     }
 
-    /// Takes the steps of a group that rests, to see that there are none.
+    /// Reconciles a steady group in full and asserts that nothing changes.
     pub(super) fn assert_steady(&mut self, group: GroupId) {
         let events = self.state.next_event;
         self.reconcile_in_steps(group);
@@ -32,8 +33,8 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Every resource of the group is online, or every one is offline, as it is to be and where it may be; and nothing is under
-    /// way with the group, planned, or awaited.
+    /// Returns whether all resources are online, or all are offline, as desired and on a possible owner, and no
+    /// operation is in progress, planned or awaited.
     pub(super) fn is_steady(&self, group: GroupId) -> bool {
         let (config, runtime) = (self.config.group(group), self.group(group));
         if self.has_operation_in_progress(group)
@@ -51,7 +52,7 @@ impl State {
         self.members_of(config).all(|member| member.is_steady(online, runtime.owner))
     }
 
-    /// With the group, or with its owner.
+    /// Returns whether an operation is in progress on the group or on its owner.
     fn has_operation_in_progress(&self, group: GroupId) -> bool {
         let runtime = self.group(group);
         let owner = self.runtime.nodes.get(&runtime.owner);

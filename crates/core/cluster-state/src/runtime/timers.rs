@@ -1,4 +1,5 @@
-//! What is due. A timer stands in the index exactly as long as its object's field does, so whatever is taken out here is meant.
+//! Fires the timers that are due. A timer is in the index exactly as long as its object's field is set, so there are no
+//! stale timers.
 
 use super::events::{duration, name_of_resource};
 use super::resources::failures::ObservedFailure;
@@ -36,7 +37,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Silence has lasted too long: the attempt is terminated (policies 3).
+    /// Handles a pending timeout by terminating the attempt (policies 3).
     fn pending_expired(&mut self, id: ResourceId) {
         let limit = duration(u64::from(self.state.config.resource(id).pending_timeout_ms));
         let online = self.state.resource(id).state == ResourceState::OnlinePending;

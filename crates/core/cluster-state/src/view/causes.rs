@@ -1,4 +1,5 @@
-//! Why something is as it is now, and since when, for views. Nothing is stored for it; the events tell.
+//! Queries for why an object is in its current state, and since when. The results are derived from the event log;
+//! nothing is stored for them.
 
 use crate::outcome::{Event, ObjectKind};
 use crate::state::State;
@@ -6,11 +7,11 @@ use model::message::MessageKind;
 use model::{GroupId, GroupState, Message, MessageArg, NodeId, ResourceId, ResourceState, WallTime, message};
 use std::collections::BTreeMap;
 
-/// The latest event about each group from which its state followed.
+/// For each group, the latest event that caused its state.
 pub struct GroupCauses(BTreeMap<String, Message>);
 
 impl State {
-    /// Of one group, or of all.
+    /// Collects the causes for the group `only`, or for all groups.
     pub fn group_causes(&self, only: Option<GroupId>) -> GroupCauses {
         let only = only.map(|group| group.to_string());
         let is_selected = |id: &String| only.as_ref().is_none_or(|only| only == id);
@@ -18,9 +19,9 @@ impl State {
         let mut causes: BTreeMap<&String, &Message> = BTreeMap::new();
         for event in about.filter(|event| !event.text.is_settings_change()) {
             match event.text.id() {
-                // That it is online is no reason for it, but all that is known of one that started with the cluster.
+                // "Is online" is not a cause, but it is all that is known about a group that started with the cluster.
                 MessageKind::GroupIsOnline { .. } => drop(causes.entry(&event.subject.id).or_insert(&event.text)),
-                // Nor that it is offline, when that was asked for.
+                // "Is offline" must not replace the request that caused it.
                 MessageKind::GroupIsOffline { .. }
                     if causes.get(&event.subject.id).is_some_and(|text| is_offline_request(text)) => {}
                 _ => drop(causes.insert(&event.subject.id, &event.text)),
@@ -29,7 +30,8 @@ impl State {
         GroupCauses(causes.into_iter().map(|(id, text)| (id.clone(), text.clone())).collect())
     }
 
-    /// Why a group is in its state: what has failed of it, or else what last happened to it. Empty when that is no longer known.
+    /// Returns why a group is in its state: an unhealthy resource, or else its latest event. Empty if that is no longer
+    /// known.
     pub fn group_cause(&self, group: GroupId, causes: &GroupCauses) -> String {
         if self.config.groups.get(&group).is_none_or(|config| config.resources.is_empty()) {
             return message!(ItHasNoResources).to_string();
@@ -42,7 +44,7 @@ impl State {
         recorded.or_else(never).map(|cause| cause.to_string()).unwrap_or_default()
     }
 
-    /// One that has failed, or else one that is not online.
+    /// Describes a failed resource of the group, or else one that is not online.
     fn unhealthy_resource(&self, group: GroupId) -> Option<Message> {
         let members = || self.resources_of(group).iter().filter_map(|id| Some((*id, self.resource_runtime(*id)?)));
         let name = |id: ResourceId| self.config.resource(id).name.clone();
@@ -57,7 +59,7 @@ impl State {
         Some(message!(ResourceIsInState { resource: name(id), state: other.state }))
     }
 
-    /// Since when the resource is in maintenance mode, as far as the events go back.
+    /// Returns when the resource entered maintenance mode, if that event is still retained.
     pub fn in_maintenance_since(&self, resource: ResourceId) -> Option<WallTime> {
         self.config.resources.get(&resource).filter(|resource| resource.in_maintenance)?;
         self.last_event_time(ObjectKind::Resource, &resource.to_string(), |sentence| {
@@ -65,7 +67,8 @@ impl State {
         })
     }
 
-    /// Since when the group is in locked mode: its property says so, or a resource of it is locked by its type.
+    /// Returns when the group entered locked mode, either through LockedFromMoving or because a resource was locked by
+    /// its type.
     pub fn locked_since(&self, group: GroupId) -> Option<WallTime> {
         if self.config.groups.get(&group)?.locked_from_moving {
             let locks = |sentence: &MessageKind| match sentence {
@@ -82,7 +85,7 @@ impl State {
         })
     }
 
-    /// Since when the node is paused.
+    /// Returns when the node was paused.
     pub fn paused_since(&self, node: NodeId) -> Option<WallTime> {
         self.config.nodes.get(&node).filter(|node| node.paused)?;
         let paused = |sentence: &MessageKind| {

@@ -1,4 +1,4 @@
-//! What a File Share has from its group by default: the addresses at which it is served, and the name of its server.
+//! Fills in the properties that a File Share inherits from its group by default: its addresses and its server name.
 
 use crate::state::State;
 use model::{ResourceId, Value, fold};
@@ -23,7 +23,7 @@ impl State {
         }
     }
 
-    /// A private property of all resources of these types in the group.
+    /// Returns the non-empty values of a private property across all resources of these types in the same group.
     fn sibling_values<'a>(
         &'a self,
         resource: ResourceId,

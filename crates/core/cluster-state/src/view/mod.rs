@@ -1,4 +1,4 @@
-//! Computed states for queries: what nodes have to do, what is due, what an administrator sees.
+//! Read-only queries on the state. This file has membership and leases, the work of each node, group states and events.
 
 pub(crate) mod causes;
 pub(crate) mod file_share;
@@ -23,33 +23,33 @@ use resource_types::{
 };
 use std::collections::BTreeSet;
 
-/// What the membership of the cluster is built from.
+/// The membership and lease settings that `membership` needs from the state.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct MembershipInfo {
-    /// In order of node id; `None` for a node that is Down.
+    /// Each node's incarnation, sorted by node id; `None` for a node that is Down.
     pub members: Vec<(NodeId, Option<Incarnation>)>,
     /// SameSubnetDelay.
     pub delay_ms: u64,
-    /// L between nodes that are near each other.
+    /// The lease length L between nearby nodes.
     pub lease_ms: u64,
-    /// L*: the longest lease that may still be running.
+    /// L*: the longest lease that may still be valid.
     pub longest_lease_ms: u64,
-    /// Active nodes whose L or L* is another than the cluster's, because they hand over (leases 12): L, then L*.
+    /// L and L* of the active nodes whose leases differ from the cluster's because of a hand-over (leases 12).
     pub hand_over_leases: Vec<(NodeId, u64, u64)>,
 }
 
 impl State {
-    /// Time of the latest entry applied.
+    /// Returns the time of the last applied entry.
     pub fn time(&self) -> ClusterTime {
         self.time
     }
 
-    /// Index of the latest entry applied.
+    /// Returns the index of the last applied entry.
     pub fn index(&self) -> u64 {
         self.index
     }
 
-    /// When the next `Tick` is due.
+    /// Returns when the next `Tick` is due.
     pub fn next_due(&self) -> Option<ClusterTime> {
         self.runtime.timers.get_min().map(|(at, _)| *at)
     }
@@ -69,27 +69,27 @@ impl State {
         }
     }
 
-    /// Nodes to which a leader on this one grants longer leases, because they are far from it: L.
+    /// Returns the nodes that are far enough from `leader` to get longer leases, each with its L.
     pub fn distant_members(&self, leader: NodeId) -> Vec<(NodeId, u64)> {
         let near_ms = self.config.cluster.leases.near_ms;
         let leases = self.config.nodes.keys().map(|node| (*node, self.config.lease_between_ms(leader, *node)));
         leases.filter(|(_, lease_ms)| *lease_ms > near_ms).collect()
     }
 
-    /// Verifies the `Released` of this life of the node; `None` when it is not the active one.
+    /// Returns the key that verifies `Released` from this incarnation; `None` if it is not the active one.
     pub fn release_key(&self, node: NodeId, incarnation: Incarnation) -> Option<&Bytes> {
         let node = self.runtime.nodes.get(&node)?;
         (node.incarnation == Some(incarnation)).then_some(&node.release_key)
     }
 
-    /// What the node has to do: every resource of which something may be running there.
+    /// Returns the node's work: every resource that may be running on it.
     pub fn assignments(&self, node: NodeId) -> Vec<Assignment> {
         let groups = self.runtime.owned.get(&node).into_iter().flatten();
         let resources = groups.flat_map(|group| self.config.groups.get(group)).flat_map(|group| &group.resources);
         resources.filter_map(|resource| self.assignment_for(*resource)).map(|(_, assignment)| assignment).collect()
     }
 
-    /// What has to be done for one resource, and on which node; `None` when nothing of it may be running.
+    /// Returns the node and the assignment of one resource; `None` if nothing of it can be running.
     pub fn assignment_for(&self, resource: ResourceId) -> Option<(NodeId, Assignment)> {
         self.latest_attempt(resource).filter(|_| self.may_be_running(resource))
     }
@@ -110,21 +110,22 @@ impl State {
         Some((group.owner, assignment))
     }
 
-    /// Everything a resource host needs to start the resource's present attempt; `None` unless it is to run.
+    /// Returns everything that a resource host needs to start the current attempt; `None` unless the resource should
+    /// run.
     pub fn start_spec(&self, resource: ResourceId) -> Option<Start> {
         let (owner, assignment) = self.assignment_for(resource)?;
         (assignment.demand == Demand::Run).then(|| self.build_start_spec(owner, &assignment))
     }
 
-    /// The node that owns a resource, and what a resource host there needs to ask the library of it something while it does not run. `None` for what
-    /// no library runs.
+    /// Returns the resource's owner and what the host there needs to call the resource's library while it is offline.
+    /// `None` if the type is not a library.
     pub fn library_spec(&self, resource: ResourceId) -> Option<(NodeId, Start)> {
         let (owner, assignment) = self.latest_attempt(resource)?;
         let start = self.build_start_spec(owner, &assignment);
         start.is_library_type().then_some((owner, start))
     }
 
-    /// As [`State::library_spec`], for what is asked about a type.
+    /// Like [`State::library_spec`], for calls about a resource type.
     pub fn library_spec_of_type(&self, type_name: &str) -> Option<Start> {
         let config = self.resolve_type(type_name).ok()?;
         let start = Start {
@@ -150,7 +151,7 @@ impl State {
         start.is_library_type().then_some(start)
     }
 
-    /// As if it were started there in this attempt.
+    /// Returns the start specification that the resource would have on this node in this attempt.
     pub(crate) fn start_spec_on(
         &self,
         resource: ResourceId,
@@ -186,14 +187,15 @@ impl State {
         }
     }
 
-    /// What runs resources of a type that is not built in.
+    /// Returns the DllName of a type that is not built in; empty for a built-in type.
     fn implementation(&self, type_name: &str) -> String {
         let of_type =
             self.config.types.get(&model::fold::fold(type_name)).filter(|_| resource_types::find(type_name).is_none());
         of_type.map(|known| known.dll_name.clone()).unwrap_or_default()
     }
 
-    /// The private properties as the host of a resource gets them. A network of the cluster is known to it by what the node itself has.
+    /// Returns the private properties as the resource host receives them. A cluster network is translated to its form
+    /// on that node.
     pub(crate) fn private_for_host(
         &self,
         resource: ResourceId,
@@ -217,12 +219,13 @@ impl State {
         properties
     }
 
-    /// Whether any node is no member now.
+    /// Returns whether any node is down.
     pub fn is_any_node_down(&self) -> bool {
         self.config.nodes.keys().any(|node| self.active_incarnation(*node).is_none())
     }
 
-    /// What a disk has to know to be given up safely. Users cannot set that.
+    /// Flags for a disk or virtual machine that a node is down, because that node may still be writing to the disk.
+    /// Users cannot set this property.
     fn complete_disk(&self, type_name: &str, properties: &mut Vec<(String, Value)>) {
         if fold::equals(type_name, PHYSICAL_DISK) || fold::equals(type_name, VIRTUAL_MACHINE) {
             properties.retain(|(name, _)| !fold::equals(name, NODE_IS_SILENT));
@@ -232,7 +235,8 @@ impl State {
         }
     }
 
-    /// A virtual machine must not take the reservation of a disk from a resource of its own group. Users cannot set that.
+    /// Lists the disks of a virtual machine's own group, whose reservations it must not take. Users cannot set this
+    /// property.
     fn complete_machine(&self, resource: ResourceId, properties: &mut Vec<(String, Value)>) {
         let config = self.config.resource(resource);
         if !fold::equals(&config.type_name, VIRTUAL_MACHINE) {
@@ -252,7 +256,8 @@ impl State {
         }
     }
 
-    /// Computed from the resources, first match wins. A group that does not exist is Unknown.
+    /// Computes a group's state from its resources; the first matching rule wins. Returns Unknown for a group that does
+    /// not exist.
     pub fn group_state(&self, group: GroupId) -> GroupState {
         let Some(config) = self.config.groups.get(&group) else { return GroupState::Unknown };
         if self.is_being_copied(group) {
@@ -272,7 +277,7 @@ impl State {
             _ if pending => return GroupState::Pending,
             0 => return GroupState::Offline,
             all if all == config.resources.len() => return GroupState::Online,
-            // Those that others depend on do not count.
+            // Only top-level resources count, not their providers.
             _ => {}
         }
         let needed: BTreeSet<&ResourceId> =
@@ -285,22 +290,22 @@ impl State {
         }
     }
 
-    /// Whether something of the resource may be running: it must not be deleted then.
+    /// Returns whether anything of the resource may be running, in which case it must not be deleted.
     pub fn may_be_running(&self, resource: ResourceId) -> bool {
         self.runtime.resources.get(&resource).is_some_and(|resource| resource.may_be_running)
     }
 
-    /// The sequence number of the newest event; 0 before the first one.
+    /// Returns the sequence number of the newest event; 0 if there is none.
     pub fn last_event(&self) -> u64 {
         self.next_event - 1
     }
 
-    /// Number that the next event gets: as long as it stays, nothing has happened.
+    /// Returns the sequence number of the next event. While it is unchanged, nothing has happened.
     pub fn next_event(&self) -> u64 {
         self.next_event
     }
 
-    /// Events with a sequence number above `sequence`, oldest first.
+    /// Returns up to `limit` events with a sequence number above `sequence`, oldest first.
     pub fn events_after(&self, sequence: u64, limit: usize) -> Vec<Event> {
         let oldest = self.events.front().map_or(self.next_event, |event| event.sequence);
         let skipped = sequence.saturating_add(1).saturating_sub(oldest);
@@ -309,13 +314,13 @@ impl State {
 }
 
 impl ResourceRuntime {
-    /// What the node has to do with the attempt, as long as something of it may be running.
+    /// Returns what the node must do with the attempt while it may be running.
     fn demand(&self) -> Demand {
         match self.state {
             _ if self.terminating => Demand::Terminate,
             ResourceState::Online | ResourceState::OnlinePending => Demand::Run,
             ResourceState::OfflinePending => Demand::Stop,
-            // Its dependents let go first.
+            // Its dependents must stop first.
             ResourceState::Failed => Demand::Wait,
             _ => Demand::Terminate,
         }

@@ -1,5 +1,5 @@
-//! Network Names: what a resource sees as the name of its machine, and the names with their addresses that clients look for. Since functional
-//! level 2.
+//! Queries about Network Name resources: the host name that a resource sees, and the names and addresses that clients
+//! resolve. Requires functional level 2.
 
 use crate::state::State;
 use api::keys;
@@ -8,17 +8,17 @@ use model::{ResourceId, ResourceState, Value, Version, fold};
 use resource_types::context::dns_names::ADDRESS_PROVIDERS;
 use resource_types::{NETWORK_NAME, NetworkNames, ResourceClass, aliases};
 
-/// A Network Name as clients are to find it. Whether these are names and addresses has not been checked.
+/// A Network Name as clients should resolve it. The names and addresses are not validated.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct KnownName {
-    /// The main one first.
+    /// The names, primary name first.
     pub names: Vec<String>,
     pub addresses: Vec<String>,
 }
 
 impl State {
-    /// Those of the nearest Network Name that a resource depends on. One that is to see them as the name of its machine has else those of the first one
-    /// of its group.
+    /// Returns the names of the nearest Network Name that the resource depends on. With UseNetworkName, falls back to
+    /// the first Network Name in its group.
     pub(crate) fn network_names_for(&self, resource: ResourceId) -> Option<NetworkNames> {
         if self.version() < Version::SECOND {
             return None;
@@ -39,7 +39,7 @@ impl State {
         fold::equals(&self.config.resource(resource).type_name, NETWORK_NAME)
     }
 
-    /// The resource, what it depends on, what that depends on, and so on.
+    /// Returns the resource and its transitive providers, breadth first.
     fn providers_breadth_first(&self, resource: ResourceId) -> Vec<ResourceId> {
         let mut near = vec![resource];
         let mut next = 0;
@@ -54,13 +54,14 @@ impl State {
         near
     }
 
-    /// Where the names are registered.
+    /// Returns the DNS server at which names are registered.
     pub fn name_server(&self) -> NameServer {
         let values = self.hive.key(keys::PARAMETERS).into_iter().flat_map(|key| key.values());
         NameServer::read(values)
     }
 
-    /// The addresses that a Network Name depends on, each as it is set or as DHCP gave it; empty for one that has none yet.
+    /// Returns the static or DHCP addresses that a Network Name depends on. An address that is not assigned yet is
+    /// empty.
     fn provider_addresses(&self, name: ResourceId) -> Vec<(ResourceId, String)> {
         let of_class = |id: &ResourceId| {
             let known = resource_types::find(&self.config.resource(*id).type_name);
@@ -73,7 +74,7 @@ impl State {
         self.providers_breadth_first(name).into_iter().filter(of_class).map(|id| (id, address(id))).collect()
     }
 
-    /// What the host of a Network Name is told besides its properties.
+    /// Adds a Network Name's addresses to the properties that its resource host receives.
     pub(crate) fn add_address_providers(&self, resource: ResourceId, properties: &mut Vec<(String, Value)>) {
         if self.version() < Version::SECOND || !self.is_network_name(resource) {
             return;
@@ -84,7 +85,8 @@ impl State {
         properties.push((ADDRESS_PROVIDERS.to_owned(), Value::MultiSz(lines.collect())));
     }
 
-    /// Every Network Name that has addresses: those that are online, or all while none is.
+    /// Returns every Network Name that has addresses. Only online addresses are listed, unless none is online or
+    /// RegisterAllProvidersIP is set.
     pub fn known_names(&self) -> Vec<KnownName> {
         let all = self.config.resources.values().filter(|resource| self.is_network_name(resource.id));
         all.filter_map(|resource| self.known_name(resource.id)).collect()

@@ -1,4 +1,4 @@
-//! Reading the configuration: typed objects, the hive, and the properties of an object with their values.
+//! Read access to the configuration: typed objects, the hive, and the property values of an object.
 
 use crate::command::PropertyScope;
 use crate::config::Config;
@@ -9,20 +9,20 @@ use model::hive::Key;
 use model::property::{self, Access, Property};
 use model::{Hive, Refused, ResourceId, Value, Win32Code};
 
-/// One property of an object as it is now.
+/// One property of an object with its current value.
 #[derive(Clone, PartialEq, Debug)]
 pub struct PropertyView {
     pub name: String,
     pub value: Value,
-    /// It is not set.
+    /// The property is not set explicitly.
     pub is_default: bool,
     pub access: Access,
-    /// Its row, unless it is a private property that no table knows.
+    /// The property's definition; `None` for a private property that is in no table.
     pub row: Option<&'static Property>,
 }
 
 impl State {
-    /// The typed objects.
+    /// Returns the typed configuration.
     pub fn config(&self) -> &Config {
         &self.config
     }
@@ -31,8 +31,8 @@ impl State {
         &self.hive
     }
 
-    /// Every property of an object in one scope, by name or id: those of the table in its order, then those that callers
-    /// added, in the order of their names. `name` is not looked at for the cluster.
+    /// Lists an object's properties in one scope: first those of the property table in its order, then custom ones by
+    /// name. `name` is the object's name or id, and is ignored for the cluster.
     pub fn properties(&self, kind: ObjectKind, name: &str, scope: PropertyScope) -> Result<Vec<PropertyView>, Refused> {
         let object = self.resolve_object(kind, name)?;
         let path = match scope {
@@ -57,13 +57,13 @@ impl State {
         Ok(listed)
     }
 
-    /// Common properties of an object of the configuration, in the order of the rows.
+    /// Returns the given common properties of an existing object, in the order of `rows`.
     pub fn common_properties(&self, object: &Object, rows: &[&'static Property]) -> Vec<PropertyView> {
         let key = self.hive.key(&object.path());
         rows.iter().map(|row| self.property_of(object, PropertyScope::Common, key, row)).collect()
     }
 
-    /// `key`: what holds the object's properties of this scope.
+    /// Reads one property. `key` is the hive key that holds the object's properties in this scope.
     fn property_of(
         &self,
         object: &Object,
@@ -74,14 +74,14 @@ impl State {
         let computed = if scope == PropertyScope::Common { self.computed(object, row.name) } else { None };
         let stored = key.and_then(|key| key.value(row.name)).cloned();
         let is_default = stored.is_none() && (computed.is_none() || row.access == Access::ReadWrite);
-        // What is read only is a fact; the hive may have it in another form.
+        // For a read-only property the computed value wins, because the hive may store it in another form.
         let known = if row.access == Access::ReadOnly { computed.or(stored) } else { stored.or(computed) };
         let value = known.unwrap_or_else(|| self.default_of(object, scope, row));
         PropertyView { name: row.name.into(), value, is_default, access: row.access, row: Some(row) }
     }
 
-    /// Private properties as a resource host gets them, each resolved: set on the resource, else on the type, else the
-    /// table's default (CMRP 3.1.1.9.1).
+    /// Returns the private properties for a resource host. Each value comes from the resource, else from its type, else
+    /// from the table's default (CMRP 3.1.1.9.1).
     pub fn resolved_private(&self, resource: ResourceId) -> Vec<(String, Value)> {
         let object = Object::Resource(resource);
         let Some(config) = self.config.resources.get(&resource) else {
@@ -104,15 +104,15 @@ impl State {
         resolved
     }
 
-    /// A private property of a resource, set on it or on its type.
+    /// Returns a private property that is set on the resource or on its type.
     pub(crate) fn explicit_private(&self, resource: ResourceId, name: &str) -> Option<&Value> {
         let type_name = &self.config.resources.get(&resource)?.type_name;
         let objects = [Object::Resource(resource), Object::ResourceType(type_name.clone())];
         objects.into_iter().find_map(|object| self.hive.key(&object.parameters_path())?.value(name))
     }
 
-    /// What holds when nothing is set: the type's value for a resource's private properties and its time limits, else the
-    /// table's default.
+    /// Returns the value of an unset property: the type's value for a resource's private properties and timeouts, else
+    /// the table's default.
     fn default_of(&self, object: &Object, scope: PropertyScope, row: &Property) -> Value {
         let from_type = || {
             let Object::Resource(id) = object else {
@@ -132,7 +132,7 @@ impl State {
         from_type().unwrap_or_else(|| property::default_value(row))
     }
 
-    /// Common properties that are facts rather than settings.
+    /// Returns a common property that is computed from the state rather than stored.
     fn computed(&self, object: &Object, name: &str) -> Option<Value> {
         let text = |text: &str| Some(Value::Sz(text.into()));
         match (object, name) {
@@ -141,7 +141,8 @@ impl State {
                 let weight = self.hive.value(&object.path(), "NodeWeight").cloned().unwrap_or(Value::Dword(1));
                 Some(weight).filter(|_| self.config.nodes.contains_key(id))
             }
-            // No more than the cluster runs at: programs compare the two, and see nothing of an upgrade before its level is raised.
+            // Capped at the cluster's level: clients compare the two, and must not see an upgrade before the level is
+            // raised.
             (Object::Node(id), "NodeHighestVersion") => {
                 let highest = self.config.nodes.get(id)?.versions?.highest;
                 Some(Value::Dword(highest.min(self.version()).as_dword()))

@@ -1,4 +1,4 @@
-//! Facts of now, one by one, for queries.
+//! Small read-only accessors that serve client queries.
 
 use crate::command::Command;
 use crate::config::GroupConfig;
@@ -11,18 +11,18 @@ use model::fold::fold;
 use model::{ClusterTime, GroupId, GroupSetId, NodeId, Refusal, ResourceId, Value, WallTime};
 use std::sync::Arc;
 
-/// What is left of a budget of attempts within a period.
+/// The remaining budget of restarts or failovers in a sliding window.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct AttemptsLeft {
     pub attempts: u32,
-    /// Until the oldest attempt that counts does so no longer, in milliseconds; 0 when none counts.
+    /// Milliseconds until the oldest counted attempt leaves the window; 0 if none is counted.
     pub period_ms: u64,
 }
 
 impl AttemptsLeft {
     fn new(history: &Vector<ClusterTime>, limit: usize, period_ms: u64, now: ClusterTime) -> AttemptsLeft {
         let counted = count_recent(history, period_ms, now);
-        // They are in order, and those that count are the last ones.
+        // Attempts are sorted by time, so the counted ones are at the end.
         let oldest = history.iter().nth(history.len() - counted).filter(|_| counted > 0);
         AttemptsLeft {
             attempts: u32::try_from(limit.saturating_sub(counted)).unwrap_or(u32::MAX),
@@ -32,7 +32,7 @@ impl AttemptsLeft {
 }
 
 impl State {
-    /// Time of day of the latest entry, as the leader saw it.
+    /// Returns the leader's wall time at the latest entry.
     pub fn wall(&self) -> WallTime {
         self.wall
     }
@@ -49,12 +49,13 @@ impl State {
         self.runtime.resources.get(&resource).map(|runtime| &**runtime)
     }
 
-    /// What the command would be answered now; nothing changes. A command that reports or forms a cluster has no answer.
+    /// Returns the reply that the command would get now, without changing the state. Entries that carry no request have
+    /// no reply.
     pub fn would_reply(&self, command: &Command) -> Option<Result<Reply, Refusal>> {
         self.clone().apply(self.index + 1, &self.hypothetical_entry(self.time, command.clone().into())).reply
     }
 
-    /// How often the resource may still be restarted in place (policies 5.2).
+    /// Returns how often the resource may still be restarted in place (policies 5.2).
     pub fn restarts_left(&self, resource: ResourceId) -> AttemptsLeft {
         let (Some(config), Some(runtime)) = (self.config.resources.get(&resource), self.resource_runtime(resource))
         else {
@@ -64,7 +65,7 @@ impl State {
         AttemptsLeft::new(&runtime.restarts, config.restart_threshold as usize, period_ms, self.time)
     }
 
-    /// How often the group may still fail over because a resource fails (policies 6).
+    /// Returns how often the group may still fail over because of resource failures (policies 6).
     pub fn failovers_left(&self, group: GroupId) -> AttemptsLeft {
         let (Some(config), Some(runtime)) = (self.config.groups.get(&group), self.group_runtime(group)) else {
             return AttemptsLeft::default();
@@ -73,13 +74,13 @@ impl State {
         AttemptsLeft::new(&runtime.failovers, limit, failover_window_ms(config), self.time)
     }
 
-    /// Whether a resource of the group has failed and will be started again by itself.
+    /// Returns whether a failed resource of the group is scheduled for an automatic restart.
     pub fn is_recovering(&self, group: GroupId) -> bool {
         let resources = self.config.groups.get(&group).into_iter().flat_map(|group| &group.resources);
         resources.filter_map(|id| self.resource_runtime(*id)).any(|resource| resource.recovery.due().is_some())
     }
 
-    /// Sets and groups that were told to start after the set.
+    /// Returns the sets and groups that are configured to start after this set.
     pub fn dependents_of_set(&self, set: GroupSetId) -> (Vec<GroupSetId>, Vec<GroupId>) {
         let order = &self.config.group_dependencies;
         let sets = order.set_dependent_sets.get(&set).into_iter().flatten().copied().collect();
@@ -90,29 +91,29 @@ impl State {
         self.runtime.owned.get(&node).map(|groups| groups.iter().copied().collect()).unwrap_or_default()
     }
 
-    /// All groups in the order of their names.
+    /// Returns all groups, sorted by name.
     pub fn groups_by_name(&self) -> impl Iterator<Item = &Arc<GroupConfig>> {
         self.config.group_names.values().filter_map(|id| self.config.groups.get(id))
     }
 
-    /// All group sets in the order of their names.
+    /// Returns all group sets, sorted by name.
     pub fn group_sets_by_name(&self) -> impl Iterator<Item = GroupSetId> {
         self.config.group_set_names.values().copied()
     }
 
-    /// All resources: group by group in the order of the groups' names, in each in that of their own.
+    /// Returns all resources, sorted by group name and then by their own name.
     pub fn resources_by_name(&self) -> impl Iterator<Item = ResourceId> {
         self.groups_by_name().flat_map(|group| self.resources_of_by_name(group))
     }
 
-    /// The resources of a group in the order of their names.
+    /// Returns the resources of a group, sorted by name.
     pub fn resources_of_by_name(&self, group: &GroupConfig) -> Vec<ResourceId> {
         let mut resources = group.resources.clone();
         resources.sort_by_cached_key(|id| self.config.resources.get(id).map(|resource| fold(&resource.name)));
         resources
     }
 
-    /// A private property of a group, as text; empty when it has none.
+    /// Returns a private string property of a group; empty if it is not set.
     pub fn private_text(&self, group: GroupId, name: &str) -> String {
         match self.hive.value(&format!("Groups\\{group}\\Parameters"), name) {
             Some(Value::Sz(text) | Value::ExpandSz(text)) => text.clone(),
@@ -120,7 +121,7 @@ impl State {
         }
     }
 
-    /// The number for a node that is to be added: one above the highest ever seen among the present ones.
+    /// Returns the id for a new node: one above the highest current id.
     pub fn free_node_id(&self) -> NodeId {
         NodeId(self.config.nodes.keys().map(|node| node.0).max().unwrap_or(0) + 1)
     }

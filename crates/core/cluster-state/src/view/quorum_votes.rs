@@ -1,34 +1,34 @@
-//! What the state says about votes (policies 14). Only the log's own configuration says which nodes vote: the leader brings that here,
-//! one vote at a time (`node::quorum::dynamic`).
+//! The inputs of dynamic quorum: which nodes may vote (policies 14). The actual voters are those in the Raft
+//! configuration, which the leader adjusts to match, one vote at a time (`node::quorum::dynamic`).
 
 use crate::config::topology::Outermost;
 use crate::state::State;
 use model::{FaultDomainId, NodeId, Version, VoterId};
 
-/// A node, and what counts for its vote.
+/// A node with the attributes that determine whether it gets a vote.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Elector {
     pub voter: VoterId,
-    /// NodeWeight: it may have a vote.
+    /// NodeWeight allows the node to vote.
     pub may_vote: bool,
-    /// Its service is there, and is not about to stop.
+    /// The node's service is active and not about to stop.
     pub is_active: bool,
-    /// The site, or the outermost fault domain, and the innermost one.
+    /// The node's site or outermost fault domain, and its innermost fault domain.
     pub fault_domains: (Outermost, Option<FaultDomainId>),
 }
 
 /// The nodes that could vote.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Electorate {
-    /// Every node of the cluster, in order.
+    /// All nodes of the cluster, sorted by id.
     pub nodes: Vec<Elector>,
-    /// The place of the witness.
+    /// The number under which the witness's location is stored; `None` without a witness.
     pub witness: Option<u16>,
-    /// DynamicQuorum: votes follow the nodes that are there.
+    /// DynamicQuorum: votes follow the set of active nodes.
     pub is_dynamic: bool,
-    /// LowerQuorumPriorityNodeId: this node is the last to have a second vote.
+    /// LowerQuorumPriorityNodeId: this node is the last to get a second vote.
     pub lowest_priority: Option<NodeId>,
-    /// Programs of the first level have every node vote.
+    /// Votes are assigned by policy. False at functional level 1, where every node votes.
     pub assigns_votes: bool,
 }
 

@@ -1,5 +1,5 @@
-//! The ways between nodes: one over each network that both are in and that nodes may use. From functional level 2 on; programs of the first
-//! level know the address by which a node was added, and no other.
+//! Computes the routes between nodes: one for each shared network that allows cluster traffic. Requires functional
+//! level 2; level 1 uses only a node's primary address, the one with which it was added.
 
 use crate::config::{NetInterfaceConfig, NetworkConfig};
 use crate::state::State;
@@ -8,23 +8,23 @@ use core::net::{IpAddr, SocketAddr};
 use model::{NetInterfaceId, NetworkId, NodeId, Value, Version};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A way to another node.
+/// A route to another node.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Route {
-    /// This node's own address in the same network; `None`: the one by which it was added.
+    /// This node's address in the same network; `None` for its primary address.
     pub from: Option<IpAddr>,
     /// `host:port` of the other node's node-to-node service.
     pub address: String,
-    /// The other node's interface; `None` for an address in no network that the cluster knows.
+    /// The other node's interface; `None` if the address is in no known network.
     pub interface: Option<NetInterfaceId>,
 }
 
-/// What the addresses by which nodes were added are, as far as they are known: they may be names.
+/// The primary address of each node, as far as it is resolved: nodes may be added by host name.
 pub type PrimaryAddresses = BTreeMap<NodeId, SocketAddr>;
 
 impl State {
-    /// The ways from a node to each other one, best first: the network with the lowest Metric, and of two with the same one that in which the
-    /// node was added.
+    /// Returns the routes from one node to every other, best first: by the network's Metric, and on a tie the network
+    /// of the primary address.
     pub fn routes(&self, from: NodeId, primary: &PrimaryAddresses) -> BTreeMap<NodeId, Vec<Route>> {
         let others = self.config.nodes.values().filter(|node| node.id != from);
         let routes = others.map(|node| {
@@ -34,7 +34,7 @@ impl State {
         routes.collect()
     }
 
-    /// `None`: there is the one by which the node was added, and no other.
+    /// Returns the routes between two nodes; `None` if only the primary address can be used.
     fn routes_between(&self, from: NodeId, to: NodeId, primary: &PrimaryAddresses) -> Option<Vec<Route>> {
         let known = primary.get(&to).filter(|_| self.has_several_routes(from, to, primary))?;
         let first = self.network_with(known.ip());
@@ -47,7 +47,7 @@ impl State {
                 Some((self.network_metric(other.id), true, Route { from, address, interface: interface(other.id) }))
             })
             .collect();
-        // Where nodes may not use the network in which it was added, they do only as long as there is no other.
+        // If the primary network does not allow cluster traffic, use it only when there is no other route.
         let may_use = first.is_none_or(|network| self.config.networks[&network].is_internal());
         if routes.is_empty() || may_use {
             let address = self.config.node(to).address.clone();
@@ -58,7 +58,7 @@ impl State {
         Some(routes.into_iter().map(|(.., route)| route).collect())
     }
 
-    /// Where a node takes what others say to it, beside the address by which it was added.
+    /// Returns the addresses at which a node listens for peers, in addition to its primary address.
     pub fn secondary_addresses_of(&self, node: NodeId, primary: &PrimaryAddresses) -> BTreeSet<IpAddr> {
         let first = primary.get(&node).and_then(|known| self.network_with(known.ip()));
         let networks = self.config.networks.values().filter(|other| other.is_internal() && Some(other.id) != first);
@@ -67,7 +67,8 @@ impl State {
         others.flat_map(|other| networks.iter().filter_map(|on| self.address_between(on, *other, node))).collect()
     }
 
-    /// Nodes of one machine, as `quorate dev` makes them, speak over its loopback alone.
+    /// Returns whether several routes may be used. Nodes on one machine, as created by `quorate dev`, use loopback
+    /// only.
     fn has_several_routes(&self, from: NodeId, to: NodeId, primary: &PrimaryAddresses) -> bool {
         let is_outside = |node| primary.get(&node).is_some_and(|address| !address.ip().is_loopback());
         from != to && self.config.cluster.version >= Version::SECOND && is_outside(from) && is_outside(to)
@@ -78,14 +79,14 @@ impl State {
         self.config.networks.keys().find(has).copied()
     }
 
-    /// The address of `to` in a subnet of the network in which `from` has one too.
+    /// Returns the address of `to` in a subnet of the network in which `from` also has an address.
     fn address_between(&self, network: &NetworkConfig, from: NodeId, to: NodeId) -> Option<IpAddr> {
         let own = |node| self.config.interface_between(node, network.id).map(|at| self.addresses_of(at));
         let (here, there) = (own(from)?, own(to)?);
         self.subnets_of(network.id).iter().find_map(|subnet| {
             let within = |address: &&IpAddr| subnet.contains(**address);
             let (here, there) = (here.iter().find(within)?, there.iter().find(within)?);
-            // Networks inside of machines are often the same on each.
+            // Host-internal networks often have the same address on every machine.
             (here != there).then_some(*there)
         })
     }

@@ -1,4 +1,4 @@
-//! StatusInformation of nodes, groups and resources: bits that follow from the state and are kept nowhere.
+//! The StatusInformation bits of nodes, groups and resources. They are computed from the state and never stored.
 
 use crate::runtime::groups::waiting::WaitReason;
 use crate::runtime::placement::Unsuitable;
@@ -64,7 +64,8 @@ impl State {
 }
 
 impl State {
-    /// Whether the resource waits with its group for memory, and for CPU, of which it needs some (policies 9.51).
+    /// Returns whether the resource's group is waiting for memory, and for CPU, that this resource needs (policies
+    /// 9.51).
     fn lacking_capacity(&self, id: ResourceId) -> (bool, bool) {
         let Some(resource) = self.config.resources.get(&id) else { return (false, false) };
         let needs = resource.demands.needs;

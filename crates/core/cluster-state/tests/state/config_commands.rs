@@ -1,5 +1,5 @@
-//! Arbitrary configuration commands, sensible and not: nothing panics, a refusal changes nothing, and a state is always the
-//! same as the one read back from its image.
+//! Property test with arbitrary configuration commands, valid and invalid: nothing panics, a refusal changes nothing,
+//! and the state always round-trips through its image.
 
 use bytes::Bytes;
 use cluster_state::command::{
@@ -18,14 +18,14 @@ use proptest::strategy::BoxedStrategy;
 use proptest::test_runner::FileFailurePersistence;
 use state_fixture::form;
 
-// The larger strategies are boxed: their trees of values would take more stack than a test's thread has.
+// The larger strategies are boxed, because their value trees would overflow the stack of a test thread.
 
-/// Few ids, so that objects meet: 1 to 3 are those of the core objects.
+/// Draws from few ids, so that they collide. 1 to 3 are the ids of the core objects.
 fn guid() -> impl Strategy<Value = Guid> {
     (1u8..12).prop_map(|number| Guid([number; 16]))
 }
 
-/// Mostly one of these, else an id written as a name, or a bad name.
+/// Usually one of `names`; otherwise an id used as a name, or an invalid name.
 fn name_among(names: &[&'static str]) -> BoxedStrategy<String> {
     prop_oneof![
         12 => select(names.to_vec()).prop_map(String::from),
@@ -263,7 +263,7 @@ fn command() -> impl Strategy<Value = LogCommand> {
     ]
 }
 
-/// Two groups with resources, and one node that is up.
+/// Returns the commands that create two groups with resources and bring one node up.
 fn setup_commands() -> Vec<LogCommand> {
     let group = |number: u8, name: &str| {
         let (id, name) = (GroupId(Guid([number; 16])), name.into());
@@ -294,7 +294,7 @@ fn setup_commands() -> Vec<LogCommand> {
     [LogCommand::Form(form(3)), join].into_iter().chain(requests.map(LogCommand::Client)).collect()
 }
 
-/// An image without what an entry changes even when it is refused.
+/// Returns the state's image without the fields that even a refused entry changes.
 fn comparable_image(state: &State) -> StateImage {
     let mut image = state.to_image();
     (image.time, image.wall, image.index) = Default::default();

@@ -1,4 +1,4 @@
-//! A state in which commands come and go without end stays as large as it is.
+//! Checks that the state does not grow under an endless stream of commands.
 
 use cluster_state::State;
 use cluster_state::command::{
@@ -19,7 +19,7 @@ struct Cluster {
 }
 
 impl Cluster {
-    /// Three nodes that are up, and groups that are online.
+    /// Creates three nodes that are up, and groups that are online.
     fn new(version: Version) -> Cluster {
         let mut cluster = Cluster { state: State::empty() };
         cluster.state.set_dedup_limits(DedupLimits { full_replies: 100, outcomes_per_period: 100 });
@@ -40,7 +40,7 @@ impl Cluster {
         cluster
     }
 
-    /// A request of its own, and then what healthy hosts report until all is at rest.
+    /// Applies the command as a new request, then the reports of healthy hosts until nothing is pending.
     fn apply(&mut self, command: impl Into<LogCommand>) {
         let command = command.into();
         self.apply_one(command);
@@ -93,7 +93,7 @@ impl Cluster {
         })
     }
 
-    /// Moves, restarts, failures, properties and values in turn.
+    /// Applies one command of a rotation of moves, restarts, property changes and registry writes.
     fn apply_mixed(&mut self, number: u64) {
         let (group, resource) = (format!("g{}", number % GROUPS), format!("r{}", number % GROUPS));
         let text = Value::Sz(format!("words {:06}", number));
@@ -114,7 +114,7 @@ impl Cluster {
         });
     }
 
-    /// Everything that a snapshot would have, in characters.
+    /// Returns the size of a snapshot, as the length of its debug output.
     fn size(&self) -> usize {
         format!("{:?}", self.state.to_image()).len()
     }
@@ -131,7 +131,7 @@ fn state_size_is_bounded_under_mixed_commands() {
     for version in [Version::FIRST, Version::SECOND] {
         let mut cluster = Cluster::new(version);
         cluster.apply(Command::Registry(RegistryCommand::CreateKey { path: "App".into() }));
-        // So many that the oldest events and answers have been forgotten.
+        // Enough commands that the oldest events and replies have been dropped.
         (0..4_000).for_each(|number| cluster.apply_mixed(number));
         let before = cluster.size();
         (4_000..8_000).for_each(|number| cluster.apply_mixed(number));

@@ -1,4 +1,4 @@
-//! What must hold after every entry, whatever the entry was. The numbers are those of decision 0002.
+//! Invariants that must hold after every entry. Rule numbers refer to decision 0002 unless they say otherwise.
 
 use cluster_state::State;
 use cluster_state::command::{Entry, LogCommand, MemberCommand};
@@ -28,7 +28,7 @@ pub(crate) fn check(before: &State, entry: &Entry, outcome: &Outcome, after: &St
     events_are_in_the_catalogue(before, after);
 }
 
-/// R0: the owner of a group changes only while nothing of it may be running, or by the end of its owner's incarnation.
+/// R0: a group's owner changes only while none of its resources can be running, or when the owner's incarnation ends.
 fn owners_change_only_by_r0(before: &State, command: &LogCommand, after: &State) {
     let ended: Option<NodeId> = match command {
         LogCommand::Member(
@@ -44,10 +44,11 @@ fn owners_change_only_by_r0(before: &State, command: &LogCommand, after: &State)
         if old.owner == new.owner {
             continue;
         }
-        // A resource may have left for another group of the same owner meanwhile.
+        // A resource may have moved to another group with the same owner in the meantime.
         let stayed = |id: &ResourceId| after.config().resources.get(id).is_some_and(|found| found.group == group.id);
         let ran = group.resources.iter().any(|id| before.may_be_running(*id) && stayed(id));
-        // A report may be what cleared the residue: then it is clear afterwards, or a new start under a new epoch.
+        // A report may have cleared the residue. Then there is none afterwards, or it belongs to a new start under the
+        // new epoch.
         let cleared_by_report = matches!(command, LogCommand::Reports(_))
             && group.resources.iter().all(|id| {
                 after
@@ -72,7 +73,7 @@ fn owner_change_increases_epoch(before: &State, after: &State) {
     }
 }
 
-/// R0 for a single attempt: whatever group it is in, it is wanted of one node only.
+/// R0 for a single attempt: it stays on one node, whichever group the resource is in.
 fn attempts_never_change_node(before: &State, after: &State) {
     for resource in before.config().resources.keys() {
         if let (Some((was_on, old)), Some((is_on, new))) =
@@ -83,7 +84,7 @@ fn attempts_never_change_node(before: &State, after: &State) {
     }
 }
 
-/// Policies 9: a group that waits for a node that can run it runs nowhere.
+/// Policies 9: a group that waits for a suitable node runs nowhere.
 fn nothing_runs_in_a_parked_group(state: &State) {
     for group in
         state.config().groups.values().filter(|group| state.group_runtime(group.id).is_some_and(|it| it.parked))
@@ -93,7 +94,7 @@ fn nothing_runs_in_a_parked_group(state: &State) {
     }
 }
 
-/// Policies 11.21: no group waits for what was deleted. The time-out of such a wait would have nothing to speak of.
+/// Policies 11.21: no group waits for a deleted provider, which the timeout event could not name.
 fn awaited_providers_exist(after: &State) {
     for group in after.config().groups.values() {
         let wait = after.group_runtime(group.id).and_then(|runtime| runtime.provider_wait);
@@ -106,7 +107,7 @@ fn awaited_providers_exist(after: &State) {
     }
 }
 
-/// Leases 7: an attempt number never comes back once it was let go.
+/// Leases 7: an attempt number is never reused after its release.
 fn attempts_are_started_once(before: &State, after: &State) {
     for resource in before.config().resources.keys() {
         let (Some(old), Some(new)) = (before.resource_runtime(*resource), after.resource_runtime(*resource)) else {
@@ -118,7 +119,7 @@ fn attempts_are_started_once(before: &State, after: &State) {
     }
 }
 
-/// Online and pending resources may be running; Offline ones may not.
+/// Online and pending resources have residue (may be running); Offline resources have none.
 fn residue_matches_resource_state(after: &State) {
     for resource in after.config().resources.values() {
         let Some(runtime) = after.resource_runtime(resource.id) else { panic!("\"{}\" has no runtime", resource.name) };
@@ -133,7 +134,7 @@ fn residue_matches_resource_state(after: &State) {
     }
 }
 
-/// Policies 2.19: what is left of a failed resource waits for its dependents, and for nothing else.
+/// Policies 2.19: terminating a failed resource waits for its dependents and for nothing else.
 fn failed_resources_stop_after_dependents(after: &State) {
     let at_once = after.version() < Version::SECOND;
     for resource in after.config().resources.values() {
@@ -169,8 +170,8 @@ fn only_active_owners_run_anything(after: &State) {
     assert!(indexed.iter().eq(after.config().groups.keys()), "the index of owners lost a group");
 }
 
-/// Policies 9.25: where anti-affinity is enforced nothing begins to run on a node, or to move there, beside an anti-affine group
-/// that runs. What runs there already may be started again, and what goes back where it came from may.
+/// Policies 9.25: with enforced anti-affinity, no group starts on or moves to a node where an anti-affine group runs.
+/// Restarting in place and returning to the source of a move are allowed.
 fn enforced_anti_affinity_holds(before: &State, after: &State) {
     if !after.config().cluster.enforced_anti_affinity || !before.config().cluster.enforced_anti_affinity {
         return;
@@ -190,10 +191,10 @@ fn enforced_anti_affinity_holds(before: &State, after: &State) {
     }
 }
 
-/// Policies 9.16, 9.25, 9.36, 9.51: whatever ends what a parked group waits for takes it up again in the same entry.
+/// Policies 9.16, 9.25, 9.36, 9.51: an entry that removes a parked group's obstacle also resumes the group.
 fn parked_groups_have_no_eligible_node(after: &State) {
     for group in after.config().groups.values().filter(|group| !group.deleting) {
-        // One that waits for a node it prefers stays where it is so long (policies 7.10).
+        // A group that waits for a preferred node stays where it is until then (policies 7.10).
         let parked = after.group_runtime(group.id).is_some_and(|runtime| {
             let prefers = runtime.starting.is_some_and(|starting| starting.stage == StartStage::ForNode);
             runtime.parked && runtime.moving.is_none() && !prefers
@@ -206,7 +207,7 @@ fn parked_groups_have_no_eligible_node(after: &State) {
     }
 }
 
-/// The node that was chosen for the group by this entry.
+/// Returns the node that this entry chose for the group.
 fn newly_chosen_node(before: &State, after: &State, group: &GroupConfig) -> Option<NodeId> {
     let (old, new) = (before.group_runtime(group.id)?, after.group_runtime(group.id)?);
     if let Some(moving) = new.moving {
@@ -221,7 +222,7 @@ fn runs(state: &State, group: &GroupConfig) -> bool {
     group.resources.iter().any(|id| state.may_be_running(*id))
 }
 
-/// Policies 2: no resource runs or starts without its providers online; one that has lost them is on its way down.
+/// Policies 2: no resource runs or starts unless its providers are online; one that has lost them is stopping.
 fn dependents_run_on_providers(after: &State) {
     for resource in after.config().resources.values() {
         let Some(runtime) = after.resource_runtime(resource.id) else { continue };
@@ -231,7 +232,7 @@ fn dependents_run_on_providers(after: &State) {
         let online = resource.dependencies.satisfied(|provider| {
             after.resource_runtime(*provider).is_some_and(|provider| provider.state == ResourceState::Online)
         });
-        // One that waits for its own dependents to let go is still Online.
+        // A resource that waits for its own dependents to stop is still Online.
         let held_up = after.config().resources.values().any(|dependent| {
             dependent.dependencies.providers().any(|provider| *provider == resource.id)
                 && after.may_be_running(dependent.id)
@@ -268,7 +269,7 @@ fn next_due_matches_object_timers(after: &State) {
     assert_eq!(after.next_due(), due, "the first timer is not that of an object");
 }
 
-/// Policies 11.1: a group begins only when its providers are ready, or when it has waited long enough.
+/// Policies 11.1: a group starts only when its providers are ready or its wait has timed out.
 fn groups_start_after_providers(before: &State, after: &State) {
     let config = after.config();
     let waits = config.cluster.group_dependency_timeout_s != Some(0);
@@ -278,7 +279,7 @@ fn groups_start_after_providers(before: &State, after: &State) {
         if !new.started || old.started && old.owner == new.owner || !old.provider_wait.is_none_or(still_waiting) {
             continue;
         }
-        // A queued move may begin in the very entry that brings the provider online.
+        // A queued move may start in the same entry that brings the provider online.
         let sequence = |state: &State, id| state.resource_runtime(id).map_or(0, |resource| resource.state_sequence);
         let in_between = |id| sequence(after, id) >= sequence(before, id) + 2;
         let online = |id: &GroupId| {
@@ -297,13 +298,14 @@ fn groups_start_after_providers(before: &State, after: &State) {
     }
 }
 
-/// Typed objects, timers and indexes are exactly those that would be derived again. Costs as much as the state is big.
+/// Checks that typed objects, timers and indexes equal those derived from scratch. The cost is linear in the size of
+/// the state.
 pub(crate) fn check_derived(state: &State) {
     let again = State::from_image(state.to_image());
     assert!(again.as_ref() == Ok(state), "what is derived from the state differs from what was kept beside it");
 }
 
-/// An agent looks only at what was touched.
+/// Every resource whose desired state changed is reported as touched, because the agent inspects only those.
 fn changed_resources_are_touched(before: &State, outcome: &Outcome, after: &State) {
     for resource in after.config().resources.keys() {
         if before.assignment_for(*resource) != after.assignment_for(*resource) {
@@ -314,7 +316,7 @@ fn changed_resources_are_touched(before: &State, outcome: &Outcome, after: &Stat
     }
 }
 
-/// Every event is explained under its number.
+/// Every numbered event has an entry in the catalogue.
 fn events_are_in_the_catalogue(before: &State, after: &State) {
     for event in after.events_after(before.next_event() - 1, usize::MAX) {
         let number = event.text.id().number();

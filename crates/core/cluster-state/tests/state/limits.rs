@@ -1,4 +1,4 @@
-//! Limits that would make a policy case too long, and images that must not become a state.
+//! Tests of limits that are too large for a policy case, and of corrupt images that must be rejected.
 
 use bytes::Bytes;
 use cluster_state::State;
@@ -16,7 +16,7 @@ struct Cluster {
 }
 
 impl Cluster {
-    /// One node, one group.
+    /// Creates a cluster with one node and one group.
     fn new() -> Cluster {
         let mut cluster = Cluster { state: formed(1) };
         let (id, name) = (GroupId(guid(5)), "Web".into());
@@ -49,8 +49,8 @@ impl Cluster {
         }));
     }
 
-    /// Resources r0 to r(count - 1), as a state that was saved with them; of the first ones each depends on the one before. One by
-    /// one they would take minutes.
+    /// Adds resources r0 to r(count - 1) by editing the image, because creating them one by one would take minutes.
+    /// Each of r1 to r(chained) depends on the previous one.
     fn add_many_resources(&mut self, count: u64, chained: u64) {
         self.add_resource(0);
         let mut image = self.state.to_image();
@@ -85,27 +85,27 @@ fn depend(resource: u64, provider: u64) -> Command {
     Command::Resource(ResourceCommand::AddDependency { resource, provider })
 }
 
-/// Policies 1: the dependency tree is at most 100 relations deep, counted through the resource in both directions.
+/// Policies 1: a dependency tree is at most 100 edges deep, counted through the resource in both directions.
 #[test]
 fn dependency_depth_is_limited_to_100() {
     let mut cluster = Cluster::new();
     (0..=101).for_each(|number| cluster.add_resource(number));
-    // Two chains of 50 relations: r0 to r50 and r51 to r101.
+    // Two chains of 50 edges: r0 to r50 and r51 to r101.
     for number in (0..50).chain(51..101) {
         cluster.apply_ok(depend(number, number + 1));
     }
     assert_eq!(cluster.error_code(depend(50, 51)), 5929, "50 + 1 + 50");
     cluster.apply_ok(depend(50, 52));
     assert_eq!(cluster.error_code(depend(101, 0)), 1059);
-    // A chain of exactly 100 is taken.
+    // A chain of exactly 100 is accepted.
     let mut cluster = Cluster::new();
     (0..=101).for_each(|number| cluster.add_resource(number));
     (0..100).for_each(|number| cluster.apply_ok(depend(number, number + 1)));
     assert_eq!(cluster.error_code(depend(100, 101)), 5929);
 }
 
-/// 10,000 resources of one group in one chain: refused beyond the hundredth relation, by whatever command, with nothing changed
-/// and without a recursion as deep as the chain.
+/// In a group of 10,000 resources, every command refuses to extend a chain beyond 100 edges, without changing anything
+/// and without deep recursion.
 #[test]
 fn dependency_depth_is_limited_in_a_huge_group() {
     let mut cluster = Cluster::new();
@@ -129,7 +129,7 @@ fn dependency_depth_is_limited_in_a_huge_group() {
     assert_eq!(cluster.error_code(online), 5005, "no node is Up");
 }
 
-/// A tree in which every two levels are joined by two ways has 2^50 ways: the check must not walk each of them.
+/// A graph whose adjacent levels are joined by two paths has 2^50 paths; the check must not enumerate them.
 #[test]
 fn dependency_check_does_not_enumerate_paths() {
     let mut cluster = Cluster::new();
@@ -143,7 +143,7 @@ fn dependency_check_does_not_enumerate_paths() {
     assert_eq!(cluster.error_code(depend(100, 0)), 1059);
 }
 
-/// Blueprint 11: a value of more than 1 MiB is refused and changes nothing.
+/// A value larger than 1 MiB is refused and changes nothing.
 #[test]
 fn value_size_is_limited_to_1_mib() {
     let mut cluster = Cluster::new();
@@ -159,7 +159,7 @@ fn value_size_is_limited_to_1_mib() {
     assert!(matches!(stored, Some(Value::Binary(bytes)) if bytes.len() == 1 << 20));
 }
 
-/// What a command cannot do to the hive, a damaged disk can.
+/// A damaged disk can corrupt the hive in ways that no command can.
 #[test]
 fn corrupt_image_is_rejected() {
     let mut cluster = Cluster::new();
@@ -213,7 +213,7 @@ fn depend_group(group: u64, change: GroupDependency) -> Command {
     Command::Group(GroupCommand::Depend { group: format!("g{group}"), change })
 }
 
-/// Policies 11.7: ten thousand groups in a row are walked with a stack of their own, and the last one cannot close the ring.
+/// Policies 11.7: a chain of 10,000 groups is traversed iteratively, and the last group cannot close a cycle.
 #[test]
 fn cycle_through_10_000_groups_is_refused() {
     let mut cluster = Cluster::new();
@@ -230,11 +230,11 @@ fn cycle_through_10_000_groups_is_refused() {
     let expression = "[g0] and [g1]".into();
     assert_eq!(cluster.error_code(depend_group(last, GroupDependency::Set { expression })), 87);
     assert!(cluster.state.hive() == before.hive() && cluster.state.config() == before.config());
-    // A snapshot of it is read without recursion as well.
+    // Restoring its snapshot does not recurse either.
     assert!(State::from_image(cluster.state.to_image()).is_ok());
 }
 
-/// Policies 11.7: sets in a row, each with a group, and the ring closed by a set, by a group and by a membership.
+/// Policies 11.7: a chain of sets with one group each cannot be closed into a cycle, by a set or by a group.
 #[test]
 fn cycle_through_1_000_sets_is_refused() {
     let mut cluster = Cluster::new();
@@ -262,7 +262,7 @@ fn cycle_through_1_000_sets_is_refused() {
     assert_eq!(cluster.error_code(Command::GroupSet(cycle)), 87);
 }
 
-/// Policies 11.3: whatever stands in an expression, the answer is a refusal, and nothing has changed.
+/// Policies 11.3: every malformed expression is refused and changes nothing.
 #[test]
 fn malformed_expressions_change_nothing() {
     let mut cluster = Cluster::new();
@@ -282,7 +282,7 @@ fn malformed_expressions_change_nothing() {
     }
 }
 
-/// What a command cannot do to group sets and versions, a damaged disk can.
+/// A damaged disk can corrupt group sets and versions in ways that no command can.
 #[test]
 fn corrupt_sets_and_versions_are_rejected() {
     let mut cluster = Cluster::new();
@@ -319,7 +319,7 @@ fn corrupt_sets_and_versions_are_rejected() {
     assert!(State::from_image(image).is_err(), "a set without its runtime part");
 }
 
-/// Policies 18.14: no command sets FixQuorum yet, so the hive is told.
+/// Policies 18.14. No log command sets FixQuorum, so the test writes it to the hive.
 #[test]
 fn upgrade_is_refused_under_forced_quorum() {
     let cluster = Cluster::new();
@@ -332,7 +332,7 @@ fn upgrade_is_refused_under_forced_quorum() {
     assert_eq!(cluster.error_code(Command::Cluster(ClusterCommand::Upgrade { action: 3 })), 87);
 }
 
-/// Policies 18.7, decision 0008: a program that does not know the level says so, and one that does not know it any more too.
+/// Policies 18.7, decision 0008: a program that is too old or too new for the cluster's level reports that.
 #[test]
 fn program_runs_only_at_supported_levels() {
     let version = |level, revision| Version { level, revision };
@@ -348,7 +348,7 @@ fn program_runs_only_at_supported_levels() {
     assert_eq!(State::empty().check_runnable(range(version(7, 0), version(7, 0))), Ok(()), "no cluster yet");
 }
 
-/// Policies 29.1: many changes that are done together do not push out what happened before.
+/// Policies 29.1: a long transaction does not evict older events.
 #[test]
 fn transaction_events_are_capped_at_100() {
     let mut cluster = Cluster::new();

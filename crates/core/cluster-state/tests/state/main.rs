@@ -1,4 +1,4 @@
-//! The state machine through its public interface: policy cases, random histories, and limits.
+//! Tests of the state machine through its public interface: policy cases, random histories and limits.
 
 mod cases;
 mod config_commands;

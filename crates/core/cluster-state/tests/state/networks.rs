@@ -1,5 +1,5 @@
-//! Random reports of adapters, in any order and from any node: every node finds the same networks, no object is left over or
-//! missing, and what an administrator set stays with its network.
+//! Tests of networks and routes. With random adapter reports from any node in any order, the networks stay consistent
+//! and no object is left over or missing.
 
 use crate::world::World;
 use cluster_state::State;
@@ -21,7 +21,7 @@ enum Action {
     Rename(usize, u32),
 }
 
-/// Few names and few subnets, so that they meet.
+/// Draws from few names and subnets, so that they collide.
 fn adapters() -> impl Strategy<Value = Vec<Adapter>> {
     let subnet = (0..5u8, 1..4u8).prop_map(|(net, host)| match net {
         4 => format!("fd77::{host}/64"),
@@ -122,7 +122,7 @@ proptest! {
             let before = world.state.clone();
             let outcome = world.apply(command.clone());
             check(&world.state);
-            // Sent again, a report changes nothing and causes no notification.
+            // A repeated report changes nothing and causes no notification.
             if matches!(action, Action::Adapters(..)) {
                 let config = world.state.config().clone();
                 let again = world.apply(command);
@@ -135,13 +135,13 @@ proptest! {
     }
 }
 
-/// From node 1 to node 2.
+/// Returns the addresses of the routes from node 1 to node 2.
 fn routes(world: &World) -> Vec<String> {
     let added_at = (1..=NODES).map(|id| (NodeId(id), format!("10.78.0.{id}:3343").parse().expect("an address")));
     let added_at = added_at.collect();
     let state = &world.state;
     let routes = &state.routes(NodeId(1), &added_at)[&NodeId(2)];
-    // The target has the address that is called, and the caller the one that it calls from.
+    // The destination address belongs to the target node, and the source address to the caller.
     for route in routes.iter().filter(|route| route.from.is_some()) {
         let address: std::net::SocketAddr = route.address.parse().expect("an address");
         assert!(state.secondary_addresses_of(NodeId(2), &added_at).contains(&address.ip()));
@@ -166,7 +166,7 @@ fn routes_cover_every_internal_network() {
             dhcp: false,
             addresses: vec![address.parse().expect("a subnet")],
         };
-        // The third is inside of each machine.
+        // The third network is local to each machine.
         let adapters = vec![
             adapter("eth0", format!("10.77.0.{node}/24")),
             adapter("eth1", format!("10.78.0.{node}/24")),

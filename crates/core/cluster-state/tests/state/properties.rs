@@ -1,4 +1,4 @@
-//! Listings of properties: every row of the tables with its value, and what callers added.
+//! Tests of property listings: every property in the tables with its value, plus user-defined ones.
 
 use cluster_state::State;
 use cluster_state::command::{

@@ -1,4 +1,5 @@
-//! The death of a node moves all its groups in one entry, and the cost of a command does not grow with the cluster.
+//! Scalability tests: a node's death moves all its groups in one entry, and the cost of a command does not grow with
+//! the cluster.
 
 use cluster_state::State;
 use cluster_state::command::{
@@ -18,7 +19,7 @@ fn guid(kind: u8, number: u32) -> Guid {
     Guid(bytes)
 }
 
-/// `groups` groups of one resource, all online on node 1.
+/// Creates `groups` groups of one resource each, all online on node 1.
 fn cluster(groups: u32) -> State {
     let mut state = joined(NODES);
     for number in 0..groups {

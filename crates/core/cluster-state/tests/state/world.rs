@@ -1,4 +1,4 @@
-//! The cluster that a case plays with: a state, a clock, and the nodes' lives.
+//! The simulated cluster that tests drive: a state, a clock and the incarnations of the nodes.
 
 use crate::invariants;
 use cluster_state::State;
@@ -18,22 +18,22 @@ const START_WALL_MS: u64 = 1_767_225_600_000;
 pub(crate) struct World {
     pub(crate) state: State,
     pub(crate) now_ms: u64,
-    /// What the leader's time of day is ahead of the clock that `wait` moves.
+    /// Offset of the leader's wall clock from the clock that `wait` advances.
     pub(crate) wall_ahead_ms: i64,
     pub(crate) zone_offset_s: i32,
-    /// Of the step before this one, for those who print notifications.
+    /// Notifications sent since the start of the current step, for cases that print them.
     pub(crate) notifications: Vec<Notification>,
     pub(crate) print_notifications: bool,
-    /// The id of the next request, when the case asks for one.
+    /// Id of the next request, if the case specifies one.
     pub(crate) request: Option<RequestId>,
-    /// How long ago it was first made.
+    /// Time since the next request was first sent.
     pub(crate) asked_ms_ago: u64,
-    /// Why it is made, when the case says so.
+    /// Reason for the next request, if the case gives one.
     pub(crate) reason: Option<Reason>,
     pub(crate) requester: Option<model::Requester>,
-    /// Of the next node that joins.
+    /// Whether the next node to join reports a lost lease.
     pub(crate) lost_lease: bool,
-    /// At which a cluster is formed.
+    /// Version at which the cluster is formed.
     pub(crate) version: Version,
     incarnation_counts: BTreeMap<NodeId, u64>,
     last_id: u64,
@@ -59,7 +59,7 @@ impl World {
         }
     }
 
-    /// Applies one entry at the present time, and checks everything that must always hold.
+    /// Applies one entry at the current time and checks all invariants.
     pub(crate) fn apply(&mut self, command: impl Into<LogCommand>) -> Outcome {
         let command = command.into();
         let before = self.state.clone();
@@ -80,7 +80,7 @@ impl World {
         outcome
     }
 
-    /// No command does it yet.
+    /// Sets FixQuorum directly in the hive, because no log command does.
     pub(crate) fn force_quorum(&mut self) -> Result<(), String> {
         let mut image = self.state.to_image();
         let on = model::Value::Dword(1);
@@ -89,7 +89,7 @@ impl World {
         Ok(())
     }
 
-    /// Ids in the order of creation.
+    /// Returns the next id. Ids sort in creation order.
     pub(crate) fn new_guid(&mut self) -> Guid {
         self.last_id += 1;
         let mut bytes = [0; 16];
@@ -97,7 +97,7 @@ impl World {
         Guid(bytes)
     }
 
-    /// A new cluster of these nodes.
+    /// Builds the command that forms a cluster of these nodes.
     pub(crate) fn form(&mut self, name: &str, nodes: impl IntoIterator<Item = String>) -> LogCommand {
         LogCommand::Form(Form {
             cluster_name: name.into(),
@@ -122,12 +122,12 @@ impl World {
         self.state.resolve_resource(name).map_err(|refusal| refusal.to_string())
     }
 
-    /// A new life of the node asks to join.
+    /// Builds the join command for a new incarnation of the node.
     pub(crate) fn join(&mut self, node: NodeId, ignore_persistent_state: bool) -> LogCommand {
         self.join_with(node, ignore_persistent_state, model::level::SUPPORTED_VERSIONS)
     }
 
-    /// With a program that can run these versions.
+    /// Like `join`, for a program that supports `versions`.
     pub(crate) fn join_with(
         &mut self,
         node: NodeId,
@@ -150,13 +150,13 @@ impl World {
         })
     }
 
-    /// The node's active life, or its latest one, or the one before that.
+    /// Returns the node's latest incarnation, or with `earlier` the one before it.
     pub(crate) fn incarnation(&self, node: NodeId, earlier: bool) -> Incarnation {
         let latest = self.incarnation_counts.get(&node).copied().unwrap_or(0) - u64::from(earlier);
         Incarnation(u64::from(node.0) * 1_000 + latest)
     }
 
-    /// The next report of the resource's host about its present attempt.
+    /// Builds the host's next report about the resource's current attempt.
     pub(crate) fn report(&self, resource: ResourceId, status: ReportStatus) -> Result<Reports, String> {
         let runtime = self.state.resource_runtime(resource).ok_or("the resource has no runtime part")?;
         let group = self.state.config().resources.get(&resource).ok_or("there is no such resource")?.group;
@@ -175,7 +175,7 @@ impl World {
         Ok(Reports { node: owner, incarnation: self.incarnation(owner, false), reports: vec![report] })
     }
 
-    /// What healthy hosts report next of everything that is pending; `None` when all is at rest.
+    /// Returns the next report that a healthy host would send; `None` if nothing is pending.
     pub(crate) fn next_healthy_report(&self, only_core: bool) -> Option<Reports> {
         let resources = self.state.config().resources.values();
         let pending = resources.filter(|resource| !only_core || resource.core).filter_map(|resource| {
@@ -191,7 +191,7 @@ impl World {
         pending.into_iter().next()
     }
 
-    /// The core objects play no part in most cases: their host is always healthy.
+    /// Completes pending work on the core objects. Most cases ignore them, so their host is always healthy.
     pub(crate) fn settle_core(&mut self) {
         while let Some(reports) = self.next_healthy_report(true) {
             self.apply(LogCommand::Reports(reports));

@@ -1,9 +1,10 @@
-//! What a file makes of a cluster: the cluster database as it is, with everything in it that the file says.
+//! Computes the desired configuration: the current cluster database with a file applied to it.
 //!
-//! What the file does not mention stays as it is, unless it is pruned. A thing that the file has in other words than the database stays as the
-//! database has it, so that an export changes nothing where it came from.
+//! Whatever the file does not mention is left unchanged, unless it is pruned. A value that is equivalent to the stored
+//! one keeps its stored form, so applying an export to its own cluster changes nothing.
 //!
-//! First every object of the file gets its key, so that objects may name each other in any order; then [`objects`] and [`properties`] fill them.
+//! All objects get their keys first, so that they can refer to each other in any order. Then [`objects`] and
+//! [`properties`] fill them in.
 
 mod objects;
 mod properties;
@@ -19,18 +20,19 @@ use model::name::{self, shorten};
 use model::{Guid, Hive, Refused, Value, WallTime, fold};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Of no meaning here: nothing looks at the times of what is only wanted.
+/// Placeholder timestamp. Nothing reads the write times of a hive that is only a target.
 const NOW: WallTime = WallTime(0);
 
 pub struct DesiredConfig {
     pub hive: Hive,
-    /// Where each object of the file stands in it, by the path of its key.
+    /// Position of each object in the file, by key path.
     pub positions: BTreeMap<String, Position>,
-    /// Settings and objects of the file's scope that it does not have, and that stay.
+    /// Number of settings and objects in the file's scope that it does not mention and that were not pruned.
     pub unpruned: usize,
 }
 
-/// `prune`: what the file does not have of its own scope goes. `new_id` makes the ids of new objects.
+/// Applies the file `text` to a copy of `current`. With `prune`, anything in the file's scope that it does not mention
+/// is deleted. `new_id` generates the ids of new objects.
 pub fn desired_config(
     current: &Hive,
     text: &str,
@@ -72,7 +74,7 @@ struct Builder<'a> {
     current: &'a Hive,
     hive: Hive,
     names: NameIndex,
-    /// By ids.
+    /// Maps each resource id to the id of its group.
     group_of: BTreeMap<String, String>,
     positions: BTreeMap<String, Position>,
     prune: bool,
@@ -80,7 +82,7 @@ struct Builder<'a> {
     new_id: &'a mut dyn FnMut() -> Guid,
 }
 
-/// An object of the file.
+/// An object defined in the file.
 struct FileObject<'f> {
     id: String,
     path: String,
@@ -89,10 +91,10 @@ struct FileObject<'f> {
     fields: Fields<'f>,
 }
 
-/// How objects of one kind stand in a file.
+/// Describes how one kind of object is written in a file.
 struct SectionKind {
     class: &'static str,
-    /// With its article.
+    /// Name of the kind in error messages, with its article.
     what: &'static str,
     fields: &'static [Field],
     check_name: fn(&str) -> Result<(), Refused>,
@@ -152,7 +154,7 @@ impl Builder<'_> {
         rules.iter().try_for_each(|rule| self.affinity_rule(rule))
     }
 
-    /// The objects of a section, each with a key in the database.
+    /// Reads the objects of a section, and creates keys for those that are new.
     fn read_section<'f>(
         &mut self,
         of: &Fields<'f>,
@@ -179,7 +181,7 @@ impl Builder<'_> {
         Ok(items)
     }
 
-    /// The id of a new object.
+    /// Creates the key of a new object and returns its id.
     fn create_object(
         &mut self,
         class: &'static str,
@@ -217,7 +219,7 @@ impl Builder<'_> {
         result.map(drop).map_err(refused)
     }
 
-    /// Ids whose order means nothing: what the database has stays where it has the same ones.
+    /// Sets an unordered list of ids. If the stored list has the same ids, it keeps its order.
     fn set_ids(&mut self, path: &str, name: &str, ids: Vec<String>, position: Position) -> Result<(), ConfigFileError> {
         let current = stored::list(self.hive.key(path).expect("every object has a key"), name);
         if is_same_set(current, &ids) {
@@ -226,7 +228,7 @@ impl Builder<'_> {
         self.set(path, name, (!ids.is_empty()).then_some(Value::MultiSz(ids)), position)
     }
 
-    /// The file says nothing of it.
+    /// Handles a value that the file does not mention: deletes it when pruning, and counts it otherwise.
     fn prune_value(&mut self, path: &str, name: &str) {
         match self.hive.value(path, name) {
             None => return,
@@ -240,7 +242,7 @@ impl Builder<'_> {
         }
     }
 
-    /// The ids of objects that the file names.
+    /// Resolves object names to ids, rejecting unknown names and duplicates.
     fn resolve_ids(
         &self,
         class: &'static str,
@@ -262,7 +264,7 @@ impl Builder<'_> {
     fn unknown_object(&self, class: &'static str, what: &str, name: &str, position: Position) -> ConfigFileError {
         let hint = match self.names.suggest(class, name) {
             Some(near) => format!("; did you mean {near:?}?"),
-            // Few enough to be told.
+            // There are few enough nodes to list them all.
             None if class == keys::NODES => {
                 format!("; the nodes are {}", self.names.all(class).collect::<Vec<_>>().join(", "))
             }
@@ -292,7 +294,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Puts the resources of the file into the group. By now every resource of the file has its key.
+    /// Puts the listed resources into the group. Every resource in the file must already have its key.
     fn set_members(&mut self, group: &FileObject<'_>, resources: &[FileObject<'_>]) -> Result<(), ConfigFileError> {
         let mut members = self.members_of(&group.path);
         for resource in resources {
@@ -331,7 +333,8 @@ impl Builder<'_> {
         self.names.remove(class, id);
     }
 
-    /// A file that has the whole cluster has all of its objects. What goes is no longer there to be named.
+    /// Handles the objects that a whole-cluster file does not mention: deletes them when pruning, so that nothing can
+    /// refer to them, and counts them otherwise.
     fn prune_objects(&mut self) {
         for class in [keys::GROUPS, keys::GROUP_SETS, keys::AFFINITY_RULES, keys::FAULT_DOMAINS] {
             let ids = stored::objects(self.current, class).map(|key| key.name().to_owned());

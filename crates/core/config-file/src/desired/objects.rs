@@ -1,4 +1,4 @@
-//! What the objects of a file are: their types, members, owners, and what they depend on.
+//! Applies the types, members, owners and dependencies of the objects in a file.
 
 use super::{Builder, FileObject, is_same_set};
 use crate::error::{ConfigFileError, Position};
@@ -33,7 +33,8 @@ impl Builder<'_> {
         self.assign_nodes_to_domains(items)
     }
 
-    /// A node knows its fault domain, and a file has it the other way round.
+    /// Assigns nodes to fault domains. The file lists nodes per domain, but the database stores the domain in each
+    /// node.
     fn assign_nodes_to_domains(&mut self, items: &[FileObject<'_>]) -> Result<(), ConfigFileError> {
         let mut assignments: BTreeMap<String, (&str, Position)> = BTreeMap::new();
         for item in items {
@@ -90,7 +91,7 @@ impl Builder<'_> {
             .collect();
         let read = |text: &str| match types.get(&fold::fold(text)) {
             Some(name) => Ok(Value::Sz((*name).to_owned())),
-            // The cluster makes the type of an agent when it is first used.
+            // The cluster registers an agent's resource type on first use.
             None if AgentName::is_agent_type(text) => Ok(Value::Sz(text.to_owned())),
             None => {
                 let near = near_name(text, types.values().copied());
@@ -109,7 +110,7 @@ impl Builder<'_> {
         self.properties(item, PropertySchema::of_resource(&type_name, of_type))
     }
 
-    /// A list of all nodes is none: it then holds nodes that come later as well.
+    /// Sets the possible owners. A list of all nodes is stored as no list, so that it also covers nodes added later.
     fn possible_owners(&mut self, item: &FileObject<'_>) -> Result<(), ConfigFileError> {
         let Some(node) = item.fields.get("possibleOwners") else {
             self.prune_value(&item.path, keys::POSSIBLE_OWNERS);
@@ -143,7 +144,8 @@ impl Builder<'_> {
         self.set(&item.path, keys::DEPENDS_ON, value, node.position)
     }
 
-    /// Of each inner list one has to be online. An expression in one text, as the commands take it, is read too.
+    /// Reads `dependsOn` as OR sets: one resource of each inner list must be online. Also accepts an expression string,
+    /// as on the command line.
     fn read_dependency_sets(&self, node: &Node) -> Result<Vec<Vec<String>>, ConfigFileError> {
         let ids = |names: &[(&str, Position)]| self.resolve_ids(keys::RESOURCES, "resource", names);
         match &node.content {
@@ -164,7 +166,8 @@ impl Builder<'_> {
         }
     }
 
-    /// A group is in one set at most: one that a file puts into a set leaves the set where it was.
+    /// Applies the group sets. A group can be in at most one set, so listing it in a set removes it from its previous
+    /// one.
     pub(super) fn group_sets(&mut self, items: &[FileObject<'_>]) -> Result<(), ConfigFileError> {
         let mut placed: BTreeMap<String, Position> = BTreeMap::new();
         for item in items {
@@ -241,7 +244,7 @@ impl Builder<'_> {
                 })?;
                 Some((on, node.position))
             }
-            // A rule in a file is meant to have effect.
+            // A new rule is enabled by default.
             None if self.is_new(&item.path) => Some((true, item.position)),
             None => None,
         };
@@ -254,7 +257,8 @@ impl Builder<'_> {
         self.properties(item, PropertySchema::of(ObjectKind::AffinityRule))
     }
 
-    /// A type that is settled when the object is made. What `read` does not know ends in the words that it has for what is expected.
+    /// Sets the type of a new object, or checks that the type of an existing one is unchanged. `read` parses the type,
+    /// and on failure returns a description of what it expected.
     fn set_immutable_type(
         &mut self,
         item: &FileObject<'_>,
@@ -290,7 +294,7 @@ impl Builder<'_> {
         }
     }
 
-    /// The one other object that `field` names.
+    /// Applies a field that refers to a single other object.
     fn set_reference(
         &mut self,
         item: &FileObject<'_>,
@@ -310,7 +314,7 @@ impl Builder<'_> {
         self.set(&item.path, value_name, id.map(Value::Sz), node.position)
     }
 
-    /// All of which come first.
+    /// Applies the `dependsOn` of a group or set: the objects that must all start first.
     fn providers(&mut self, item: &FileObject<'_>, class: &'static str, what: &str) -> Result<(), ConfigFileError> {
         let Some(node) = item.fields.get("dependsOn") else {
             self.prune_value(&item.path, keys::DEPENDS_ON);
@@ -326,7 +330,7 @@ impl Builder<'_> {
     }
 }
 
-/// CLUS_AFFINITY_RULE_TYPE by its word, however that is joined, or by its number.
+/// Parses a CLUS_AFFINITY_RULE_TYPE from its number or its name, ignoring case and separators.
 fn rule_type(written: &str) -> Option<u32> {
     let letters = |text: &str| -> String {
         text.chars().filter(char::is_ascii_alphanumeric).flat_map(char::to_lowercase).collect()

@@ -1,4 +1,4 @@
-//! Properties of the objects of a file.
+//! Applies the properties of the objects in a file.
 
 use super::{Builder, FileObject};
 use crate::error::ConfigFileError;

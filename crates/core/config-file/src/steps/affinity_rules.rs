@@ -1,4 +1,5 @@
-//! Affinity rules. All that have effect must agree at any time, so those that are changed have none meanwhile.
+//! Plans changes to affinity rules. Enabled rules must never conflict, so rules are disabled while they are being
+//! changed.
 
 use super::{Planner, number_of};
 use api::command::{AffinityCommand, Command, PropertyChange, PropertyScope};
@@ -9,7 +10,7 @@ use model::hive::join;
 use std::collections::BTreeSet;
 
 impl Planner<'_> {
-    /// Takes the effect from rules that cannot be changed in one step; answers their paths.
+    /// Disables the rules that cannot be changed in a single step, and returns their paths.
     pub(super) fn disable_changing_rules(&mut self) -> BTreeSet<String> {
         let rules: Vec<String> = self.keys_with_fate(keys::AFFINITY_RULES, Fate::Changed).map(str::to_owned).collect();
         let mut disabled = BTreeSet::new();
@@ -40,7 +41,7 @@ impl Planner<'_> {
         }
     }
 
-    /// Everything but its effect.
+    /// Returns the commands that change a rule's type and groups, but not whether it is enabled.
     fn rule_steps(&self, rule: &str, path: &str) -> Vec<Command> {
         let mut steps = Vec::new();
         let kind = number_of(self.after, path, keys::RULE_TYPE);
@@ -48,7 +49,7 @@ impl Planner<'_> {
             steps.push(set_rule_property(rule, keys::RULE_TYPE, kind));
         }
         let (had, has) = self.members(path);
-        // A group that is deleted leaves its rules by itself.
+        // Deleting a group also removes it from its rules.
         let still_exists = |group: &&String| self.after.key(&join(keys::GROUPS, group)).is_some();
         let named = |group: &String| (rule.to_owned(), group.clone());
         for group in had.iter().filter(|group| !has.contains(*group)).filter(still_exists) {

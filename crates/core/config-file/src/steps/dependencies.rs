@@ -1,4 +1,4 @@
-//! What depends on what, who runs what, and which groups a set has.
+//! Plans changes to dependencies, owner lists and the members of group sets.
 
 use super::{Planner, text_of};
 use crate::stored::{class_and_key, dependencies, list, normalize, objects, providers};
@@ -10,13 +10,13 @@ use model::dependency::Expression;
 use model::hive::{Key, join};
 use std::collections::BTreeSet;
 
-/// A property that decides which other sets a set may depend on.
+/// Property that determines which other group sets a set may depend on.
 pub(super) const IS_GLOBAL: &str = "IsGlobal";
 
-/// Objects that depend on others of their kind.
+/// A class of objects that can depend on others of the same class.
 struct DependencyClass {
     class: &'static str,
-    /// Of the object and the whole expression.
+    /// Builds the command that replaces an object's dependency expression.
     set: fn(String, String) -> Command,
 }
 
@@ -38,7 +38,7 @@ const DEPENDENCY_CLASSES: [DependencyClass; 3] = [
 ];
 
 impl DependencyClass {
-    /// One of each set is needed.
+    /// Returns the object's dependencies as OR sets, all of which must be satisfied.
     fn sets(&self, key: &Key) -> Vec<Vec<String>> {
         match self.class {
             keys::RESOURCES => dependencies(key),
@@ -52,7 +52,8 @@ impl DependencyClass {
 }
 
 impl Planner<'_> {
-    /// Leaves what both have, and what touches nothing unsteady. One change alone needs no such preparation.
+    /// Removes all dependencies except those that both hives have and that involve no detached object. A single changed
+    /// dependency list needs no such preparation.
     pub(super) fn remove_relations(&mut self) {
         let is_dependency = |name: &str| [keys::DEPENDS_ON, keys::DEPENDS_ON_SET].contains(&name);
         let changed = self.changes.iter().filter(|object| object.values.iter().any(|value| is_dependency(&value.name)));
@@ -62,7 +63,7 @@ impl Planner<'_> {
             for key in objects(before, kind.class) {
                 let path = join(kind.class, key.name());
                 let target = after.key(&path);
-                // The dependencies of a group or a set go with it.
+                // Deleting a group or set also deletes its dependencies.
                 if target.is_none() && kind.class != keys::RESOURCES {
                     continue;
                 }
@@ -83,7 +84,7 @@ impl Planner<'_> {
         self.leave_sets();
     }
 
-    /// Groups that do not start after their sets any more, and groups that are no longer in them.
+    /// Removes obsolete dependencies of groups on sets, and removes groups from sets that they are leaving.
     fn leave_sets(&mut self) {
         let (before, after) = (self.before, self.after);
         for key in objects(before, keys::GROUPS) {
@@ -97,7 +98,7 @@ impl Planner<'_> {
         for set in self.keys_with_fate(keys::GROUP_SETS, Fate::Changed) {
             let path = join(keys::GROUP_SETS, set);
             let (had, has) = self.members(&path);
-            // A group that is deleted leaves its set by itself.
+            // Deleting a group also removes it from its set.
             let still_exists = |group: &&String| after.key(&join(keys::GROUPS, group)).is_some();
             for group in had.iter().filter(|group| !has.contains(*group)).filter(still_exists) {
                 let command = GroupSetCommand::RemoveGroup { set: set.to_owned(), group: group.clone() };
@@ -106,20 +107,20 @@ impl Planner<'_> {
         }
     }
 
-    /// Whether a group starts after another set, or has to forget its set for a while.
+    /// Returns whether a group's dependency on a set changes, or must be removed temporarily.
     fn changes_set_dependency(&self, group: &str, path: &str) -> bool {
         let (was, is) =
             (text_of(self.before, path, keys::DEPENDS_ON_SET), text_of(self.after, path, keys::DEPENDS_ON_SET));
         was != is || self.detached.contains(group) || self.detached.contains(was)
     }
 
-    /// The groups that a group set or an affinity rule had, and those that it has.
+    /// Returns the groups of a group set or affinity rule, before and after the change.
     pub(super) fn members(&self, path: &str) -> (Vec<String>, Vec<String>) {
         let of = |hive: &Hive| hive.key(path).map(|key| list(key, keys::CONTAINS).to_vec()).unwrap_or_default();
         (of(self.before), of(self.after))
     }
 
-    /// Makes everything hang together as it is to be.
+    /// Sets the desired owners, set members and dependencies.
     pub(super) fn add_relations(&mut self) {
         let after = self.after;
         self.update_owners();
@@ -175,7 +176,7 @@ impl Planner<'_> {
                     }
                 }
                 (keys::RESOURCES, resource) => {
-                    // Of a new resource every node is an owner.
+                    // A new resource starts with every node as a possible owner.
                     let had = had.map_or_else(|| nodes.clone(), |key| possible_owners(key, &nodes));
                     let has = possible_owners(key, &nodes);
                     for node in had.difference(&has).filter(|_| !has.is_empty()).cloned() {
@@ -188,7 +189,8 @@ impl Planner<'_> {
         }
     }
 
-    /// Before anything is moved: a group is where all of its resources can run.
+    /// Adds possible owners. This must precede any move, because a group has to be on a node where all of its resources
+    /// can run.
     pub(super) fn add_possible_owners(&mut self) {
         let nodes: BTreeSet<String> = objects(self.after, keys::NODES).map(|node| node.name().to_owned()).collect();
         for object in self.changes {
@@ -203,7 +205,7 @@ impl Planner<'_> {
         }
     }
 
-    /// Sets of other clusters.
+    /// Updates the dependencies on sets of other clusters.
     fn update_remote_dependencies(&mut self) {
         for object in self.changes {
             let (keys::GROUP_SETS, set) = class_and_key(&object.path) else { continue };
@@ -223,7 +225,7 @@ impl Planner<'_> {
     }
 }
 
-/// Without a list every node is one.
+/// Returns a resource's possible owners. Without a list, every node is one.
 fn possible_owners(key: &Key, nodes: &BTreeSet<String>) -> BTreeSet<String> {
     match api::stored::list(key, keys::POSSIBLE_OWNERS) {
         Some(listed) => listed.iter().filter(|node| nodes.contains(*node)).cloned().collect(),

@@ -1,8 +1,8 @@
-//! The commands that lead from one configuration to another, in an order in which each of them is allowed.
+//! Plans the commands that turn one configuration into another, in an order in which each of them is valid.
 //!
-//! First everything goes that is in the way: what is left then is a part of what is to be reached, so that no circle is closed later. Then
-//! objects are made, moved and deleted, then everything comes that is new. Objects are named by their ids, so that no name has two meanings on
-//! the way.
+//! Obsolete relationships are removed first. What remains is a subset of the target, so no dependency cycle can form
+//! later. Then objects are created, moved and deleted, and finally the new relationships are added. Commands refer to
+//! objects by id, so that renames cannot make them ambiguous.
 
 mod affinity_rules;
 mod dependencies;
@@ -20,15 +20,15 @@ use model::hive::{Key, join};
 use model::{Guid, Hive, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A command, and the object that it is about.
+/// A command and the object that it affects.
 #[derive(Clone, PartialEq, Debug)]
 pub struct PlannedCommand {
     pub command: Command,
-    /// Of its key, as `Groups\ID`; empty for the cluster.
+    /// Path of the object's key, such as `Groups\ID`; empty for the cluster.
     pub path: String,
 }
 
-/// New groups begin on `owner`.
+/// Returns the commands that turn `before` into `after`. New groups are created on `owner`.
 pub fn plan_steps(before: &Hive, after: &Hive, owner: NodeId, new_id: &mut dyn FnMut() -> Guid) -> Vec<PlannedCommand> {
     let changes = changed_objects(before, after);
     if changes.is_empty() {
@@ -68,15 +68,15 @@ struct Planner<'a> {
     before: &'a Hive,
     after: &'a Hive,
     changes: &'a [ChangedObject],
-    /// Objects that nothing may depend on, and that depend on nothing, while the others change; by ids.
+    /// Ids of the objects that must have no dependencies or dependents while the others change.
     detached: BTreeSet<String>,
-    /// What is left of dependencies that were reduced first, by the paths of their objects.
+    /// The dependencies that remain after the removal phase, by object path.
     remaining_dependencies: BTreeMap<String, Vec<Vec<String>>>,
     steps: Vec<PlannedCommand>,
 }
 
-/// What is deleted or goes to another group; and global sets with their groups where anything of that changes: whatever is global waits only for
-/// what is global too.
+/// Returns the objects to detach from all dependencies: those that are deleted or change group, and global sets with
+/// their groups if their members or IsGlobal change. Global objects may depend only on other global objects.
 fn detached(before: &Hive, after: &Hive, changes: &[ChangedObject]) -> BTreeSet<String> {
     let deleted = changes.iter().filter(|object| object.fate == Fate::Deleted);
     let mut detached: BTreeSet<String> = deleted.map(|object| class_and_key(&object.path).1.to_owned()).collect();
@@ -95,13 +95,13 @@ fn detached(before: &Hive, after: &Hive, changes: &[ChangedObject]) -> BTreeSet<
     detached
 }
 
-/// Resources with the groups to which they go.
+/// Returns the resources that change group, each with its new group.
 fn moved_resources(before: &Hive, after: &Hive) -> Vec<(String, String)> {
     let (was, is) = (groups_of_resources(before), groups_of_resources(after));
     is.into_iter().filter(|(resource, group)| was.get(resource).is_some_and(|was| was != group)).collect()
 }
 
-/// The object that a command makes.
+/// Returns the key path of the object that `command` creates.
 fn path_of(command: &Command) -> String {
     match command {
         Command::Group(GroupCommand::Create { id, .. }) => join(keys::GROUPS, &id.to_string()),
@@ -121,7 +121,7 @@ impl<'a> Planner<'a> {
         self.steps.push(PlannedCommand { command, path: path.to_owned() });
     }
 
-    /// The objects of a class that became this, by their keys.
+    /// Returns the key names of the objects of `class` that have this fate.
     fn keys_with_fate(&self, class: &str, fate: Fate) -> impl Iterator<Item = &'a str> + use<'a> {
         let changes = self.changes;
         let class = keys::CLASSES.iter().find(|known| **known == class).copied().unwrap_or_default();
@@ -136,7 +136,7 @@ impl<'a> Planner<'a> {
             let command = match class {
                 keys::AFFINITY_RULES => Command::Affinity(AffinityCommand::Delete { rule: name }),
                 keys::RESOURCES => Command::Resource(ResourceCommand::Delete { resource: name }),
-                // What runs is not stopped for it.
+                // Never force: applying a file must not stop running resources.
                 keys::GROUPS => Command::Group(GroupCommand::Delete { group: name, force: false }),
                 keys::GROUP_SETS => Command::GroupSet(GroupSetCommand::Delete { set: name }),
                 _ => Command::ResourceType(ResourceTypeCommand::Delete { type_name: name }),
@@ -145,7 +145,7 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Those in others first.
+    /// Deletes fault domains, innermost first.
     fn delete_domains(&mut self) {
         let before = self.before;
         let kind = |key: &str| number_of(before, &join(keys::FAULT_DOMAINS, key), keys::FAULT_DOMAIN_TYPE);
@@ -193,7 +193,7 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Fault domains, those that hold others first, and nodes.
+    /// Moves fault domains to their new parents, outermost first, and then nodes.
     fn move_to_domains(&mut self) {
         let (before, after) = (self.before, self.after);
         let mut moves: Vec<(u32, String, String, &str)> = Vec::new();

@@ -1,4 +1,4 @@
-//! Properties, and values that no command knows.
+//! Plans changes to properties, and to values that have no dedicated command.
 
 use super::Planner;
 use crate::diff::DERIVED_VALUES;
@@ -14,17 +14,17 @@ use api::keys;
 use model::hive::join;
 use model::property::{self, Access};
 
-/// How a value of an object is changed.
+/// The kind of command that changes a value.
 enum UpdateMethod {
     Property,
-    /// As data, or as what only programs know of a resource type.
+    /// A direct registry write, for plain data and for values of a resource type that only programs use.
     Registry,
-    /// Other commands do it, or none.
+    /// The value is changed by other commands, or not at all.
     Other,
 }
 
 impl Planner<'_> {
-    /// Of the objects of these classes.
+    /// Plans the property changes of the objects whose class satisfies `is_selected`.
     pub(super) fn update_properties(&mut self, is_selected: impl Fn(&str) -> bool) {
         for object in self.changes {
             let (class, key) = class_and_key(&object.path);

@@ -1,31 +1,32 @@
-//! Rules of the witness to break, so that the simulator can prove that it would see it. Never set by the service.
+//! Deliberate violations of the witness rules, with which the simulator proves that it would detect them. Never set by
+//! the service.
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum InjectedWitnessFault {
     #[default]
     None,
-    /// A leader takes its vote although enough nodes are there (against witness 1).
+    /// A leader takes the witness's vote although enough nodes are present (violates witness 1).
     AlwaysNeeded,
-    /// Its vote is taken from the node that has it (against witness 2).
+    /// A candidate takes the vote from the node that holds it (violates witness 2).
     HeldVoteIsStolen,
-    /// A leader takes its vote although there was a later one (against witness 3).
+    /// A leader takes the vote although the record has a later term (violates witness 3).
     StaleLeaderGetsVote,
-    /// Every leader counts it in its rounds (against witness 5).
+    /// Every leader counts the witness in its rounds (violates witness 5).
     CountedWithoutVote,
-    /// Every node speaks for the second vote of another one (against witness 6).
+    /// Every node casts the second vote of another node (violates witness 6).
     SecondVoteIsShared,
-    /// A leader creates a missing record a second time (against witness 10).
+    /// A leader creates a missing record a second time (violates witness 10).
     CreatedAgain,
-    /// A leader does not ask for the vote while a voter whose disk hangs still answers (against witness 1).
+    /// A leader does not request the vote while a voter with a hung disk still responds (violates witness 1).
     StalledVotersCount,
-    /// Nor while a voter follows the log and answers no round (against witness 1).
+    /// A leader does not request the vote while a voter follows the log but acknowledges no round (violates witness 1).
     UnresponsiveVotersCount,
-    /// A candidate campaigns again while its call to the witness is under way (against witness 12).
+    /// A candidate campaigns again while its call to the witness is in flight (violates witness 12).
     CandidatesDoNotWait,
-    /// The record stays behind the log (against witness 8).
+    /// The record is never advanced and falls behind the log (violates witness 8).
     NeverAdvanced,
-    /// Leases stay as short as they are set, however slow it is (against witness 12).
+    /// Leases keep their configured length, however slow the witness is (violates witness 12).
     LatencyIgnored,
-    /// It loses its vote as soon as another is chosen, even if that one never answers (against witness 10).
+    /// A witness loses its vote as soon as another is chosen, even if the new one never responds (violates witness 10).
     DroppedEarly,
 }

@@ -1,6 +1,8 @@
-//! Voters that are no nodes: they have no process and no log, and make a majority possible where the nodes are even. A *witness* has its
-//! memory at a place that several nodes can reach, and the node that needs its vote does there what the witness would do. The *second vote*
-//! of a node stays with that node. The rules, and why they hold: docs/decisions/0015-witness.md.
+//! Extra voters, which make a majority possible with an even number of nodes. They have no process and no log.
+//!
+//! A *witness* keeps its state in a store that several nodes can reach, and the node that needs its vote acts there on
+//! its behalf. A node's *second vote* stays with that node. See docs/decisions/0015-witness.md for the rules and why
+//! they hold.
 
 mod injected_faults;
 mod presence;
@@ -18,21 +20,22 @@ use presence::Presence;
 use proxy::{ExtraVoterProxy, RaftView};
 use record::{Record, Vote};
 
-/// A place that answered so lately can be relied upon for a change of the voters.
+/// A voter change may rely on a witness store that responded within this many ticks.
 const FOUND_VALID_TICKS: u64 = 40;
 
-/// This voter's side of them.
+/// This voter's state for the extra voters.
 #[derive(Default)]
 pub(crate) struct ExtraVoterState {
-    /// Of the one that votes.
+    /// Proxy for the extra voter in the current configuration.
     proxy: Option<ExtraVoterProxy>,
-    /// Of a witness that is to vote.
+    /// Proxy for a witness that is to become a voter.
     introduced: Option<ExtraVoterProxy>,
-    /// The last witness whose record this voter has tried to create. It tries once: the record may have been written (witness 10).
+    /// The last witness whose record this voter tried to create. It tries only once, because a failed attempt may still
+    /// have written the record (witness 10).
     created: Option<VoterId>,
-    /// The cluster knows this voter at another address, so it may be a copy (witness 11).
+    /// Set if the cluster knows this voter under another address, so that it may be a copy (witness 11).
     has_address_mismatch: bool,
-    /// Voters that do not answer the rounds of the leases.
+    /// Voters that do not acknowledge lease rounds.
     unresponsive: Vec<NodeId>,
     fault: InjectedWitnessFault,
     pub(crate) presence: Presence,
@@ -47,22 +50,26 @@ impl Consensus {
         }
     }
 
-    /// Whether this voter listens at another address than the cluster knows.
+    /// Sets whether this voter listens on an address other than the one the cluster knows.
     pub fn set_address_mismatch(&mut self, has_address_mismatch: bool) {
         self.extra.has_address_mismatch = has_address_mismatch;
     }
 
-    /// Nodes answer a candidate at its known address, where a copy does not hear them. A witness or a second vote would answer the copy too.
+    /// Returns whether this voter may campaign as far as the extra voter is concerned (witness 11). Nodes respond to a
+    /// candidate at its known address, so a copy never receives their votes. A witness or second vote would respond to
+    /// the copy too.
     pub(crate) fn may_request_extra_vote(&self) -> bool {
         !self.extra.has_address_mismatch || self.extra.proxy.is_none()
     }
 
-    /// These voters do not answer this leader's rounds, as when a firewall drops UDP. They count as absent, however well they follow the log.
+    /// Sets the voters that do not acknowledge this leader's rounds, as when a firewall drops UDP. They count as
+    /// absent, however well they follow the log.
     pub fn set_unresponsive(&mut self, voters: Vec<NodeId>) {
         self.extra.unresponsive = voters;
     }
 
-    /// No other node could be elected: this leader's majority needs the extra vote, which it has or is asking for (witness 9).
+    /// Returns whether this leader's majority needs the extra vote, which it holds or is requesting. No other node
+    /// could then be elected (witness 9).
     pub(crate) fn depends_on_extra(&self) -> bool {
         let (tick, term) = (self.extra.presence.now(), self.engine.raft.term);
         let depends = |proxy: &ExtraVoterProxy| {
@@ -71,12 +78,13 @@ impl Consensus {
         self.extra.proxy.as_ref().is_some_and(depends)
     }
 
-    /// Its place is to be found, or made, before it becomes a voter. What was found before may be gone.
+    /// Starts finding or creating the record of a witness before it becomes a voter. An earlier result is discarded,
+    /// because that record may be gone.
     pub fn introduce_witness(&mut self, witness: VoterId) {
         self.extra.introduced = Some(ExtraVoterProxy::new(self.me, witness, self.extra.fault));
     }
 
-    /// The answer to one of [`Ready::witness`]: one for each call, however late.
+    /// Handles the response to a call from [`Ready::witness`]. Each call must get exactly one response, however late.
     pub fn handle_witness_response(&mut self, witness: VoterId, response: WitnessResponse) {
         let (tick, log) = (self.extra.presence.now(), self.log_on_disk());
         let proxies = [&mut self.extra.proxy, &mut self.extra.introduced];
@@ -85,7 +93,8 @@ impl Consensus {
         }
     }
 
-    /// While this node leads, nobody lives from the witness's vote any more: neither a write nor a lease (witness 4).
+    /// Returns the vote to the witness. Call this on the leader once neither a write nor a lease depends on that vote
+    /// (witness 4).
     pub fn return_witness_vote(&mut self) {
         let term = self.engine.raft.term;
         if let Some(proxy) = &mut self.extra.proxy {
@@ -112,7 +121,7 @@ impl Consensus {
         }
     }
 
-    /// The voters have changed.
+    /// Updates the proxy after a change of voters.
     pub(crate) fn update_extra_voter(&mut self) {
         let voters = self.current_voters().voters.clone();
         let extra_voter = voters.iter().copied().find(|voter| voter.is_extra());
@@ -124,7 +133,8 @@ impl Consensus {
         self.extra.presence.retain(&voters);
     }
 
-    /// Keeps the messages to voters that are no nodes here: they have no connection. True if the engine has heard something.
+    /// Diverts messages for extra voters, which have no connection, to the proxy, and feeds its responses to the
+    /// engine. Returns true if the engine received any.
     pub(crate) fn poll_extra_voter(&mut self, ready: &mut Ready) -> bool {
         self.find_introduced(ready);
         let Some(mut proxy) = self.extra.proxy.take() else {
@@ -161,14 +171,15 @@ impl Consensus {
         ready.witness.push(call);
     }
 
-    /// The record with which this leader may create the witness (witness 10).
+    /// Returns the initial record for the witness, if this leader may still create it (witness 10).
     fn initial_record(&self, witness: VoterId) -> Option<Record> {
         let record = Record { term: self.engine.raft.term, vote: Vote::Free(self.log_on_disk()) };
         let may_create = self.extra.created != Some(witness) || self.extra.fault == InjectedWitnessFault::CreatedAgain;
         may_create.then_some(record)
     }
 
-    /// A new campaign would discard the answer of a slow witness, and too few nodes have answered to win without it.
+    /// Returns whether to postpone the next campaign: it would discard the response of a slow witness, and too few
+    /// nodes have responded to win without it.
     pub(crate) fn awaits_witness(&self) -> bool {
         if self.extra.fault == InjectedWitnessFault::CandidatesDoNotWait {
             return false;
@@ -183,7 +194,7 @@ impl Consensus {
     }
 
     fn step_extra_response(&mut self, response: eraftpb::Message) {
-        // An error means that the engine had no use for it.
+        // An error only means that the engine ignored the message.
         let _ = self.engine.step(response);
         self.handle_role_change();
     }
@@ -206,7 +217,8 @@ impl Consensus {
         let takes_part = |voter: &VoterId| presence.is_present(voter.as_u64()) && !is_stalled(voter.as_u64());
         let mut present: Vec<VoterId> =
             nodes.iter().copied().filter(|voter| *voter == me || takes_part(voter)).collect();
-        // Where the extra vote cannot make up for them, another node may do better as the leader.
+        // Exclude unresponsive voters only if the extra vote can make up for them. Otherwise another node may do better
+        // as the leader.
         let responds = |voter: &VoterId| !unresponsive.contains(&voter.node);
         let can_replace = present.iter().filter(|voter| responds(voter)).count() + 1 >= quorum;
         if is_leader && can_replace && *fault != InjectedWitnessFault::UnresponsiveVotersCount {

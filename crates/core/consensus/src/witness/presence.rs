@@ -1,14 +1,17 @@
-//! Which voters take part, as far as this one can see: whom the witness has to stand in for.
+//! Tracks which voters are present and keeping up, as seen from this voter. This determines when the witness has to
+//! replace one.
 
 use std::collections::BTreeMap;
 
-/// Who was not heard for so long is gone: three heartbeats. As datagrams they may come a whole one late.
+/// A voter is absent after this many ticks without a message: three heartbeats. Heartbeats sent as datagrams may be a
+/// whole interval late.
 const ABSENT_TICKS: u64 = 6;
-/// Who has not got on for so long, though it lacks something, holds up the others.
+/// A voter that lacks entries and has made no progress for this many ticks is holding up the others.
 const STUCK_TICKS: u64 = 10;
-/// After so long without progress, a voter that still answers is of no more use than one that is gone: its disk hangs.
+/// After this many ticks without progress, a voter that still responds is no more useful than an absent one: its disk
+/// is hung.
 const STALLED_TICKS: u64 = 40;
-/// How much a voter may lack that gets on.
+/// Maximum number of entries by which a voter may lag and still count as keeping up.
 const LAG_ENTRIES_MAX: u64 = 64;
 
 #[derive(Default)]
@@ -19,7 +22,7 @@ pub(crate) struct Presence {
 
 struct VoterActivity {
     last_seen: u64,
-    /// The end of its log as the leader knows it, and when that last moved.
+    /// The end of its log as known to the leader, and the tick at which that last changed.
     matched: u64,
     progressed_at: u64,
 }
@@ -52,17 +55,18 @@ impl Presence {
         self.voters.get(&voter).is_some_and(|activity| activity.last_seen >= tick)
     }
 
-    /// As of the last [`Presence::keeps_up`].
+    /// Returns whether the voter is stalled, as of the last call of [`Presence::keeps_up`].
     pub(crate) fn is_stalled(&self, voter: u64) -> bool {
         self.voters.get(&voter).is_some_and(|activity| self.tick >= activity.progressed_at + STALLED_TICKS)
     }
 
-    /// A new leader knows nothing yet of the others' progress.
+    /// Restarts the progress timers, because a new leader knows nothing yet about the others' progress.
     pub(crate) fn reset_progress(&mut self) {
         self.voters.values_mut().for_each(|activity| activity.progressed_at = self.tick);
     }
 
-    /// `has`: the end of its log, as this leader knows it; `last`: the end of the leader's.
+    /// Records the voter's progress and returns whether it keeps up. `matched` is the end of its log as known to this
+    /// leader; `last_index` is the end of the leader's log.
     pub(crate) fn keeps_up(&mut self, voter: u64, matched: u64, last_index: u64) -> bool {
         let (tick, is_present) = (self.tick, self.is_present(voter));
         let Some(activity) = self.voters.get_mut(&voter).filter(|_| is_present) else { return false };

@@ -1,5 +1,5 @@
-//! One voter's dealings with another that is no node: when it asks for the vote, what the engine hears in the other's name, and when the vote
-//! is given back (decision 0015).
+//! Local proxy for an extra voter. Decides when to request its vote, which messages the engine receives on its behalf,
+//! and when to return the vote (decision 0015).
 
 use bytes::Bytes;
 use model::VoterId;
@@ -11,45 +11,48 @@ use crate::io::{ExtraVote, Message, WitnessCall, WitnessRequest, WitnessResponse
 use crate::witness::injected_faults::InjectedWitnessFault;
 use crate::witness::record::{LogEnd, Record, Vote};
 
-/// A candidate gives the other voters so long before it takes the witness's vote.
+/// Ticks that a candidate waits for the other voters before it takes the witness's vote.
 const VOTE_DELAY_TICKS: u64 = 2;
-/// A place that did not answer is asked again after this, and after so much more once it counts as silent.
+/// Delay before a failed call is retried, and the longer delay once the witness counts as unreachable.
 const RETRY_TICKS: u64 = 4;
 const UNREACHABLE_RETRY_TICKS: u64 = 100;
-/// A witness that has not answered for so long is none.
+/// A witness that has not responded for this many ticks counts as unreachable.
 const UNREACHABLE_TICKS: u64 = 200;
-/// How often a leader looks whether the witness would answer.
+/// Interval at which a leader checks that the witness still responds.
 const HEALTH_CHECK_TICKS: u64 = 1_200;
-/// How often it advances the record while there are changes: at least once a minute, also with the longest ticks.
+/// Interval at which a leader advances the record while there are changes: at least once a minute, even with the
+/// longest ticks.
 const ADVANCE_TICKS: u64 = 500;
-/// So long a leader that lacks its quorum is kept in office while it asks the witness.
+/// Ticks for which a leader without a quorum is kept from stepping down while it calls the witness.
 const LEADER_GRACE_TICKS: u64 = 30;
-/// So long a candidate waits for a call to the witness: three requests of a second each, and a retry.
+/// Ticks that a candidate waits for a call to the witness: three requests of a second each, and a retry.
 const CALL_TIMEOUT_TICKS: u64 = 100;
-/// A follower that has not heard its leader for so long reads the record, so that it knows it when its election timeout ends.
+/// A follower reads the record after this many ticks without a message from its leader, so that it has the record when
+/// its election timeout expires.
 const READ_AHEAD_TICKS: usize = 5;
 
-/// Where the log and its voters stand.
+/// Current state of the log and its voters.
 pub(crate) struct RaftView {
     pub tick: u64,
     pub term: u64,
     pub role: StateRole,
-    /// What is on this voter's disk.
+    /// The end of the log on this voter's disk.
     pub log: LogEnd,
     /// The last entry that is known to be committed.
     pub committed: LogEnd,
-    /// A majority of all voters.
+    /// Size of a majority of all voters.
     pub quorum: usize,
-    /// Voters that are nodes.
+    /// Number of voters that are nodes.
     pub nodes: usize,
-    /// Of them, who was heard lately and is not stalled, this one included; and who has all of the log, or gets on with it.
+    /// Number of those nodes, including this one, that were seen recently and are not stalled; and the number that have
+    /// the whole log or are keeping up with it.
     pub present: usize,
     pub caught_up: usize,
-    /// Of a follower that votes.
+    /// On a follower that votes, the ticks since the last message from the leader.
     pub leader_silent_ticks: usize,
 }
 
-/// The engine wants the vote.
+/// A vote or pre-vote request from the engine.
 #[derive(Clone, Copy)]
 struct VoteRequest {
     is_real_vote: bool,
@@ -62,32 +65,33 @@ pub(crate) struct ExtraVoterProxy {
     me: VoterId,
     voter: VoterId,
     fault: InjectedWitnessFault,
-    /// Version and content of a witness's record, as last heard of.
+    /// Version and content of the witness's record, as last read or written.
     cached_record: Option<(u64, Record)>,
-    /// It was read since the wish came, or since the leader fell silent before that.
+    /// Set if the record was read after the vote request, or after the leader went silent before that request.
     is_fresh: bool,
     reads_ahead: bool,
-    /// It was found, and no plain read has shown yet how fast it answers.
+    /// Set if the record was found, but no plain read has measured the store's latency yet.
     needs_latency_probe: bool,
-    /// The last answer said that there is no record.
+    /// Set if the last response said that there is no record.
     is_missing: bool,
     in_flight: Option<WitnessRequest>,
     called_at: u64,
-    /// Since when it was asked without an answer, and when it last gave one.
+    /// Tick of the first call since the last successful response, and tick of that response.
     unanswered_since: Option<u64>,
     responded_at: u64,
     retry_at: u64,
     vote_request: Option<VoteRequest>,
-    /// What came with the leader's heartbeats to it.
+    /// Contexts of the leader's pending heartbeats to the extra voter.
     heartbeats: Vec<Bytes>,
     no_quorum_since: Option<u64>,
-    /// While this voter has the vote: all that was acknowledged with it, and what of that the engine was told.
+    /// While this voter holds the vote: the end of everything acknowledged with it, and the index last reported to the
+    /// engine.
     acknowledged: LogEnd,
     reported_index: u64,
-    /// Nobody had the vote before.
+    /// Set if no node held the vote before this one took it.
     was_free: bool,
     is_returning: bool,
-    /// Enough others are there: the vote is had and not used.
+    /// Set if enough other nodes are caught up, so that the vote is held but not used.
     is_spare: bool,
 }
 
@@ -126,7 +130,7 @@ impl ExtraVoterProxy {
         self.voter
     }
 
-    /// When its record was last read or written.
+    /// Returns the tick at which the record was last read or written, if it is currently known.
     pub(crate) fn found_at(&self) -> Option<u64> {
         self.cached_record.map(|_| self.responded_at)
     }
@@ -139,18 +143,18 @@ impl ExtraVoterProxy {
         self.is_missing
     }
 
-    /// Since when the campaign runs, if it waits for a call that may still be answered.
+    /// Returns the tick at which the campaign started, if it is waiting for a call that has not timed out.
     pub(crate) fn awaited_since(&self, tick: u64) -> Option<u64> {
         let is_pending = self.in_flight.is_some() && tick < self.called_at + CALL_TIMEOUT_TICKS;
         self.vote_request.filter(|_| is_pending).map(|vote_request| vote_request.since)
     }
 
-    /// This leader lacks a majority of nodes, and the witness may still answer.
+    /// Returns whether this leader lacks a majority of nodes and the witness may still respond.
     pub(crate) fn is_requesting_vote(&self, tick: u64) -> bool {
         self.voter.second_of().is_none() && self.no_quorum_since.is_some_and(|since| tick < since + CALL_TIMEOUT_TICKS)
     }
 
-    /// What its vote is to this voter, as the leader of `term`.
+    /// Returns this voter's hold on the vote, as the leader of `term`.
     pub(crate) fn vote_status(&self, term: u64) -> ExtraVote {
         let was_free = self.was_free;
         match (self.holds_vote(term), self.is_spare) {
@@ -165,13 +169,13 @@ impl ExtraVoterProxy {
         holder == Some(self.me) || holder.is_some() && self.fault == InjectedWitnessFault::SecondVoteIsShared
     }
 
-    /// The leader has the vote, and is not about to give it back.
+    /// Returns whether the leader holds the vote and is not about to return it.
     fn holds_vote(&self, term: u64) -> bool {
         let is_held = self.cached_record.is_some_and(|(_, record)| record.term == term && record.is_held_by(self.me));
         self.is_own_second_vote() || is_held && !self.is_returning
     }
 
-    /// A message of the engine to it.
+    /// Handles a message from the engine to the extra voter.
     pub(crate) fn handle_message(&mut self, tick: u64, kind: MessageType, message: &Message) {
         match kind {
             MessageType::MsgRequestPreVote | MessageType::MsgRequestVote => {
@@ -180,12 +184,13 @@ impl ExtraVoterProxy {
                 self.is_fresh &= std::mem::take(&mut self.reads_ahead);
             }
             MessageType::MsgHeartbeat => self.heartbeats.push(message.context.clone()),
-            // It has no log of its own: what it acknowledges follows from who has its vote.
+            // It has no log of its own: what it acknowledges depends only on who holds its vote.
             _ => {}
         }
     }
 
-    /// No lease depends on the vote any more, and enough others are there.
+    /// Schedules the return of the vote. The caller ensures that no lease depends on it; enough other nodes must be
+    /// caught up.
     pub(crate) fn return_vote(&mut self, term: u64) {
         self.is_returning = self.holds_vote(term) && self.is_spare && !self.is_own_second_vote();
     }
@@ -195,7 +200,7 @@ impl ExtraVoterProxy {
         self.is_returning = false;
         self.is_missing = response == WitnessResponse::Missing;
         self.needs_latency_probe = request == Some(WitnessRequest::Find);
-        // The record is read at once after these.
+        // After these requests the record is read again without a delay.
         let is_read_next = match request {
             Some(WitnessRequest::Create(_)) => response == WitnessResponse::Written,
             request => matches!(request, Some(WitnessRequest::Advance(_))),
@@ -207,12 +212,13 @@ impl ExtraVoterProxy {
                 Some((version, record))
             }
             (WitnessResponse::Found { version, record }, _) => {
-                // Since when is not known.
+                // If this voter turns out to hold the vote, it does not know since when, so assume that the vote was
+                // not free.
                 self.was_free = false;
                 self.is_fresh = true;
                 Some((version, record))
             }
-            // What became of a write is not known.
+            // The outcome of a write is unknown, so the record has to be read again.
             _ => None,
         };
         self.cached_record = found;
@@ -226,7 +232,8 @@ impl ExtraVoterProxy {
         }
     }
 
-    /// Before it votes. `first`: the record to create if there is none, where that is allowed. A new record is then found like any other.
+    /// Returns the next call for a witness that does not vote yet. `initial` is the record to create if there is none
+    /// and that is allowed. A new record must then be found like any other.
     pub(crate) fn find(&mut self, tick: u64, initial: Option<Record>) -> Option<WitnessCall> {
         match initial.filter(|_| self.is_missing && self.in_flight.is_none()) {
             Some(record) => {
@@ -237,7 +244,7 @@ impl ExtraVoterProxy {
         }
     }
 
-    /// What the engine is to hear in its name, and what is to be done at its place.
+    /// Returns the messages for the engine on behalf of the extra voter, and the next call to its store.
     pub(crate) fn poll(&mut self, view: &RaftView) -> (Vec<eraftpb::Message>, Option<WitnessCall>) {
         let mut responses = Vec::new();
         let desired = match view.role {
@@ -248,7 +255,7 @@ impl ExtraVoterProxy {
                 self.poll_as_candidate(view, role, &mut responses).or_else(|| self.read_ahead(view))
             }
         };
-        // The second vote of a node is nowhere to be asked for.
+        // A second vote has no store to call.
         let call = self.call(view.tick, desired.filter(|_| self.voter.second_of().is_none()));
         (responses, call)
     }
@@ -260,7 +267,8 @@ impl ExtraVoterProxy {
         Some(WitnessCall { witness: self.voter, request })
     }
 
-    /// Of two nodes, the follower's own lease ends within one election and two requests to a distant witness.
+    /// Reads the record ahead of an election. With two nodes, the follower's own lease would expire within one election
+    /// and two requests to a distant witness.
     fn read_ahead(&mut self, view: &RaftView) -> Option<WitnessRequest> {
         let misses_leader = view.role == StateRole::Follower && view.leader_silent_ticks >= READ_AHEAD_TICKS;
         let reads_ahead = misses_leader && view.nodes == 2;
@@ -290,7 +298,7 @@ impl ExtraVoterProxy {
             }
             return None;
         }
-        // Where the only other one is gone there is nobody to wait for.
+        // If the only other node is absent, there is no vote to wait for.
         let is_alone = view.nodes == 2 && view.present < 2;
         if vote_request.is_real_vote && !is_alone && view.tick < vote_request.since + VOTE_DELAY_TICKS {
             return None;
@@ -348,20 +356,21 @@ impl ExtraVoterProxy {
             return None;
         }
         if self.voter.second_of().is_some() {
-            // Of another node, which can lead with it.
+            // This second vote belongs to another node, which can lead with it.
             return None;
         }
-        // The engine may check its quorum before the next heartbeat, so the first answer does not wait for one.
+        // The engine may check its quorum before the next heartbeat, so the first response does not wait for one.
         let is_due = just_lost_quorum || !heartbeats.is_empty();
         if is_due && self.no_quorum_since.is_some_and(|since| view.tick < since + LEADER_GRACE_TICKS) {
-            // It promises nothing: no read and no lease rests on it.
+            // This response promises nothing: no read and no lease depends on it.
             responses.push(self.heartbeat_response(view.term, Bytes::new()));
         }
         let Some((version, record)) = self.cached_record else { return Some(WitnessRequest::Read) };
         if self.is_returning {
             return replace(version, record, record.release(self.acknowledged));
         }
-        // Nobody else may need it later and find that the holder is gone.
+        // Leave a free vote alone while it is not needed. A held vote is always taken over, or another node might need
+        // it later and find its holder gone.
         if !lacks_quorum && let Vote::Free(end) = record.vote {
             return self.poll_idle(view, end);
         }
@@ -381,7 +390,7 @@ impl ExtraVoterProxy {
         }
     }
 
-    /// While the vote is free after `end`, and not needed.
+    /// Advances or checks the record periodically, while the vote is free after `end` and not needed.
     fn poll_idle(&self, view: &RaftView, end: LogEnd) -> Option<WitnessRequest> {
         let idle_ticks = view.tick - self.responded_at;
         if view.committed > end && idle_ticks >= ADVANCE_TICKS && self.fault != InjectedWitnessFault::NeverAdvanced {

@@ -1,28 +1,28 @@
-//! What a witness remembers, and who may have its vote (witness 1 to 4). It is all that a voter has on its disk, but for the log: that is
-//! the log of the node that has the vote.
+//! The witness's record and the rules for who may get its vote (witness 1 to 4). The record holds everything that a
+//! voter persists except the log: the witness's log is that of the node that holds its vote.
 
 use model::VoterId;
 
-/// Term and index of an entry: the end of a log, in the order in which Raft compares logs (Raft 5.4.1).
+/// Term and index of the last entry of a log. Tuples compare the way Raft compares logs (Raft 5.4.1).
 pub type LogEnd = (u64, u64);
 
-/// Replaced as a whole, and only by who has read it.
+/// Persistent state of a witness. It is replaced as a whole, and only by a node that has read it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Record {
-    /// The highest term in which somebody got the vote.
+    /// The highest term in which a node got the vote.
     pub term: u64,
     pub vote: Vote,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Vote {
-    /// Nobody has it. What was acknowledged with it ends here.
+    /// No node holds the vote. The entries acknowledged with it end here.
     Free(LogEnd),
-    /// This voter has it: whatever its log has is acknowledged.
+    /// This voter holds the vote: everything in its log counts as acknowledged.
     Held(VoterId),
 }
 
-/// That of a witness that never voted.
+/// The record of a witness that has never voted.
 impl Default for Record {
     fn default() -> Record {
         Record { term: 0, vote: Vote::Free((0, 0)) }
@@ -30,7 +30,7 @@ impl Default for Record {
 }
 
 impl Record {
-    /// A candidate asks for the vote (witness 2).
+    /// Returns the new record if the candidate may get the vote (witness 2).
     pub fn grant_to_candidate(self, candidate: VoterId, term: u64, log: LogEnd) -> Option<Record> {
         let is_term_available = term > self.term || term == self.term && self.is_held_by(candidate);
         let is_up_to_date = match self.vote {
@@ -40,17 +40,18 @@ impl Record {
         (is_term_available && is_up_to_date).then_some(Record { term, vote: Vote::Held(candidate) })
     }
 
-    /// The leader of a term needs the vote to go on (witness 3).
+    /// Returns the new record if the leader of `term`, which needs the vote to continue, may get it (witness 3).
     pub fn grant_to_leader(self, leader: VoterId, term: u64) -> Option<Record> {
         (term >= self.term).then_some(Record { term, vote: Vote::Held(leader) })
     }
 
-    /// Its holder gives it back. `log`: all that it has acknowledged with it (witness 4).
+    /// Returns the record after the holder has returned the vote. `log` is the end of everything acknowledged with it
+    /// (witness 4).
     pub fn release(self, log: LogEnd) -> Record {
         Record { vote: Vote::Free(log), ..self }
     }
 
-    /// A free vote goes to no candidate that lacks this committed entry (witness 8).
+    /// Advances a free vote, so that no candidate that lacks this committed entry can get it (witness 8).
     pub fn advanced_to(self, committed: LogEnd) -> Record {
         match self.vote {
             Vote::Free(end) => Record { vote: Vote::Free(end.max(committed)), ..self },
@@ -58,7 +59,7 @@ impl Record {
         }
     }
 
-    /// Whether a node that has read `seen` has read this version, advanced or not.
+    /// Returns whether a node that read `seen` has read this version, advanced or not.
     pub fn is_seen_as(self, seen: Record) -> bool {
         match seen.vote {
             Vote::Free(end) => self.advanced_to(end) == seen,

@@ -1,4 +1,5 @@
-//! Everything at once, by seed: loss, delay, disorder, doubles, slow disks, crashes, cuts, snapshots, changes of voters.
+//! Seeded chaos tests that combine all faults: message loss, delay, reordering and duplication, slow disks, crashes,
+//! partitions, snapshots and voter changes.
 
 use consensus::io::{VoterChange, Voters};
 use model::VoterId;
@@ -33,7 +34,8 @@ fn inject_random_fault(cluster: &mut Cluster, ids: &[VoterId]) {
     let id = ids[cluster.random.below(ids.len() as u64) as usize];
     let other = ids[cluster.random.below(ids.len() as u64) as usize];
     let up = cluster.node(id).log.is_some();
-    // A founder without a log may have lost one, so it votes for nobody who has one. No majority may come to depend on it.
+    // A founder without a log may have lost it, so it votes for no candidate that has one. No majority may come to
+    // depend on such a founder.
     let founders_have_logs = ids[..3].iter().all(|id| cluster.node(*id).state.index > 1);
     match cluster.random.below(12) {
         0 if up => cluster.crash(id),
@@ -48,7 +50,7 @@ fn inject_random_fault(cluster: &mut Cluster, ids: &[VoterId]) {
         10 if up && founders_have_logs => {
             let change = match cluster.random.below(3) {
                 0 => VoterChange::AddLearner(other),
-                // Nobody has a node vote that was never sent a log.
+                // A node that has never received a log is never made a voter.
                 1 if cluster.node(other).state.index > 0 => VoterChange::AddVoter(other),
                 1 => VoterChange::AddLearner(other),
                 _ => VoterChange::Remove(other),
@@ -67,7 +69,7 @@ fn inject_random_fault(cluster: &mut Cluster, ids: &[VoterId]) {
     }
 }
 
-/// Returns (entries committed, reads answered).
+/// Runs one seed. Returns the number of committed entries and completed reads.
 fn run(seed: u64, steps: u64) -> (u64, usize) {
     let mut cluster = Cluster::new(&[1, 2, 3], seed);
     cluster.keep_entries = 20;
@@ -85,14 +87,14 @@ fn run(seed: u64, steps: u64) -> (u64, usize) {
             let _ = cluster.node(id).log().propose(format!("{seed} {ticket}").into());
             let node = id;
             let incarnation = cluster.node(id).incarnation;
-            // What anybody applied so far was acknowledged to somebody.
+            // Everything applied on any node so far counts as acknowledged to a client.
             reads.push(Read { node, incarnation, ticket, min_index: cluster.commit_max });
             cluster.node(id).log().read(ticket);
         }
         cluster.step();
         completed += check_reads(&mut cluster, &mut reads);
     }
-    // In good weather everything comes together again.
+    // Without faults the cluster must converge.
     cluster.heal();
     cluster.fault_rates = FaultRates::default();
     for id in &ids {
@@ -126,7 +128,7 @@ fn chaos_preserves_acknowledged_writes_and_agreement() {
         committed += entries;
         completed += reads;
     }
-    // The runs must have done something.
+    // Make sure that the runs made progress.
     assert!(committed > 1500 && completed > 1500, "{committed} entries, {completed} reads");
 }
 

@@ -1,3 +1,5 @@
+//! Tests of leader election and leadership transfer.
+
 use consensus::io::{Role, VoterChange};
 use model::VoterId;
 
@@ -43,7 +45,7 @@ fn leader_crash_triggers_election() {
     cluster.write_commands(5);
 }
 
-/// The connection reset tells the followers that the leader is dead: they need not wait for the timeout.
+/// The connection reset tells the followers that the leader is dead, so they need not wait for the timeout.
 #[test]
 fn hastened_election_takes_a_few_ticks() {
     let mut slow = 0;
@@ -53,7 +55,7 @@ fn hastened_election_takes_a_few_ticks() {
         cluster.write_commands(3);
         cluster.wait_until_all_applied();
         cluster.crash(first);
-        // What it sent before arrives before the reset of the connection.
+        // Messages that the leader already sent arrive before the connection reset.
         cluster.step();
         let others: Vec<_> = cluster.nodes.keys().copied().filter(|id| *id != first).collect();
         for (i, id) in others.into_iter().enumerate() {
@@ -70,7 +72,7 @@ fn hastened_election_takes_a_few_ticks() {
     assert!(slow <= 2, "{slow} of 100 elections took long");
 }
 
-/// A node that is cut off and comes back does not depose a leader that the others hear (Raft thesis 9.6).
+/// A node that returns from a partition does not depose a leader that the others can reach (Raft thesis 9.6).
 #[test]
 fn rejoining_node_does_not_depose_leader() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 4);
@@ -87,7 +89,7 @@ fn rejoining_node_does_not_depose_leader() {
     assert_eq!(cluster.node(isolated).status().leader, Some(leader));
 }
 
-/// A false alarm: the follower thinks the leader is gone, the others still hear it.
+/// A false alarm: one follower thinks that the leader is gone, but the others can still reach it.
 #[test]
 fn false_alarm_does_not_depose_leader() {
     for seed in 0..20 {
@@ -140,7 +142,7 @@ fn transfer_to_dead_node_times_out() {
     cluster.write_commands(3);
 }
 
-/// It has two of four votes, and one node is gone: nobody else could get a majority.
+/// The leader has two of four votes and one node is down, so no other node could get a majority.
 #[test]
 fn leader_that_needs_its_second_vote_stays() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 7);
@@ -162,7 +164,7 @@ fn leader_that_needs_its_second_vote_stays() {
     cluster.wait("the other to lead", |cluster| cluster.leader() == Some(next_leader));
 }
 
-/// It may be a copy, and the original has the same second vote.
+/// The node may be a copy, and the original has the same second vote.
 #[test]
 fn address_mismatch_blocks_campaign_with_second_vote() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2], 7);
@@ -179,7 +181,7 @@ fn address_mismatch_blocks_campaign_with_second_vote() {
     cluster.wait("it to lead", |cluster| cluster.leader() == Some(leader));
 }
 
-/// `Status::term` is what the lease rules count on: it must be on disk.
+/// The lease rules rely on `Status::term` being on disk.
 #[test]
 fn status_reports_persisted_term() {
     let mut cluster = Cluster::new(&[1, 2, 3], 9);

@@ -1,6 +1,7 @@
-//! A cluster in memory. Time is a count of steps; in each, every node ticks once and works off what it has to do.
+//! An in-memory cluster. Time advances in steps; in each step, every node ticks once and processes its pending work.
 //!
-//! Checked all the time: one leader per term, one entry per index, one state per index, acknowledged things stay.
+//! Invariants checked throughout: one leader per term, one entry per index, one state per index, and nothing
+//! acknowledged is lost.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -52,7 +53,7 @@ impl Random {
     }
 }
 
-/// The applied state: a hash over all commands, and at which index.
+/// The applied state: the applied index and a hash of all commands up to it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct State {
     pub(crate) index: u64,
@@ -96,7 +97,7 @@ pub(crate) struct Node {
     pub(crate) id: VoterId,
     founding: Voters,
     pub(crate) incarnation: u64,
-    /// `None` while it is down.
+    /// `None` while the node is down.
     pub(crate) log: Option<Consensus>,
     pub(crate) disk: Stored,
     pub(crate) pending_writes: VecDeque<Persist>,
@@ -121,7 +122,7 @@ impl Node {
     }
 }
 
-/// What the network and the disks do; all chances in percent.
+/// Network and disk fault settings. All probabilities are in percent.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct FaultRates {
     pub(crate) loss: u64,
@@ -136,7 +137,7 @@ pub(crate) struct Cluster {
     pub(crate) now: u64,
     pub(crate) fault_rates: FaultRates,
     pub(crate) nodes: BTreeMap<VoterId, Node>,
-    /// (arrival, number) to message.
+    /// Messages in transit, by arrival time and sequence number.
     network: BTreeMap<(u64, u64), Message>,
     sent: u64,
     pub(crate) blocked_links: BTreeSet<(VoterId, VoterId)>,
@@ -144,9 +145,9 @@ pub(crate) struct Cluster {
     entries: BTreeMap<u64, LogEntry>,
     states: BTreeMap<u64, State>,
     pub(crate) commit_max: u64,
-    /// Kept in memory and on disk for slow followers when a snapshot is taken.
+    /// Number of entries retained in memory and on disk for slow followers when a snapshot is taken.
     pub(crate) keep_entries: u64,
-    /// Everything that was ever sent, by kind.
+    /// Number of messages sent so far, by kind.
     pub(crate) sent_by_kind: BTreeMap<u32, u64>,
     pub(crate) snapshots_lost: bool,
     /// Nodes whose disk was tampered with.
@@ -179,7 +180,7 @@ impl Cluster {
         cluster
     }
 
-    /// Three nodes and the one that leads them.
+    /// Creates a cluster, waits for a leader, and returns both.
     pub(crate) fn with_leader(nodes: &[u32], seed: u64) -> (Cluster, VoterId) {
         let mut cluster = Cluster::new(nodes, seed);
         let leader = cluster.wait_for_leader();
@@ -205,7 +206,7 @@ impl Cluster {
         self.start(id);
     }
 
-    /// The node dies; what was not acknowledged by its disk is gone.
+    /// Crashes the node. Writes that its disk has not confirmed are lost.
     pub(crate) fn crash(&mut self, id: VoterId) {
         let node = self.nodes.get_mut(&id).unwrap();
         node.log = None;
@@ -263,7 +264,7 @@ impl Cluster {
         self.check_leaders();
     }
 
-    /// Some of the batches under way reach the disk.
+    /// Completes some of the pending disk writes.
     fn complete_writes(&mut self, id: VoterId) {
         while !self.random.percent(self.fault_rates.slow_disk) {
             let node = self.nodes.get_mut(&id).unwrap();
@@ -387,7 +388,7 @@ impl Cluster {
         self.leader().unwrap()
     }
 
-    /// Commits this many commands and waits until the leader applied them.
+    /// Commits `count` commands and waits until the leader has applied them.
     #[track_caller]
     pub(crate) fn write_commands(&mut self, count: usize) {
         let target = self.commit_max + count as u64;

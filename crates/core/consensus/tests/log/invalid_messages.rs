@@ -1,4 +1,4 @@
-//! What a peer sends can be anything; the node may ignore it, but never stop.
+//! A peer can send anything. The node may ignore it, but must never panic.
 
 use bytes::Bytes;
 use consensus::Consensus;
@@ -8,7 +8,7 @@ use proptest::prelude::*;
 
 use crate::harness::{Cluster, voter, voters};
 
-/// Mostly near what makes sense, where the mistakes are.
+/// Generates mostly plausible values, because that is where the bugs are.
 fn number() -> impl Strategy<Value = u64> {
     prop_oneof![8 => 0u64..40, 1 => Just(u64::MAX), 1 => Just(u64::MAX / 2), 1 => any::<u64>()]
 }
@@ -87,7 +87,7 @@ fn message() -> impl Strategy<Value = Message> {
 #[derive(Clone, Debug)]
 enum Event {
     Message(Box<Message>),
-    /// A message whose numbers fit what this node says of itself, changed here and there.
+    /// A message whose numbers are close to this node's own status, with small variations.
     Plausible {
         kind: u32,
         from: u32,
@@ -194,7 +194,7 @@ impl TestNode {
 
 fn test_nodes() -> Vec<TestNode> {
     let mut test_nodes = Vec::new();
-    // A leader, a follower and a node alone, each with a log; and one that is not yet a member.
+    // A leader, a follower and a sole voter, each with a log, and a node that is not yet a member.
     for (nodes, is_leader) in [(&[1u32, 2, 3][..], true), (&[1, 2, 3], false), (&[1], true)] {
         let (mut cluster, _) = Cluster::with_leader(nodes, 3);
         cluster.write_commands(10);
@@ -223,7 +223,7 @@ proptest! {
     #[test]
     fn arbitrary_messages_never_cause_a_panic(events in prop::collection::vec(event(), 1..120)) {
         for mut test_node in test_nodes() {
-            // Numbers of batches are not known from outside; take over where the cluster left.
+            // Batch numbers are not visible from outside, so confirm all batches that the cluster left pending.
             test_node.log.persisted(u64::MAX);
             for event in &events {
                 test_node.handle(event.clone());
@@ -232,7 +232,7 @@ proptest! {
     }
 }
 
-/// The sharp cases by hand, so that none depends on luck.
+/// Explicit edge cases, so that their coverage does not depend on chance.
 #[test]
 fn known_bad_messages_are_dropped() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 1);

@@ -1,4 +1,4 @@
-//! A voter whose disk was emptied or rolled back, and what tells it so.
+//! Tests of how a voter learns that its disk was wiped or rolled back.
 
 use consensus::LogLoss;
 use consensus::io::{Role, Stored, VoterChange, Voters};
@@ -6,7 +6,7 @@ use consensus::io::{Role, Stored, VoterChange, Voters};
 use crate::harness::{Cluster, voter, voters};
 use crate::voter_changes::change;
 
-/// Restarts a follower with another disk than it had.
+/// Restarts a node with different disk contents.
 fn replace_disk(cluster: &mut Cluster, id: model::VoterId, disk: Stored) {
     cluster.damaged.insert(id);
     cluster.crash(id);
@@ -30,7 +30,7 @@ fn rolled_back_voter_detects_loss_and_stops_voting() {
         cluster.wait("the loss to show", |cluster| cluster.node(victim).log().loss().is_some());
         let loss = cluster.node(victim).log().loss();
         assert_eq!(loss, Some(LogLoss::Behind { leader, acknowledged, last_index }));
-        // It gives its vote to nobody any more: without the leader the third one is alone.
+        // The victim no longer votes, so the third node cannot win an election without the old leader.
         cluster.crash(leader);
         cluster.run(500);
         assert_eq!(cluster.leader(), None);
@@ -40,7 +40,7 @@ fn rolled_back_voter_detects_loss_and_stops_voting() {
     }
 }
 
-/// Nobody leads who could tell it: the question for its vote is enough.
+/// There is no leader that could reveal the loss; a vote request is enough.
 #[test]
 fn wiped_voter_that_joined_later_does_not_vote() {
     let (mut cluster, _) = Cluster::with_leader(&[1], 5);
@@ -50,7 +50,7 @@ fn wiped_voter_that_joined_later_does_not_vote() {
         cluster.wait_until_all_applied();
         change(&mut cluster, VoterChange::AddVoter(voter(node)));
     }
-    // So that everybody has it on disk who votes.
+    // Make sure that every node has the configuration on disk.
     cluster.write_commands(5);
     cluster.wait_until_all_applied();
     cluster.write_commands(1);
@@ -58,7 +58,7 @@ fn wiped_voter_that_joined_later_does_not_vote() {
     cluster.crash(voter(2));
     cluster.write_commands(10);
     cluster.crash(voter(1));
-    // Only 1 and 3 had the last commands.
+    // Only nodes 1 and 3 had the last commands.
     replace_disk(&mut cluster, voter(3), Stored::default());
     cluster.start(voter(2));
     cluster.wait("the loss to show", |cluster| cluster.node(voter(3)).log().loss().is_some());
@@ -69,7 +69,7 @@ fn wiped_voter_that_joined_later_does_not_vote() {
     cluster.write_commands(1);
 }
 
-/// A founder begins without a log, too: who is asked for the vote of one cannot tell whether it lost one.
+/// A founder also starts without a log, so when it gets a vote request it cannot tell whether it has lost one.
 #[test]
 fn wiped_founder_does_not_vote_for_stale_candidate() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 7);
@@ -87,7 +87,7 @@ fn wiped_founder_does_not_vote_for_stale_candidate() {
     cluster.write_commands(1);
 }
 
-/// It knows from its own disk that it has company, so it does not lead alone for a moment.
+/// The node learns from its own disk that there is another voter, so it never leads alone, even briefly.
 #[test]
 fn sole_voter_applies_its_whole_log_before_leading() {
     let (mut cluster, _) = Cluster::with_leader(&[1], 6);
@@ -104,7 +104,7 @@ fn sole_voter_applies_its_whole_log_before_leading() {
     change(&mut cluster, VoterChange::AddVoter(voter(2)));
     cluster.crash(voter(1));
     cluster.crash(voter(2));
-    // As if the last thing that reached the disk was the change itself.
+    // Pretend that the change itself was the last write to reach the disk.
     cluster.node(voter(1)).disk.vote.commit = committed;
     cluster.start(voter(1));
     cluster.run(500);

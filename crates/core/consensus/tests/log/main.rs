@@ -1,4 +1,4 @@
-//! The log from outside: whole clusters in memory, under one seed, with a network and disks that behave as badly as asked.
+//! Black-box tests of the replicated log: seeded in-memory clusters with configurable network and disk faults.
 
 mod harness;
 

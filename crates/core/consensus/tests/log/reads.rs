@@ -1,6 +1,8 @@
+//! Tests of linearizable reads (read index).
+
 use crate::harness::{Cluster, ELECTION_TICKS_MIN};
 
-/// A read that begins after a write was acknowledged sees it, on every node.
+/// A read that starts after a write was acknowledged sees that write, on every node.
 #[test]
 fn reads_see_every_acknowledged_write() {
     let (mut cluster, _) = Cluster::with_leader(&[1, 2, 3], 1);
@@ -16,7 +18,7 @@ fn reads_see_every_acknowledged_write() {
     }
 }
 
-/// The old leader does not know yet that it was replaced: it must not answer.
+/// The old leader does not know yet that it was replaced, and must not serve reads.
 #[test]
 fn isolated_leader_serves_no_reads() {
     for seed in 0..20 {
@@ -52,14 +54,14 @@ fn unanswered_read_fails_after_election_timeout() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 2);
     cluster.run(20);
     let follower = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
-    // One way: the follower still hears the leader.
+    // Block one direction only: the follower still receives from the leader.
     cluster.blocked_links.insert((follower, leader));
     cluster.node(follower).log().read(5);
     let steps = cluster.wait("failure", |cluster| cluster.node(follower).failed_reads == [5]);
     assert_eq!(steps, ELECTION_TICKS_MIN as u64);
 }
 
-/// A new leader cannot answer before it committed an entry of its own term (Raft 8); the question waits for that.
+/// A new leader cannot serve a read until it has committed an entry of its own term (Raft 8), so the request waits.
 #[test]
 fn read_waits_for_first_commit_of_new_leader() {
     let (mut cluster, first) = Cluster::with_leader(&[1, 2, 3], 3);
@@ -76,7 +78,7 @@ fn read_waits_for_first_commit_of_new_leader() {
     assert_eq!(cluster.node(leader).failed_reads, []);
 }
 
-/// A busy disk does not hold up the answer to a heartbeat, which promises nothing about entries.
+/// A busy disk does not delay a heartbeat response, which promises nothing about entries.
 #[test]
 fn reads_do_not_wait_for_follower_disks() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 4);

@@ -1,3 +1,5 @@
+//! Tests of log replication, batching and the ordering of writes and messages.
+
 use bytes::Bytes;
 use consensus::io::{EntryKind, Role};
 
@@ -20,7 +22,7 @@ fn follower_refuses_proposal_and_names_leader() {
     assert_eq!(refused.leader, Some(leader));
 }
 
-/// Many proposals before one `ready` are one append message per follower and one batch for the disk.
+/// Proposals made before one `ready` share one append message per follower and one disk batch.
 #[test]
 fn proposals_are_batched() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 3);
@@ -35,7 +37,7 @@ fn proposals_are_batched() {
     assert_eq!(ready.persist.unwrap().entries.len(), 50);
 }
 
-/// Raft thesis 10.2.1: the followers write at the same time as the leader.
+/// Raft thesis 10.2.1: the followers write in parallel with the leader.
 #[test]
 fn leader_pipelines_appends_before_persisting() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 4);
@@ -51,7 +53,7 @@ fn leader_pipelines_appends_before_persisting() {
     assert!(numbers.windows(2).all(|pair| pair[1] == pair[0] + 1), "{numbers:?}");
 }
 
-/// Raft 5.3: a follower answers only for what is on its disk.
+/// Raft 5.3: a follower acknowledges only what is on its disk.
 #[test]
 fn follower_responds_only_after_persisting() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 5);
@@ -70,7 +72,7 @@ fn follower_responds_only_after_persisting() {
     assert_eq!(log.ready().messages.len(), 1);
 }
 
-/// No commit without a quorum of disks.
+/// Nothing commits until it is on a quorum of disks.
 #[test]
 fn slow_disks_delay_but_lose_nothing() {
     for seed in 0..10 {
@@ -86,7 +88,7 @@ fn slow_disks_delay_but_lose_nothing() {
     }
 }
 
-/// Entries of a leader that was cut off are replaced, in memory and on disk.
+/// Uncommitted entries of an isolated leader are replaced, in memory and on disk.
 #[test]
 fn uncommitted_entries_are_overwritten() {
     let (mut cluster, old) = Cluster::with_leader(&[1, 2, 3], 6);

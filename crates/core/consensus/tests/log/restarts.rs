@@ -1,3 +1,5 @@
+//! Tests of restarting from stored state, including invalid state and settings.
+
 use consensus::io::{EntryKind, LogEntry, Snapshot, Stored, Vote, Voters};
 use consensus::{Consensus, ConsensusError};
 

@@ -1,3 +1,5 @@
+//! Tests of sending snapshots to followers and installing them.
+
 use consensus::io::{VoterChange, Voters};
 
 use crate::harness::{Cluster, voter};
@@ -18,7 +20,7 @@ fn lagging_follower_catches_up_from_snapshot() {
         cluster.wait_until_all_applied();
         assert_eq!(cluster.node(lagging).installs, 1);
         assert_eq!(cluster.nodes[&lagging].state, cluster.nodes[&leader].state);
-        // And it can vote and lead with what it has.
+        // The follower can then vote and lead with what it received.
         cluster.node(leader).log().transfer_leader(lagging);
         cluster.wait("it to lead", |cluster| cluster.leader() == Some(lagging));
         cluster.crash(lagging);
@@ -44,7 +46,7 @@ fn lost_snapshot_is_resent() {
     assert_eq!(cluster.node(lagging).installs, 1);
 }
 
-/// The transport never told what became of the snapshot, but that the connection broke.
+/// The transport reports only that the connection broke, never the outcome of the snapshot.
 #[test]
 fn broken_connection_fails_snapshot_in_flight() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 2);
@@ -61,7 +63,7 @@ fn broken_connection_fails_snapshot_in_flight() {
     cluster.wait_until_all_applied();
 }
 
-/// The caller is asked for a snapshot when there is none to send, and it is not kept in memory forever.
+/// The caller is asked for a snapshot when none is available, and an offer is not kept in memory forever.
 #[test]
 fn snapshot_is_requested_again_after_offer_expires() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 3);
@@ -75,7 +77,7 @@ fn snapshot_is_requested_again_after_offer_expires() {
     assert_eq!(cluster.node(voter(4)).installs, 1);
 }
 
-/// The state is replaced only when the snapshot is on disk, and nothing is acknowledged before.
+/// The state is replaced only once the snapshot is on disk, and nothing is acknowledged before that.
 #[test]
 fn snapshot_is_installed_after_it_is_persisted() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 4);

@@ -1,3 +1,5 @@
+//! Tests of adding, promoting and removing voters.
+
 use consensus::ChangeRefused;
 use consensus::io::{Role, VoterChange, Voters};
 
@@ -38,7 +40,7 @@ fn learner_catches_up_and_becomes_voter() {
     assert_eq!(cluster.node(leader).status().voters, voters(&[1, 2, 3, 4]));
     let progress = cluster.node(leader).status().progress;
     assert_eq!(progress.len(), 3);
-    // Three of four are needed now.
+    // The quorum is now three of four.
     cluster.wait_until_all_applied();
     let other = *cluster.nodes.keys().find(|id| **id != leader && **id != voter(4)).unwrap();
     cluster.crash(other);
@@ -84,7 +86,7 @@ fn invalid_changes_are_refused() {
     assert_eq!(propose(leader, VoterChange::AddLearner(leader)), Err(ChangeRefused::Leading));
     assert_eq!(propose(leader, VoterChange::Remove(voter(9))), Err(ChangeRefused::NothingToChange));
     assert_eq!(propose(leader, VoterChange::AddLearner(voter(9))), Ok(()));
-    // The engine would take this one, and silently make it an empty entry.
+    // The engine would accept this change and silently turn it into an empty entry.
     assert_eq!(propose(leader, VoterChange::AddLearner(voter(8))), Err(ChangeRefused::Pending));
     cluster.run(20);
     assert_eq!(cluster.node(leader).status().voters.learners, [voter(9)]);
@@ -108,7 +110,7 @@ fn removed_node_does_not_disrupt_leader() {
     assert_eq!(cluster.node(leader).status().term, term);
 }
 
-/// It can come to this when the leadership moved while the removal was under way.
+/// This can happen if the leadership moves while the removal is in progress.
 #[test]
 fn removed_leader_steps_down() {
     for seed in 0..20 {
@@ -156,7 +158,7 @@ fn voters_survive_restart() {
     }
 }
 
-/// Nothing is written after the last change, and then one of them is lost for good.
+/// Nothing is written after the last change, and then one voter is lost permanently.
 #[test]
 fn restarted_majority_does_not_wait_for_lost_voter() {
     let (mut cluster, _) = Cluster::with_leader(&[1], 3);

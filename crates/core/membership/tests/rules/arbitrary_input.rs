@@ -1,5 +1,5 @@
-//! Whatever arrives, in whatever order and with whatever numbers: no panic, no busy loop, and no lease that this node did
-//! not ask for.
+//! Property test: no input, in any order and with any numbers, causes a panic, a busy loop, or a lease that this node
+//! did not request.
 
 use membership::input::{ConsensusView, ExtraVoter, ExtraVoterAck, Input, Member, MembersView, OwnLease};
 use membership::message::{Grant, Heartbeat, LeaseLeft, Message, Round, RoundAck};
@@ -12,7 +12,7 @@ use proptest::prelude::*;
 const ME: NodeId = NodeId(1);
 const INCARNATION: Incarnation = Incarnation(11);
 
-/// Mostly plausible, sometimes absurd.
+/// Generates mostly plausible numbers, and sometimes extreme ones.
 fn number() -> impl Strategy<Value = u64> {
     prop_oneof![6 => 0..6u64, 1 => Just(u64::MAX), 1 => Just(u64::MAX - 1), 1 => any::<u64>()]
 }
@@ -124,12 +124,12 @@ fn members() -> impl Strategy<Value = MembersView> {
 #[derive(Clone, Debug)]
 enum TestStep {
     Input(Input),
-    /// A grant for the newest heartbeat, so that leases are really held.
+    /// A valid grant for the newest heartbeat, so that leases are actually held.
     ValidGrant {
         lease_ms: u64,
         index: u64,
     },
-    /// Answers to the leader's newest round, by everybody.
+    /// Valid acknowledgements of the leader's newest round, from all nodes.
     ValidAcks {
         age: u64,
     },
@@ -152,15 +152,15 @@ fn step() -> impl Strategy<Value = TestStep> {
     ]
 }
 
-/// What the machine was seen to do.
+/// The machine's observed behaviour so far.
 #[derive(Default)]
 struct Observed {
     sent: Vec<Heartbeat>,
     round: Option<Round>,
     ended: bool,
-    /// It was told that it leads, and may have granted itself a lease in memory.
+    /// Set once the machine has been the leader, and so may have granted itself a lease in memory.
     was_leader: bool,
-    /// The latest end that any grant for this incarnation could give.
+    /// The latest lease end that any grant for this incarnation could justify.
     granted: BootTime,
 }
 

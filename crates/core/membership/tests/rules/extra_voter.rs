@@ -1,4 +1,4 @@
-//! A voter that is no node, in the rounds of a leader (witness 5).
+//! Tests of the witness and the second vote in a leader's rounds (witness 5).
 
 use crate::fixture::{Fixture, L, node};
 use membership::InjectedFaults;
@@ -6,7 +6,7 @@ use membership::input::{ExtraVoter, ExtraVoterAck};
 use membership::output::Output;
 use model::VoterId;
 
-/// Node 1 of two, with one more voter.
+/// Creates node 1 of two, with an extra voter.
 fn with_extra_voter(voter: VoterId) -> Fixture {
     let mut fixture = Fixture::with(2, InjectedFaults::default());
     fixture.view.extra = Some(ExtraVoter { voter, ack: None });
@@ -33,11 +33,12 @@ fn witness_counts_while_leader_has_its_vote() {
     assert!(fixture.machine.lease().is_some(), "its own lease rests on that");
     set_extra_ack(&mut fixture, None);
     fixture.advance(500);
-    // One round may have begun while it spoke.
+    // One round may have started while the witness still counted.
     assert!(fixture.machine.quorum_confirmed().expect("as before") <= confirmed.plus_ms(100));
 }
 
-/// `lower`: since when, in milliseconds after the beginning, the leader has had a vote that somebody else had before.
+/// Returns the time until node 2 is removed. If the leader took the vote from another holder, `lower` is when it did
+/// so, in milliseconds after its election.
 fn removed_after_ms(lower: Option<u64>) -> u64 {
     let mut fixture = with_extra_voter(VoterId::witness(1, 1));
     fixture.advance(5_000);

@@ -1,4 +1,4 @@
-//! A machine on a bench: its clock, what it is told, and what it has said.
+//! Test fixture that drives a single lease machine.
 
 use membership::input::{ConsensusView, Input, Member, MembersView};
 use membership::message::{Grant, Heartbeat, Message, Round, RoundAck};
@@ -9,7 +9,7 @@ use model::{BootTime, Incarnation, NodeId, ReleaseCause, Released};
 pub const L: u64 = 1_000;
 pub const START: BootTime = BootTime(50_000_000_000);
 
-/// A machine, its clock, and what it has said.
+/// A machine with its clock, its input views and its recorded outputs.
 pub struct Fixture {
     pub machine: Machine,
     pub now: BootTime,
@@ -22,13 +22,13 @@ pub fn node(number: u32) -> NodeId {
     NodeId(number)
 }
 
-/// The incarnation that the members view calls active.
+/// Returns the incarnation that the members view shows as active on this node.
 pub fn incarnation_of(number: u32) -> Incarnation {
     Incarnation(100 + u64::from(number))
 }
 
 impl Fixture {
-    /// Node 1 of three voters, all of them active.
+    /// Creates node 1 of three voters, all of them active.
     pub fn new() -> Fixture {
         Fixture::with(3, InjectedFaults::default())
     }
@@ -68,7 +68,7 @@ impl Fixture {
         self.input(Input::Received { from: node(from), message });
     }
 
-    /// Lets time pass, waking the machine whenever it asks for it, and not once more.
+    /// Advances time, waking the machine exactly when it asks to be woken.
     pub fn advance(&mut self, ms: u64) {
         let end = self.now.plus_ms(ms);
         while self.machine.next_wake() <= end {
@@ -88,7 +88,7 @@ impl Fixture {
         self.send_consensus();
     }
 
-    /// Leads, and knows by node 2's answer that nobody granted anything for a long time.
+    /// Becomes a Settled leader. Node 2's acknowledgement shows that nothing was granted for a long time.
     pub fn settle(&mut self) {
         self.become_leader(2);
         self.apply_own_term();
@@ -171,7 +171,7 @@ impl Fixture {
         self.outputs.iter().filter(|output| matches!(output, Output::LeaseEnded)).count()
     }
 
-    /// A follower that has sent a heartbeat.
+    /// Creates a follower that has sent a heartbeat.
     pub fn follower() -> (Fixture, Heartbeat) {
         let mut fixture = Fixture::new();
         fixture.advance(300);

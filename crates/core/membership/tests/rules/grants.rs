@@ -20,7 +20,7 @@ fn voter_acks_only_its_own_term_and_never_a_lower_one() {
     assert!(!acks(&mut fixture, 4));
     assert!(!acks(&mut fixture, 6));
     assert!(acks(&mut fixture, 5));
-    // A view that went back would be a bug of the shell; the promise holds all the same.
+    // A term that goes backwards would be a bug in the shell, but the promise must hold anyway.
     fixture.view.term = 4;
     fixture.send_consensus();
     assert!(!acks(&mut fixture, 4));

@@ -1,4 +1,4 @@
-//! Rules 12 to 17: one incarnation has a longer lease while its service becomes another program.
+//! Rules 12 to 17: an incarnation has a longer lease while its service is replaced by another program.
 
 use crate::fixture::{Fixture, L, START, grant_for, incarnation_of, node};
 use membership::input::{Input, OwnLease};
@@ -10,13 +10,13 @@ use model::BootTime;
 
 const H: u64 = 8_000;
 
-/// What the state says of node 3 while it hands over.
+/// Sets the lease lengths that the state shows for node 3 during its hand-over.
 fn hand_over(fixture: &mut Fixture, lease_ms: u64, longest_lease_ms: u64) {
     fixture.members.own_leases = vec![OwnLease { node: node(3), hand_over: 1, lease_ms, longest_lease_ms }];
     fixture.send_members();
 }
 
-/// Node 2 renews and answers rounds, until node 3 is removed; how long that took.
+/// Lets node 2 renew and acknowledge rounds until node 3 is removed. Returns how long that took.
 fn wait_for_removal_of_node_3(fixture: &mut Fixture, since: BootTime) -> u64 {
     while fixture.removals().is_empty() {
         if fixture.now.0.is_multiple_of(200_000_000) {
@@ -67,7 +67,7 @@ fn long_lease_is_awaited_after_hand_over_ends() {
     let since = fixture.now;
     hand_over(&mut fixture, L, H);
     assert_eq!(renew(&mut fixture, 3, 2).lease_ms, L);
-    // Even when the state has forgotten the longer one, which by then nobody can hold: what this leader granted stands.
+    // The state forgets the longer lease only once no node can hold it. Even then, this leader honours what it granted.
     fixture.members.own_leases.clear();
     fixture.send_members();
     fixture.outputs.clear();
@@ -109,10 +109,10 @@ fn own_lease_below_cluster_lease_is_ignored() {
     assert_eq!(renew(&mut fixture, 3, 1).lease_ms, L);
 }
 
-/// For how long the host of a successor has its lease yet.
+/// Remaining lease time of a successor's host.
 const INHERITED: u64 = 5 * L;
 
-/// A machine that goes on where another program stopped, after heartbeat 70.
+/// Creates a machine that takes over from a previous program after heartbeat 70.
 fn successor(faults: InjectedFaults) -> Fixture {
     let mut fixture = Fixture::new();
     let lease_before = Some(START.plus_ms(INHERITED));
@@ -135,7 +135,7 @@ fn successor_continues_numbering_and_needs_own_grant() {
     assert_eq!(fixture.machine.lease(), Some((heartbeat.sent.plus_ms(L), 9)));
 }
 
-/// The host lets go when the lease that it has is over; what it was given afterwards would never run.
+/// The host releases everything when its lease ends, so anything given to it afterwards would never run.
 #[test]
 fn successor_without_grant_ends_with_inherited_lease() {
     let mut fixture = successor(InjectedFaults::default());
@@ -179,7 +179,8 @@ fn successor_counts_as_restarted_voter() {
     fixture.input(Input::Wake);
 }
 
-/// Node 3 has handed over and says what can still run: the leader waits for that, and not for what the state remembers.
+/// Node 3 has handed over and announces its remaining lease time. The leader waits for that, not for the lease that the
+/// state remembers.
 #[test]
 fn leader_waits_for_announced_time_after_hand_over() {
     for (announced_hand_over, ms, waited_for) in [(1, L, L), (1, 3 * L, 3 * L), (1, 0, L), (2, L, H)] {
@@ -199,7 +200,7 @@ fn leader_waits_for_announced_time_after_hand_over() {
     }
 }
 
-/// What it said of an earlier hand-over is worth nothing while the next one is under way.
+/// An announcement from an earlier hand-over does not count while the next one is in progress.
 #[test]
 fn announcement_is_ignored_during_hand_over() {
     let mut fixture = Fixture::new();
@@ -228,7 +229,7 @@ fn successor_announces_lease_end_and_caps_grants() {
     let announcing = fixture.last_heartbeat();
     let until = announcing.left.map(|left| (left.hand_over, announcing.sent.plus_ms(left.ms)));
     assert_eq!(until, Some((1, START.plus_ms(INHERITED))));
-    // A late grant, of the time when it was given more.
+    // A late grant from the time when the lease was longer.
     fixture.receive(2, Message::Grant(Grant { lease_ms: H, ..grant_for(early) }));
     assert_eq!(fixture.machine.lease(), Some((START.plus_ms(INHERITED), 9)));
     for _ in 0..2 * INHERITED / 200 {
@@ -239,7 +240,7 @@ fn successor_announces_lease_end_and_caps_grants() {
     assert_eq!(fixture.last_heartbeat().left, Some(LeaseLeft { hand_over: 1, ms: L }));
 }
 
-/// Once the cluster's L is granted again, the long lease has no use: the host gives it up, and says so.
+/// Once the cluster's L is granted again, the long lease is no longer needed: the host gives it up and confirms that.
 #[test]
 fn long_lease_is_cut_after_hand_over() {
     let mut fixture = successor(InjectedFaults::default());
@@ -269,7 +270,8 @@ fn long_lease_is_cut_after_hand_over() {
     assert_eq!(cuts, 0, "it was asked once");
 }
 
-/// The leader's state has a longer lease by now, and what this heartbeat said cuts it short: the next one does not wait for the longer one's sake.
+/// The leader's state has a longer lease by now, but this heartbeat's announcement caps it. The next renewal must be
+/// timed for the capped lease.
 #[test]
 fn capped_lease_is_renewed_in_time() {
     let mut fixture = successor(InjectedFaults::default());

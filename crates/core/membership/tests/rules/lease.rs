@@ -1,4 +1,4 @@
-//! Rule 1: the lease of this node, and the heartbeats that ask for it.
+//! Rule 1: this node's lease, and the heartbeats that renew it.
 
 use crate::fixture::{Fixture, L, START, grant_for, incarnation_of, node};
 use membership::input::Input;
@@ -55,7 +55,7 @@ fn ended_lease_is_final_and_stops_heartbeats() {
     fixture.receive(2, Message::Grant(grant_for(heartbeat)));
     fixture.advance(400);
     let later = fixture.last_heartbeat();
-    // The node stood still; the next grant was already in its socket.
+    // The node was stalled, and the next grant was already waiting in its socket.
     fixture.now = heartbeat.sent.plus_ms(L);
     fixture.receive(2, Message::Grant(grant_for(later)));
     assert_eq!((fixture.machine.lease(), fixture.ended()), (None, 1));
@@ -112,23 +112,24 @@ fn unanswered_renewal_is_retried_early() {
     assert_eq!(fixture.heartbeats(2), 0);
 }
 
-/// The leader's state and this node's may be on two sides of a change of SameSubnetDelay, in either order.
+/// A change of SameSubnetDelay may reach the leader's state and this node's in either order.
 #[test]
 fn lease_survives_delay_change() {
-    // This node knows the longer delay, and the answer still gives the shorter lease.
+    // This node already uses the longer delay, but grants still have the shorter lease.
     let (mut fixture, _) = Fixture::follower();
     fixture.members.delay_ms = 2 * L;
     fixture.send_members();
     fixture.input(Input::Wake);
     keep_lease(&mut fixture, L);
 
-    // The leader knows the shorter delay, and the lease that goes with it, before this node.
+    // The leader uses the shorter delay and the matching lease before this node does.
     let (mut fixture, heartbeat) = Fixture::follower();
     fixture.receive(2, Message::Grant(grant_for(heartbeat)));
     keep_lease(&mut fixture, 150);
 }
 
-/// Every heartbeat is answered after a moment, with such a lease: it never ends, and nobody is asked more often than needed.
+/// Grants every heartbeat promptly with `lease_ms`. Asserts that the lease never expires and that no more heartbeats
+/// are sent than needed.
 fn keep_lease(fixture: &mut Fixture, lease_ms: u64) {
     let (started_at, before) = (fixture.now, fixture.heartbeats(2));
     let mut granted = 0;
@@ -191,10 +192,10 @@ fn large_cluster_sends_most_renewals_to_leader_only() {
         }
         let received = [2, 3, 4].map(|to| fixture.heartbeats(to));
         let received: Vec<usize> = received.iter().zip(before).map(|(after, before)| after - before).collect();
-        // The first one, and each eighth.
+        // Other voters get the first heartbeat and every eighth.
         let expected = if others_vote { vec![16, 16, 16] } else { vec![16, 3, 0] };
         assert_eq!(received, expected);
-        // Who is not answered asks everybody who votes.
+        // A node that gets no grant sends to every voter.
         let before = fixture.heartbeats(3);
         fixture.advance(500);
         assert!(fixture.heartbeats(3) >= before + 4);

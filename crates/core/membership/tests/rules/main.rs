@@ -1,4 +1,4 @@
-//! One test per rule of docs/decisions/0002-leases.md, at the machine's boundary.
+//! Black-box tests of the lease machine, one per rule of docs/decisions/0002-leases.md.
 
 mod arbitrary_input;
 mod extra_voter;

@@ -1,4 +1,4 @@
-//! Leases 26: where members are many, voters bring the renewals to the leader.
+//! Leases 26: in clusters with many members, voters relay the renewals to the leader.
 
 use crate::fixture::{Fixture, L, grant_for, incarnation_of, node};
 use membership::InjectedFaults;
@@ -8,7 +8,7 @@ use model::{BootTime, NodeId};
 
 const DELAY: u64 = L / 4;
 
-/// Node 1 of eight. `voters` vote, and `leader` leads.
+/// Creates node 1 of eight, with the given voters and leader.
 fn large_cluster(voters: &[u32], leader: u32) -> Fixture {
     let mut fixture = Fixture::with(8, InjectedFaults::default());
     fixture.view.voters = voters.iter().copied().map(node).collect();
@@ -23,7 +23,7 @@ fn renewal(number: u64) -> Heartbeat {
     Heartbeat { incarnation: incarnation_of(8), number, sent: BootTime(7_000 + number), term: 1, left: None }
 }
 
-/// What was brought: to whom, and whose renewals.
+/// Returns each relayed batch as its receiver and the nodes whose renewals it contains.
 fn relayed(fixture: &Fixture) -> Vec<(NodeId, Vec<NodeId>)> {
     let sent = fixture.outputs.iter().filter_map(|output| match output {
         Output::Send { to, message: Message::Renewals(renewals), .. } => {
@@ -34,7 +34,7 @@ fn relayed(fixture: &Fixture) -> Vec<(NodeId, Vec<NodeId>)> {
     sent.collect()
 }
 
-/// Its first heartbeat, of a time when nobody led, is answered.
+/// Creates a node that holds a lease from its first heartbeat, which it sent before it knew a leader.
 fn with_lease(voters: &[u32], leader: u32) -> Fixture {
     let mut fixture = large_cluster(voters, leader);
     fixture.advance(DELAY);
@@ -90,7 +90,7 @@ fn leader_grants_relayed_renewals_in_one_round() {
     let mut fixture = large_cluster(&[1, 2, 3], 1);
     fixture.settle();
     let mut granted = Vec::new();
-    // Before the silence of the others is noticed.
+    // Few enough iterations that the other nodes are not yet removed for their silence.
     for number in 1..=5 {
         for (voter, other) in [(2, 7), (3, 8)] {
             let renewal = |node| Heartbeat { incarnation: incarnation_of(node), ..renewal(number) };
@@ -112,7 +112,7 @@ fn leader_grants_relayed_renewals_in_one_round() {
     assert!(intervals.clone().skip(1).all(|ms| ms.abs_diff(DELAY) <= 2), "{:?}", intervals.collect::<Vec<u64>>());
 }
 
-/// Until it has renewed its lease, that is as short as it was.
+/// Until the leader renews, its lease keeps the old, shorter length.
 #[test]
 fn leader_keeps_its_lease_when_delay_grows() {
     for change_ms in (0..2 * DELAY).step_by(5) {
@@ -138,7 +138,7 @@ fn ack_rounds(fixture: &mut Fixture, ms: u64) {
     }
 }
 
-/// When what was answered comes again.
+/// Returns the time after a grant at which the next renewal arrives.
 fn renewal_after(delay_ms: u64) -> u64 {
     delay_ms * 4 / 5 + 10
 }

@@ -1,4 +1,4 @@
-//! Rules 4 to 6 and 9: how a node leaves, by silence or by its last word.
+//! Rules 4 to 6 and 9: removal of a node, after silence or after its Released message.
 
 use crate::fixture::{Fixture, L, START, incarnation_of, node, released_message};
 use membership::InjectedFaults;
@@ -8,7 +8,7 @@ use membership::output::Output;
 use membership::timing::{margin_ms, release_ms};
 use model::{Incarnation, NodeId};
 
-/// Renewals of node 2 and answers to all rounds, every 10 ms.
+/// Advances time in steps of 10 ms, while node 2 renews and acknowledges all rounds.
 fn run_with_node_2(fixture: &mut Fixture, ms: u64) {
     for step in 0..ms / 10 {
         if step % 20 == 0 {
@@ -35,7 +35,7 @@ fn silent_node_is_removed_after_lease_margin_and_release_time() {
     assert_eq!(fixture.removals(), [(node(3), incarnation_of(3), false)]);
     let waited = fixture.now.since_ns(bound) / 1_000_000;
     let due = L + margin_ms(L) + release_ms(L);
-    // A round begins with the next renewal after the instant.
+    // A round starts with the first renewal after the due time.
     assert!((due..due + 80).contains(&waited), "{waited} ms");
 }
 
@@ -46,7 +46,7 @@ fn removal_is_final_and_repeated_until_applied() {
     run_with_node_2(&mut fixture, 2_000);
     let proposed = fixture.removals().len();
     assert!((2..20).contains(&proposed), "{proposed} proposals");
-    // It is heard again, too late; and even when it joins again a copy of the proposal may be on its way.
+    // Its heartbeats resume, but too late. Even if it joins again, a copy of the proposal may still be in flight.
     fixture.outputs.clear();
     for number in 1..20 {
         fixture.heartbeat(3, number);
@@ -87,7 +87,7 @@ fn new_leader_waits_for_grants_of_earlier_leaders() {
     fixture.become_leader(2);
     fixture.apply_own_term();
     let settled = fixture.now;
-    // Node 2 acknowledged an earlier leader 300 ms ago; node 1 never did, in 5 s of its life.
+    // Node 2 acknowledged an earlier leader 300 ms ago; node 1 never did in the 5 s since it started.
     let round = fixture.latest_round();
     fixture.ack(2, round, 300);
     while fixture.removals().is_empty() {
@@ -107,7 +107,7 @@ fn voter_start_counts_as_an_ack() {
     while fixture.removals().is_empty() {
         run_with_node_2(&mut fixture, 10);
     }
-    // This node itself is part of the quorum, and its life began 100 ms before it led.
+    // This node is part of the quorum, and it started 100 ms before it became the leader.
     let waited = fixture.now.since_ns(START) / 1_000_000;
     assert!((1_450..1_530).contains(&waited), "{waited} ms");
 }
@@ -117,7 +117,8 @@ fn voter_change_counts_as_an_ack() {
     let after_change = |faults| {
         let mut fixture = Fixture::with(3, faults);
         fixture.advance(5_000);
-        // Voters 2 and 3 are replaced; the two quorums have nobody in common but this node, and need not have that.
+        // Voters 2 and 3 are replaced. The old and new quorums can share at most this node, and need not overlap at
+        // all.
         fixture.view.voters = vec![node(1), node(4), node(5)];
         fixture.send_consensus();
         let changed = fixture.now;
@@ -160,7 +161,7 @@ fn stalled_leader_does_not_remove_renewing_node() {
     run_with_node_2(&mut fixture, 1_000);
     fixture.now = fixture.now.plus_ms(60_000);
     fixture.outputs.clear();
-    // Woken before its socket is read.
+    // The machine is woken before its socket is read.
     fixture.input(Input::Wake);
     assert_eq!(fixture.removals().len(), 0, "no round was begun since");
     fixture.heartbeat(2, u64::MAX / 2);
@@ -199,7 +200,7 @@ fn removal_waits_for_longest_granted_lease() {
     fixture.heartbeat(3, 1);
     fixture.ack_latest(2);
     let bound = fixture.now;
-    // L* as the state knows it should cover this; the leader's own memory does so too.
+    // The state's L* should cover this, but the leader's own record of its grants does too.
     fixture.members.lease_ms = L;
     fixture.members.longest_lease_ms = L;
     fixture.send_members();
@@ -244,7 +245,7 @@ fn released_waits_for_lagging_state() {
     assert_eq!(fixture.releases(), 1);
 }
 
-/// Leases 18: it renews on and on, and is removed as if it were silent.
+/// Leases 18: the node keeps renewing, but is removed as if it were silent.
 #[test]
 fn lagging_node_is_removed_despite_heartbeats() {
     for faults in

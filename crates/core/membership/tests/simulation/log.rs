@@ -1,7 +1,7 @@
-//! A replicated log reduced to what leases see of it: terms on disk, one leader per term chosen by a quorum, entries that a
-//! quorum stores, and entries of fallen leaders that the next one may or may not bring along.
+//! A model of the replicated log, reduced to what leases depend on: persisted terms, one leader per term elected by a
+//! quorum, entries stored by a quorum, and entries of deposed leaders that the next one may or may not inherit.
 //!
-//! It keeps Raft's promises and nothing more. Who is elected, and when, is the world's whim.
+//! It provides Raft's guarantees and nothing more. The simulation chooses arbitrarily who is elected and when.
 
 use crate::random::Random;
 use membership::input::{Member, MembersView, OwnLease};
@@ -13,48 +13,49 @@ pub(crate) enum Command {
     /// A leader's first entry of its term.
     OwnTerm(u64),
     Join(NodeId, Incarnation),
-    /// The proof by waiting.
+    /// Removal after waiting for the lease to expire.
     Down(NodeId, Incarnation),
-    /// The host's own word.
+    /// Removal after the host's own release message.
     Released(NodeId, Incarnation),
     Voters(Vec<NodeId>),
     Lease(u64),
-    /// The incarnation is granted [`LONG_MS`] from here on, and as usual from the other on; with the number of the hand-over.
+    /// Start and end of the period in which the incarnation is granted [`LONG_MS`], each with the number of the
+    /// hand-over.
     HandOver(NodeId, Incarnation, u32),
     HandedOver(NodeId, Incarnation, u32),
 }
 
-/// So many times longer is a lease between two sites.
+/// Factor by which a lease between two sites is longer.
 const CROSS_SITE_FACTOR: u64 = 3;
 
-/// H.
+/// H, the lease length during a hand-over.
 pub(crate) const LONG_MS: u64 = 6_000;
 
 #[derive(Clone, Copy)]
 struct HandOver {
     number: u32,
-    /// The (real) time of the entry that began it, and of the one that ended it.
+    /// Real time of the entry that started the hand-over, and of the one that ended it.
     started_at: u64,
     ended: Option<u64>,
 }
 
-/// One node's part of the log; survives its process.
+/// One node's persistent part of the log, which survives its process.
 #[derive(Clone, Default)]
 pub(crate) struct Disk {
     pub(crate) term: u64,
-    /// Entries stored, all of them committed ones.
+    /// Number of stored entries, all of which are committed.
     pub(crate) stored: usize,
     pub(crate) applied: usize,
 }
 
-/// What a leader has proposed and not yet committed, in order.
+/// A leader's term and its uncommitted proposals, in order.
 pub(crate) struct Leader {
     pub(crate) term: u64,
     pub(crate) own_term_committed: bool,
     pub(crate) proposals: Vec<Command>,
 }
 
-/// A proposal of a leader that may have fallen since, with the nodes that got it.
+/// A proposal from a leader that may since have been deposed, with the nodes that received it.
 struct Orphan {
     term: u64,
     command: Command,
@@ -67,7 +68,8 @@ pub(crate) struct Log {
     /// Index and voters of each change.
     pub(crate) voter_changes: Vec<(usize, Vec<NodeId>)>,
     pub(crate) highest_term: u64,
-    /// The latest term whose own entry is committed: what leaders of lower ones still append lies on a dead branch.
+    /// The latest term with a committed entry of its own. Anything that leaders of lower terms still append is on a
+    /// dead branch.
     settled_term: u64,
     orphans: Vec<Orphan>,
 }
@@ -77,11 +79,11 @@ pub(crate) struct Log {
 pub(crate) struct Applied {
     pub(crate) active: BTreeMap<NodeId, Option<Incarnation>>,
     pub(crate) voters: Vec<NodeId>,
-    /// Lease lengths with the (real) time of the entry, the newest last.
+    /// Lease lengths with the real time of their entry, newest last.
     leases: Vec<(u64, u64)>,
     hand_overs: BTreeMap<NodeId, HandOver>,
     pub(crate) own_terms: BTreeSet<u64>,
-    /// Whether an incarnation that has ended may join again; the lease rules must hold even then.
+    /// Set if an ended incarnation may join again. The lease rules must hold even then.
     rejoins: bool,
     pub(crate) ended: BTreeMap<NodeId, Incarnation>,
 }
@@ -142,7 +144,7 @@ impl Applied {
         self.leases.last().expect("there is a first").0
     }
 
-    /// `has_two_sites`: odd and even nodes are far from each other.
+    /// Builds the view for node `me`. With `has_two_sites`, odd and even nodes are far from each other.
     pub(crate) fn members_view(&self, me: NodeId, has_two_sites: bool, time: u64) -> MembersView {
         let (lease_ms, factor) = (self.lease_ms(), if has_two_sites { CROSS_SITE_FACTOR } else { 1 });
         let may_still_run = |pair: &&[(u64, u64)]| pair[1].1 + 2 * factor * pair[0].0 * MS > time;
@@ -159,7 +161,7 @@ impl Applied {
         }
     }
 
-    /// A hand-over ends by itself after 2 H, and is forgotten as long after its end (leases 17).
+    /// A hand-over ends by itself after 2 H, and is forgotten 2 H after its end (leases 17).
     fn own_leases(&self, time: u64) -> Vec<OwnLease> {
         let twice = 2 * LONG_MS * MS;
         let own = self.hand_overs.iter().filter_map(|(node, HandOver { number, started_at, ended })| {
@@ -177,15 +179,15 @@ pub(crate) fn quorum(voters: &[NodeId]) -> usize {
 }
 
 impl Log {
-    /// A leader of `term` sent this to `holders`.
+    /// Records that the leader of `term` sent this command to `holders`.
     pub(crate) fn orphan(&mut self, term: u64, command: Command, holders: BTreeSet<NodeId>) {
         if term >= self.settled_term {
             self.orphans.push(Orphan { term, command, holders });
         }
     }
 
-    /// What the new leader's log holds of the latest fallen leader that reached it, sometimes; all else of earlier terms is
-    /// lost when the own entry is committed.
+    /// Sometimes returns the entries that the new leader received from the latest deposed leader that reached it. All
+    /// other entries of earlier terms are lost when its own entry commits.
     pub(crate) fn inherit(&mut self, node: NodeId, term: u64, random: &mut Random) -> Vec<Command> {
         let candidates = self.orphans.iter().filter(|orphan| orphan.term < term && orphan.holders.contains(&node));
         let inherited = match candidates.map(|orphan| orphan.term).max() {

@@ -1,6 +1,9 @@
-//! Leases under many seeds. `SEEDS_TIMES=50 cargo test --config profile.test.opt-level=2 -p membership --test simulation`
-//! runs thousands. `SEED=17 TRACE=1 cargo test -p membership --test simulation one_seed
-//! -- --nocapture` replays one, with `QUIET=1` one of the quiet kind.
+//! Randomized simulation of leases over many seeds.
+//!
+//! - Run thousands of seeds: `SEEDS_TIMES=50 cargo test --config profile.test.opt-level=2 -p membership --test
+//!   simulation`
+//! - Replay one seed: `SEED=17 TRACE=1 cargo test -p membership --test simulation one_seed -- --nocapture`. Add
+//!   `QUIET=1` to replay a run without chaos.
 
 mod log;
 mod random;
@@ -39,7 +42,7 @@ const SAFETY: Options = Options {
 
 const QUIET: Options = Options { horizon_ms: 60_000, chaos: false, ..SAFETY };
 
-/// How many times more seeds than usual: `SEEDS_TIMES=10`.
+/// Returns the number of seeds to run. `SEEDS_TIMES=10` multiplies it by ten.
 fn seeds(usual: u64) -> u64 {
     let times = std::env::var("SEEDS_TIMES").ok().and_then(|text| text.parse::<u64>().ok());
     usual * times.unwrap_or(1)
@@ -82,7 +85,8 @@ fn no_node_is_removed_before_it_has_released() {
     );
 }
 
-/// Leaders freeze for any length; one that is elected within half a lease keeps everybody else's lease going.
+/// Leaders freeze for any length of time. A new leader that is elected within half a lease keeps all other leases
+/// alive.
 #[test]
 fn healthy_nodes_keep_their_leases() {
     let mut elections = 0;
@@ -102,7 +106,7 @@ fn healthy_nodes_keep_their_leases() {
     assert!(elections > seeds(12) * 2, "only {elections} elections");
 }
 
-/// Also the way to replay a seed: see the head of this file.
+/// Also used to replay a seed; see the module comment.
 #[test]
 fn one_seed_is_safe_and_deterministic() {
     let seed = std::env::var("SEED").map_or(17, |text| text.parse().expect("SEED is a number"));
@@ -120,7 +124,7 @@ fn one_seed_is_safe_and_deterministic() {
     }
 }
 
-/// The first seed whose run shows the fault.
+/// Returns the first seed whose run exposes the fault.
 fn assert_caught(name: &str, options: Options) -> u64 {
     let limit = seeds(1_000);
     for seed in 0..limit {

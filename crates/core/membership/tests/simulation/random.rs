@@ -1,4 +1,4 @@
-//! The seed's numbers (SplitMix64): the same on every machine.
+//! Seeded random numbers (SplitMix64), identical on every machine.
 
 pub(crate) struct Random(u64);
 
@@ -15,7 +15,7 @@ impl Random {
         z ^ (z >> 31)
     }
 
-    /// From `low` to `high`, both included.
+    /// Returns a number from `low` to `high`, inclusive.
     pub(crate) fn between(&mut self, low: u64, high: u64) -> u64 {
         low + self.next() % (high - low + 1)
     }

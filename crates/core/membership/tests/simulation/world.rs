@@ -1,7 +1,8 @@
-//! A cluster in one thread: machines with clocks of their own, a bad network, freezes, deaths, and a whimsical log.
+//! A single-threaded simulated cluster: machines with their own clocks, an unreliable network, freezes, crashes and
+//! arbitrary elections.
 //!
-//! What is checked, at each committed removal and each lease: no incarnation is removed before everything it may hold has
-//! ended in real time, and none holds anything after its removal (leases C1 to C3).
+//! Checked at each committed removal and each lease: no incarnation is removed before everything it may hold has ended
+//! in real time, and none holds anything after its removal (leases C1 to C3).
 
 mod elections;
 mod faults;
@@ -18,33 +19,34 @@ use std::collections::BTreeMap;
 
 pub(crate) const MS: u64 = 1_000_000;
 
-/// After this long without the log a node is behind ...
+/// Time without the log after which a node counts as behind.
 const BEHIND_MS: u64 = 500;
-/// ... and after this the last grant has arrived that it got before (leases 18).
+/// Time without the log by which the last grant from before that has arrived (leases 18).
 const GRANTS_END_MS: u64 = 5_000;
 
-/// What a run is made of.
+/// Parameters of a run.
 #[derive(Clone, Copy)]
 pub(crate) struct Options {
     pub(crate) nodes: u32,
     pub(crate) voters: usize,
     pub(crate) lease_ms: u64,
     pub(crate) horizon_ms: u64,
-    /// Partitions, deaths, long delays, arbitrary elections. Otherwise only the leader freezes now and then.
+    /// Enables partitions, crashes, long delays and arbitrary elections. Otherwise only the leader freezes
+    /// occasionally.
     pub(crate) chaos: bool,
-    /// The state lets an incarnation join again after its end.
+    /// Set if the state lets an ended incarnation join again.
     pub(crate) rejoins: bool,
     pub(crate) faults: InjectedFaults,
     pub(crate) misuse: Misuse,
 }
 
-/// What the shell must not do (leases, "What the shell must do").
+/// Deliberate violations of the shell's duties (leases, "Duties of the shell").
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Misuse {
     None,
     /// Proposes a removal in a later term than the one it was decided in.
     ProposesInAnyTerm,
-    /// Says that the own entry is applied before it tells who is active.
+    /// Reports that the leader's own entry is applied before it delivers the active members.
     ConsensusBeforeMembers,
 }
 
@@ -62,7 +64,7 @@ enum Event {
     Views {
         node: NodeId,
     },
-    /// `Members`, held back by a misused shell.
+    /// A `Members` input that a faulty shell has delayed.
     LateMembers {
         node: NodeId,
     },
@@ -95,7 +97,7 @@ enum Event {
         incarnation: Incarnation,
         number: u32,
     },
-    /// The host takes an earlier end of the lease.
+    /// The host adopts an earlier lease end.
     CutLease {
         node: NodeId,
         incarnation: Incarnation,
@@ -123,16 +125,16 @@ struct Process {
 }
 
 struct Node {
-    /// Thousandths of real time; any two differ by less than the margin allows.
+    /// Clock rate in thousandths of real time. Any two differ by less than the margin allows.
     clock_rate: u64,
     clock_offset: u64,
     disk: Disk,
     applied: Applied,
-    /// Counts processes, so that nothing is delivered to a dead one.
+    /// Counts process starts, so that nothing is delivered to a dead process.
     process_id: u64,
     process: Option<Process>,
     frozen_until: u64,
-    /// Real time until which something of any life may run here.
+    /// Real time until which any incarnation may run something on this node.
     owns_until: u64,
     wake_at: u64,
 }
@@ -141,12 +143,12 @@ struct Node {
 struct IncarnationRecord {
     /// Real time until which this incarnation may run something.
     owns_until: u64,
-    /// The same, if its host has done what it was asked for last: to take an earlier end.
+    /// The same limit once the host has adopted the earlier end that was last requested.
     requested_until: u64,
-    /// Until when earlier lives may run something on the node.
+    /// Real time until which earlier incarnations may run something on the node.
     earlier_until: u64,
     removed: bool,
-    /// Its host has said its last word.
+    /// Set once its host has released everything.
     finished: bool,
 }
 
@@ -167,28 +169,28 @@ pub(crate) struct World {
     options: Options,
     random: Random,
     now: u64,
-    /// In order of time, and at one moment in order of asking.
+    /// Events ordered by time, then by the order in which they were scheduled.
     queue: BTreeMap<(u64, u64), Event>,
     sequence: u64,
     nodes: BTreeMap<NodeId, Node>,
     blocked_links: BTreeMap<(NodeId, NodeId), u32>,
     loss_percent: u64,
-    /// One in so many looks finds a reason to elect somebody although there is a leader.
+    /// One in this many checks triggers an election although there is a leader.
     spurious_election_odds: u64,
     log: Log,
     first_voters: Vec<NodeId>,
     incarnations: BTreeMap<Incarnation, IncarnationRecord>,
     leaderless_since: Option<u64>,
-    /// No leader commits anything before: a disk hangs.
+    /// No leader commits anything before this time, because a disk is hung.
     log_stalled_until: u64,
-    /// Nothing of the log reaches this node from the first moment to the second.
+    /// A node that receives nothing from the log, with the start and end of that period.
     hung: Option<(NodeId, u64, u64)>,
     election_timeout: u64,
     thawed: BTreeMap<NodeId, u64>,
     violation: Option<String>,
-    /// Odd and even nodes, with longer leases between them.
+    /// Set if odd and even nodes are in different sites, with longer leases between them.
     has_two_sites: bool,
-    /// Voters bring the renewals to the leader, as where members are many.
+    /// Set if voters relay the renewals to the leader, as in clusters with many members.
     uses_relays: bool,
     verbose: bool,
     pub(crate) counts: Counts,
@@ -235,7 +237,7 @@ impl World {
             election_timeout: 0,
             thawed: BTreeMap::new(),
             violation: None,
-            // A fault is found sooner where all leases are short.
+            // Injected faults are found sooner if all leases are short.
             has_two_sites: options.misuse == Misuse::None
                 && options.faults == InjectedFaults::default()
                 && seed % 2 == 1,
@@ -252,7 +254,7 @@ impl World {
         world
     }
 
-    /// Runs to the horizon or to the first violation.
+    /// Runs until the horizon or the first violation.
     pub(crate) fn run(&mut self) -> Result<(), String> {
         while let Some(((time, _), event)) = self.queue.pop_first() {
             if time > self.options.horizon_ms * MS {
@@ -301,7 +303,7 @@ impl World {
         a == b || !self.blocked_links.contains_key(&(a, b)) && !self.blocked_links.contains_key(&(b, a))
     }
 
-    /// Its disk writes nothing, and it hears nothing of the log.
+    /// Returns whether the node's disk is hung, so that it writes nothing and receives nothing from the log.
     fn is_hung(&self, node: NodeId) -> bool {
         self.hung.is_some_and(|(hung, since, until)| hung == node && (since..until).contains(&self.now))
     }
@@ -347,7 +349,7 @@ impl World {
         }
     }
 
-    // The machine of a node.
+    // Driving a node's machine.
 
     fn start(&mut self, node: NodeId) {
         if self.nodes[&node].process.is_some() {
@@ -474,7 +476,7 @@ impl World {
         self.schedule(delay, Event::Start { node });
     }
 
-    /// Who is active first, then what the log says (leases, "What the shell must do").
+    /// Delivers the active members first, then the consensus view (leases, "Duties of the shell").
     fn send_views(&mut self, node: NodeId) {
         let sim_node = self.nodes.get_mut(&node).expect("nodes are fixed");
         let before = sim_node.disk.applied;
@@ -544,7 +546,7 @@ impl World {
         }
     }
 
-    /// Joined nodes that work hold a lease, at the end of a quiet run.
+    /// Returns the number of nodes that hold a lease. At the end of a quiet run, every healthy member should.
     pub(crate) fn lease_holders(&self) -> usize {
         let held = self.nodes.iter().filter(|(node, sim_node)| {
             let now = self.boot_time(**node);
@@ -555,7 +557,7 @@ impl World {
 }
 
 impl Event {
-    /// The node on which it happens; it waits there while the node is frozen.
+    /// Returns the node on which the event happens. The event waits while that node is frozen.
     fn node(&self) -> Option<NodeId> {
         match self {
             Event::Message { to: node, .. }

@@ -1,4 +1,4 @@
-//! The agent against a state that is changed by the commands that change it in a cluster.
+//! Tests of the agent against a real state machine, driven by the same commands as in a cluster.
 
 use super::*;
 use bytes::Bytes;
@@ -10,12 +10,12 @@ use std::sync::Arc;
 
 const ME: NodeId = NodeId(1);
 const INCARNATION: Incarnation = Incarnation(1);
-/// PendingTimeout and RestartDelay as they are by default.
+/// Defaults of PendingTimeout and RestartDelay.
 const PENDING_TIMEOUT_MS: u64 = 180_000;
 const RESTART_DELAY_MS: u64 = 500;
 const RESOURCE: ResourceId = ResourceId(Guid([7; 16]));
 
-/// A cluster of two nodes and one group with one resource, owned by node 1, and the agent of node 1.
+/// The agent of node 1 in a two-node cluster. Node 1 owns one group with one resource.
 struct Fixture {
     state: State,
     agent: Agent,
@@ -28,7 +28,7 @@ impl Fixture {
         let state = joined(2);
         let time = ClusterTime(state.index());
         let mut fixture = Fixture { state, agent: Agent::new(ME, INCARNATION), now: BootTime(0).plus_ms(1_000), time };
-        // The cluster's own resource is no concern of these tests.
+        // Bring the core resource online, so that it does not interfere with the tests.
         for resource in fixture.state.assignments(ME) {
             fixture.report(resource.resource, 1, ReportStatus::Online);
         }
@@ -52,7 +52,7 @@ impl Fixture {
         }));
     }
 
-    /// With a host and a lease for a second.
+    /// Creates a fixture with a ready host and a one-second lease.
     fn ready() -> Fixture {
         let mut fixture = Fixture::new();
         fixture.agent.handle_host(HostEvent::Ready);
@@ -60,7 +60,7 @@ impl Fixture {
         fixture
     }
 
-    /// Applies a command and lets the agent look at what it touched.
+    /// Applies a command and reconciles the resources that it touched.
     fn apply(&mut self, command: impl Into<LogCommand>) -> Vec<HostCommand> {
         let outcome = self.state.apply(self.state.index() + 1, &entry(self.time.0, command));
         if let Some(Err(refusal)) = outcome.reply {
@@ -84,13 +84,13 @@ impl Fixture {
         self.apply(Command::Group(GroupCommand::Offline { group: "g".into(), flags: 0 }))
     }
 
-    /// Time passes for the cluster, not for the lease.
+    /// Advances cluster time, but not the boot clock of the lease.
     fn advance(&mut self, ms: u64) -> Vec<HostCommand> {
         self.time = self.time.plus_ms(ms);
         self.apply(LogCommand::Tick)
     }
 
-    /// What the cluster is told reaches the state.
+    /// Applies reports to the state.
     fn apply_reports(&mut self, reports: Vec<ResourceReport>) -> Vec<HostCommand> {
         self.apply(LogCommand::Reports(Reports { node: ME, incarnation: INCARNATION, reports }))
     }
@@ -143,7 +143,7 @@ fn is_for_test_resource(command: &HostCommand) -> bool {
     resource == RESOURCE
 }
 
-/// The attempts that are started.
+/// Returns the attempt numbers of the start commands.
 fn started_attempts(commands: &[HostCommand]) -> Vec<u64> {
     let starts = commands.iter().filter_map(|command| match command {
         HostCommand::Start(spec) => Some(spec.attempt.0),
@@ -203,7 +203,7 @@ fn stop_is_sent_once_then_terminate() {
     let attempt = Attempt(1);
     assert_eq!(fixture.offline(), [HostCommand::Stop { resource: RESOURCE, attempt }]);
     assert_eq!(fixture.reconcile(&[RESOURCE]), []);
-    // It fails while it is taken offline: what is left of it is to be ended.
+    // The resource fails while going offline, so its leftovers must be terminated.
     fixture.report(RESOURCE, 2, ReportStatus::Failed { gone: false });
     assert_eq!(fixture.agent.attempts[&RESOURCE].last_demand, Some(Demand::Terminate));
     assert_eq!(fixture.reconcile(&[RESOURCE]), []);
@@ -218,7 +218,7 @@ fn reports_are_resent_until_applied() {
     assert_eq!(fixture.due(), []);
     fixture.now = fixture.now.plus_ms(RESEND_MS - 1);
     fixture.host_reports(1, 2, ReportStatus::Online);
-    fixture.host_reports(1, 2, ReportStatus::Offline); // The same number twice: the first counts.
+    fixture.host_reports(1, 2, ReportStatus::Offline); // Duplicate sequence number: the first report wins.
     let both = [(1, ReportStatus::Progress { checkpoint: 1 }), (2, ReportStatus::Online)];
     assert_eq!(fixture.due(), both, "a new report brings the older ones of its resource, which come first");
     assert_eq!(fixture.due(), []);
@@ -241,7 +241,7 @@ fn new_report_does_not_resend_other_resources() {
         fixture.state.assignments(ME).into_iter().find(|wanted| wanted.resource != RESOURCE).expect("the core's");
     fixture.agent.track_attempt(&other, Some(Demand::Run), [BootTime(0); 2]);
     fixture.agent.synthesize_report(other.resource, ReportStatus::Progress { checkpoint: 9 }, "");
-    fixture.agent.attempts.get_mut(&other.resource).unwrap().reports[0].sequence = 100; // The state knows more than 1.
+    fixture.agent.attempts.get_mut(&other.resource).unwrap().reports[0].sequence = 100; // Above the sequence number in the state.
     assert_eq!(fixture.due().len(), 1);
     fixture.host_reports(1, 1, ReportStatus::Online);
     assert_eq!(fixture.due(), [(1, ReportStatus::Online)]);
@@ -344,7 +344,7 @@ fn maintenance_mode_is_sent_once_per_attempt_and_change() {
     assert_eq!(fixture.apply(set(false)), [maintain(1, false)]);
     assert_eq!(fixture.apply(set(true)), [maintain(1, true)]);
 
-    // Another program goes on with the same host, and knows what that was told.
+    // After a hand-over, the successor knows which commands the host has received.
     fixture.agent = Agent::from_inherited(ME, INCARNATION, fixture.agent.exported());
     fixture.agent.set_lease(fixture.now.plus_ms(1_000), 0);
     let sent = fixture.reconcile(&[RESOURCE]);
@@ -352,7 +352,7 @@ fn maintenance_mode_is_sent_once_per_attempt_and_change() {
     assert_eq!(fixture.apply(set(false)), [maintain(1, false)]);
     fixture.apply(set(true));
 
-    // While it is being stopped it does not matter any more.
+    // Maintenance mode is irrelevant while the resource is stopping.
     assert_eq!(fixture.offline(), [HostCommand::Stop { resource: RESOURCE, attempt: Attempt(1) }]);
     assert_eq!(fixture.apply(set(false)), []);
     assert_eq!(fixture.apply(set(true)), []);
@@ -362,7 +362,7 @@ fn maintenance_mode_is_sent_once_per_attempt_and_change() {
     assert_eq!(commands[1..], [maintain(2, true)], "a new attempt is told again");
 }
 
-/// The last word of a host counts only with every group that it runs something of.
+/// A host's release message is only valid if it lists every group that the host runs.
 #[test]
 fn group_change_is_sent_to_the_host() {
     let mut fixture = Fixture::ready();
@@ -379,7 +379,7 @@ fn group_change_is_sent_to_the_host() {
     assert_eq!(fixture.reconcile(&[RESOURCE]), [], "it is said once");
 }
 
-/// Killing its processes does not end what a script has others run.
+/// A script may start processes outside the host, which survive when the host's processes are killed.
 #[test]
 fn script_of_dead_host_fails_once_next_host_is_ready() {
     let mut fixture = Fixture::ready();
@@ -394,7 +394,7 @@ fn script_of_dead_host_fails_once_next_host_is_ready() {
     assert_eq!(fixture.due(), [(1, ReportStatus::Online), (2, ReportStatus::Failed { gone: true })]);
 }
 
-/// A message between nodes has a limit.
+/// Messages between nodes have a size limit.
 #[test]
 fn large_files_are_split_across_entries() {
     let mut fixture = Fixture::ready();

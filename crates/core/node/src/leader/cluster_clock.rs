@@ -1,4 +1,4 @@
-//! The leader's cluster time: the last applied time plus its own boot clock since.
+//! Cluster time on the leader: the applied time when it was elected, plus the time elapsed on its boot clock.
 
 use model::{BootTime, ClusterTime};
 
@@ -8,7 +8,7 @@ pub(crate) struct ClusterClock {
 }
 
 impl ClusterClock {
-    /// Starts counting from the state's time, when this node begins to lead.
+    /// Starts the clock at the applied time. Called when this node becomes leader.
     pub(crate) fn start(&mut self, applied: ClusterTime, now: BootTime) {
         self.base = Some((applied, now));
     }
@@ -17,7 +17,7 @@ impl ClusterClock {
         self.base = None;
     }
 
-    /// Cluster time now; stands still at the applied time while nobody here leads.
+    /// Returns the current cluster time, or the applied time if this node is not the leader.
     pub(crate) fn now(&self, applied: ClusterTime, now: BootTime) -> ClusterTime {
         match self.base {
             Some((time, since)) => applied.max(time.plus_ms(now.since_ns(since) / 1_000_000)),

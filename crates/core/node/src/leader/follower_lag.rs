@@ -1,37 +1,40 @@
-//! Which nodes keep up with the log, as the leader sees it (leases 18, 19). A node that does not can neither be told to start anything nor
-//! report what became of it, however well its heartbeats go.
+//! Tracks, on the leader, which nodes lag behind the log (leases 18, 19). A lagging node can neither receive start
+//! commands nor report results, even if its heartbeats work.
 //!
-//! Never here: what follows for its lease; that is `membership`'s.
+//! Out of scope: the consequences for the node's lease (see `membership`).
 
 use cluster_state::State;
 use consensus::io::Status;
 use model::{BootTime, NodeId, VOTERS_MAX, VoterId};
 use std::collections::BTreeMap;
 
-/// Who lacks for so long what was committed before is behind. A disk that is merely busy may take seconds for a write.
+/// A node that lacks committed entries for this long is behind. A disk that is merely busy may take seconds for one
+/// write.
 const BEHIND_MS: u64 = 5_000;
-/// Who had all that was committed so long ago has caught up.
+/// A node has caught up if it has all entries that were committed this long ago.
 const CAUGHT_UP_MS: u64 = 1_000;
-/// Of many nodes most are heard seldom while nothing is written.
+/// Replaces `CAUGHT_UP_MS` in large clusters, where most nodes rarely send messages while the log is idle.
 const LARGE_CLUSTER_CAUGHT_UP_MS: u64 = 3_000;
-/// The leader looks at least so often. What is above it, it stood still for, and nobody is blamed for that time.
+/// Longest normal gap between two updates. Time beyond it is a stall of the leader, and does not count against the
+/// followers.
 const UPDATE_GAP_MS_MAX: u64 = 250;
 
 #[derive(Default)]
 pub(crate) struct LagTracker {
     updated_at: BootTime,
-    /// Empty on a node that does not lead.
+    /// Empty unless this node is the leader.
     followers: BTreeMap<NodeId, FollowerProgress>,
 }
 
-/// How one node follows. It is asked for all that is committed at one moment; when it has that, for the next.
+/// Replication progress of one node. The commit index at one moment is its target; once it reaches that, it gets a new
+/// one.
 struct FollowerProgress {
     voter: VoterId,
     target_set_at: BootTime,
     target_index: u64,
-    /// When a message of the log came from it last.
+    /// Arrival time of the node's last Raft message.
     last_seen: Option<BootTime>,
-    /// It has all that was committed then.
+    /// The node has all entries that were committed at this time.
     caught_up_at: Option<BootTime>,
 }
 
@@ -53,7 +56,7 @@ impl LagTracker {
         }
     }
 
-    /// To be called after each input of a leader; forgets everything when this node does not lead.
+    /// Updates the progress of all nodes. Call it after each input. Clears everything if this node is not the leader.
     pub(crate) fn update(&mut self, now: BootTime, me: VoterId, is_leader: bool, status: &Status, applied: u64) {
         if !is_leader {
             self.followers.clear();
@@ -81,20 +84,20 @@ impl LagTracker {
         }
     }
 
-    /// Whether the node has nearly all that is committed, as far as it follows this leader at all.
+    /// Returns true if the node has nearly all committed entries, or is not a follower of this leader.
     pub(crate) fn has_caught_up(&self, node: NodeId) -> bool {
         let caught_up_ms = if self.followers.len() > VOTERS_MAX { LARGE_CLUSTER_CAUGHT_UP_MS } else { CAUGHT_UP_MS };
         let recent = |at: BootTime| self.updated_at < at.plus_ms(caught_up_ms);
         self.followers.get(&node).is_none_or(|follower| follower.caught_up_at.is_some_and(recent))
     }
 
-    /// Whether the node has lacked committed entries, or has not answered, for too long.
+    /// Returns true if the node has lacked committed entries, or has not responded, for too long.
     pub(crate) fn is_lagging(&self, node: NodeId) -> bool {
         self.followers.get(&node).is_some_and(|follower| self.updated_at > follower.target_set_at.plus_ms(BEHIND_MS))
     }
 
-    /// Members that stay behind while another one has caught up and could take what they run: what delays everybody is nobody's
-    /// fault, and nothing is won by stopping what can run nowhere else.
+    /// Returns the lagging members whose groups could move to a node that has caught up. A delay that affects all nodes
+    /// is no single node's fault, and stopping groups that cannot run elsewhere gains nothing.
     pub(crate) fn lagging_members(&self, me: NodeId, state: &State) -> Vec<NodeId> {
         let lagging = self.followers.keys().copied().filter(|node| *node != me && self.is_lagging(*node));
         lagging
@@ -137,7 +140,7 @@ mod tests {
             fixture
         }
 
-        /// Lets time pass in which the other node is heard, or not.
+        /// Advances time, with or without messages from the other node.
         fn advance(&mut self, ms: u64, responds: bool) {
             for _ in 0..ms / 100 {
                 self.now = self.now.plus_ms(100);
@@ -186,7 +189,7 @@ mod tests {
         assert!(fixture.is_lagging());
     }
 
-    /// Its last acknowledgement is always a little older than the last commit.
+    /// The follower's last acknowledgement always trails the commit index slightly.
     #[test]
     fn follower_of_busy_leader_does_not_lag() {
         let mut fixture = Fixture::new();

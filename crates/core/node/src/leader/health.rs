@@ -1,8 +1,8 @@
-//! Whether a leader had better let another node lead.
+//! Decides when an unhealthy leader should transfer its leadership.
 //!
-//! Two faults stop a cluster while the log's own check of its quorum sees nothing, because it goes over TCP and memory. A leader
-//! that hears nobody over UDP, or is not heard, grants no leases, and everybody's ends (leases, "The time this takes"). A leader
-//! whose disk hangs commits through the disks of the others, applies nothing, and answers nobody.
+//! Two faults halt a cluster without failing Raft's own quorum check, which only needs TCP and memory. A leader that
+//! cannot send or receive UDP grants no leases, so all leases expire (leases, "The time this takes"). A leader whose
+//! disk hangs commits through the disks of the others, but applies nothing and responds to nobody.
 
 use cluster_state::State;
 use consensus::io::Status;
@@ -10,20 +10,20 @@ use model::{BootTime, NodeId};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// A write that takes longer than this is not slow, it hangs.
+/// A write that takes longer than this counts as hung.
 const DISK_TIMEOUT_MS: u64 = 2_000;
 
-/// What is seen at a tick.
+/// Observations that the shell collects at each tick.
 pub struct HealthSample {
     pub now: BootTime,
     pub is_leader: bool,
-    /// It is a member, as far as it knows, so that it asks for its own lease.
+    /// The node considers itself a member, and therefore requests its own lease.
     pub is_member: bool,
-    /// When the latest round of lease questions began that a quorum has answered; 0: none yet.
+    /// Start of the latest lease round that a quorum acknowledged; 0 if there is none yet.
     pub quorum_confirmed: BootTime,
-    /// When the oldest batch was given to the disk that is not written yet.
+    /// Submission time of the oldest batch that is not on disk yet.
     pub unwritten_since: Option<BootTime>,
-    /// L and SameSubnetDelay.
+    /// The lease length L. `delay_ms` is SameSubnetDelay.
     pub lease_ms: u64,
     pub delay_ms: u64,
 }
@@ -36,16 +36,16 @@ pub enum LeaderFault {
 
 #[derive(Default)]
 pub struct LeaderHealth {
-    /// Since when it has had its chance: since it leads, or since it was last found unfit.
+    /// Start of the observation period: when the node became leader, or was last found unhealthy.
     since: Option<BootTime>,
-    /// The same for the answers to its questions, which it asks as a member.
+    /// Like `since`, but for lease rounds, which the node only starts once it is a member.
     rounds_since: Option<BootTime>,
-    /// Who was asked to lead in its place, until all were.
+    /// Nodes that were already asked to take over. Cleared once all have been tried.
     tried: BTreeSet<NodeId>,
 }
 
 impl LeaderHealth {
-    /// Says so once, and again after as long if nothing has changed.
+    /// Returns the fault of an unhealthy leader. A fault that persists is reported again after another timeout.
     pub fn check(&mut self, sample: &HealthSample) -> Option<LeaderFault> {
         if !sample.is_leader {
             *self = LeaderHealth { tried: std::mem::take(&mut self.tried), ..LeaderHealth::default() };
@@ -54,7 +54,8 @@ impl LeaderHealth {
         let since = *self.since.get_or_insert(sample.now);
         self.rounds_since = self.rounds_since.or(Some(sample.now)).filter(|_| sample.is_member);
         let waited_ms = |from: BootTime| sample.now.since_ns(from) / 1_000_000;
-        // Half a lease leaves the other half for the change; its own renewal asks for a round each delay.
+        // Waiting half a lease leaves the other half for the transfer. The leader's own renewal starts a round once per
+        // delay.
         let silence_timeout_ms = (sample.lease_ms / 2).max(2 * sample.delay_ms);
         let silent_ms =
             self.rounds_since.map_or(0, |rounds_start| waited_ms(sample.quorum_confirmed.max(rounds_start)));
@@ -70,7 +71,8 @@ impl LeaderHealth {
         fault
     }
 
-    /// Whom such a leader asks: of the other voters whose services are there, the one that was heard last, and each once before any a second time.
+    /// Chooses the node to take over: the most recently seen voter that is up. Each is tried once before any is tried
+    /// again.
     pub fn choose_next_leader(
         &mut self,
         me: NodeId,
@@ -89,7 +91,8 @@ impl LeaderHealth {
     }
 }
 
-/// One whose disk has hung since the cluster started has applied nothing, and knows of no services: it may ask all.
+/// Returns the other voters that are up, or all of them if none is known to be up. A node whose disk has hung since the
+/// cluster started has applied nothing and knows no members.
 fn transfer_candidates(me: NodeId, status: &Status, state: &State) -> Vec<NodeId> {
     let others: Vec<NodeId> = status.voters.nodes().map(|voter| voter.node).filter(|node| *node != me).collect();
     let up: Vec<NodeId> = others.iter().copied().filter(|node| state.active_incarnation(*node).is_some()).collect();
@@ -119,7 +122,7 @@ mod tests {
     #[test]
     fn leader_without_responses_is_unhealthy_after_half_a_lease() {
         let mut health = LeaderHealth::default();
-        // The confirmation is of an earlier leadership: this one has its own time.
+        // The confirmation dates from an earlier leadership. The new one gets a full timeout.
         assert_eq!(health.check(&sample(10_000, 3_000, None)), None);
         assert_eq!(health.check(&sample(10_500, 3_000, None)), None);
         assert_eq!(health.check(&sample(10_501, 3_000, None)), Some(LeaderFault::NoQuorumResponse { silent_ms: 501 }));

@@ -1,22 +1,23 @@
-//! Now and then the leader has the states of all nodes compared, and each node sums up its own (policies 23).
+//! Periodic check that all nodes have the same state: the leader requests a comparison, and each node checksums its own
+//! state (policies 23).
 
 use cluster_state::State;
 use model::{BootTime, Version};
 
 const INTERVAL_MS: u64 = 600_000;
-/// With fewer no two can agree against another one.
+/// With fewer nodes, no majority can identify the node that differs.
 const NODES_MIN: usize = 3;
 
-/// Sum it up, and answer with `Input::ChecksumComputed`.
+/// Request to checksum a state. The shell responds with `Input::ChecksumComputed`.
 pub struct ComparisonTask {
     pub state: State,
-    /// Of the entry after which it is.
+    /// Index of the last entry applied to `state`.
     pub index: u64,
 }
 
 pub(crate) struct ComparisonTimer {
     interval_ms: u64,
-    /// While this node leads.
+    /// Time of the next comparison. `None` unless this node is the leader.
     next: Option<BootTime>,
 }
 
@@ -31,7 +32,7 @@ impl ComparisonTimer {
         self.interval_ms = interval_ms;
     }
 
-    /// Of a leader: whether it is to ask now.
+    /// Returns true if the leader should request a comparison now, and schedules the next one.
     pub fn is_due(&mut self, now: BootTime, state: &State) -> bool {
         let next = *self.next.get_or_insert(now.plus_ms(self.interval_ms));
         if now < next {

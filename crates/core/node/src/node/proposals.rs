@@ -1,4 +1,4 @@
-//! How entries get into the log, and which ones a node proposes without being asked.
+//! Proposes entries to the log, including those that a node originates itself.
 
 use super::Node;
 use crate::effects::Effects;
@@ -8,16 +8,17 @@ use cluster_state::command::{Command, Entry, LogCommand, MemberCommand, NodeComm
 use consensus::InjectedWitnessFault;
 use model::{Request, Version};
 
-/// A join that the state does not show yet is proposed again after this.
+/// Interval for repeating a join that has not been applied yet.
 const JOIN_RETRY_MS: u64 = 250;
-/// A removal or release that the state does not show yet is asked for again by the lease machine; a tick by this.
+/// Interval for repeating a tick or a witness latency report that has not been applied yet. Removals and releases are
+/// repeated by the lease machine.
 const TICK_RETRY_MS: u64 = 500;
 
 impl Node {
-    /// Appends to the log; false if this node does not lead.
+    /// Appends the command to the log. Returns false if this node is not the leader.
     pub(super) fn propose(&mut self, now: Now, request: Option<Request>, command: LogCommand) -> bool {
         let time = self.clock.now(self.state.time(), now.boot);
-        // Programs of the first level do not know them.
+        // Programs of functional level 1 do not know the age and the requester of a request.
         let has_request_details = self.state.version() >= Version::SECOND;
         let details = request.as_ref().filter(|_| has_request_details);
         let request_age_ms = details.map_or(0, |request| request.age_ms);
@@ -36,14 +37,14 @@ impl Node {
         }
     }
 
-    /// What this node wants by itself: to form, to join, to let time pass, to change the voters.
+    /// Queues the node's own proposals: forming the cluster, joining, ticks and changes of voters.
     pub(super) fn drive(&mut self, now: Now) {
         if self.is_leader() && self.status.own_term_committed {
             self.drive_leader(now);
         }
         self.drive_hand_over(now);
         let active = self.state.active_incarnation(self.me.node);
-        // A quarantined node waits until the state says that it may come (policies 13).
+        // A quarantined node waits until the state lifts the quarantine (policies 13).
         let is_blocked = self.state.quarantine_of(self.me.node).is_some() || self.is_catching_up();
         let may_join =
             self.state.is_formed() && active.is_none() && !is_blocked && !self.was_member && self.ended.is_none();
@@ -88,7 +89,7 @@ impl Node {
         }
         self.report_witness_latency(now);
         match self.votes.plan(now.boot, self.me, &self.state, &self.status) {
-            // Refused while a change is under way; asked again with the next input.
+            // Refused while another change is in progress, and planned again later.
             Some(VoterStep::Change(change)) => drop(self.consensus.propose_change(change)),
             Some(VoterStep::TransferTo(next_leader)) => self.consensus.transfer_leader(next_leader),
             Some(VoterStep::Introduce(witness)) => self.consensus.introduce_witness(witness),
@@ -110,7 +111,7 @@ impl Node {
 
     pub(super) fn flush_proposals(&mut self, now: Now, effects: &mut Effects) {
         for command in std::mem::take(&mut self.proposals) {
-            // It asks again, and is taken when it keeps up (leases 19).
+            // Drop the join of a lagging node. It retries, and is admitted once it has caught up (leases 19).
             let is_premature = matches!(&command, LogCommand::Member(MemberCommand::Join { node, .. }) if !self.lag.has_caught_up(*node));
             if !is_premature {
                 self.propose_or_forward(now, command, effects);

@@ -1,4 +1,5 @@
-//! Forced quorum (policies 14): the log of one node becomes that of a cluster in which it votes alone.
+//! Forced quorum (policies 14): turns the log of one node into the log of a cluster in which that node is the only
+//! voter.
 
 use crate::node::NodeError;
 use crate::snapshots::decode::decode_state;
@@ -6,7 +7,8 @@ use cluster_state::State;
 use consensus::io::{EntryKind, Persist, Snapshot, Stored, Vote, Voters};
 use model::VoterId;
 
-/// State and term of a log, with everything that it has: whether that was committed nobody can tell any more.
+/// Applies the whole log and returns the resulting state and term. Uncommitted entries are included, because it is no
+/// longer possible to know which were committed.
 pub fn replay(stored: &Stored) -> Result<(State, u64), NodeError> {
     let versions = model::level::SUPPORTED_VERSIONS;
     let snapshot = stored.snapshot.as_ref();
@@ -24,7 +26,7 @@ pub fn replay(stored: &Stored) -> Result<(State, u64), NodeError> {
     Ok((state, stored.vote.term))
 }
 
-/// What the new log begins with.
+/// Builds the first batch of the new log: a snapshot of `state` with `me` as the only voter.
 pub fn sole_voter_log(me: VoterId, state: &State, term: u64) -> Persist {
     let snapshot = Snapshot {
         index: state.index(),

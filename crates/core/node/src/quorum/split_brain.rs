@@ -1,6 +1,7 @@
 //! Turns a detected split brain into a health fault: two copies of one node, or two clusters forced out of one.
 //!
-//! Neither side can know which one is meant to stay, so each raises a fault. It stays until an administrator removes it.
+//! Neither side can know which one is meant to stay, so each raises a fault. It stays until an administrator removes
+//! it.
 
 use cluster_state::State;
 use model::health::HealthFault;
@@ -16,7 +17,8 @@ pub enum SplitBrain {
 }
 
 impl SplitBrain {
-    /// The fault to raise. `None` if it is raised already, or if the other cluster has no origin in common with this one.
+    /// The fault to raise. `None` if it is raised already, or if the other cluster has no origin in common with this
+    /// one.
     pub fn health_fault(&self, state: &State) -> Option<HealthFault> {
         let name = |node: &NodeId| {
             state.config().nodes.get(node).map_or_else(|| format!("node {node}"), |node| node.name.clone())

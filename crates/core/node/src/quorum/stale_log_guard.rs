@@ -1,9 +1,11 @@
-//! A node that is the only voter of its log is a majority by itself. If that log is an old one, from before others joined, it would be
-//! a second cluster. So it listens before it leads: every member of its cluster opens a link to it within that time, and one that it does
-//! not know proves that there is a newer log. Later, too: it may have been cut off.
+//! Keeps a node with an outdated log from forming a second cluster.
 //!
-//! What is left of a cluster whose quorum was forced elsewhere may have a majority, too. So no node leads before it has called the others:
-//! one that goes on without it says so.
+//! A sole voter is a majority by itself, but its log may date from before other nodes joined. So it waits before it
+//! campaigns. Every member of the cluster connects within that time, and a connection from an unknown member proves
+//! that a newer log exists. The check continues afterwards, because the node may have been partitioned.
+//!
+//! The nodes left behind by a forced quorum may also form a majority. So no node campaigns before it has tried to
+//! contact the others, which notify it if they have continued without it.
 
 use crate::node::{Node, founding_voters};
 use consensus::LogLoss;
@@ -32,24 +34,26 @@ impl Node {
         self.status.voters.voters == [self.me]
     }
 
-    /// A quarantine is meant to keep groups on better nodes, and there is none (policies 13.9). A node that is up but does not follow the log
-    /// is not better: it keeps its lease only because no other node could take its groups (leases 18).
+    /// Returns true if this node is quarantined and no other node works. Quarantine keeps groups on better nodes, so it
+    /// is pointless then (policies 13.9). A node that is up but lags does not count: it keeps its lease only because no
+    /// other node could take its groups (leases 18).
     pub(crate) fn is_quarantined_survivor(&self) -> bool {
         let is_working = |node: &NodeId| self.state.active_incarnation(*node).is_some() && !self.lag.is_lagging(*node);
         let is_alone = || !self.state.config().nodes.keys().any(is_working);
         self.state.quarantine_of(self.me.node).is_some() && self.state.version() >= Version::SECOND && is_alone()
     }
 
-    /// It must not campaign yet.
+    /// Returns true while the node must not campaign yet.
     pub(crate) fn must_wait_for_peers(&mut self, now: BootTime) -> bool {
         let until = *self.stale_log_guard.until.get_or_insert(now.plus_ms(self.stale_log_guard.wait_ms));
         now < until && (self.is_only_voter() || !self.stale_log_guard.has_contacted_peers)
     }
 
-    /// `is_member`: the caller has shown what only members know. Without that he is believed while this node listens: the little that it has may
-    /// be too old to tell, and a false alarm costs one start.
+    /// Handles an incoming link. `is_member` means that the peer has proved its membership. Without that proof the peer
+    /// is still trusted during the startup wait: this node's data may be too old to verify it, and a false alarm only
+    /// costs one start.
     pub(crate) fn handle_peer_connected(&mut self, now: BootTime, by: VoterId, is_member: bool) {
-        // The only voter has applied everything that there is, so every node that was added is in its state.
+        // A sole voter has applied the whole log, so its state lists every node that was ever added.
         let is_known = match &self.form {
             Some(form) if !self.state.is_formed() => founding_voters(form).voters.contains(&by),
             _ => self.state.is_known_voter(by),
@@ -60,7 +64,8 @@ impl Node {
         }
     }
 
-    /// A node that has no log and not the key by which it is known has had both, and lost them.
+    /// Handles a peer that knows this node by another key. If the log is also empty, the node has lost both its log and
+    /// its key.
     pub(crate) fn handle_key_mismatch(&mut self, by: NodeId) {
         if self.status.last_index == 0 {
             self.stale_log_guard.loss = Some(LogLoss::Forgotten { by: VoterId { node: by, storage: 0 } });

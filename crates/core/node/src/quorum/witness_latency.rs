@@ -1,18 +1,18 @@
-//! How long a request to the witness takes, as the leader measures it with its reads. Leases follow that (witness 12).
+//! Measures the latency of the witness from the leader's reads. The lease length is adjusted to it (witness 12).
 
 use cluster_state::config::WITNESS_LATENCY_MS_MAX;
 use consensus::io::{WitnessCall, WitnessRequest, WitnessResponse};
 use model::{BootTime, VoterId};
 use std::collections::VecDeque;
 
-/// Latencies are rounded up to this. The default lease has room for a witness that is faster.
+/// Latencies are rounded up to a multiple of this. The default lease tolerates any lower latency.
 const STEP_MS: u32 = 100;
-/// The slowest of so many reads counts. An idle leader reads once a minute.
+/// Number of recent reads whose maximum is used. An idle leader reads once a minute.
 const SAMPLES: usize = 10;
 
 #[derive(Default)]
 pub(crate) struct WitnessLatency {
-    /// Of the witness that was read last.
+    /// The witness that was read last.
     witness: Option<VoterId>,
     reading_since: Option<BootTime>,
     samples_ms: VecDeque<u32>,
@@ -37,8 +37,8 @@ impl WitnessLatency {
         }
     }
 
-    /// What the cluster should have instead of `stored_ms`, while `witness` votes. It rises at once, and falls only to half, or to nothing, so that
-    /// the length of leases does not change all the time.
+    /// Returns the latency that should replace `stored_ms` while `witness` votes. It rises at once, but falls only when
+    /// the measured latency has at least halved, so that the lease length does not flap.
     pub(crate) fn desired_ms(&self, witness: Option<VoterId>, stored_ms: u32) -> u32 {
         if witness.is_none() {
             return 0;
@@ -56,7 +56,7 @@ mod tests {
     use super::*;
     use consensus::io::Record;
 
-    /// What is wanted instead of `stored_ms` after reads that took so long.
+    /// Returns the latency that replaces `stored_ms` after reads with the given durations.
     fn desired_ms(stored_ms: u32, reads_ms: &[u64]) -> u32 {
         let (witness, mut latency) = (VoterId::witness(1, 1), WitnessLatency::default());
         for ms in reads_ms {

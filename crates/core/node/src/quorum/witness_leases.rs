@@ -1,4 +1,5 @@
-//! The vote of the one that is no node, and the leases (witness 5): from when on rounds count it, and when nothing rests on it any more.
+//! Links the extra voter to the leases (witness 5): decides from when its vote counts in lease rounds, and when no
+//! lease depends on it any more, so that it can be returned.
 
 use cluster_state::State;
 use consensus::InjectedWitnessFault;
@@ -7,8 +8,9 @@ use membership::input::{ExtraVoter, ExtraVoterAck};
 use membership::timing::removal_due;
 use model::BootTime;
 
-/// Votes that only change hands, for a change of the voters, are over sooner: then no lease rests on this one, and the loss of who has it costs
-/// nothing. That takes more than two voting nodes, and a busy machine longer.
+/// Time for which the leader must have needed the vote before rounds count it. A vote that is only used for a change of
+/// voters is returned sooner, so no lease depends on it and the loss of its holder costs nothing. Such changes take
+/// longer with more than two voting nodes, or on a busy machine.
 const COUNT_AFTER_MS: u64 = 100;
 
 fn count_after_ms(status: &Status, state: &State) -> u64 {
@@ -20,19 +22,19 @@ fn count_after_ms(status: &Status, state: &State) -> u64 {
 
 #[derive(Default)]
 pub(crate) struct WitnessLink {
-    /// Since when this leader has the vote, and since when it has needed it.
+    /// When this leader acquired the vote. `used_since` is when it started to need it.
     held_since: Option<BootTime>,
     used_since: Option<BootTime>,
-    /// When a lease may last have come to rest on it.
+    /// The last time at which a lease may have been granted on the strength of this vote.
     last_counted_at: Option<BootTime>,
     fault: InjectedWitnessFault,
 }
 
-/// What follows at one moment.
+/// Result of one update.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct WitnessView {
     pub extra: Option<ExtraVoter>,
-    /// The vote is to be given back.
+    /// The vote should be returned.
     pub should_return: bool,
 }
 
@@ -60,7 +62,7 @@ impl WitnessLink {
             ExtraVote::InUse { was_free } => (true, was_free),
         };
         if vote != ExtraVote::None && self.held_since.is_none() {
-            // Who took it from somebody has leases of his to wait for.
+            // If the vote was taken from another node, that node's leases may still depend on it.
             (self.held_since, self.last_counted_at) = (Some(now), (!was_free).then_some(now));
         }
         self.used_since = self.used_since.filter(|_| is_needed).or(is_needed.then_some(now));
@@ -83,7 +85,7 @@ impl WitnessLink {
     }
 }
 
-/// Of any incarnation, one that hands over included.
+/// Returns the longest lease of any incarnation, including one in a hand-over.
 fn longest_lease_ms(state: &State) -> u64 {
     let members = state.members();
     let own = members.hand_over_leases.iter().map(|(_, _, longest_ms)| *longest_ms);

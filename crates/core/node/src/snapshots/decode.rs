@@ -1,12 +1,12 @@
-//! The state in a snapshot.
+//! Decodes and validates the state in a snapshot.
 
 use crate::node::NodeError;
 use cluster_state::State;
 use consensus::io::Snapshot;
 use model::VersionRange;
 
-/// Whether this version can read a snapshot that a peer has sent. To be asked before it is handed in as a message: it replaces
-/// everything that this node has on its disk, and a node that cannot read its own snapshot does not start.
+/// Checks that this version can read a snapshot from a peer. Call it before passing the message to the node: the
+/// snapshot replaces everything on disk, and a node that cannot read its own snapshot does not start.
 pub fn check_snapshot(snapshot: &Snapshot) -> Result<(), NodeError> {
     decode_state(snapshot, model::level::SUPPORTED_VERSIONS).map(|_| ())
 }

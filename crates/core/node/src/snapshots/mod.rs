@@ -1,14 +1,15 @@
-//! When to take a snapshot, and how much of the log stays behind it.
+//! Decides when to take a snapshot and how much of the log to retain.
 
 pub(crate) mod decode;
 
-/// Entries kept behind a snapshot, so that a follower that was away for a moment needs no snapshot.
+/// Entries retained behind a snapshot, so that a follower that was briefly absent needs no snapshot.
 const TRAILING_ENTRIES: u64 = 1_000;
-/// A snapshot is due after so many entries ...
+/// Number of entries after which a snapshot is due.
 const INTERVAL_ENTRIES: u64 = 20_000;
-/// ... or so many bytes of them ...
+/// Bytes of entries after which a snapshot is due.
 const INTERVAL_BYTES: u64 = 16 << 20;
-/// ... but not before the log has grown by this share of the last snapshot, so that a large state is not written all the time.
+/// A snapshot is postponed until the log has grown by the size of the last one divided by this, so that a large state
+/// is not rewritten constantly.
 const MIN_GROWTH_DIVISOR: u64 = 4;
 
 pub(crate) struct SnapshotSchedule {
@@ -41,7 +42,7 @@ impl SnapshotSchedule {
         self.trailing_entries = trailing;
     }
 
-    /// The state was read from a snapshot, at start or because this node was far behind.
+    /// Resets the counters after the state was loaded from a snapshot, at startup or from the leader.
     pub(crate) fn restore(&mut self, index: u64, bytes: u64) {
         let (interval_entries, trailing_entries) = (self.interval_entries, self.trailing_entries);
         let fresh = SnapshotSchedule::default();
@@ -63,7 +64,7 @@ impl SnapshotSchedule {
         !self.in_progress && applied > 0 && (due || self.follower_needs_one)
     }
 
-    /// True when a task is to be given out now; marks it as under way.
+    /// Returns true if a snapshot is due, and marks it as in progress.
     pub(crate) fn start(&mut self, applied: u64) -> bool {
         if !self.is_due(applied) {
             return false;
@@ -73,7 +74,7 @@ impl SnapshotSchedule {
         true
     }
 
-    /// The task is done: gives the index up to which the log may be dropped.
+    /// Records a finished snapshot. Returns the index up to which the log may be compacted.
     pub(crate) fn finish(&mut self, index: u64, bytes: u64) -> u64 {
         self.in_progress = false;
         self.follower_needs_one = false;
@@ -95,7 +96,7 @@ mod tests {
         assert!(snapshots.start(10));
         snapshots.request_for_follower();
         assert!(!snapshots.start(11), "one is under way");
-        // The leader's snapshot is installed meanwhile.
+        // Meanwhile a snapshot from the leader is installed.
         snapshots.restore(50, 0);
         assert_eq!(snapshots.finish(10, 0), 7);
         assert!(snapshots.start(50), "the next one is counted from the older one: early, never too late");

@@ -1,7 +1,7 @@
-//! The service becomes another program, and what its host runs goes on (leases 12 to 17). Here is the order of it: what has to be
-//! so before the program may be replaced, and what the next one goes on from.
+//! Hand-over: the service replaces its program while the resource host keeps running (leases 12 to 17). This module
+//! tracks the preconditions for the replacement and defines the state that the successor inherits.
 //!
-//! Never here: how a program is replaced. The shell does that when [`Node::hand_over_step`] says Ready.
+//! Out of scope: replacing the program. The shell does that once [`Node::hand_over_step`] returns `Ready`.
 
 use crate::input::Now;
 use crate::node::Node;
@@ -9,75 +9,75 @@ use cluster_state::command::{LogCommand, MemberCommand, ResourceReport};
 use cluster_state::outcome::Demand;
 use model::{Attempt, BootTime, Epoch, Incarnation, ResourceId};
 
-/// A request that the state does not show yet is proposed again after this.
+/// Interval for repeating a proposal that has not been applied yet.
 const PROPOSAL_RETRY_MS: u64 = 200;
-/// ... and another node asked to lead again after this.
+/// Interval for repeating a leadership transfer.
 const TRANSFER_RETRY_MS: u64 = 500;
-/// What is not ready by then is given up: nothing has happened yet.
+/// A hand-over that is not ready within this time is cancelled. Nothing irreversible has happened by then.
 const READY_TIMEOUT_MS: u64 = 5_000;
 
-/// What a program leaves to its successor, beside descriptors and secrets (leases 14).
+/// State that a program passes to its successor, besides descriptors and secrets (leases 14).
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct InheritedState {
-    /// The state up to here was acted on: the successor does not look at an older one.
+    /// Index up to which the predecessor acted on the state. The successor ignores older states.
     pub applied: u64,
-    /// Counts the hand-overs of the incarnation.
+    /// Number of hand-overs of this incarnation.
     pub number: u32,
-    /// The end of the lease that the host has: with it the life ends, if the successor was granted nothing by then.
+    /// Expiry of the host's lease. The incarnation ends then unless the successor has received a grant.
     pub until: BootTime,
     pub attempts: Vec<InheritedAttempt>,
 }
 
-/// For [`consensus::Config::seed`]: each program of an incarnation is another life for the log. Its predecessor's questions for a read
-/// index may still be answered.
+/// Returns the value for [`consensus::Config::seed`]. Each program of an incarnation needs its own seed, because
+/// responses to its predecessor's read index requests may still arrive.
 pub fn consensus_seed(incarnation: Incarnation, inherited: Option<&InheritedState>) -> u64 {
     let number = inherited.map_or(0, |inherited| inherited.number);
     incarnation.0.wrapping_add(u64::from(number))
 }
 
-/// The latest attempt of a resource that the agent has had to do with.
+/// The latest attempt of a resource that the agent has handled.
 #[derive(Clone, PartialEq, Debug)]
 pub struct InheritedAttempt {
     pub resource: ResourceId,
     pub attempt: Attempt,
     pub epoch: Epoch,
-    /// What the host was told last; `None`: it was never told to start it, and never will be.
+    /// The last demand sent to the host. `None` if the attempt was never started and never will be.
     pub last_demand: Option<Demand>,
-    /// The host was told to keep it even when its health checks fail.
+    /// The host was instructed to ignore failing health checks.
     pub in_maintenance: bool,
     pub gone: bool,
     pub seen_at: BootTime,
     pub started_at: BootTime,
     pub sequence: u64,
-    /// Not shown by the state yet.
+    /// Reports that have not been applied yet.
     pub reports: Vec<ResourceReport>,
 }
 
-/// How far a hand-over has got.
+/// Progress of a hand-over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum HandOverStep {
-    /// None was asked for, or the shell was told of its end.
+    /// No hand-over is in progress, or the shell has acknowledged its failure.
     None,
     Waiting(HandOverBlocker),
-    /// The program may be replaced now, as soon as nothing is on its way to the disk or to the host.
+    /// The program may be replaced as soon as no disk write or host command is in flight.
     Ready,
-    /// It did not come to be in time; everything goes on as before.
+    /// The hand-over could not start or timed out. The service continues as before.
     GivenUp(HandOverBlocker),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum HandOverBlocker {
-    /// The cluster has to agree, and to grant a lease that is long enough.
+    /// The cluster has to accept the request and grant a long enough lease.
     Lease,
-    /// Another node has to lead.
+    /// Another node has to become leader.
     Leader,
-    /// There has to be a resource host.
+    /// A resource host has to be ready.
     Host,
-    /// What the host said has to be in the state.
+    /// All reports of the host have to be applied.
     Reports,
 }
 
-/// Half a sentence: what did not come.
+/// Formats a clause that says which precondition was not met.
 impl std::fmt::Display for HandOverBlocker {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
@@ -91,13 +91,13 @@ impl std::fmt::Display for HandOverBlocker {
 
 #[derive(Default)]
 pub(crate) struct HandOverTracker {
-    /// Of the latest one.
+    /// Number of the latest hand-over.
     number: u32,
-    /// Set until the state is as recent as what was inherited.
+    /// The inherited applied index, until the state has caught up with it.
     catch_up_index: Option<u64>,
     request: Option<HandOverRequest>,
     given_up: Option<HandOverBlocker>,
-    /// This number is over, which the state has to show.
+    /// Number of a finished or cancelled hand-over whose end is not in the state yet.
     to_confirm: Option<u32>,
     proposed_at: Option<BootTime>,
     transferred_at: Option<BootTime>,
@@ -122,12 +122,12 @@ impl HandOverTracker {
 }
 
 impl Node {
-    /// How many times this incarnation has become another program.
+    /// Returns the number of hand-overs that this incarnation has started.
     pub fn hand_over_count(&self) -> u32 {
         self.hand_overs.number
     }
 
-    /// One was asked for, or the cluster has not taken note of the end of the last one.
+    /// Returns true if a hand-over is requested, or the cluster has not recorded the end of the last one yet.
     pub fn is_handing_over(&self) -> bool {
         let HandOverTracker { request, to_confirm, catch_up_index, .. } = &self.hand_overs;
         request.is_some() || to_confirm.is_some() || catch_up_index.is_some()
@@ -156,14 +156,14 @@ impl Node {
         }
     }
 
-    /// What the successor goes on from. To be asked when nothing will be handled any more.
+    /// Returns the state for the successor. Call it only after the last input has been handled.
     pub fn state_for_successor(&self) -> InheritedState {
         let (applied, number) = (self.state.index(), self.hand_overs.number);
         let until = self.agent.lease_until().unwrap_or_default();
         InheritedState { applied, number, until, attempts: self.agent.exported() }
     }
 
-    /// Leases 12: only while the lease is held. An incarnation that is not done with the last hand-over does not begin another.
+    /// Starts a hand-over. Requires a valid lease (leases 12), and the previous hand-over must be complete.
     pub(crate) fn start_hand_over(&mut self, now: BootTime, lease_ms: u64) {
         let hand_overs = &mut self.hand_overs;
         hand_overs.given_up = None;
@@ -181,7 +181,7 @@ impl Node {
         self.agent.pause(true);
     }
 
-    /// The program was not replaced: this one goes on.
+    /// Cancels the hand-over, so that this program continues.
     pub(crate) fn cancel_hand_over(&mut self) {
         self.agent.pause(false);
         self.hand_overs.given_up = None;
@@ -204,7 +204,7 @@ impl Node {
         }
     }
 
-    /// Again and again: who has a change of voters to apply does not take it.
+    /// Transfers leadership, with retries: a node that still has to apply a change of voters ignores the transfer.
     pub(crate) fn transfer_leadership(&mut self, now: BootTime) {
         let is_due = self.hand_overs.transferred_at.is_none_or(|at| now >= at.plus_ms(TRANSFER_RETRY_MS));
         if let (Some(next_leader), true) = (self.best_next_leader(), is_due) {
@@ -218,7 +218,7 @@ impl Node {
         let is_applied = self.is_hand_over_applied(number);
         let should_propose = !is_applied && self.hand_overs.take_proposal_slot(now);
         let Some(HandOverRequest { lease_ms, .. }) = self.hand_overs.request else { return };
-        // First the leases are long: then it does not matter how long the others take to agree.
+        // Wait for the long lease first, so that a slow election cannot make it expire.
         if self.is_leader() && is_applied {
             self.transfer_leadership(now);
         }
@@ -228,7 +228,8 @@ impl Node {
         }
     }
 
-    /// Leases 17: said when this program has a lease of its own, and until the state shows it.
+    /// Proposes the end of the hand-over once this program has a lease of its own, and repeats it until it is applied
+    /// (leases 17).
     fn confirm_hand_over(&mut self, now: BootTime) {
         let Some(number) = self.hand_overs.to_confirm else { return };
         let held = self.agent.lease_until().is_some_and(|until| now < until);
@@ -248,19 +249,19 @@ impl Node {
         }
     }
 
-    /// The state grants longer leases for this hand-over.
+    /// Returns true if the state grants longer leases for this hand-over.
     fn is_hand_over_applied(&self, number: u32) -> bool {
         let own = self.state.node_runtime(self.me.node).and_then(|node| node.hand_over_lease);
         self.is_member() && own.is_some_and(|own| own.number == number && own.current_ms.is_some())
     }
 
-    /// A successor judges nothing by a state that is older than what its predecessor acted on (leases 15). True exactly once:
-    /// it has become as recent, and everything has to be looked at.
+    /// Returns true exactly once: when a successor's state reaches the index that its predecessor acted on. The caller
+    /// must then reconcile all resources. Until then, nothing may be decided from the state (leases 15).
     pub(crate) fn take_caught_up(&mut self) -> bool {
         let reached = self.hand_overs.catch_up_index.is_some_and(|applied| self.state.index() >= applied);
         if reached {
             self.hand_overs.catch_up_index = None;
-            // It was when that state was the latest.
+            // The incarnation was a member at that index.
             self.was_member = true;
         }
         reached

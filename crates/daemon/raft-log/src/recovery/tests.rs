@@ -1,4 +1,5 @@
-//! Every byte of every file changed, every file cut and removed: the log is refused, or comes back whole.
+//! Corrupts every byte of every file, and truncates and removes every file. The log must either be refused or load
+//! intact.
 
 use bytes::Bytes;
 use consensus::io::{EntryKind, LogEntry, Persist, Snapshot, Stored, Vote, Voters};
@@ -36,7 +37,7 @@ fn open(directory: &SimulatedDirectory) -> Result<(Journal<SimulatedDirectory>, 
     recover(directory.clone(), identity(), SIZES, None)
 }
 
-/// Several segments, a snapshot, and an end in the middle of a segment.
+/// Writes a log with several segments and a snapshot, ending in the middle of a segment.
 fn sample_log() -> (SimulatedDirectory, Stored) {
     let directory = SimulatedDirectory::default();
     let (mut journal, stored) = open(&directory).unwrap();
@@ -69,7 +70,7 @@ fn contents(directory: &SimulatedDirectory, name: &str) -> Vec<u8> {
     directory.open(name).unwrap().read_all().unwrap()
 }
 
-/// Opens a damaged copy: true if it was refused and left as it was; else it must have come back whole.
+/// Opens a damaged copy. Returns true if it was refused and left untouched; otherwise asserts that it loaded intact.
 fn is_refused(damaged: &SimulatedDirectory, expected: &Stored, label: &str) -> bool {
     let before: Vec<_> = files(damaged).into_iter().map(|(name, _)| (contents(damaged, &name), name)).collect();
     match open(damaged) {
@@ -101,7 +102,7 @@ fn bit_flip_anywhere_is_refused() {
             }
         }
     }
-    // Only bytes that say nothing: behind the end of the journal, between the slots of the mark.
+    // Only unused bytes may be tolerated: after the end of the journal, and between the slots of the mark.
     let last = files(&directory).into_iter().map(|(name, _)| name).rfind(|name| name.starts_with("journal")).unwrap();
     let end = open(&directory).unwrap().0.position as usize;
     for (name, at) in tolerated {
@@ -153,7 +154,7 @@ fn missing_file_is_refused() {
     }
 }
 
-/// After a loss of power the mark may be behind; then the stamps in later records are the witness.
+/// After a power loss the mark may be behind. The `acknowledged` fields of later records are then the evidence.
 #[test]
 fn damage_is_detected_with_stale_mark() {
     let (directory, stored) = sample_log();
@@ -181,7 +182,7 @@ fn files_of_another_log_are_refused() {
     let (directory, _) = sample_log();
     let other = Identity { voter: VoterId { node: NodeId(2), storage: 1 }, ..identity() };
     assert!(matches!(recover(directory.clone(), other, SIZES, None), Err(StorageError::Foreign { .. })));
-    // Even where the names and numbers would fit.
+    // A file from another log is refused even if its name and sequence numbers match.
     let mine = SimulatedDirectory::default();
     let (mut journal, _) = recover(mine.clone(), other, SIZES, None).unwrap();
     (1..=60).for_each(|number| journal.write(&[batch(number, number * 2..number * 2 + 2)]).unwrap());
@@ -205,7 +206,7 @@ fn newer_format_is_refused() {
     assert!(matches!(open(&directory), Err(StorageError::Version { found: 2, .. })));
 }
 
-/// The directory was being made when the power failed: there is nothing to lose yet.
+/// The power failed while the directory was being created, so there is nothing to lose yet.
 #[test]
 fn interrupted_creation_is_restarted() {
     let directory = SimulatedDirectory::default();

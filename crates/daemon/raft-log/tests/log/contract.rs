@@ -1,4 +1,4 @@
-//! What every log keeps, on a real disk and on the simulated one: a function per property.
+//! Properties that every log must have, on a real disk and on the simulated one. Each function checks one property.
 
 use bytes::Bytes;
 use consensus::io::{EntryKind, LogEntry, Persist, Snapshot, Stored, Vote, Voters};
@@ -10,7 +10,7 @@ const VOTER: VoterId = VoterId { node: NodeId(1), storage: 1 };
 
 trait Fixture: LogStore + SnapshotStore {
     fn new() -> Self;
-    /// Dies without a word and starts again.
+    /// Simulates a crash and a restart.
     fn restart(&mut self) -> Result<Stored, StorageError>;
 }
 
@@ -88,7 +88,7 @@ fn entries_come_back(log: &mut impl Fixture) {
         log.write(&[batch(number, new)]).unwrap();
     }
     assert_eq!(log.restart().unwrap(), Stored { entries: all.clone(), ..Stored::default() });
-    // And again, with more on top.
+    // Append more entries and restart again.
     let more = entries(32..35, 2);
     all.extend(more.clone());
     log.write(&[batch(1, more)]).unwrap();
@@ -154,7 +154,8 @@ fn of_two_snapshots_the_newer_counts(log: &mut impl Fixture) {
     assert_eq!(log.restart().unwrap().snapshot, Some(snapshot(60, 1, 30)));
 }
 
-/// Not named by the journal yet: the node starts from the one before, and has all entries for it.
+/// The journal does not refer to the snapshot yet, so the node starts from the previous state and has all entries for
+/// it.
 fn a_snapshot_counts_from_the_next_write_on(log: &mut impl Fixture) {
     log.write(&[batch(1, entries(2..100, 1))]).unwrap();
     log.save_snapshot(&snapshot(40, 1, 10)).unwrap();
@@ -170,7 +171,7 @@ fn a_leaders_snapshot_replaces_everything(log: &mut impl Fixture) {
     log.write(&[installing]).unwrap();
     let stored = log.restart().unwrap();
     assert_eq!(stored, Stored { vote: vote(3), snapshot: Some(snapshot(80, 2, 5000)), entries: entries(81..83, 3) });
-    // An own one that was being written meanwhile is too late.
+    // A local snapshot that was being written in the meantime is already obsolete.
     log.save_snapshot(&snapshot(60, 1, 10)).unwrap();
     log.write(&[batch(1, entries(83..84, 3))]).unwrap();
     let stored = log.restart().unwrap();

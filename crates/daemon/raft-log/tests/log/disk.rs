@@ -1,4 +1,4 @@
-//! What only a real directory shows: damage in real files, the lock, the space it takes, the time it takes to start.
+//! Tests that need a real directory: damage to real files, locking, disk usage and loading a large state.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -36,7 +36,7 @@ fn bytes_used(path: &Path) -> u64 {
     files(path).iter().map(|file| file.metadata().unwrap().len()).sum()
 }
 
-/// A snapshot, and a journal of several segments behind it.
+/// Writes a snapshot followed by a journal of several segments.
 fn sample_log(path: &Path) -> Stored {
     let (mut log, mut snapshots, _) = DiskLog::open(path, CLUSTER, VOTER).unwrap().load().unwrap();
     log.write(&[batch(1, 2..102, 1000)]).unwrap();
@@ -80,7 +80,7 @@ fn damage_in_any_file_stops_the_node() {
             let error = load(&bad).expect_err(&format!("{label} in {name:?}"));
             assert!(matches!(error, StorageError::Damaged { .. }), "{error}");
             assert!(error.to_string().contains(bad.to_str().unwrap()), "{error}");
-            // Nothing is repaired: it is refused again.
+            // Nothing is repaired, so the log is refused again.
             assert!(load(&bad).is_err());
         };
         check("the file missing", None);
@@ -89,7 +89,7 @@ fn damage_in_any_file_stops_the_node() {
         check("empty", Some(vec![]));
         for at in [0, used / 3, used / 2, used - 9] {
             let mut flipped = contents.clone();
-            // The mark has nothing between its slots.
+            // The bytes between the mark's slots are unused.
             let at = if name == "mark" && (36..4096).contains(&at) { 20 } else { at };
             flipped[at] ^= 0x20;
             check(&format!("a bit flipped at {at}"), Some(flipped));
@@ -100,7 +100,7 @@ fn damage_in_any_file_stops_the_node() {
     assert_eq!(load(&bad).unwrap(), stored);
 }
 
-/// kill -9 in the middle of a write: what follows the acknowledged end is dropped.
+/// Simulates kill -9 during a write: data after the acknowledged end is dropped.
 #[test]
 fn torn_tail_is_dropped() {
     for garbage in [&b"Qrec\x02\0\0\0"[..], &[0xff; 5000], &[&b"Qrec\x02\0\0\0\x20\0\0\0"[..], &[9; 70]].concat()] {
@@ -155,7 +155,7 @@ fn lock_is_held_throughout_hand_over() {
     assert!(DiskLog::open(directory.path(), CLUSTER, VOTER).is_ok());
 }
 
-/// 200,000 entries of 128 bytes are some 30 MB of journal; snapshots keep the directory small.
+/// 200,000 entries of 128 bytes make about 30 MB of journal; snapshots keep the directory small.
 #[test]
 fn snapshots_free_disk_space() {
     let directory = tempfile::tempdir().unwrap();

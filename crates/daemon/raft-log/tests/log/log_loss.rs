@@ -1,5 +1,6 @@
-//! The log is emptied, replaced or rolled back behind the node's back, or its disk forgets: the node notices, whatever the log, and never
-//! begins a new one in its place. A function per property, on a real disk and on the simulated one.
+//! The log is wiped, replaced or rolled back without the node's knowledge, or its disk loses data. The node must always
+//! detect this, and never start a new log in its place. Each function checks one property, on a real disk and on the
+//! simulated one.
 
 use bytes::Bytes;
 use consensus::io::{EntryKind, LogEntry, Persist, Stored};
@@ -17,9 +18,9 @@ const VOTER: VoterId = VoterId { node: NodeId(1), storage: 1 };
 trait Fixture: LogStore {
     type Copy;
 
-    /// Of a node whose settings were just made.
+    /// Creates the log of a node with newly created settings.
     fn new() -> Self;
-    /// Dies without a word and starts again.
+    /// Simulates a crash and a restart.
     fn restart(&mut self) -> Result<Stored, StorageError>;
     fn is_pristine(&self) -> bool;
     fn wipe(&mut self);
@@ -66,7 +67,7 @@ impl Fixture for MemoryLog {
 }
 
 struct OnDisk {
-    /// The settings' folder, and the log in one below it.
+    /// The settings directory, with the log in a subdirectory.
     directory: tempfile::TempDir,
     open: Option<(DiskLogWriter, DiskSnapshots)>,
     starts: u64,
@@ -158,7 +159,7 @@ fn last(stored: &Stored) -> Option<u64> {
     stored.entries.last().map(|entry| entry.index)
 }
 
-/// Refused at every start, in words.
+/// Asserts that every start is refused with a message that contains `text`.
 #[track_caller]
 fn assert_lost(log: &mut impl Fixture, text: &str) {
     for _ in 0..3 {
@@ -186,7 +187,7 @@ fn an_emptied_log_is_noticed(log: &mut impl Fixture) {
     assert_lost(log, "the log is gone");
 }
 
-/// It may have voted.
+/// The node may have voted.
 fn a_log_that_was_only_begun_is_missed_too(log: &mut impl Fixture) {
     log.restart().unwrap();
     log.wipe();
@@ -202,7 +203,7 @@ fn an_older_copy_is_noticed(log: &mut impl Fixture) {
     let latest = log.image();
     log.restore(&while_it_ran);
     assert_lost(log, "an older copy");
-    // When the latest copy turns up after all, the log goes on with it.
+    // If the latest copy turns up after all, the log continues from it.
     log.restore(&latest);
     assert_eq!(last(&log.restart().unwrap()), Some(100));
 }
@@ -219,7 +220,7 @@ fn the_log_comes_back_with_its_disk(log: &mut impl Fixture) {
     assert_eq!(last(&log.restart().unwrap()), Some(101));
 }
 
-/// As after an upgrade from a version that kept no second mark.
+/// This is the situation after an upgrade from a version without a second mark.
 fn a_log_without_a_mark_is_taken_over(log: &mut impl Fixture) {
     log.restart().unwrap();
     write(log, 2..100);
@@ -301,7 +302,7 @@ fn log_may_move_and_settings_may_be_replaced() {
     let moved = log.directory.path().join("larger disk/log");
     copy(&log.log(), &moved);
     assert_eq!(last(&log.load(&moved).unwrap()), Some(9));
-    // Taken in again, as another voter: what is known of the one before does not concern it.
+    // The machine rejoins as another voter, to which the previous voter's mark does not apply.
     log.open = None;
     let voter = VoterId { storage: 2, ..VOTER };
     let mark = SecondMark { path: log.mark(), fresh_number: 9 };
@@ -313,7 +314,7 @@ fn log_may_move_and_settings_may_be_replaced() {
 #[test]
 fn log_works_without_writable_second_mark() {
     let directory = tempfile::tempdir().unwrap();
-    // What is written beside the mark before it takes its place.
+    // Block the temporary file that is written first and then renamed to the mark.
     fs::create_dir(directory.path().join("node.mark.new")).unwrap();
     let mark = || SecondMark { path: directory.path().join("node.mark"), fresh_number: 1 };
     let open = || DiskLog::open_marked(&directory.path().join("log"), CLUSTER, VOTER, mark()).unwrap().load();
@@ -323,8 +324,8 @@ fn log_works_without_writable_second_mark() {
     open().unwrap();
 }
 
-/// The disk refuses a write; the service ends and starts again, and finds what it wrote in the kernel's memory. From then on that counts,
-/// so it has to be on the disk when the machine is started again.
+/// A sync fails. The service restarts and finds the data it wrote in the page cache. From then on that data counts, so
+/// it must be on the disk after a reboot.
 #[test]
 fn data_from_failed_sync_is_rewritten() {
     for seed in 0..20 {

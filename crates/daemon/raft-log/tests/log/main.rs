@@ -1,4 +1,4 @@
-//! The log on a real and on a simulated disk.
+//! Tests of the log on a real disk and on a simulated one.
 
 mod contract;
 mod disk;

@@ -1,5 +1,5 @@
-//! The power fails at any moment, again and again: what was acknowledged is there, what is there was written, and the log
-//! never takes its own torn end for damage.
+//! Property test with repeated power losses at arbitrary moments: everything acknowledged survives, everything present
+//! was written, and the log never mistakes its own torn tail for damage.
 
 use bytes::Bytes;
 use consensus::io::{EntryKind, LogEntry, Persist, Snapshot, Stored, Vote, Voters};
@@ -11,7 +11,7 @@ const VOTER: VoterId = VoterId { node: NodeId(1), storage: 1 };
 
 #[derive(Clone, Debug)]
 enum TestStep {
-    /// How many entries, of how many bytes, from how far back.
+    /// Writes `entries` entries of `bytes` bytes each, starting `back` entries before the end of the log.
     Write {
         entries: u64,
         bytes: usize,
@@ -42,7 +42,7 @@ fn step() -> impl Strategy<Value = TestStep> {
     ]
 }
 
-/// What the log should hold, after each batch begun since the last completed write.
+/// The expected contents of the log after each batch started since the last completed write.
 struct Model {
     states: Vec<Stored>,
     number: u64,
@@ -84,7 +84,8 @@ fn snapshot(index: u64, term: u64, bytes: usize) -> Snapshot {
     Snapshot { index, term, voters, data: Bytes::from(vec![index as u8; bytes]) }
 }
 
-/// The same, apart from what a snapshot covers: an own one may or may not be named yet, entries before it kept or not.
+/// Compares two states, apart from what a snapshot covers: a local snapshot may or may not be recorded yet, and the
+/// entries before it may or may not be retained.
 fn is_equivalent(found: &Stored, expected: &Stored, own: &[Snapshot]) -> bool {
     let is_own = found.snapshot.as_ref().is_some_and(|snapshot| own.contains(snapshot));
     let index_of = |snapshot: &Option<Snapshot>| snapshot.as_ref().map_or(0, |snapshot| snapshot.index);
@@ -117,7 +118,7 @@ fn run(steps: &[TestStep]) {
     let mut log = MemoryLog::new(Guid([1; 16]), VOTER);
     log.load().unwrap();
     let mut model = Model { states: vec![Stored::default()], number: 0, term: 0 };
-    // Own snapshots of the present history.
+    // Local snapshots that belong to the current history.
     let mut own: Vec<Snapshot> = Vec::new();
     for (i, step) in steps.iter().enumerate() {
         match step {
@@ -145,7 +146,7 @@ fn run(steps: &[TestStep]) {
                 model.states = vec![current];
             }
             TestStep::Save { bytes } => {
-                // Only what is on disk is applied, and only that goes into a snapshot.
+                // Only durable entries are applied, so only they go into a snapshot.
                 let durable = &model.states[0];
                 if let Some(last) = durable.entries.last() {
                     let snapshot = snapshot(last.index, last.term, *bytes);

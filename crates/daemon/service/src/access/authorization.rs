@@ -1,5 +1,5 @@
-//! The guard before the client API: which call needs which right, asked before the call is made, and again for each piece of an answer
-//! that goes on.
+//! Authorization layer of the client API: maps each RPC to the right that it requires, and checks that right before the
+//! call and again for each frame of a streaming response.
 
 use super::{Access, Principal};
 use bytes::Bytes;
@@ -15,8 +15,9 @@ use tonic::Status;
 use tonic::body::Body;
 use tower::{Layer, Service};
 
-/// Calls of `quorate.client.v1.FakeCluster` that change nothing. Everything else needs the right to change, also what is added and forgotten here.
-/// A backup has every secret of the database in it, data that is decrypted is one, and an application may print one.
+/// Read-only RPCs of `quorate.client.v1.FakeCluster`. All others require the change right, including any new RPC that
+/// is missing from this list. Some reads are left out on purpose: a backup contains every secret in the database,
+/// decrypted data is a secret, and an application may print one to its log.
 const READ_ONLY_RPCS: &[&str] = &[
     "Query",
     "QueryInPieces",
@@ -29,7 +30,7 @@ const READ_ONLY_RPCS: &[&str] = &[
     "Volumes",
     "OpenPage",
 ];
-/// It needs the right to change and changes nothing, and has to work while the cluster has no quorum.
+/// This RPC requires the change right but changes nothing, and must work without quorum.
 const RESOURCE_LOG_PATH: &str = "/quorate.client.v1.Cluster/ResourceLog";
 const RPC_PATH_PREFIX: &str = "/quorate.client.v1.Cluster/";
 
@@ -38,7 +39,7 @@ fn required_rights(path: &str) -> Rights {
     if call.is_some_and(|call| READ_ONLY_RPCS.contains(&call)) { Rights::READ } else { Rights::CHANGE }
 }
 
-/// Puts the guard before a service.
+/// Tower layer that wraps a service in [`Authorize`].
 #[derive(Clone)]
 pub struct AuthorizeLayer(pub Access);
 
@@ -56,7 +57,7 @@ pub struct Authorize<S> {
     inner: S,
 }
 
-/// For the handlers of calls: what the caller may do.
+/// The caller's rights, passed to RPC handlers as a request extension.
 #[derive(Clone, Copy)]
 pub struct GrantedRights(pub Rights);
 
@@ -90,7 +91,7 @@ where
         if matches!(principal, Principal::Administrator { .. }) {
             return Box::pin(self.inner.call(request));
         }
-        // The one that is ready goes along.
+        // Move the instance that was polled ready into the future, and keep the clone.
         let (access, clone) = (self.access.clone(), self.inner.clone());
         let mut inner = std::mem::replace(&mut self.inner, clone);
         Box::pin(async move {
@@ -112,13 +113,13 @@ fn refuse(call: &str, principal: &Principal, refusal: &Refusal) -> Response<Body
     refusal_to_status(refusal).into_http()
 }
 
-/// As the connection tells.
+/// Identifies the caller from the connection info of a request.
 pub fn principal_of(extensions: &Extensions) -> Principal {
     let remote = || extensions.get::<TlsPeerInfo>().copied().map(Principal::from_peer);
     extensions.get::<Principal>().cloned().or_else(remote).unwrap_or(Principal::Network)
 }
 
-/// An answer that ends when its reader loses the right to it.
+/// A response body that fails as soon as the caller loses the required right.
 struct AuthorizedBody {
     body: Body,
     access: Access,

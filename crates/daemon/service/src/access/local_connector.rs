@@ -1,4 +1,5 @@
-//! The way to the client API on this machine, for known callers: connections that wait for the server, and places for them.
+//! Admits local connections from identified callers to the client API: enforces connection limits and queues the
+//! connections for the gRPC server.
 
 use crate::access::{LocalStream, Principal};
 use std::io::{Error, ErrorKind, Result};
@@ -9,14 +10,16 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use transport::{ConnectionLimiter, ConnectionPermit, LimitedStream};
 
-/// Connections that the gRPC server has not taken yet.
+/// Capacity of the queue of connections that the gRPC server has not accepted yet.
 const ACCEPT_BACKLOG: usize = 16;
-/// Connections of administrators, and of all others together, so that these never keep those out.
+/// Connection limit for administrators, and separately for all other users together, so that other users cannot lock
+/// administrators out.
 const CONNECTIONS_MAX: usize = 8_192;
-/// One other user. A program has one connection for calls, and up to 64 more for threads that ask for states.
+/// Connection limit for one non-administrator. A program uses one connection for calls, and up to 64 more for threads
+/// that query states.
 const CONNECTIONS_PER_USER_MAX: usize = 2_048;
 
-/// By the number of the user.
+/// A user, identified by uid.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct User(u32);
 
@@ -37,7 +40,7 @@ pub struct LocalConnector {
 }
 
 impl LocalConnector {
-    /// And what comes in, for the server.
+    /// Returns the connector and the stream of admitted connections for the server.
     pub fn new(runtime: Handle) -> (LocalConnector, ReceiverStream<Result<Connection>>) {
         let (server, connections) = mpsc::channel(ACCEPT_BACKLOG);
         let (administrators, others) = (
@@ -47,7 +50,7 @@ impl LocalConnector {
         (LocalConnector { server, administrators, others, runtime }, ReceiverStream::new(connections))
     }
 
-    /// `None` when there are too many.
+    /// Reserves a connection slot. Returns `None` if the limit is reached.
     pub fn reserve_slot(&self, who: &Principal) -> Option<ConnectionPermit<User>> {
         match who {
             Principal::Local { caller, .. } => self.others.try_acquire(User(caller.uid)),
@@ -57,12 +60,12 @@ impl LocalConnector {
         }
     }
 
-    /// A server that has ended does not take it.
+    /// Queues the connection for the server, or drops it if the server has stopped.
     pub async fn admit(&self, connection: Connection) {
         drop(self.server.send(Ok(connection)).await);
     }
 
-    /// A new connection from within this process: its near end. The server takes it for one of `who`.
+    /// Opens an in-process connection and returns its client end. The server treats it as coming from `who`.
     pub fn open(&self, principal: Principal) -> Result<UnixStream> {
         let too_many = || Error::new(ErrorKind::ConnectionRefused, "there are too many connections to this service");
         let permit = self.reserve_slot(&principal).ok_or_else(too_many)?;

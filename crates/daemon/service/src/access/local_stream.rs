@@ -1,4 +1,4 @@
-//! A connection over the service's socket, with who is at its other end.
+//! A connection on the service's Unix socket, together with the caller's identity.
 
 use super::Principal;
 use std::io::{IoSlice, Result};
@@ -21,7 +21,7 @@ impl LocalStream {
     }
 }
 
-/// Every request of the connection carries who asks.
+/// Attaches the caller's identity to every request on the connection.
 impl Connected for LocalStream {
     type ConnectInfo = Principal;
 

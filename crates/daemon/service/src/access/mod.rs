@@ -1,7 +1,8 @@
-//! What callers may do here: the cluster's access list, asked for each request on the client API (docs/decisions/0012-access.md).
+//! Access control for the client API: checks each request against the cluster's access list
+//! (docs/decisions/0012-access.md).
 //!
-//! Decided at the service that is asked: a read by what it has applied, a change by the newest list. From functional level 3 on, `apply` checks
-//! the rights of a token again.
+//! The node that receives the request decides: reads by the list that it has applied, changes by the latest committed
+//! list. From functional level 3 on, `apply` checks the rights of a token again.
 
 mod authorization;
 pub(crate) mod local_connector;
@@ -20,16 +21,17 @@ use std::net::IpAddr;
 use sys::Caller;
 use tls::TlsPeerInfo;
 
-/// A caller.
+/// The identity of a caller.
 #[derive(Clone, Debug)]
 pub enum Principal {
-    /// root, or the user as which this service runs: everything, whatever the list says, so that it cannot lock the administrator out.
+    /// root, or the user that runs this service. Has all rights regardless of the access list, so the list cannot lock
+    /// the administrator out.
     Administrator { uid: u32 },
-    /// A process of this machine, by all the names that a list may have for it.
+    /// A local process, with all SIDs that can match it in an access list.
     Local { caller: Caller, sids: Vec<Sid> },
-    /// A caller on the port for clients: no certificate says who.
+    /// An anonymous caller on the client port, which uses no certificates.
     Network,
-    /// A caller on the port of the nodes, which has proved a key, or, in the clear, none.
+    /// A caller on the peer port, with its authenticated key (`None` on a plaintext connection).
     Remote { key: Option<Account>, from: Option<IpAddr> },
 }
 
@@ -42,12 +44,12 @@ impl Principal {
         Principal::Local { caller, sids }
     }
 
-    /// Over the port of the nodes.
+    /// Identifies a caller on the peer port.
     pub fn from_peer(TlsPeerInfo { key, from }: TlsPeerInfo) -> Principal {
         Principal::Remote { key: key.map(|key| Account::of_key(&key)), from }
     }
 
-    /// The SID of its account, which is the same on every node; empty for an unknown caller on the network.
+    /// Returns the SID of the account, which is the same on every node, or an empty string for an anonymous caller.
     pub fn account(&self) -> String {
         let account = match self {
             Principal::Administrator { uid } => Account::User(*uid),
@@ -70,7 +72,7 @@ impl std::fmt::Display for Principal {
     }
 }
 
-/// The list as this node has applied it.
+/// Checks rights against the access list that this node has applied.
 #[derive(Clone)]
 pub struct Access(Router);
 
@@ -79,7 +81,8 @@ impl Access {
         Access(router)
     }
 
-    /// What `who` may do now. Without a list, callers on the port may do everything: the settings have opened it.
+    /// Returns the current rights of `principal`. Without an access list, callers on the client port have all rights,
+    /// because the settings opened that port explicitly.
     fn rights(&self, principal: &Principal) -> Rights {
         let published = self.0.latest.get();
         let list = published.state.config().cluster.access.as_deref();
@@ -93,13 +96,13 @@ impl Access {
         }
     }
 
-    /// All that `who` may do, if what is needed is among it. Refuses ERROR_ACCESS_DENIED.
+    /// Returns all rights of `principal` if they include `required`; otherwise fails with ERROR_ACCESS_DENIED.
     pub fn check(&self, principal: &Principal, required: Rights) -> Result<Rights, Refusal> {
         let rights = self.rights(principal);
         if rights.contains(required) { Ok(rights) } else { Err(access_denied(principal, required)) }
     }
 
-    /// As [`Access::check`], by a list that a majority has confirmed: a node that was cut off may not know yet of a revocation.
+    /// Like [`Access::check`], but after a quorum read: a partitioned node may not know about a revocation yet.
     async fn check_linearizable(&self, principal: &Principal, required: Rights) -> Result<Rights, Refusal> {
         self.0.read().await?;
         self.check(principal, required)

@@ -1,5 +1,5 @@
-//! The mode of the service's socket: only its own user can connect until the access list lets others in, so that they cannot even take up its
-//! connections.
+//! File mode of the service's Unix socket. Only the service's own user can connect until the access list admits others,
+//! so unauthorized users cannot even use up connections.
 
 use crate::runtime::published_state::StateReader;
 use std::fs::Permissions;
@@ -14,7 +14,8 @@ pub fn set_mode(socket: &Path, mode: u32) -> Result<()> {
     std::fs::set_permissions(socket, Permissions::from_mode(mode))
 }
 
-/// Keeps the mode as the list wants it, as long as the service runs. The service identifies each caller that connects.
+/// Keeps the socket mode in sync with the access list until the service stops. Every caller that connects is still
+/// identified and checked.
 pub async fn sync_socket_mode(socket: PathBuf, mut latest: StateReader) {
     let mut mode = None;
     loop {

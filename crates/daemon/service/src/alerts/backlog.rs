@@ -1,4 +1,5 @@
-//! What an alert has yet to tell, and when: one event after the other, and of too many the newest alone. Pure: the clocks are the caller's.
+//! Queue of the events that an alert has yet to deliver, with rate limiting and retries. Events go out in order; at the
+//! rate limit only the newest is sent. Does no I/O: the caller supplies the time.
 
 use api::alert::WINDOW_MS;
 use cluster_state::State;
@@ -6,33 +7,34 @@ use cluster_state::outcome::Event;
 use model::{BootTime, WallTime};
 use std::collections::VecDeque;
 
-/// Between two tries. After the last one the event is given up.
+/// Delays between delivery attempts. When they are used up, the event is dropped.
 const RETRY_DELAYS_MS: [u64; 6] = [5_000, 15_000, 60_000, 120_000, 300_000, 600_000];
 
 #[derive(Debug)]
 pub struct Backlog {
-    /// Up to this event all were looked at.
+    /// Sequence number of the last event that was inspected.
     seen: u64,
     waiting: VecDeque<Event>,
-    /// That the next one has had.
+    /// Number of failed attempts for the next event.
     tries: usize,
     not_before: BootTime,
 }
 
-/// One to be told now.
+/// A delivery that is due now.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DueDelivery {
     pub event: Event,
-    /// Events before it that are left out.
+    /// Number of earlier events that are skipped.
     pub skipped: u64,
-    /// With this one.
+    /// Number of attempts, including this one.
     pub tries: u32,
-    /// There will be no other.
+    /// True if a failure of this attempt will not be retried.
     pub is_last_try: bool,
 }
 
 impl Backlog {
-    /// `told`: the last event that was told, by this leader or an earlier one. Without one it begins with the next event.
+    /// `last_delivered` is the last event that this or an earlier leader delivered. If it is `None`, the backlog starts
+    /// with the next event.
     pub fn new(last_delivered: Option<u64>, state: &State) -> Backlog {
         let newest = state.last_event();
         let seen = last_delivered.map_or(newest, |last_delivered| last_delivered.min(newest));
@@ -53,10 +55,11 @@ impl Backlog {
         self.waiting.is_empty()
     }
 
-    /// `recent`: when the latest deliveries were. With the last one that is free in the window all that waits is summed up, so that who is told
-    /// little knows how it ended.
+    /// Returns the delivery that is due, if any. `recent` has the times of the latest deliveries. The last free slot in
+    /// the rate-limit window goes to the newest event and skips the rest, so that a rate-limited recipient still learns
+    /// the outcome.
     pub fn next(&self, now: BootTime, wall: WallTime, recent: &[WallTime], rate_limit: usize) -> Option<DueDelivery> {
-        // A clock that was set back delays nothing.
+        // Ignore times in the future, so that a clock that was set back delays nothing.
         let is_recent = |at: &&WallTime| at.0 <= wall.0 && wall.0 - at.0 < WINDOW_MS;
         let free = rate_limit.saturating_sub(recent.iter().filter(is_recent).count());
         let (event, skipped) = match free {
@@ -69,7 +72,7 @@ impl Backlog {
         Some(DueDelivery { event: event.clone(), skipped, tries: self.tries as u32 + 1, is_last_try })
     }
 
-    /// The event, and those before it, are done.
+    /// Removes `event` and all earlier events, and resets the retry state.
     pub fn complete(&mut self, event: u64) {
         self.waiting.retain(|waiting| waiting.sequence > event);
         (self.tries, self.not_before) = (0, BootTime(0));
@@ -98,7 +101,7 @@ mod tests {
         }
     }
 
-    /// Sequence numbers of what is told at once, with the number left out before each.
+    /// Delivers everything that is due. Returns each sequence number with the number of events skipped before it.
     fn deliver_all(backlog: &mut Backlog, recent: &mut Vec<WallTime>, wall: WallTime) -> Vec<(u64, u64)> {
         let mut delivered = Vec::new();
         while let Some(next) = backlog.next(BootTime(0), wall, recent, 3) {

@@ -1,4 +1,4 @@
-//! One try to deliver an alert.
+//! A single attempt to deliver an alert by command, webhook or mail.
 
 use super::message::Message;
 use crate::api::ClientApi;
@@ -10,21 +10,21 @@ use ring::hmac;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Proves to a webhook that it was this cluster: HMAC-SHA256 of the body with the secret that both know.
+/// Header that authenticates the cluster to a webhook: HMAC-SHA256 of the body with the shared secret.
 const SIGNATURE_HEADER: &str = "X-Quorate-Signature";
 const PROGRAM_TIMEOUT: Duration = Duration::from_secs(30);
-/// Where the program for mail is if not in the path.
+/// Directories searched for `sendmail` after `PATH`.
 const SENDMAIL_DIRECTORIES: [&str; 3] = ["/usr/sbin", "/usr/lib", "/usr/bin"];
 
-/// Answers why it was not delivered.
+/// Delivers `message` once. The error is the reason for the failure.
 pub async fn deliver(api: &ClientApi, state: &State, way: &Way, message: &Message) -> Result<(), String> {
     match way {
         Way::Command { line, user } => {
             let mut env = message.env_vars();
-            // So that `quorate` finds this cluster there.
+            // Lets the command's own calls of `quorate` reach this cluster.
             env.push(("QUORATE_CLUSTER", api.settings.socket.display().to_string()));
             let program = Program { args: shell_args(line, user), env, input: message.to_json() };
-            // It may be missing on this node alone.
+            // Name the node: the program may be missing only here.
             program.run_niced(PROGRAM_TIMEOUT).await.map_err(|why| format!("on {} {why}", message.node))
         }
         Way::Webhook { url, secret, text_only, .. } => {
@@ -40,7 +40,7 @@ pub async fn deliver(api: &ClientApi, state: &State, way: &Way, message: &Messag
     }
 }
 
-/// The program that every system for mail brings along.
+/// Finds `sendmail`, which every mail transfer agent provides.
 fn sendmail() -> Option<String> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let mut directories = std::env::split_paths(&path).chain(SENDMAIL_DIRECTORIES.map(PathBuf::from));
@@ -57,7 +57,7 @@ fn shell_args<'a>(line: &'a str, user: &'a str) -> Vec<&'a str> {
     }
 }
 
-/// What the cluster has encrypted in the name of the resource that every cluster has.
+/// Decrypts text that was encrypted for the cluster name resource, which every cluster has.
 fn decrypt(api: &ClientApi, state: &State, text: &str) -> Result<String, String> {
     let resource = state.config().cluster.cluster_name_resource.ok_or("there is no cluster yet")?;
     let decrypted = api.vault.decrypt_text(state, resource, text);
@@ -80,7 +80,7 @@ mod tests {
     use std::io::{Read, Write};
     use std::net::TcpListener;
 
-    /// A server that answers one call with this status, and gives back what it was asked.
+    /// Starts an HTTP server that responds to one request with `status` and returns that request.
     fn server(status: &'static str) -> (String, std::thread::JoinHandle<String>) {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let url = format!("http://{}/hook?token=secret", listener.local_addr().expect("bound"));
@@ -116,7 +116,7 @@ mod tests {
             Err("it answers 503 Service Unavailable: busy".into())
         );
         assert!(!request.join().expect("it was asked").to_lowercase().contains("x-quorate-signature"));
-        // There is no answer any more.
+        // The server has exited, so this request fails.
         let why = post_webhook(&url, "", b"{}".to_vec()).await.expect_err("the server has ended");
         assert!(!why.contains("secret"), "{why}");
     }

@@ -1,4 +1,4 @@
-//! Which events an alert is about.
+//! Selects the events that an alert reports, by topic, level and subject.
 
 use api::alert::{About, Alert, Choice, FAULT_PROVIDER, Topic};
 use cluster_state::State;
@@ -6,9 +6,9 @@ use cluster_state::outcome::{Event, Level};
 use model::message::MessageKind;
 use model::{GroupId, ObjectKind, ResourceId};
 
-/// What an event tells of. Sentences are kept in words at functional level 1, and tell nothing then.
+/// Returns the topics of an event. At functional level 1, messages are stored as plain text and have no topic.
 pub fn topics_of(event: &Event) -> &'static [Topic] {
-    // What is as serious as that was not requested.
+    // Requested operations are only informational, so a higher level means an unplanned one.
     let is_serious = event.level > Level::Information;
     match event.text.id() {
         MessageKind::GroupMoved { .. } if is_serious => &[Topic::Failover],
@@ -41,7 +41,7 @@ pub fn matches_event(alert: &Alert, state: &State, event: &Event) -> bool {
         && (alert.about.is_empty() || alert.about.iter().any(|about| matches_subject(about, state, event)))
 }
 
-/// That an alert was not delivered is not reported, or it would never end.
+/// Returns true for events about failed alert deliveries. Reporting those would loop forever.
 fn is_delivery_fault(event: &Event) -> bool {
     let is_of_alert = |fault: &str| fault.starts_with(&api::alert::fault_id(""));
     match event.text.id() {
@@ -66,7 +66,7 @@ fn matches_subject(about: &About, state: &State, event: &Event) -> bool {
     if subject.kind == about.kind {
         return subject.id == about.id;
     }
-    // What happens to a resource happens to its group.
+    // An event of a resource also concerns its group.
     let group = |id: ResourceId| state.config().resources.get(&id).map(|resource| resource.group);
     let of_group = || group(subject.id.parse().ok()?).map(|group: GroupId| group.to_string());
     about.kind == ObjectKind::Group && subject.kind == ObjectKind::Resource && of_group().as_ref() == Some(&about.id)

@@ -1,4 +1,4 @@
-//! What an alert says, in the form that each way takes.
+//! The content of an alert, and its encodings: JSON, environment variables and mail.
 
 use crate::api::node_name;
 use crate::runtime::published_state::PublishedState;
@@ -8,32 +8,33 @@ use model::Requester;
 use serde::{Serialize, Serializer};
 use std::fmt::Write;
 
-/// Of a subject of a mail; the text stands in the mail again.
+/// Maximum length of a mail subject. The body repeats the full text.
 const SUBJECT_CHARS_MAX: usize = 120;
 
-/// As JSON it is what a command reads and a webhook is sent. A member is never renamed or removed.
+/// An alert message. Its JSON form is the stdin of a command and the body of a webhook, so fields must never be renamed
+/// or removed.
 #[derive(Serialize, Clone, Debug)]
 pub struct Message {
     pub cluster: String,
-    /// Whose service tells.
+    /// The node that sends the alert.
     pub node: String,
     pub alert: String,
     /// Information, Warning, Error.
     pub level: String,
     pub text: String,
-    /// Events since the one that was told last, which were too many to be told.
+    /// Number of events skipped by the rate limit since the previous delivery.
     pub left_out: u64,
-    /// Null in a test, and where no event could be recorded.
+    /// Null for a test message, and if no event could be recorded.
     pub event: Option<EventDetails>,
 }
 
-/// With the names that `quorate events -o json` has.
+/// The event behind an alert. Field names match `quorate events -o json`.
 #[derive(Serialize, Clone, Debug)]
 pub struct EventDetails {
     sequence: u64,
     /// RFC 3339, UTC.
     time: String,
-    /// The number of what happened.
+    /// The message number, which identifies the kind of event.
     number: u32,
     subject_kind: String,
     subject_id: String,
@@ -43,7 +44,7 @@ pub struct EventDetails {
     #[serde(serialize_with = "as_object")]
     phases: Vec<(&'static str, u32)>,
     reason: Option<String>,
-    /// SID.
+    /// SID of the requester.
     account: Option<String>,
     machine: Option<String>,
 }
@@ -83,7 +84,7 @@ impl EventDetails {
 }
 
 impl Message {
-    /// Of no event.
+    /// Creates a message without an event.
     pub fn new(published: &PublishedState, node: &str, alert: &str, level: Level, text: impl Into<String>) -> Message {
         Message {
             cluster: published.state.config().cluster.name.clone(),
@@ -105,7 +106,7 @@ impl Message {
         serde_json::to_vec(self).expect("a message is a plain object")
     }
 
-    /// What chats take: `{"text": ...}`.
+    /// Encodes the message as `{"text": ...}`, the format of chat webhooks.
     pub fn to_text_json(&self) -> Vec<u8> {
         serde_json::json!({ "text": self.line() }).to_string().into_bytes()
     }
@@ -123,7 +124,7 @@ impl Message {
         }
     }
 
-    /// For a command.
+    /// Returns the environment variables for an alert command.
     pub fn env_vars(&self) -> Vec<(&'static str, String)> {
         let mut variables = vec![
             ("QUORATE_CLUSTER_NAME", self.cluster.clone()),
@@ -144,12 +145,12 @@ impl Message {
                 ("QUORATE_EVENT_REASON", event.reason.clone().unwrap_or_default()),
             ]);
         }
-        // No variable can have one.
+        // Environment variables cannot contain NUL.
         variables.iter_mut().for_each(|(_, value)| value.retain(|c| c != '\0'));
         variables
     }
 
-    /// RFC 5322, without the fields that the program for mail adds.
+    /// Formats the message as an RFC 5322 mail, without the headers that `sendmail` adds.
     pub fn to_mail(&self, to: &[String]) -> Vec<u8> {
         let subject = model::name::truncate(&format!("[{}] {}", self.cluster, self.text), SUBJECT_CHARS_MAX);
         let mut mail = format!(
@@ -171,9 +172,9 @@ impl Message {
     }
 }
 
-/// RFC 2047: words of letters that every mail program knows. Plain text stays as it is.
+/// Encodes a header value as RFC 2047 encoded words. Printable ASCII is returned unchanged.
 fn encode_header(text: &str) -> String {
-    /// A word with its frame has at most 75 characters.
+    /// An encoded word is limited to 75 characters, including its delimiters.
     const WORD_CHARS_MAX: usize = 60;
     if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
         return text.to_owned();
@@ -207,7 +208,7 @@ mod tests {
         Message::from_event(&published, "n1", "ops", &event, 3)
     }
 
-    /// Names are an interface: a change here breaks scripts.
+    /// These names are a public interface: changing one breaks scripts.
     #[test]
     fn json_keys_and_variable_names_are_stable() {
         let json: serde_json::Value = serde_json::from_slice(&message().to_json()).unwrap();

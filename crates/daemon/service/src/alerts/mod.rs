@@ -1,8 +1,9 @@
-//! Alerts: recipients are told of events. The service that leads does it, once for the cluster, beside everything else: a delivery that hangs
-//! delays only the next one of its own alert.
+//! Alerts: notifies recipients of cluster events. Only the leader sends them, in background tasks, so a delivery that
+//! hangs delays only later deliveries of the same alert.
 //!
-//! The progress of each alert is in the cluster database ([`record`]), so that another leader goes on there. What is told next is decided in
-//! [`backlog`], of which events in [`topic`], how in [`deliver`]. No leader can tell that the majority is lost: see [`quorum`].
+//! Each alert's progress is stored in the cluster database ([`progress`]), so that a new leader can resume it.
+//! [`filter`] selects the events, [`backlog`] schedules them and [`deliver`] sends them. Loss of quorum leaves no
+//! leader to report it: see [`quorum_loss`].
 
 mod backlog;
 mod deliver;
@@ -31,14 +32,14 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-/// What happens together is looked at once.
+/// Pause between passes, so that a burst of changes is handled in one pass.
 const DEBOUNCE: Duration = Duration::from_millis(100);
-/// While something waits for its time.
+/// Poll interval while a delivery is waiting to become due.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const IDLE_INTERVAL: Duration = Duration::from_secs(3_600);
 const TEST_MESSAGE: &str = "This is a test: nothing has happened";
 
-/// As long as the service runs.
+/// Dispatches alerts until the service stops.
 pub async fn watch(api: ClientApi) {
     let mut latest = api.router.latest.clone();
     let mut dispatcher =
@@ -61,10 +62,10 @@ pub async fn watch(api: ClientApi) {
 
 struct AlertDispatcher {
     api: ClientApi,
-    /// By the names of the alerts.
+    /// Per-alert state, by alert name.
     queues: BTreeMap<String, AlertQueue>,
     deliveries: JoinSet<DeliveryOutcome>,
-    /// What was wrong with alerts that cannot be read.
+    /// The errors last logged for unreadable alerts.
     logged_errors: String,
 }
 
@@ -73,18 +74,18 @@ struct AlertQueue {
     in_flight: bool,
 }
 
-/// A try has ended.
+/// Result of a delivery attempt.
 struct DeliveryOutcome {
     alert: String,
-    /// 0 for a test.
+    /// Sequence number of the event; 0 for a test message.
     event: u64,
-    /// It is not told again.
+    /// True if the event will not be retried.
     is_final: bool,
 }
 
 impl AlertDispatcher {
     async fn poll(&mut self, published: &Arc<PublishedState>) {
-        // Before that level the leader may run a program without alerts.
+        // Below that functional level, the leader may run a release without alerts.
         if published.state.version() < Version::SECOND || !self.api.is_confirmed_leader(published) {
             self.queues.retain(|_, queue| queue.in_flight);
             if self.queues.is_empty() {
@@ -122,7 +123,8 @@ impl AlertDispatcher {
         }
     }
 
-    /// `None`: a try has panicked, and it is not known which. All alerts go on from what is recorded.
+    /// Handles the result of an attempt. `None` means that an unknown attempt panicked; all alerts then resume from
+    /// their stored progress.
     fn handle_outcome(&mut self, outcome: Option<DeliveryOutcome>) {
         let Some(DeliveryOutcome { alert, event, is_final }) = outcome else {
             self.deliveries = JoinSet::new();
@@ -139,7 +141,7 @@ impl AlertDispatcher {
     }
 }
 
-/// One try, and what became of it. Without an event it is a test.
+/// Makes one delivery attempt and records the outcome once it is final. Sends a test message if `next` is `None`.
 async fn attempt_delivery(
     api: ClientApi,
     published: Arc<PublishedState>,

@@ -1,4 +1,5 @@
-//! How far an alert is, in the cluster database: the next leader goes on there.
+//! Stores the delivery progress of each alert in the cluster database, so that the next leader resumes where this one
+//! stopped.
 
 use crate::api::{ClientApi, Router};
 use crate::peers::new_request_id;
@@ -11,7 +12,7 @@ use cluster_state::command::{BatchStep, ClusterCommand, Command, RegistryCommand
 use model::health::HealthFault;
 use model::{Refusal, Value, WallTime, fold};
 
-/// All that can be read. What is wrong with another one is said once for each change of it.
+/// Returns all readable alerts. Errors for the others are logged only when they differ from `logged_errors`.
 pub fn configured_alerts(state: &State, logged_errors: &mut String) -> Vec<Alert> {
     let mut errors = String::new();
     let mut alerts = Vec::new();
@@ -30,7 +31,7 @@ pub fn configured_alerts(state: &State, logged_errors: &mut String) -> Vec<Alert
     alerts
 }
 
-/// What was told so far.
+/// The stored delivery progress of one alert.
 pub struct Progress {
     pub last_delivered: Option<u64>,
     pub test: Option<Value>,
@@ -47,7 +48,7 @@ impl Progress {
         }
     }
 
-    /// When events were told. Tests do not count.
+    /// Returns the times of recent successful deliveries, excluding test messages.
     pub fn recent(&self) -> Vec<WallTime> {
         let of_events = self.deliveries.iter().filter(|delivery| delivery.event > 0 && delivery.failure.is_empty());
         of_events.map(|delivery| delivery.wall).collect()
@@ -61,7 +62,7 @@ fn log_lines(state: &State, name: &str) -> Vec<String> {
     }
 }
 
-/// One for each: a change of the database costs every node something.
+/// Records a delivery in a single batch, because every change of the database costs every node some work.
 pub async fn record_delivery(router: &Router, name: &str, delivery: &Delivery) -> Result<(), Refusal> {
     let published = router.latest.get();
     let mut lines = log_lines(&published.state, name);
@@ -72,7 +73,7 @@ pub async fn record_delivery(router: &Router, name: &str, delivery: &Delivery) -
         event => BatchStep::SetValue { name: TOLD.into(), value: Value::Qword(event) },
     };
     let steps = vec![
-        // One that was deleted meanwhile leaves nothing.
+        // Write nothing if the alert was deleted in the meantime.
         BatchStep::KeyExists { path: path(name) },
         BatchStep::CreateKey { path: deliveries_path(name) },
         BatchStep::SetValue { name: LOG.into(), value: Value::MultiSz(lines) },
@@ -85,7 +86,7 @@ pub async fn record_delivery(router: &Router, name: &str, delivery: &Delivery) -
     Ok(())
 }
 
-/// A delivery that failed is shown in `quorate status` until one succeeds.
+/// Raises a health fault for a failed delivery, which `quorate status` shows until a delivery succeeds.
 async fn update_health_fault(router: &Router, state: &State, name: &str, delivery: &Delivery) -> Result<(), Refusal> {
     let id = fault_id(name);
     let is_known = state.health_faults().iter().any(|fault| fold::equals(&fault.id, &id));
@@ -101,8 +102,8 @@ async fn update_health_fault(router: &Router, state: &State, name: &str, deliver
     execute(router, Command::Cluster(command)).await
 }
 
-/// One service tells at a time: an earlier leader may have a delivery under way, and gives its turn back after that. If it died it does not, and
-/// then a recipient may be told twice.
+/// Tries to become the only service that sends alerts. A former leader may still have a delivery in flight, and
+/// releases the lock afterwards. If it dies first, a recipient may be notified twice.
 pub async fn acquire_sender_lock(api: &ClientApi, state: &State) -> bool {
     let (me, current) = (api.incarnation.to_string(), state.hive().value(DELIVERIES, SENDER));
     let active = |holder: &str| {

@@ -1,5 +1,5 @@
-//! The loss of the majority is no event, because it cannot be recorded. The nodes that are left report it: of all that hear each other, the one
-//! with the lowest number.
+//! Alerts for loss of quorum. The loss cannot be recorded, so there is no event for it. Instead, in each partition the
+//! node with the lowest id reports it.
 
 use super::deliver::deliver;
 use super::message::Message;
@@ -15,14 +15,14 @@ use std::time::Duration;
 use tokio::time::{MissedTickBehavior, interval, sleep};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// An election takes less, and so does a restart of a few services.
+/// Time without a leader before the loss is reported. Longer than an election or a restart of a few services.
 const LOST_AFTER_MS: u64 = 15_000;
-/// A node that says nothing for so long is not heard.
+/// A node that has been silent this long counts as unreachable.
 const UNREACHABLE_AFTER_MS: u64 = 2_000;
-/// Between two tries.
+/// Delays between delivery attempts.
 const RETRY_DELAYS: [Duration; 3] = [Duration::from_secs(10), Duration::from_secs(60), Duration::from_secs(300)];
 
-/// As long as the service runs.
+/// Reports loss and recovery of quorum until the service stops.
 pub async fn watch(api: ClientApi) {
     let mut ticks = interval(POLL_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -71,7 +71,7 @@ fn notify_all(api: &ClientApi, published: &Arc<PublishedState>, level: Level, te
     }
 }
 
-/// An alert for errors also reports that the loss is over.
+/// Returns true if `alert` covers loss of quorum. An alert for errors also reports the recovery.
 fn covers_quorum(alert: &Alert) -> bool {
     let choices = [Choice::All, Choice::Warnings, Choice::Errors, Choice::Topic(Topic::Quorum)];
     alert.enabled && alert.about.is_empty() && alert.on.iter().any(|choice| choices.contains(choice))

@@ -1,5 +1,6 @@
-//! What the cluster keeps of an agent, below the key of its resource type: its time limits as properties of the type, and in the key `FenceAgent` a key for
-//! each parameter. From there come the lists of private properties and the checks of their values.
+//! Stores the metadata of an OCF agent below the key of its resource type: timeouts as properties of the type, and one
+//! subkey of `FenceAgent` per parameter. The stored metadata is used to list private properties and to validate their
+//! values.
 
 use api::keys::{Object, PARAMETERS};
 use cluster_state::State;
@@ -18,7 +19,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 const AGENT: &str = "Agent";
-// Of a parameter.
+// Value names in the key of a parameter.
 const PARAMETER_DESCRIPTION: &str = "Meaning";
 const DEFAULT: &str = "Default";
 const TYPE: &str = "Type";
@@ -28,10 +29,10 @@ const UNIQUE: &str = "Unique";
 const INTEGER: &str = "integer";
 const BOOLEAN: &str = "boolean";
 
-/// The least that the property DeadlockTimeout takes.
+/// Minimum of the property DeadlockTimeout.
 const DEADLOCK_TIMEOUT_MIN: Duration = Duration::from_secs(30);
 
-/// What is written below the key of the type.
+/// Returns the batch that writes the agent's metadata below the key of the type.
 pub(super) fn metadata_steps(type_name: &str, definition: &AgentMetadata) -> Vec<BatchStep> {
     let set = |name: &str, value: Value| BatchStep::SetValue { name: name.into(), value };
     let text = |name: &str, text: &str| (!text.is_empty()).then(|| set(name, Value::Sz(text.into())));
@@ -78,10 +79,10 @@ fn agent<'a>(state: &'a State, type_name: &str) -> Option<&'a Key> {
     state.hive().key(&join(&Object::ResourceType(type_name.into()).path(), AGENT))
 }
 
-/// By name and by id: the types of resources that do not exist yet.
+/// Types of the resources that a transaction is about to create, by resource name and by id.
 type PendingResources = BTreeMap<Folded, String>;
 
-/// The resource type that an object is of, or is.
+/// Returns the type name of a resource or resource type.
 fn type_of(state: &State, pending: &PendingResources, kind: ObjectKind, name: &str) -> Option<String> {
     Some(match kind {
         ObjectKind::Resource => match pending.get(&fold::fold(name)) {
@@ -103,7 +104,7 @@ fn text<'a>(key: &'a Key, name: &str) -> &'a str {
     }
 }
 
-/// Adds what the agent says of its parameters to the private properties of a resource or type.
+/// Merges the agent's parameter metadata into the private properties of a resource or type.
 pub(super) fn add_parameters(state: &State, kind: ObjectKind, name: &str, listed: &mut Vec<wire::PropertyView>) {
     let Some(type_name) = type_of(state, &PendingResources::new(), kind, name) else { return };
     let Some(agent) = agent(state, &type_name) else { return };
@@ -131,7 +132,8 @@ pub(super) fn add_parameters(state: &State, kind: ObjectKind, name: &str, listed
     }
 }
 
-/// Refuses a value that the agent cannot take, and gives each parameter the agent's own spelling: a shell knows `pgdata` and no `PGDATA`.
+/// Rejects values that the agent cannot accept, and corrects each parameter name to the agent's spelling, because shell
+/// variables are case-sensitive (`pgdata`, not `PGDATA`).
 pub(super) fn check_agent_parameters(state: &State, command: &mut Command) -> Result<(), Refusal> {
     let mut pending = PendingResources::new();
     let Command::Transaction(transaction) = command else { return check_command(state, &pending, command) };
@@ -202,7 +204,7 @@ fn check_value(parameter: &Key, change: &PropertyChange) -> Result<(), String> {
     }
 }
 
-/// The words that agents take (`ocf_is_true`), and their opposites.
+/// Returns true for the words that `ocf_is_true` accepts, and for their opposites.
 fn is_boolean(value: &str) -> bool {
     let words = ["yes", "true", "1", "on", "ja", "no", "false", "0", "off", "nein"];
     words.iter().any(|word| value.eq_ignore_ascii_case(word))

@@ -1,5 +1,6 @@
-//! Resource types of OCF agents (`ocf:heartbeat:pgsql`). The cluster makes one when the first resource of it is created: the agent of the node that
-//! is asked says what it is, and that is kept with the type (`agent_parameters`).
+//! Resource types for OCF agents (`ocf:heartbeat:pgsql`). The type is registered when its first resource is created:
+//! the node that receives the request reads the metadata of its local agent, which is then stored with the type
+//! (`agent_parameters`).
 
 use super::ClientApi;
 use super::agent_parameters::{check_agent_parameters, has_agent_metadata, metadata_steps};
@@ -21,7 +22,7 @@ const DEFAULT_IS_ALIVE_INTERVAL: Duration = Duration::from_secs(60);
 const LIST_AGENTS_COMMAND: &str = "quorate resource-type list --agents";
 
 impl ClientApi {
-    /// Does what a client asked for. What it needs to know of an agent is learned before.
+    /// Executes a client command, after registering any OCF agent types that it uses.
     pub(super) async fn execute_registering_agents(
         &self,
         request: Request,
@@ -38,7 +39,7 @@ impl ClientApi {
             self.register_agent_type(&request, &type_name, &definition).await?;
         }
         if let Command::Transaction(transaction) = &command {
-            // A type that the transaction makes itself is described when its first resource is made.
+            // A type that the transaction itself creates gets its metadata when its first resource is created.
             let resource_steps = transaction.steps.iter().filter(|step| matches!(step, Command::Resource(_)));
             let used: BTreeMap<&str, &Command> =
                 resource_steps.filter_map(|step| Some((agent_type(step)?, step))).collect();
@@ -52,7 +53,7 @@ impl ClientApi {
         self.router.execute(request, command.into()).await
     }
 
-    /// Has the cluster know an agent before something is done with it.
+    /// Creates the resource type for an agent and stores its metadata.
     async fn register_agent_type(
         &self,
         request: &Request,
@@ -63,7 +64,7 @@ impl ClientApi {
             .router
             .execute(derived_request(Some(request)), create_type_command(type_name, definition).into())
             .await;
-        // Another node may have done it meanwhile, or an earlier try half of it.
+        // Another node may have created it in the meantime, or an earlier attempt stopped halfway.
         if let Err(refusal) = created.map(drop)
             && refusal.code != Win32Code::ERROR_ALREADY_EXISTS
         {
@@ -83,12 +84,12 @@ impl ClientApi {
         self.router.execute(request, command.into()).await.map(drop)
     }
 
-    /// What the agent says of itself, if the cluster does not know it yet.
+    /// Reads the agent's metadata, unless the cluster already has it.
     async fn read_agent_metadata(&self, type_name: &str, command: &Command) -> Result<Option<AgentMetadata>, Refusal> {
         let published = self.router.read().await?;
         let state = &published.state;
         let exists = state.resolve_type(type_name).is_ok();
-        // A request that names a type and its implementation itself needs no agent, as always.
+        // A request that creates a type with an explicit implementation does not need an agent.
         let is_optional = exists || matches!(command, Command::ResourceType(_));
         if state.version() < Version::SECOND {
             return if is_optional { Ok(None) } else { Err(level_too_low(state, type_name)) };
@@ -129,7 +130,7 @@ impl ClientApi {
     }
 }
 
-/// The agent's type that a command is about to use first.
+/// Returns the agent type of the resource or resource type that `command` creates.
 fn agent_type(command: &Command) -> Option<&str> {
     let type_name = match command {
         Command::Resource(ResourceCommand::Create { type_name, .. }) => type_name,
@@ -150,7 +151,7 @@ fn create_type_command(type_name: &str, definition: &AgentMetadata) -> Command {
     })
 }
 
-/// A request of its own, in the requester's name.
+/// Returns a request with a new id, on behalf of the same requester.
 fn derived_request(parent: Option<&Request>) -> Request {
     let id = new_request_id();
     match parent {
@@ -159,7 +160,7 @@ fn derived_request(parent: Option<&Request>) -> Request {
     }
 }
 
-/// The same command with a type of the cluster's own.
+/// Returns the command line that creates the same resource with the built-in type `type_name`.
 fn suggest_built_in_type(command: &Command, type_name: &str) -> Option<String> {
     let Command::Resource(ResourceCommand::Create { group, name, .. }) = command else { return None };
     let [name, group, type_name] = [name, group, type_name].map(shell_word);

@@ -1,4 +1,5 @@
-//! What a node answers to a client that would make it one: that it is one already.
+//! The Setup and Joining services of a configured node. They tell callers that this machine is already a cluster
+//! member.
 
 use crate::settings::Settings;
 use model::{Guid, Refusal, Win32Code};
@@ -31,7 +32,7 @@ impl wire::setup_server::Setup for AlreadyMember {
     async fn create_cluster(&self, request: Request<wire::CreateClusterRequest>) -> Reply<wire::CreateClusterReply> {
         use wire::create_cluster_reply::Reply as Wire;
         let requested: Option<[u8; 16]> = request.get_ref().instance.as_ref().try_into().ok();
-        // The answer to the first time it was asked may have been lost when this service went over.
+        // This may be a retry: the first response can be lost when the service switches from setup to normal operation.
         let reply =
             if requested.map(|instance| Guid(instance).to_string()).as_ref() == Some(&self.settings.cluster.instance) {
                 let (node_name, address) = (self.settings.node_name.clone(), self.settings.peer_listen.to_string());

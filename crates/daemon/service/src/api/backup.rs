@@ -1,4 +1,4 @@
-//! The configuration of one moment, as the bytes of a file.
+//! Streams a point-in-time backup of the configuration in the backup file format.
 
 use super::Streaming;
 use crate::runtime::published_state::PublishedState;
@@ -9,10 +9,10 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 
 const CHUNK_BYTES: usize = 1 << 20;
-/// Chunks that wait for a slow reader.
+/// Number of chunks buffered for a slow reader.
 const CHUNKS_BUFFERED: usize = 4;
 
-/// Encoded on a thread of its own: a large database takes a while.
+/// Streams a backup of `published`. Encodes it on a blocking thread, because a large database takes a while.
 pub fn stream(published: Arc<PublishedState>) -> Streaming<BackupChunk> {
     let (sender, receiver) = mpsc::channel(CHUNKS_BUFFERED);
     tokio::task::spawn_blocking(move || {
@@ -28,7 +28,7 @@ pub fn stream(published: Arc<PublishedState>) -> Streaming<BackupChunk> {
         for at in (0..file.len()).step_by(CHUNK_BYTES) {
             let data = file.slice(at..file.len().min(at + CHUNK_BYTES));
             if sender.blocking_send(Ok(BackupChunk { data })).is_err() {
-                // The reader has gone.
+                // The client has disconnected.
                 return;
             }
         }

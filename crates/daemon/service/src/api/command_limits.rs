@@ -1,6 +1,6 @@
-//! What is refused before it costs the cluster anything. Values are refused by the state too, which decides; but a
-//! command reaches the state through every node's disk, and a hundred clients with values of 10 MB must not keep the nodes
-//! so busy that leases end.
+//! Size limits that are checked before a command enters the log. The state machine has the final say on values, but a
+//! command reaches it only through every node's disk, and a hundred clients sending 10 MB values must not keep the
+//! nodes so busy that leases expire.
 
 use cluster_state::command::{
     BATCH_STEPS_MAX, BatchStep, ClusterCommand, Command, GroupCommand, NodeCommand, PropertyChange, RegistryCommand,
@@ -8,7 +8,7 @@ use cluster_state::command::{
 };
 use model::{Refusal, Value, Win32Code, hive};
 
-/// Refuses a command with a value that no key can hold, and a batch that would keep the nodes from everything else for too long.
+/// Rejects oversized values, and batches or transactions that would block the nodes for too long.
 pub fn check(command: &Command) -> Result<(), Refusal> {
     match command {
         Command::Registry(RegistryCommand::SetValue { name, value, .. }) => Ok(hive::check_value(name, value)?),
@@ -39,7 +39,7 @@ pub fn check(command: &Command) -> Result<(), Refusal> {
         }
         Command::Transaction(transaction) => {
             let steps = transaction.steps.iter().enumerate();
-            // What is no step is refused by the state.
+            // The state machine rejects commands that are not valid steps.
             let mut steps = steps.filter(|(_, step)| step.is_step());
             steps.try_for_each(|(index, step)| check(step).map_err(|refusal| refusal.of_step(index)))
         }

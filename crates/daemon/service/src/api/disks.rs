@@ -1,4 +1,4 @@
-//! The disks that the nodes see, and what uses them.
+//! The Disks RPC: lists the disks that each node sees, and what uses them.
 
 use super::{Router, views};
 use block_device::witness_blocks::witness_obstacle;
@@ -15,12 +15,12 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use tonic::Code;
 
-/// For the process that asks the disks of this node: it leaves out those that do not answer it.
+/// Timeout for the process that lists the local disks. The process itself skips disks that do not respond.
 const LOCAL_TIMEOUT: Duration = Duration::from_secs(6);
-/// For another node, which waits for its own.
+/// Timeout for another node; longer than that node's own timeout.
 const PEER_TIMEOUT: Duration = Duration::from_secs(8);
 
-/// Of this node alone.
+/// Lists the disks of this node.
 pub async fn list_local(node: String) -> DisksReply {
     match timeout(LOCAL_TIMEOUT, spawn_blocking(scan_disks)).await {
         Ok(Ok(Ok(seen))) => {
@@ -32,7 +32,7 @@ pub async fn list_local(node: String) -> DisksReply {
     }
 }
 
-/// One line is the whole answer. The process itself may end later: it waits for the disks that hang.
+/// Runs the disk process and reads its one-line output. The process may exit later, because it waits for hung disks.
 fn scan_disks() -> Result<Vec<ScannedDisk>> {
     let mut command = ::resource_host::disk_command(&DiskOperation::List)?;
     let mut child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
@@ -65,7 +65,7 @@ fn to_wire(node: &str, seen: ScannedDisk) -> Disk {
     }
 }
 
-/// Of all nodes, each disk once.
+/// Lists the disks of all nodes, with one entry per disk.
 pub async fn list_all(router: &Router, me: NodeId) -> DisksReply {
     let published = router.latest.get();
     let state = &published.state;
@@ -103,7 +103,7 @@ fn merge(all: &mut DisksReply, reply: DisksReply) {
             continue;
         };
         known.paths.extend(disk.paths);
-        // Not every node may have been able to read it.
+        // Some nodes may have been unable to read the disk.
         known.takes_reservations = known.takes_reservations.max(disk.takes_reservations);
         known.holder = known.holder.max(disk.holder);
         if known.file_systems.is_empty() {
@@ -112,20 +112,20 @@ fn merge(all: &mut DisksReply, reply: DisksReply) {
     }
 }
 
-/// Whether a resource of this cluster has registered it.
+/// Returns true if the reservation key belongs to a resource of this cluster.
 fn is_own_key(state: &State, key: Key) -> bool {
     let of = |resource| Key::new(NodeId(0), Epoch(0), resource);
     state.config().resources.keys().any(|resource| key.has_same_resource(of(*resource)))
 }
 
-/// Says who has reserved it, and which resource has it.
+/// Fills in who holds the reservation and which resource uses the disk.
 fn annotate(state: &State, disk: &mut Disk) {
     let holder = Some(Key(disk.holder)).filter(|key| key.0 != 0);
     disk.reserved_by = holder.map_or_else(String::new, |key| match key.node() {
         Some(node) if is_own_key(state, key) => views::node_name(state, node),
         _ => format!("another cluster or program ({key})"),
     });
-    // That of this cluster keeps only others from it.
+    // This cluster's own witness is an obstacle only for other clusters.
     let own_witness = state.config().cluster.cluster_group.map(|group| witness_obstacle(&group.to_string()));
     let is_no_obstacle = |path: &&mut DiskPath| own_witness.as_ref() == Some(&path.obstacle);
     disk.paths.iter_mut().filter(is_no_obstacle).for_each(|path| path.obstacle.clear());
@@ -135,7 +135,7 @@ fn annotate(state: &State, disk: &mut Disk) {
     let Some(resource) = of_type.find(|resource| uses_disk(resource.id)) else { return };
     disk.resource.clone_from(&resource.name);
     let owner = state.group_runtime(resource.group).map(|group| views::node_name(state, group.owner));
-    // What the cluster does with it there is no obstacle.
+    // On the owner node, the cluster's own use of the disk is not an obstacle.
     disk.paths.iter_mut().filter(|path| Some(&path.node) == owner.as_ref()).for_each(|path| path.obstacle.clear());
 }
 

@@ -1,4 +1,4 @@
-//! Encrypting and decrypting for clients of this machine.
+//! The Encrypt, Decrypt and RotateKey RPCs. They are available only over the Unix socket or TLS.
 
 use super::ClientApi;
 use crate::vault::{ContainerRef, KeyRotation};
@@ -28,7 +28,7 @@ impl ClientApi {
         self.vault.rotate().await
     }
 
-    /// In the clear, the data could be read between here and the client.
+    /// Rejects plaintext connections, on which the data could be intercepted.
     pub(super) fn require_secure_connection(&self) -> Result<(), Refusal> {
         if self.is_secure {
             return Ok(());

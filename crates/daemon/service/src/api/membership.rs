@@ -1,4 +1,4 @@
-//! Nodes that are added and evicted.
+//! The ChangeMembership RPC: adds and evicts nodes.
 
 use super::{ClientApi, decode_request_id, unsupported_request};
 use crate::peers::new_request_id;
@@ -32,7 +32,8 @@ impl ClientApi {
         let node = NewNode { id, name: name.clone(), storage, address };
         self.router.execute(request, MemberCommand::Add(node).into()).await?;
         let mut after = self.router.read_after_change().await?;
-        // Not the number in the command: it may have been an earlier try of this request that counted, with another one.
+        // Do not use the id from the command: an earlier attempt of this request may have been applied with a different
+        // one.
         let node = after.state.resolve_node(&name)?;
         if let (Some(keys), true) = (keys, after.state.version() >= Version::SECOND) {
             self.router
@@ -46,9 +47,9 @@ impl ClientApi {
     async fn evict_node(&self, request: model::Request, name: String) -> Result<wire::Membership, Refusal> {
         let before = self.router.read().await?.state.resolve_node(&name);
         self.router.execute(request, MemberCommand::Evict { node: name.clone() }.into()).await?;
-        // It is gone; the nodes that are left are only told beside it.
+        // The eviction has succeeded. The list of remaining nodes is only informational, so a stale state will do.
         let after = self.router.read_after_change().await.unwrap_or_else(|_| self.router.latest.get());
-        // Unknown when an earlier try has evicted it.
+        // The id is unknown if an earlier attempt evicted the node.
         let node = after.state.resolve_node(&name).or(before).unwrap_or(NodeId(0));
         Ok(membership(&after.state, node))
     }

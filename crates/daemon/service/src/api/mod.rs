@@ -1,4 +1,7 @@
-//! The client API: gRPC on the local Unix socket, and over TCP where settings say so.
+//! The client API: gRPC on the local Unix socket, and on TCP if the settings enable it.
+//!
+//! Any node serves any request: [`router`] takes commands to the leader, and [`query`] answers reads from the published
+//! state.
 
 mod agent_parameters;
 mod agent_types;
@@ -67,7 +70,7 @@ pub struct ClientApi {
     pub foresight: Planner,
     pub missing_volumes: MissingVolumes,
     pub web: Web,
-    /// What is said cannot be read on the way: it goes over the socket of this machine, or in TLS.
+    /// True if the connection cannot be intercepted: it uses the local Unix socket or TLS.
     pub is_secure: bool,
 }
 
@@ -134,7 +137,7 @@ impl wire::cluster_server::Cluster for ClientApi {
     async fn watch_batches(&self, request: Request<wire::WatchBatchesRequest>) -> Reply<Self::WatchBatchesStream> {
         let path = request.into_inner().path;
         let notified = self.notifications.subscribe();
-        // What was committed before the question is in this state, also when this node applies it only later.
+        // This state includes everything committed before the request, even if this node had not applied it yet.
         let since =
             self.router.read().await.map_err(|refusal| proto::answer::refusal_to_status(&refusal))?.state.index();
         Ok(Response::new(watch_stream::stream(notified, move |index, item| match item {
@@ -232,7 +235,7 @@ impl wire::cluster_server::Cluster for ClientApi {
     async fn hand_over(&self, _: Request<wire::HandOverRequest>) -> Reply<wire::ExecuteReply> {
         let (reply_sender, result) = tokio::sync::oneshot::channel();
         self.router.events.send(crate::runtime::event::Event::HandOver(reply_sender));
-        // Where it succeeds this program ends while the question is open.
+        // On success, the process is replaced while this request is still pending.
         let result = result.await.unwrap_or_else(|_| Err(router::shutting_down()));
         Ok(Response::new(proto::answer::answer_to_wire(&result.map(|()| outcome::Reply::Done))))
     }
@@ -281,7 +284,7 @@ impl ClientApi {
         }
     }
 
-    /// `consistency` is the raw number of the field.
+    /// Returns the state to read from. `consistency` is the raw value of the protobuf field.
     async fn published(&self, consistency: i32) -> Result<Arc<PublishedState>, Refusal> {
         match consistency == wire::Consistency::Local as i32 {
             true => Ok(self.router.latest.get()),
@@ -289,7 +292,8 @@ impl ClientApi {
         }
     }
 
-    /// Who asks for a change. The rights are checked again, because a caller can hold back the body of a call that the guard has let in.
+    /// Returns the requester of a change. Checks the rights again, because a caller can delay the body of a call that
+    /// was already authorized.
     fn requester<T>(&self, request: &Request<T>) -> Result<Option<Requester>, Refusal> {
         let principal = principal_of(request.extensions());
         Access::new(self.router.clone()).check(&principal, Rights::CHANGE)?;
@@ -305,7 +309,8 @@ impl ClientApi {
         NodeId(self.settings.node_id)
     }
 
-    /// This node leads, and a majority answers it: a leader that is cut off may not know yet that there is another.
+    /// Returns true if this node is the leader and a quorum has confirmed that within one lease. A partitioned leader
+    /// may not know yet that it was replaced.
     pub fn is_confirmed_leader(&self, published: &PublishedState) -> bool {
         let confirmed = self.contacts.quorum_confirmed().plus_ms(published.state.members().lease_ms) > boot_time();
         confirmed && published.is_led_by(self.me())
@@ -389,7 +394,7 @@ fn decode_execute(
     Ok((log_request, decode_command(request.command)?))
 }
 
-/// A command that a client may give.
+/// Decodes a command and rejects those that clients may not send.
 fn decode_command(command: Option<proto::log::Command>) -> Result<Command, Refusal> {
     let command = command.ok_or_else(unsupported_request)?;
     let command = proto::command_from_wire(command).map_err(|error| match error {

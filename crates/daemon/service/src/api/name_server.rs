@@ -1,4 +1,4 @@
-//! A test of a name server, from this machine.
+//! The TryNameServer RPC: tests a name server from this node.
 
 use super::ClientApi;
 use crate::names::dns_server;
@@ -7,7 +7,7 @@ use model::{Refusal, Win32Code};
 use proto::client::TryNameServerRequest;
 
 impl ClientApi {
-    /// Without an address: the one that the cluster has set.
+    /// Tests the name server in the request, or the cluster's configured one if the request has no address and zone.
     pub(super) async fn test_name_server(&self, request: TryNameServerRequest) -> Result<(), Refusal> {
         self.require_secure_connection()?;
         let is_test = !request.without_test;
@@ -19,7 +19,7 @@ impl ClientApi {
         if !is_test {
             return Ok(());
         }
-        // Several may try at the same time.
+        // Use a unique name, because several tests may run at the same time.
         let label = format!("quorate-test-{}", uuid::Uuid::new_v4().simple());
         zone.try_update(&label).await.map_err(refusal)
     }

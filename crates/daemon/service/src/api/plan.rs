@@ -1,4 +1,5 @@
-//! What would happen if, for those who ask before they do it, and what is done only as it was planned.
+//! Dry runs: predicts the effects of commands and node losses, and executes a command only if its plan is still
+//! current.
 
 use super::agent_parameters::check_agent_parameters;
 use super::{ClientApi, decode_command, query, unsupported_request, views};
@@ -18,7 +19,7 @@ use wire::query_request::Query;
 use wire::supposition::Supposed;
 
 impl ClientApi {
-    /// What a query is answered from: the present state, or what would become of it.
+    /// Returns the state to answer a query from: the current one, or the result of the request's hypothetical steps.
     pub(super) async fn state_for_query(&self, request: &wire::QueryRequest) -> Result<Arc<PublishedState>, Refusal> {
         let published = self.published(request.consistency).await?;
         if request.supposed.is_empty() || is_plan(request) {
@@ -28,7 +29,7 @@ impl ClientApi {
         Ok(Arc::new(PublishedState { state, ..(*published).clone() }))
     }
 
-    /// An answer that takes more than a look at the state; `None` for every other query.
+    /// Answers the queries that need a simulation (Plan and Losses). Returns `None` for all others.
     pub(super) async fn answer_plan_query(
         &self,
         published: &PublishedState,
@@ -72,7 +73,7 @@ impl ClientApi {
         result.unwrap_or_else(|| Err(super::router::shutting_down()))
     }
 
-    /// Refuses ERROR_REVISION_MISMATCH when something has happened since the plan was made.
+    /// Executes a planned command. Fails with ERROR_REVISION_MISMATCH if anything has happened since the plan was made.
     pub(super) async fn execute_planned(
         &self,
         request: Request,
@@ -101,7 +102,7 @@ fn decode_step(state: &State, supposition: wire::Supposition) -> Result<PlanStep
     })
 }
 
-/// The nodes whose votes would be away.
+/// Returns the nodes whose votes the hypothetical steps would remove.
 fn lost_nodes(published: &PublishedState, supposed: &[wire::Supposition]) -> Result<BTreeSet<NodeId>, Refusal> {
     let mut lost = BTreeSet::new();
     for supposition in supposed {

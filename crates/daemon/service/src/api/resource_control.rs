@@ -1,4 +1,5 @@
-//! A control code for what runs a resource or knows its type: a resource library, or the host of a built-in type. On the node that has to answer.
+//! The ControlResource RPC: routes a control code to the responsible node, where a resource library or the resource
+//! host (for a built-in type) handles it.
 
 use super::Router;
 use crate::runtime::published_state::PublishedState;
@@ -8,7 +9,7 @@ use host_proto::start_to_wire;
 use model::{NodeId, Refusal, ResourceId, Version, Win32Code};
 use proto::client::{ControlResourceReply, ControlResourceRequest};
 
-/// The largest input that a resource host takes.
+/// Maximum input size that a resource host accepts.
 const INPUT_BYTES_MAX: usize = 1024 * 1024;
 
 pub async fn dispatch(
@@ -16,7 +17,7 @@ pub async fn dispatch(
     me: NodeId,
     request: ControlResourceRequest,
 ) -> Result<ControlResourceReply, Refusal> {
-    // Types do not change what they are, so the newest state is not needed to see that no library runs one.
+    // The implementation of a type never changes, so a stale state is enough to see that it has no library.
     let latest = router.latest.get();
     if is_built_in(&latest, &request) && !is_handled_by_host(&latest.state, &request) {
         return Ok(ControlResourceReply { built_in: true, ..ControlResourceReply::by_default() });
@@ -43,7 +44,7 @@ pub async fn dispatch(
         };
         (owner, ControlResourceRequest { resource: resource.to_string(), ..request })
     };
-    // A library on a node that is down cannot be asked.
+    // A library on a node that is down cannot be called.
     let Some(node) = node.filter(|node| state.active_incarnation(*node).is_some()) else {
         return Ok(ControlResourceReply::by_default());
     };
@@ -52,7 +53,7 @@ pub async fn dispatch(
     }
     match router.forwarder.control_resource(node, request).await {
         Ok(reply) => Ok(reply),
-        // The program of that node is older than resource libraries.
+        // That node runs a release without resource libraries.
         Err(status) if status.code() == tonic::Code::Unimplemented => Ok(ControlResourceReply::by_default()),
         Err(status) => {
             let message = format!("The node that has to ask the library does not answer: {}", status.message());
@@ -61,11 +62,12 @@ pub async fn dispatch(
     }
 }
 
-/// On the node that was chosen: its own resource host asks the library, which it opens for that when the resource does not run.
+/// Handles a control code on the chosen node. Its resource host calls the library, and opens it first if the resource
+/// is not running.
 pub async fn handle_locally(router: &Router, request: ControlResourceRequest) -> ControlResourceReply {
     let mut start = open_parameters(&router.latest.get().state, &request);
     if start.is_none() {
-        // What was created a moment ago may not have arrived here.
+        // This node may not have applied a recent creation yet.
         start = router.read().await.ok().and_then(|published| self::open_parameters(&published.state, &request));
     }
     router.controls.control(&request, start).await
@@ -79,7 +81,7 @@ fn open_parameters(state: &State, request: &ControlResourceRequest) -> Option<St
     Some(start_to_wire(&start))
 }
 
-/// The node that is named, or else this one before others that are up, if it may have resources of the type.
+/// Picks a node that is up and a possible owner of the type: the requested one, or else preferably this one.
 fn node_for_type(state: &State, me: NodeId, request: &ControlResourceRequest) -> Result<Option<NodeId>, Refusal> {
     let of_type = state.resolve_type(&request.resource_type)?;
     let is_eligible = |node: &NodeId| {
@@ -101,7 +103,8 @@ fn is_built_in(published: &PublishedState, request: &ControlResourceRequest) -> 
     state.resolve_resource(&request.resource).is_ok_and(|resource| state.library_spec(resource).is_none())
 }
 
-/// Some built-in types have codes of their own, which the resource host carries out while the resource is online.
+/// Returns true if the code belongs to a built-in type; the resource host handles such codes while the resource is
+/// online.
 fn is_handled_by_host(state: &State, request: &ControlResourceRequest) -> bool {
     let resource = state.resolve_resource(&request.resource).ok().and_then(|id| state.config().resources.get(&id));
     let known = resource.and_then(|resource| resource_types::find(&resource.type_name));

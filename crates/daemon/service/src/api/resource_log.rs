@@ -1,4 +1,4 @@
-//! What a resource has printed, from all nodes on which it ran.
+//! The ResourceLog RPC: merges the output of a resource from all nodes on which it has run.
 
 use super::{Router, Streaming, views};
 use crate::host::resource_log::{Line, ResourceLogs};
@@ -12,21 +12,22 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 use transport::ResourceLog;
 
-/// More lines are not given at once: two full files have no more of the usual length.
+/// Maximum number of lines per request. Two full log files hold no more lines of typical length.
 const LINES_MAX: u32 = 20_000;
-/// Lines on their way to a reader.
+/// Number of lines buffered for a reader.
 const BACKLOG: usize = 256;
-/// For the answer of another node.
+/// Timeout for a response from another node.
 const PEER_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Of this node alone: what there is, a mark, and then what comes.
+/// Streams this node's log: the stored lines, a `read_stored` marker, and then new lines if the request follows the
+/// log.
 pub fn stream_local(logs: &ResourceLogs, node: String, request: &ResourceLogRequest) -> ResourceLog {
     let (sender, receiver) = mpsc::channel(BACKLOG);
     let Ok(resource) = request.resource.parse().map(ResourceId) else { return receiver };
     let (lines, follow) = (request.lines.min(LINES_MAX) as usize, request.follow);
     let logs = logs.clone();
     tokio::spawn(async move {
-        // First the new ones: none is missed between the two.
+        // Subscribe before reading the stored lines, so that none is missed in between.
         let new_lines = logs.follow();
         let stored = tokio::task::spawn_blocking(move || logs.newest(resource, lines)).await.unwrap_or_default();
         let marker = ResourceLogLine { caught_up: true, ..ResourceLogLine::default() };
@@ -60,7 +61,7 @@ async fn follow_local(
                 }
             }
             Ok(_) => {}
-            // Too many came at once for this reader; `quorate resource log` without --follow has them.
+            // This reader fell behind. `quorate resource log` without --follow shows the missed lines.
             Err(broadcast::error::RecvError::Lagged(_)) => {}
             Err(broadcast::error::RecvError::Closed) => return,
         }
@@ -72,7 +73,7 @@ fn to_wire(node: &str, line: Line) -> ResourceLogLine {
     ResourceLogLine { node: node.into(), time, stream, text, ..ResourceLogLine::default() }
 }
 
-/// Of all nodes: the newest lines in the order of their times, and then what comes.
+/// Streams the logs of all nodes: the newest lines sorted by time, and then new lines if the request follows the log.
 pub fn stream_all(
     router: &Router,
     logs: &ResourceLogs,
@@ -130,7 +131,7 @@ fn missing(node: String, why: &str) -> ResourceLogLine {
     ResourceLogLine { node, text, missing: true, ..ResourceLogLine::default() }
 }
 
-/// The lines that there were, and the stream of those that come.
+/// Reads up to the `read_stored` marker. Returns the stored lines and the stream of new ones.
 async fn read_stored(
     node: String,
     mut lines: Streaming<ResourceLogLine>,
@@ -162,7 +163,7 @@ async fn forward_lines(mut lines: Streaming<ResourceLogLine>, sender: mpsc::Send
                     return;
                 }
             }
-            // The other nodes go on.
+            // The streams of the other nodes continue.
             Some(Err(_)) | None => return,
         }
     }

@@ -1,4 +1,4 @@
-//! Any node answers any request: commands find the leader, reads wait until this node knows enough.
+//! Lets any node serve any request: forwards commands to the leader, and holds reads until this node has caught up.
 
 use super::views;
 use crate::host::controls::HostControls;
@@ -18,12 +18,12 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
-/// How long a request looks for a leader: longer than an election, shorter than a client's patience.
+/// Time that a request waits for a leader: longer than an election, shorter than a client's timeout.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long the transfer of the leadership may take, and when it is asked for once more.
+/// Timeout for a leadership transfer, and the interval at which it is requested again.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 const TRANSFER_RETRY_INTERVAL: Duration = Duration::from_secs(1);
-/// Between two looks.
+/// Delay between attempts to reach the leader.
 const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
 #[derive(Clone)]
@@ -35,8 +35,9 @@ pub struct Router {
 }
 
 impl Router {
-    /// Applies a command once, wherever the leader is. The same request id may be used again after a lost answer. ERROR_TIMEOUT: it may
-    /// be in the log of a node, and be done yet; every other refusal means that it was not done.
+    /// Applies a command exactly once, on whichever node leads. The request id may be reused after a lost response.
+    /// ERROR_TIMEOUT means that the command may be in a node's log and may still be applied; any other refusal means
+    /// that it was not applied.
     pub async fn execute(&self, request: Request, command: LogCommand) -> Result<Reply, Refusal> {
         let (started_at, asked_ms_ago) = (Instant::now(), request.age_ms);
         let deadline = started_at + LEADER_TIMEOUT;
@@ -44,7 +45,7 @@ impl Router {
         loop {
             match self.submit_locally(&request, &command).await {
                 Some(ClientResponse::Applied(reply)) => return reply,
-                // Without a connection nothing reaches it.
+                // Forward only while connected: otherwise the command certainly has not reached the leader.
                 Some(ClientResponse::NotLeader(Some(leader))) if self.forwarder.is_connected(leader) => {
                     match self.forwarder.forward(leader, &request, &command).await {
                         Forwarded::Answered(reply) => return reply,
@@ -54,7 +55,7 @@ impl Router {
                 }
                 Some(ClientResponse::NotLeader(_)) => {}
                 Some(_) => proposed = true,
-                // The event loop has ended, with this command or before it.
+                // The event loop has exited, before or after it handled this command.
                 None => return Err(outcome_unknown("this node's service is stopping")),
             }
             if Instant::now() >= deadline {
@@ -69,12 +70,13 @@ impl Router {
         }
     }
 
-    /// The state after a change that was made: that it cannot be read does not undo the change.
+    /// Reads the state after a successful change. A failed read does not undo the change, so it is reported as an
+    /// unknown outcome.
     pub async fn read_after_change(&self) -> Result<Arc<PublishedState>, Refusal> {
         self.read().await.map_err(|refusal| outcome_unknown(&refusal.message))
     }
 
-    /// A command that another node forwarded: answered from here, or not at all.
+    /// Executes a command that another node forwarded. Never forwards it again.
     pub async fn execute_locally(&self, request: Request, command: LogCommand) -> Forwarded {
         match self.submit_locally(&request, &command).await {
             Some(ClientResponse::Applied(reply)) => Forwarded::Answered(reply),
@@ -83,7 +85,7 @@ impl Router {
         }
     }
 
-    /// The state as of now or later, confirmed by a quorum (Raft 6.4).
+    /// Linearizable read: returns a state at least as new as this call, confirmed by a quorum (Raft 6.4).
     pub async fn read(&self) -> Result<Arc<PublishedState>, Refusal> {
         let deadline = Instant::now() + LEADER_TIMEOUT;
         loop {
@@ -102,7 +104,7 @@ impl Router {
         }
     }
 
-    /// Makes another node the leader, wherever the present one is. Nothing that runs moves.
+    /// Transfers the leadership to `node`, from whichever node leads now. No group moves.
     pub async fn transfer_leadership(&self, node: &str) -> Result<Reply, Refusal> {
         let published = self.read().await?;
         let to = published.state.resolve_node(node)?;
@@ -125,7 +127,7 @@ impl Router {
                 Some(leader) => drop(self.forwarder.transfer_leadership(leader.node, to).await),
                 None => {}
             }
-            // Asked again when it did not come to be: the leader may have been another one meanwhile.
+            // Repeat the request if nothing happens: the leader may have changed in the meantime.
             let retry_at = deadline.min(Instant::now() + TRANSFER_RETRY_INTERVAL);
             let transferred = async {
                 while latest.get().status.leader.is_none_or(|leader| leader.node != to) && latest.changed().await {}
@@ -151,7 +153,7 @@ impl Router {
     }
 }
 
-/// Of a change that may have begun.
+/// Returns the refusal for a change that may or may not have been applied.
 fn outcome_unknown(why: &str) -> Refusal {
     Refusal::new(Win32Code::ERROR_TIMEOUT, format!("Whether this was done is not known: {why}")).next("quorate status")
 }

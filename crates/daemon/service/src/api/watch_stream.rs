@@ -1,4 +1,4 @@
-//! Streams of what happens, for watchers.
+//! Notification streams for the Watch RPCs.
 
 use super::Streaming;
 use crate::runtime::notifications::{StepUpdates, WatchUpdate};
@@ -6,10 +6,10 @@ use tokio::sync::{broadcast, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
-/// Notifications or events a watcher may be behind before it is ended and has to query again.
+/// Number of notifications or events by which a watcher may lag before it is disconnected and must query again.
 pub const BACKLOG: usize = 4_096;
 
-/// What happens, as far as `choose` wants it. It ends when something may have been missed.
+/// Streams the notifications that `select` maps to an item. Ends with an error if any may have been missed.
 pub fn stream<T: Send + 'static>(
     mut notified: broadcast::Receiver<StepUpdates>,
     select: impl Fn(u64, &WatchUpdate) -> Option<T> + Send + 'static,
@@ -17,7 +17,7 @@ pub fn stream<T: Send + 'static>(
     let (sender, receiver) = mpsc::channel(BACKLOG);
     tokio::spawn(async move {
         loop {
-            // A watcher that has gone is noticed also when nothing happens that it wanted to know.
+            // Detect a disconnected watcher even if no matching notification arrives.
             let next = tokio::select! {
                 next = notified.recv() => next,
                 () = sender.closed() => return,
@@ -25,7 +25,7 @@ pub fn stream<T: Send + 'static>(
             let step = match next {
                 Ok(step) => step,
                 Err(broadcast::error::RecvError::Lagged(_)) => {
-                    // Whether it has gone or not, it is over.
+                    // The stream ends whether or not the watcher receives the error.
                     return drop(sender.send(Err(lagged("the watcher did not keep up"))).await);
                 }
                 Err(broadcast::error::RecvError::Closed) => return,

@@ -1,6 +1,8 @@
-//! The end of a whole cluster on this machine: what runs here is ended in order, and the service ends once every other node has taken note too, or none
-//! is there to wait for. Of a cluster that was destroyed the node's settings and state are removed then: the next life of the
-//! service waits to be configured (docs/decisions/0006-joining.md).
+//! Local handling of a cluster-wide shutdown or destruction. Resources are stopped in order, and the service exits once
+//! all other nodes have seen the entry too, or none is left to wait for.
+//!
+//! After a destruction the node's settings and state are removed, and the restarted service waits to be configured
+//! (docs/decisions/0006-joining.md).
 
 use crate::event_loop::{EventLoop, ExitReason};
 use crate::lifecycle::setup::{self, StartOptions};
@@ -9,17 +11,18 @@ use node::Now;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// How long the others are waited for, beyond what one node is given. They need this node's copy of the log until they have read the same in theirs.
+/// How long to wait for the other nodes, on top of a single node's stop timeout. They need this node's vote and log
+/// until they have applied the same entry.
 const PEERS_TIMEOUT_MS: u64 = 10_000;
-/// ... and how long when there is no leader any more: the leader has read it, and has gone.
+/// How long to wait when there is no leader any more, because it has applied the entry and exited.
 const LEADERLESS_TIMEOUT_MS: u64 = 1_000;
-/// The threads of a life that is over close its files.
+/// How long the threads of the finished incarnation may take to close its files.
 const UNLOCK_TIMEOUT: Duration = Duration::from_secs(10);
 const UNLOCK_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 impl EventLoop {
-    /// By this node's own copy of the state, to which only a majority can have brought it.
-    /// A destroyed one is forgotten also where the service is stopping for another reason.
+    /// Starts stopping if the local state, which only a majority can have changed, shows that the cluster was shut down
+    /// or destroyed. A destruction takes effect even if the service is already stopping for another reason.
     pub(crate) fn check_cluster_shutdown(&mut self, now: Now) {
         let (state, me) = (self.node.state(), self.host.node());
         let destroyed = state.config().cluster.destroyed;
@@ -41,7 +44,8 @@ impl EventLoop {
         self.start_shutdown(now);
     }
 
-    /// `finished`: the resource host has ended everything. `limit_ms`: how long it is given for that.
+    /// Exits once the other nodes are done, or on timeout. `finished`: the resource host has stopped everything.
+    /// `limit_ms`: the time it is given for that.
     pub(crate) fn await_peers_exit(&mut self, reason: ExitReason, waited_ms: u64, finished: bool, limit_ms: u64) {
         let state = self.node.state();
         let mut nodes = state.config().nodes.keys();
@@ -54,7 +58,7 @@ impl EventLoop {
     }
 }
 
-/// Removes what made this machine a node, once the life that is over has let go of it.
+/// Removes the node's settings and state, once the finished incarnation has released its lock.
 pub(crate) fn reset_node(start: &StartOptions) -> Result<(), Refusal> {
     let deadline = Instant::now() + UNLOCK_TIMEOUT;
     loop {

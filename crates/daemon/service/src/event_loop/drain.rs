@@ -1,5 +1,5 @@
-//! Leaving the cluster in order: before the service stops, the cluster moves the node's groups away (DrainOnShutdown), so that
-//! they are offline no longer than for a move, and what cannot run elsewhere runs until the end.
+//! Drain on shutdown (DrainOnShutdown): before the service stops, the cluster moves this node's groups away. They are
+//! then offline no longer than for a move, and groups that cannot run elsewhere keep running until the end.
 
 use crate::event_loop::EventLoop;
 use crate::runtime::signals::StopRequest;
@@ -7,22 +7,22 @@ use cluster_state::command::MemberCommand;
 use model::BootTime;
 use node::{Input, Now};
 
-/// The word that the node is about to stop is said again until the state shows it: the log may have dropped it.
+/// Interval at which `Stopping` is proposed again until the state reflects it; the log may have dropped it.
 const RESEND_INTERVAL_MS: u64 = 200;
-/// When the state does not show it by then, there is no majority that could move the groups.
+/// If the state does not reflect `Stopping` by then, there is no majority that could move the groups.
 const ANNOUNCE_TIMEOUT_MS: u64 = 2_000;
-/// Without a leader nothing is moved.
+/// How long to wait without a leader, in whose absence nothing is moved.
 const LEADERLESS_TIMEOUT_MS: u64 = 1_000;
 const MS_PER_MINUTE: u64 = 60_000;
-/// The administrator's ShutdownTimeoutInMinutes counts, and not the time limit of the service manager.
+/// Interval for extending systemd's stop timeout, so that the administrator's ShutdownTimeoutInMinutes applies instead.
 const EXTEND_INTERVAL_MS: u64 = crate::system::systemd_notify::TIMEOUT_EXTENSION_MS as u64 / 4;
 
-/// The service was asked to stop, and its groups are being moved away.
+/// State of the drain that precedes a stop.
 pub(crate) struct ShutdownDrain {
     started_at: BootTime,
     sent_at: Option<BootTime>,
     leader_seen_at: BootTime,
-    /// When the service manager was told last that this goes on.
+    /// Time at which systemd's stop timeout was last extended.
     extended_at: Option<BootTime>,
 }
 
@@ -43,7 +43,8 @@ impl EventLoop {
         self.advance_drain(now);
     }
 
-    /// Says that the node is about to stop until the cluster knows, and stops when its drain is over or takes too long.
+    /// Announces the stop until the cluster has recorded it, then stops the service when the drain completes or times
+    /// out.
     pub(crate) fn advance_drain(&mut self, now: Now) {
         let Some(drain) = &mut self.loop_state.health.drain else { return };
         let (state, me) = (self.node.state(), self.host.node());

@@ -1,4 +1,7 @@
-//! What the core wants done, done: the service as a [`node::Shell`].
+//! Executes the effects that `node::Node` emits, by implementing [`node::Shell`]: log writes, messages to peers,
+//! commands to the resource host and responses to clients.
+//!
+//! Runs on the event loop and must not block. Disk writes are queued.
 
 use crate::event_loop::{EventLoop, ExitReason};
 use crate::heartbeat::MembersUpdate;
@@ -25,8 +28,8 @@ impl Shell for EventLoop {
         self.heartbeats.set_commit_index(self.node.status().commit_index);
     }
 
-    /// In large clusters the log's heartbeats are datagrams while nothing is being written. As soon as something is, they show that the links work;
-    /// and where a link is down no node is to be heard past it (leases 18).
+    /// Sends a Raft message. In a large idle cluster, heartbeats travel as datagrams. During writes they use the links,
+    /// to show that those work; and a node whose link is down must not be heard over UDP instead (leases 18).
     fn send(&mut self, message: Message) {
         let is_large = self.node.state().config().nodes.len() > VOTERS_MAX;
         let is_idle = |beat: &Beat| is_large && beat.commit == self.node.status().last_index;
@@ -53,7 +56,8 @@ impl Shell for EventLoop {
         self.witness.start_call(call, self.node.state());
     }
 
-    /// Also when only the leader is another one, or none: nothing is applied then, and it is what people want to know.
+    /// Publishes state and status. A change or loss of the leader is published too: nothing is applied then, but
+    /// readers need to know.
     fn publish(&mut self, state: Option<State>) {
         let status = self.node.status();
         let handing_over = self.node.is_handing_over();
@@ -67,7 +71,7 @@ impl Shell for EventLoop {
 
     fn respond(&mut self, ticket: Ticket, answer: ClientResponse) {
         if let Some(responder) = self.loop_state.pending.remove(&ticket) {
-            // The caller may have gone.
+            // The caller may be gone.
             drop(responder.send(answer));
         }
     }
@@ -86,7 +90,7 @@ impl Shell for EventLoop {
         batches: Vec<(u64, CommittedBatch)>,
         has_gap: bool,
     ) {
-        // Copies of what a large batch did are not made without a watcher.
+        // Do not copy the results of a large batch if there is no subscriber.
         if self.notifications.receiver_count() == 0 {
             return;
         }
@@ -97,7 +101,7 @@ impl Shell for EventLoop {
         let payload = notifications.map(|payload| (index, payload)).chain(batches);
         let updates: Vec<_> = payload.map(|(index, payload)| IndexedUpdate { index, update: payload }).collect();
         if !updates.is_empty() {
-            // The last of them may just have gone.
+            // The last subscriber may have just left.
             drop(self.notifications.send(updates.into()));
         }
     }
@@ -132,7 +136,7 @@ impl EventLoop {
     }
 }
 
-/// Beside everything else: of a large state it takes a while.
+/// Computes the state's checksums on a separate thread, because that is slow for a large state.
 fn spawn_checksum(task: ComparisonTask, events: EventSender) {
     crate::runtime::log_writer::spawn_thread("comparison", move || {
         let parts = store_proto::snapshot::digest(&task.state.to_image());

@@ -1,5 +1,6 @@
-//! What the event loop remembers beside the core, and looks at with each tick: the end of its resource host (`host_end`), its own
-//! (`stopping`), whether it may lead (`leadership`), and what it is to the cluster (`standing`).
+//! Health state that the event loop keeps next to the core, and the checks that run on each tick: the resource host's
+//! exit (`host_exit`), the service's own stop (`shutdown`), fitness to lead (`leader_transfer`) and membership
+//! (`membership_status`).
 
 use crate::event_loop::drain::ShutdownDrain;
 use crate::event_loop::shutdown::LEADERLESS_TIMEOUT_MS;
@@ -10,23 +11,23 @@ use node::leader::health::LeaderHealth;
 use node::{EndCause, Input, Now};
 use std::collections::VecDeque;
 
-/// Empty at the beginning.
+/// Health and shutdown state of this service. Starts empty.
 #[derive(Default)]
 pub struct HealthState {
     pub(crate) stopping_since: Option<BootTime>,
     pub(crate) drain: Option<ShutdownDrain>,
-    /// The service stops because the whole cluster does.
+    /// Set if the service is stopping because the whole cluster is.
     pub(crate) cluster_exit: Option<ExitReason>,
-    /// Of this node's host, and when it was proposed last.
+    /// Release message of this node's host, and when it was last proposed.
     pub(crate) release: Option<(Released, BootTime)>,
-    /// A host that let go for good has ended.
+    /// Time at which the host exited after releasing everything.
     pub(crate) host_exited_at: Option<BootTime>,
     pub(crate) host_crashes: VecDeque<BootTime>,
-    /// Every other node, at least once.
+    /// A connection to every other node has been attempted at least once.
     pub(crate) has_dialed_all: bool,
-    /// Another node said first that this one was evicted.
+    /// Time at which another node first reported that this one was evicted.
     pub(crate) eviction_reported_at: Option<BootTime>,
-    /// Batches at the disk, and since when.
+    /// Batches that are not durable yet, with the time they were queued.
     pub(crate) unwritten: VecDeque<(u64, BootTime)>,
     pub(crate) fitness: LeaderHealth,
     pub(crate) lease_ms: u64,
@@ -34,7 +35,7 @@ pub struct HealthState {
     pub(crate) logged: LoggedStatus,
 }
 
-/// What was last written to the service's log.
+/// Status that was last written to the service's log.
 #[derive(Default)]
 pub(crate) struct LoggedStatus {
     pub(crate) member: bool,
@@ -57,7 +58,7 @@ impl EventLoop {
         self.loop_state.health.unwritten.push_back((number, crate::system::clock::boot_time()));
     }
 
-    /// Everything that was given to the disk is on it.
+    /// Returns whether every queued batch is durable.
     pub(crate) fn is_log_flushed(&self) -> bool {
         self.loop_state.health.unwritten.is_empty()
     }

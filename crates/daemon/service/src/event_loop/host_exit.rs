@@ -1,17 +1,18 @@
-//! The end of the resource host: its last word, and what follows when it died (leases 8, 9).
+//! Handles the end of the resource host: proposes its release message, and restarts it after a crash (leases 8, 9).
 
 use crate::event_loop::{EventLoop, ExitReason};
 use model::Released;
 use node::{HostEvent, Input, Now};
 
-/// The last word of this node's host is said again until the state shows it: the log may have dropped it.
+/// Interval at which the host's release message is proposed again until the state reflects it; the log may have dropped
+/// it.
 const RELEASE_RESEND_INTERVAL_MS: u64 = 200;
-/// A host that dies so often within this time does so for a reason that another one will meet too.
+/// A host that crashes this often within the window below has a problem that a new one would have too.
 const HOST_CRASHES_MAX: usize = 5;
 const HOST_CRASH_WINDOW_MS: u64 = 60_000;
 
 impl EventLoop {
-    /// The host starts nothing any more: it is proposed that this incarnation is over (leases 9).
+    /// Proposes that this incarnation is over, because the host will start nothing more (leases 9).
     pub(crate) fn handle_host_finished(&mut self, now: Now, released: Released) {
         self.loop_state.health.release = Some((released.clone(), now.boot));
         self.node.handle(now, Input::Proposal(node::released_command(released)));
@@ -26,8 +27,9 @@ impl EventLoop {
         }
     }
 
-    /// The host ended by itself. If it let go for good, this incarnation is over with it, once the state says so or no node has
-    /// for a while (leases 8); otherwise it crashed, its guard has ended what it ran, and a new one takes its place.
+    /// Handles the host's exit. If it had released everything, this incarnation ends too, once the state confirms the
+    /// release or after a timeout (leases 8). Otherwise it crashed: its guard has killed what it ran, and a new host is
+    /// started.
     pub(crate) fn handle_host_exited(&mut self, now: Now) {
         let health = &mut self.loop_state.health;
         if self.host.has_finished() {

@@ -1,4 +1,4 @@
-//! A leader that is heard by no majority, or whose disk hangs, has another node lead.
+//! Transfers leadership when this leader gets no response from a majority, or when its disk hangs.
 
 use crate::event_loop::EventLoop;
 use node::leader::health::{HealthSample, LeaderFault};

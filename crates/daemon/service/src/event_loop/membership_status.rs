@@ -1,13 +1,13 @@
-//! What this node is to the cluster, for readers of its log: a member, evicted, behind, or why it is outside.
+//! Tracks and logs this node's status in the cluster: member, evicted, lagging, or the reason why it is not a member.
 
 use crate::event_loop::{EventLoop, ExitReason};
 use membership::input::ConsensusView;
 use model::{BootTime, NodeId};
 use node::{EndCause, Now};
 
-/// A node that is said to be evicted looks for a leader so long before it believes it.
+/// How long a node that is reported as evicted looks for a leader before it accepts the report.
 const EVICTION_CONFIRM_MS: u64 = 3_000;
-/// A node that is no member says why, each time this has passed.
+/// Interval at which a non-member logs the reason.
 const NON_MEMBER_LOG_INTERVAL_MS: u64 = 30_000;
 
 impl EventLoop {
@@ -18,7 +18,8 @@ impl EventLoop {
         }
     }
 
-    /// One node may be wrong, or have an old log: what counts is that no leader takes this one in.
+    /// Ends the incarnation if no leader is found after an eviction report. The report alone is not enough: one node
+    /// may be wrong or have an old log.
     pub(crate) fn check_eviction(&mut self, now: BootTime) {
         let Some(since) = self.loop_state.health.eviction_reported_at else { return };
         if self.node.is_member() || self.node.leader().is_some() {
@@ -28,7 +29,7 @@ impl EventLoop {
         }
     }
 
-    /// Leases 18.
+    /// Logs the nodes that have newly fallen behind the log (leases 18).
     pub(crate) fn log_lagging_nodes(&mut self, view: &ConsensusView) {
         let before = std::mem::replace(&mut self.loop_state.health.logged.behind, view.behind.clone());
         for node in view.behind.iter().filter(|node| !before.contains(node)) {
@@ -40,7 +41,7 @@ impl EventLoop {
         }
     }
 
-    /// Writes to the log what has changed for this node as a part of the cluster.
+    /// Logs changes of the leader and of this node's membership.
     pub(crate) fn log_membership(&mut self, now: BootTime) {
         let (member, leader) = (self.node.is_member(), self.node.leader());
         let stopping = self.is_stopping();
@@ -76,7 +77,8 @@ impl EventLoop {
         }
     }
 
-    /// The others look for this node where the state has it, and it may have another address since.
+    /// Returns a warning if this node listens at a different address than the one in the state, where the others look
+    /// for it.
     fn address_mismatch_warning(&self) -> Option<String> {
         let known = self.peers.mismatched_address(self.node.state())?;
         let (me, here) = (self.host.node(), self.peer_address);

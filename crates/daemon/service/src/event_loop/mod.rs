@@ -1,4 +1,7 @@
-//! The event loop: the one place where the core is fed. What comes of that is in [`crate::event_loop::effects`].
+//! The event loop, the only place that feeds inputs to the core (`node::Node`). [`effects`] executes the core's
+//! effects, and the other submodules add one concern each to [`EventLoop`].
+//!
+//! Disk writes and network sends are queued, so that the loop does not wait for them.
 
 pub(crate) mod cluster_shutdown;
 pub(crate) mod drain;
@@ -37,30 +40,30 @@ use std::time::Duration;
 use tokio::sync::{broadcast, oneshot};
 use unreachable_interfaces::UnreachableTracker;
 
-/// Inputs taken before the effects are looked at: bounds the time until a message is sent.
+/// Maximum number of inputs handled before effects are executed; bounds the delay of outgoing messages.
 const INPUT_BATCH_MAX: usize = 1_024;
-/// Requests and reads under way at once; more are asked to come again.
+/// Maximum number of requests and reads in flight; further callers are told to retry.
 const PENDING_REQUESTS_MAX: usize = 65_536;
-/// See [`EventLoop::rest`].
+/// Factor by which learners in a large cluster stretch their tick interval. See [`EventLoop::tick_interval`].
 const LEARNER_TICK_FACTOR: u32 = 4;
-/// A request that waited longer for the loop is older than its client said.
+/// If a request was queued this long, the wait is added to the age that its client reported.
 const LONG_WAIT_MS: u64 = 1_000;
 
-/// Why the loop ended.
+/// Reason why the event loop exited.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ExitReason {
-    /// Asked to stop, and everything was handed over.
+    /// The service was asked to stop and has shut down.
     Stopped,
-    /// This incarnation is over; the service should be started again.
+    /// This incarnation is over; the service should be restarted.
     IncarnationEnded(EndCause),
-    /// The cluster was destroyed, and nothing of it runs here any more: this machine is to forget it.
+    /// The cluster was destroyed and none of its resources run here any more; this machine must be reset.
     Destroyed,
-    /// The cluster was shut down, and nothing of it runs here any more.
+    /// The cluster was shut down and none of its resources run here any more.
     ShutDown,
     Fatal(String),
 }
 
-/// The parts that the loop drives, and what it remembers between two rounds.
+/// The components that the loop drives, and its state between iterations.
 pub struct EventLoop {
     pub node: Node,
     pub log_writer: LogWriter,
@@ -75,23 +78,23 @@ pub struct EventLoop {
     pub events: EventSender,
     pub hand_over_assets: HandOverAssets,
     pub zone: ZoneOffset,
-    /// Where this node is for the others.
+    /// Address at which this node listens for its peers.
     pub peer_address: SocketAddr,
     pub tick: Duration,
     pub loop_state: LoopState,
 }
 
-/// Empty at the beginning.
+/// State of the loop between iterations. Starts empty.
 #[derive(Default)]
 pub struct LoopState {
     pub(crate) pending: BTreeMap<Ticket, oneshot::Sender<ClientResponse>>,
     next_ticket: Ticket,
-    /// What was published last.
+    /// Last published term, role, leader and hand-over flag.
     pub(crate) published_status: (u64, Role, Option<VoterId>, bool),
     pub(crate) exit_reason: Option<ExitReason>,
-    /// A heartbeat of the log has left since the last tick began.
+    /// A Raft heartbeat was sent since the start of the last tick.
     pub(crate) sent_heartbeat: bool,
-    /// The loop rests until the next heartbeat.
+    /// The loop sleeps until the next Raft heartbeat is due.
     skips_ticks: bool,
     pub(crate) health: HealthState,
     pub(crate) adapters: AdapterReporter,
@@ -124,7 +127,7 @@ impl EventLoop {
             self.step(events);
             if is_tick {
                 self.loop_state.skips_ticks = self.can_skip_ticks();
-                // After a stall one tick is enough: a burst would make this node campaign against a living leader.
+                // One tick is enough after a stall: a burst would make this node campaign against a live leader.
                 next_tick = now + self.tick_interval();
             }
             self.advance_hand_over(inbox);
@@ -135,7 +138,8 @@ impl EventLoop {
         }
     }
 
-    /// Until the next tick. In a large cluster most nodes only follow, and have no election to time.
+    /// Returns the time until the next tick. In a large cluster most nodes are learners, which have no election timer
+    /// and can tick less often.
     fn tick_interval(&self) -> Duration {
         let (learners, me) = (&self.node.status().voters.learners, self.host.node());
         let is_learner = learners.len() > VOTERS_MAX && learners.iter().any(|learner| learner.node == me);
@@ -146,8 +150,9 @@ impl EventLoop {
         if self.loop_state.skips_ticks { HEARTBEAT_TICKS as u32 } else { 1 }
     }
 
-    /// Between two heartbeats a leader only has to time what the state waits for, and the silence of a voter for which a witness may stand in. In a large
-    /// cluster these wait too, because looking at all nodes is work.
+    /// Returns whether this node is a leader that needs no tick before its next heartbeat. Between heartbeats a leader
+    /// only times the state's deadlines and the silence of a voter that a witness may replace. In a large cluster these
+    /// are deferred too, because checking all nodes is expensive.
     fn can_skip_ticks(&self) -> bool {
         let voters = &self.node.status().voters;
         let is_idle = || self.node.state().next_due().is_none() && !voters.voters.iter().any(|voter| voter.is_extra());
@@ -156,7 +161,7 @@ impl EventLoop {
 
     pub(crate) fn step(&mut self, events: Vec<Event>) {
         let now = self.zone.now();
-        // Before a tick, which counts the time since a node was heard.
+        // Do this before a tick, which measures how long each node has been silent.
         for response in self.heartbeats.take_responses() {
             self.node.handle(now, Input::Message(response));
         }
@@ -190,7 +195,7 @@ impl EventLoop {
                 self.report_adapters(now);
                 self.report_unreachable(now);
             }
-            // The caller has gone, and may have asked elsewhere.
+            // The caller is gone and may have retried elsewhere.
             Event::Request { responder, .. } if responder.is_closed() => {}
             Event::Request { mut request, command, responder, arrived } => {
                 let waited_ms = now.boot.since_ns(arrived) / 1_000_000;
@@ -229,15 +234,15 @@ impl EventLoop {
         }
     }
 
-    /// `None`: too many wait already; this one is told to ask again.
+    /// Registers a pending request. Returns `None` if too many are pending; the caller is then told to retry.
     fn register_request(&mut self, responder: oneshot::Sender<ClientResponse>) -> Option<Ticket> {
         let loop_state = &mut self.loop_state;
         if loop_state.pending.len() >= PENDING_REQUESTS_MAX {
-            // Many of them may have gone.
+            // Many of the callers may be gone.
             loop_state.pending.retain(|_, pending| !pending.is_closed());
         }
         if loop_state.pending.len() >= PENDING_REQUESTS_MAX {
-            // Not `Retry`: it is certain that nothing was proposed.
+            // Not `Retry`, because it is certain that nothing was proposed.
             drop(responder.send(ClientResponse::NotLeader(None)));
             return None;
         }

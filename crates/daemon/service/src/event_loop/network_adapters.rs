@@ -1,6 +1,7 @@
-//! What this machine has for network adapters, told to the cluster when this node has joined and when they change (policies 16).
+//! Reports this machine's network adapters to the cluster, after the node has joined and whenever they change (policies
+//! 16).
 //!
-//! [`watch`] hears from the kernel; the event loop tells what it saw until the state shows it.
+//! [`watch`] follows the kernel's notifications; the event loop repeats the report until the state reflects it.
 
 use crate::event_loop::EventLoop;
 use crate::runtime::event::{Event, EventSender};
@@ -19,23 +20,23 @@ use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 use tokio::time::sleep;
 
-/// What happens together is looked at once.
+/// Delay after a notification, so that a burst of changes is handled once.
 const DEBOUNCE: Duration = Duration::from_millis(250);
-/// Where the kernel does not tell, it is asked.
+/// Poll interval when the kernel's notifications are unavailable.
 const POLL_INTERVAL: Duration = Duration::from_secs(10);
-/// A report is said again until the state shows it: the log may have dropped it.
+/// Interval at which a report is repeated until the state reflects it; the log may have dropped it.
 const RESEND_INTERVAL_MS: u64 = 500;
 
-/// What was seen last, and what is to be told of it. Empty at the beginning.
+/// The last observed interfaces and the report derived from them.
 #[derive(Default)]
 pub struct AdapterReporter {
     observed: Option<Interfaces>,
-    /// Of `seen`, as it was when the state was looked at.
+    /// Report derived from `observed` and the state at that time.
     own: Option<Vec<Adapter>>,
     sent_at: Option<BootTime>,
 }
 
-/// Looks at the adapters now, and after each change.
+/// Sends the adapters to the event loop now and after each change.
 pub async fn watch(events: EventSender) {
     let mut last = None;
     let mut poll = || match Interfaces::read() {
@@ -51,7 +52,7 @@ pub async fn watch(events: EventSender) {
             poll();
             let Ok(mut ready) = readable.readable().await else { return };
             sleep(DEBOUNCE).await;
-            // Everything is looked at again, whatever it was.
+            // The content is irrelevant: all adapters are read again.
             drop(source.read());
             ready.clear_ready();
         },
@@ -82,7 +83,7 @@ impl EventLoop {
         (adapters.observed, adapters.own, adapters.sent_at) = (Some(observed), None, None);
     }
 
-    /// Only as a member, and only what the state does not show yet.
+    /// Proposes the adapter report if this node is a member and the state does not reflect it yet.
     pub(crate) fn report_adapters(&mut self, now: Now) {
         let (state, me) = (self.node.state(), self.host.node());
         let Some(incarnation) = state.active_incarnation(me).filter(|_| self.node.is_member()) else { return };
@@ -102,8 +103,8 @@ impl EventLoop {
     }
 }
 
-/// What the cluster is told: adapters with an address in a subnet, and those by which it knows the node already. Addresses for
-/// clients are not the node's own, and the loopback counts only where the nodes speak to each other through it.
+/// Returns the adapters to report: those with an address in a subnet, and those that the cluster already has for this
+/// node. Client addresses are excluded, and the loopback counts only if the nodes communicate over it.
 fn own_adapters(observed: &Interfaces, state: &State, me: NodeId, peer_address: IpAddr) -> Vec<Adapter> {
     let known: BTreeSet<&str> =
         state.config().interfaces_of_node(me).map(|interface| interface.adapter.as_str()).collect();
@@ -128,7 +129,8 @@ fn own_adapters(observed: &Interfaces, state: &State, me: NodeId, peer_address: 
         .collect()
 }
 
-/// Whether other nodes could be reached through it: not a link-local address, and not one that has a subnet for itself.
+/// Returns whether other nodes could be reached through this address: it is not link-local and is not alone in its
+/// subnet.
 fn can_reach_peers(interface: &Interface, own: &Subnet, peer_address: IpAddr) -> bool {
     let (local, host_prefix) = match own.address {
         IpAddr::V4(address) => (address.is_link_local(), 32),
@@ -162,7 +164,7 @@ mod tests {
         }
     }
 
-    /// The adapters that are told, each with its addresses.
+    /// Asserts which adapters are reported, and with which addresses.
     #[track_caller]
     fn check(observed: &[Interface], peer_address: &str, expected: &[&str]) {
         let observed = Interfaces(observed.iter().map(|interface| (interface.index, interface.clone())).collect());

@@ -1,11 +1,11 @@
-//! The service stops: its resources are taken offline, and the cluster takes note.
+//! Graceful stop of the service: takes its resources offline and waits until the cluster has recorded the release.
 
 use crate::event_loop::{EventLoop, ExitReason};
 use model::BootTime;
 use node::timing::STOP_TIMEOUT_MS;
 use node::{Input, Now};
 
-/// How long a stopping service waits for a leader who could take note: there is none when all nodes stop at once.
+/// How long a stopping service waits for a leader to record its release; there is none when all nodes stop at once.
 pub(crate) const LEADERLESS_TIMEOUT_MS: u64 = 1_000;
 
 impl EventLoop {
@@ -13,7 +13,7 @@ impl EventLoop {
         self.loop_state.health.stopping_since.is_some()
     }
 
-    /// It was asked to stop, and perhaps its groups are being moved away first.
+    /// Returns whether a stop was requested, including while the node is still being drained.
     pub(crate) fn is_stop_requested(&self) -> bool {
         self.is_stopping() || self.loop_state.health.drain.is_some()
     }
@@ -28,7 +28,7 @@ impl EventLoop {
         }
     }
 
-    /// A stopping service is done when the cluster has taken note, or cannot.
+    /// Exits the loop once the cluster has recorded the release, or cannot record it.
     pub(crate) fn advance_shutdown(&mut self, now: BootTime) {
         let Some(since) = self.loop_state.health.stopping_since else { return };
         let waited_ms = now.since_ns(since) / 1_000_000;

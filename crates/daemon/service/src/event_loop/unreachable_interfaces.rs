@@ -1,4 +1,5 @@
-//! Interfaces of other nodes that do not answer this one, although those nodes do over another network, told to the cluster (policies 16.24).
+//! Reports to the cluster which interfaces of other nodes are unreachable from this one, although those nodes respond
+//! over another network (policies 16.24).
 
 use crate::event_loop::EventLoop;
 use cluster_state::command::MemberCommand;
@@ -6,12 +7,13 @@ use model::{BootTime, NetInterfaceId, Version};
 use node::{Input, Now};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A connection that breaks is made again long before.
+/// How long an interface must be unreachable before it is reported. A connection that merely broke is re-established
+/// much sooner.
 const REPORT_AFTER_MS: u64 = 2_000;
-/// A report is said again until the state shows it: the log may have dropped it.
+/// Interval at which a report is repeated until the state reflects it; the log may have dropped it.
 const RESEND_INTERVAL_MS: u64 = 500;
 
-/// Empty at the beginning.
+/// Tracks since when each interface has been unreachable.
 #[derive(Default)]
 pub struct UnreachableTracker {
     since: BTreeMap<NetInterfaceId, BootTime>,
@@ -19,7 +21,7 @@ pub struct UnreachableTracker {
 }
 
 impl UnreachableTracker {
-    /// Those that have been so for a while.
+    /// Records the currently unreachable interfaces, and returns those that have been so long enough to report.
     fn persistent(&mut self, now: BootTime, broken: &BTreeSet<NetInterfaceId>) -> BTreeSet<NetInterfaceId> {
         self.since.retain(|interface, _| broken.contains(interface));
         for interface in broken {
@@ -31,7 +33,8 @@ impl UnreachableTracker {
 }
 
 impl EventLoop {
-    /// Only as a member, only what the state does not show yet, and nothing that an adapter without a carrier explains.
+    /// Proposes the report if this node is a member and the state does not reflect it yet. Omits interfaces for which
+    /// an adapter without a carrier is the cause.
     pub(crate) fn report_unreachable(&mut self, now: Now) {
         let (state, me) = (self.node.state(), self.host.node());
         let Some(incarnation) = state.active_incarnation(me).filter(|_| state.version() >= Version::SECOND) else {

@@ -1,28 +1,30 @@
-//! What proves a datagram between nodes: an HMAC under a key that only the two of them can work out (docs/decisions/0014-links.md).
+//! Authenticates datagrams between nodes with an HMAC, under a key that only the two nodes can derive
+//! (docs/decisions/0014-links.md).
 
 use crate::vault::NodeSecret;
 use model::{Guid, NodeId, NodeKeys, PublicKey};
 use ring::hmac;
 use std::collections::BTreeMap;
 
-/// First byte of a datagram with a proof, which follows; then comes the datagram itself.
+/// First byte of an authenticated datagram. The tag follows, then the datagram itself.
 const AUTHENTICATED_MARKER: u8 = b'T';
 const TAG_BYTES: usize = 32;
 
-/// What was worked out before, by the key of the other node: it takes long enough to be noticed with many nodes.
+/// Derived keys by the other node's public key. Derivation is slow enough to matter with many nodes.
 pub type KeyCache = BTreeMap<PublicKey, Option<hmac::Key>>;
 
-/// The keys that this node shares with each of the others. Empty: nothing is proved, as at the first functional level.
+/// The HMAC keys that this node shares with each other node. If empty, nothing is authenticated, as at the first
+/// functional level.
 #[derive(Default)]
 pub struct Authenticator {
-    /// Every node, and the key that is shared with it if its own is known.
+    /// Every node, with the shared key if its public key is known.
     shared: BTreeMap<NodeId, Option<hmac::Key>>,
-    /// The others know this node's key, so they can prove what they say to it.
+    /// The other nodes know this node's key, so their datagrams must be authenticated.
     required: bool,
 }
 
 impl Authenticator {
-    /// `me` is among `nodes`.
+    /// Derives the shared keys. `nodes` includes `me`.
     pub fn new(
         secret: &NodeSecret,
         instance: Guid,
@@ -46,7 +48,7 @@ impl Authenticator {
         Authenticator { shared, required }
     }
 
-    /// The datagram as it is to be sent.
+    /// Returns the datagram as it is sent: tagged if there is a key for the recipient.
     pub fn sign(&self, to: NodeId, datagram: Vec<u8>) -> Vec<u8> {
         match self.shared.get(&to) {
             Some(Some(key)) => [&[AUTHENTICATED_MARKER], hmac::sign(key, &datagram).as_ref(), &datagram].concat(),
@@ -54,12 +56,13 @@ impl Authenticator {
         }
     }
 
-    /// Whether this node and that one have a key for what they say to each other.
+    /// Returns whether this node shares a key with `other`.
     pub fn has_key_for(&self, other: NodeId) -> bool {
         matches!(self.shared.get(&other), Some(Some(_)))
     }
 
-    /// Whether `from` has said it, as far as that can be known: a node without a key cannot prove anything.
+    /// Returns whether the datagram is accepted as coming from `from`. A known node without a key cannot authenticate
+    /// and is trusted.
     pub fn verify(&self, from: NodeId, envelope: &Envelope<'_>) -> bool {
         match (self.shared.get(&from), envelope.tag) {
             (Some(Some(key)), Some(tag)) => hmac::verify(key, envelope.datagram, tag).is_ok(),
@@ -69,7 +72,7 @@ impl Authenticator {
     }
 }
 
-/// A datagram, and its proof if it has one.
+/// A datagram and its HMAC tag, if it has one.
 pub struct Envelope<'a> {
     pub datagram: &'a [u8],
     tag: Option<&'a [u8]>,
@@ -101,7 +104,7 @@ mod tests {
     fn datagram_is_accepted_only_with_valid_tag() {
         let secrets: Vec<NodeSecret> = (0..4).map(|node| NodeSecret::from([node; 32])).collect();
         let (one, two, three, four) = (NodeId(1), NodeId(2), NodeId(3), NodeId(4));
-        // Node 3 has not told its key yet, and node 4 is none.
+        // Node 3 has not published its key yet, and node 4 is not a member.
         let known = |node: NodeId| Some(secrets[node.0 as usize].keys());
         let nodes = BTreeMap::from([(one, known(one)), (two, known(two)), (three, None)]);
         let authenticator = |node: NodeId| {
@@ -117,7 +120,7 @@ mod tests {
         for (from, payload) in [(one, &changed[..]), (one, b"Hello"), (two, &sent), (four, &sent), (four, b"Hello")] {
             assert!(!accepts(&at_two, from, payload), "{from} {payload:?}");
         }
-        // A node without a key is heard as before, and one that has none itself hears all.
+        // A node without a key is accepted as before, and itself accepts everything.
         assert_eq!(at_one.sign(three, b"Hello".to_vec()), b"Hello");
         assert!(accepts(&at_two, three, b"Hello"));
         assert!(accepts(&authenticator(three), one, b"Hello") && accepts(&Authenticator::default(), one, &sent));

@@ -1,21 +1,22 @@
-//! Heartbeats come over every network that two nodes share, and one of them is enough.
+//! Drops duplicate datagrams: a heartbeat may arrive over every network that two nodes share, and one copy is enough.
 
 use model::NodeId;
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::net::SocketAddr;
 
-/// More than a node says in the time by which one network is slower than another.
+/// Datagrams remembered per node: more than a node sends within the latency difference between two networks.
 const HISTORY_MAX: usize = 32;
 
 #[derive(Default)]
 pub struct Deduplicator {
-    /// What was heard last from each node, as a hash, and by which ways.
+    /// Hashes of each node's recent datagrams, with the source addresses they arrived from.
     recent: BTreeMap<NodeId, VecDeque<(u64, Vec<SocketAddr>)>>,
 }
 
 impl Deduplicator {
-    /// Whether this has come before by another way. What comes a second time by the same one was said again, because the answer was missed.
+    /// Returns whether this datagram already arrived from another address. A second copy from the same address is not a
+    /// duplicate but a retransmission after a missed response.
     pub fn is_duplicate(&mut self, from: NodeId, source: SocketAddr, datagram: &[u8]) -> bool {
         let mut hasher = DefaultHasher::new();
         datagram.hash(&mut hasher);

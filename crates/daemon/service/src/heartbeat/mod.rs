@@ -1,5 +1,6 @@
-//! The thread of the lease machine: heartbeats, rounds and grants over UDP. It waits for nothing but its socket and its clock:
-//! never for the disk, never for `apply`, never for the event loop.
+//! The heartbeat thread, which runs the lease machine (`membership`): heartbeats, rounds and grants over UDP.
+//!
+//! It waits only for its sockets and its clock, never for the disk, `apply` or the event loop.
 
 pub(crate) mod authentication;
 pub(crate) mod dedup;
@@ -41,42 +42,42 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, mpsc};
 use std::time::Duration;
 
-/// Longest datagram taken; a `Released` with the groups of a full node needs the space.
+/// Maximum datagram size; a `Released` with the groups of a full node needs this much.
 const DATAGRAM_BYTES_MAX: usize = 65_507;
 
-/// What the event loop tells the thread. Held for moments only, on both sides.
+/// Updates from the event loop to the thread. Both sides hold the lock only briefly.
 #[derive(Default)]
 struct Mailbox {
     consensus: Option<ConsensusView>,
-    /// The latest of them, also after the thread has taken it.
+    /// Most recent consensus view, retained after the thread has taken `consensus`.
     latest: ConsensusView,
     members: Option<MembersView>,
     routes: BTreeMap<NodeId, Vec<UdpRoute>>,
     sockets: Option<BTreeMap<IpAddr, Arc<UdpSocket>>>,
     release_keys: BTreeMap<(NodeId, Incarnation), Bytes>,
     authenticator: Option<Authenticator>,
-    /// To the resource host.
+    /// Sends lease renewals to the resource host.
     lease_sender: Option<LeaseSender>,
-    /// The end that it has taken in place of a later one.
+    /// Shortened lease deadline that the resource host has confirmed.
     lease_cut: Option<BootTime>,
     pause: Option<PauseRequest>,
 }
 
-/// How a node is reached.
+/// A UDP path to a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct UdpRoute {
-    /// From which address; `None`: from the one by which this node was added.
+    /// Source address; `None` means the address with which this node was added.
     pub from: Option<IpAddr>,
     pub to: SocketAddr,
 }
 
-/// The thread is to stand still, and to say the number of the last heartbeat that it sent.
+/// Request that the thread pause and report the number of its last sent heartbeat.
 struct PauseRequest {
     reply: mpsc::Sender<u64>,
     resume: mpsc::Receiver<()>,
 }
 
-/// The thread stands still: it sends nothing and acknowledges nothing, until it is told to go on or this is dropped.
+/// Guard for the paused thread, which sends and acknowledges nothing until it is resumed or this is dropped.
 pub struct PausedHeartbeats {
     last_sent: u64,
     resume: mpsc::Sender<()>,
@@ -92,14 +93,14 @@ impl PausedHeartbeats {
     }
 }
 
-/// What the thread shows to the others.
+/// Liveness and lease information that the thread shares with the rest of the service.
 #[derive(Default)]
 pub struct Contacts {
-    /// Boot clock at which this node was last heard.
+    /// Boot time at which each node was last seen.
     last_seen: Mutex<BTreeMap<NodeId, BootTime>>,
     /// End of this node's lease, 0 before the first one.
     lease_until: AtomicU64,
-    /// While this node leads: when the latest round that a quorum answered began. 0 before.
+    /// On the leader: start time of the latest round that a quorum answered, or 0 before the first.
     quorum_confirmed: AtomicU64,
     recency: Recency,
 }
@@ -113,7 +114,7 @@ impl Contacts {
         BootTime(self.lease_until.load(Ordering::Relaxed))
     }
 
-    /// Whether a state that is applied up to here lacks nothing that is older than a lease.
+    /// Returns whether a state applied up to this index is at most one lease out of date.
     pub fn is_recent(&self, applied: u64) -> bool {
         self.recency.covers(boot_time(), applied)
     }
@@ -123,7 +124,7 @@ impl Contacts {
     }
 }
 
-/// The members as the applied state has them, and how to reach and believe them.
+/// The members according to the applied state, with their routes and release keys.
 pub struct MembersUpdate {
     pub members: MembersView,
     pub routes: BTreeMap<NodeId, Vec<UdpRoute>>,
@@ -132,13 +133,13 @@ pub struct MembersUpdate {
 
 struct Shared {
     mailbox: Mutex<Mailbox>,
-    /// Counts the changes of `told`.
+    /// Incremented on every change of `mailbox`.
     generation: AtomicU64,
     commit_index: AtomicU64,
     wake: OwnedFd,
     beats: Arc<RaftBeats>,
     contacts: Arc<Contacts>,
-    /// For the next program.
+    /// Kept for a successor after a hand-over.
     socket: UdpSocket,
 }
 
@@ -201,7 +202,7 @@ impl Heartbeats {
         &self.0.socket
     }
 
-    /// Leases 14: waits until the thread stands still, which it does before the next datagram.
+    /// Pauses the thread and waits until it has stopped, which happens before the next datagram (leases 14).
     pub fn pause(&self) -> PausedHeartbeats {
         let ((reply, reply_receiver), (resume, resume_receiver)) = (mpsc::channel(), mpsc::channel());
         self.update_mailbox(|mailbox| mailbox.pause = Some(PauseRequest { reply, resume: resume_receiver }));
@@ -209,10 +210,11 @@ impl Heartbeats {
         PausedHeartbeats { last_sent, resume }
     }
 
-    /// What changed, in one piece: the members are never older than the view of the log that comes with them (leases, "What
-    /// the shell must do"). Takes effect before the next datagram is looked at.
-    /// A view that differs from the last one in its commit index alone does not wake the thread: it moves with every write, and
-    /// [`Heartbeats::set_commit_index`] brings it.
+    /// Updates members and consensus view atomically, so that the members are never older than the view (leases, "What
+    /// the shell must do"). Takes effect before the next datagram is handled.
+    ///
+    /// A view that differs only in its commit index does not wake the thread: the index moves with every write and is
+    /// passed by [`Heartbeats::set_commit_index`].
     pub fn update_views(&self, members: Option<MembersUpdate>, consensus: Option<ConsensusView>) {
         if members.is_none() && consensus.as_ref().is_none_or(|view| self.has_view(view)) {
             return;
@@ -234,7 +236,7 @@ impl Heartbeats {
         self.update_mailbox(|mailbox| mailbox.routes = routes);
     }
 
-    /// Those of this node's other addresses, all of them.
+    /// Replaces the sockets bound to this node's additional addresses.
     pub fn set_sockets(&self, sockets: BTreeMap<IpAddr, Arc<UdpSocket>>) {
         self.update_mailbox(|mailbox| mailbox.sockets = Some(sockets));
     }
@@ -251,16 +253,17 @@ impl Heartbeats {
             && (voters, extra, behind) == (&view.voters, &view.extra, &view.behind)
     }
 
-    /// The commit index moves with every write; it must not wake the thread each time.
+    /// Sets the commit index without waking the thread, because it moves with every write.
     pub fn set_commit_index(&self, index: u64) {
         self.0.commit_index.store(index, Ordering::Release);
     }
 
-    /// The present lease goes to a new host at once: it may start nothing before.
+    /// Sets the lease pipe to the host. A new host gets the current lease immediately, since it may start nothing
+    /// without one.
     pub fn set_lease_sender(&self, sender: Option<LeaseSender>) {
         let until = self.0.contacts.lease_until();
         if let (Some(sender), true) = (&sender, until > boot_time()) {
-            // The thread that waits for the host notices that it is gone.
+            // If the host is gone, the thread that waits for it notices.
             drop(sender.send(until));
         }
         self.update_mailbox(|mailbox| mailbox.lease_sender = sender);
@@ -270,7 +273,8 @@ impl Heartbeats {
         self.update_mailbox(|mailbox| mailbox.lease_cut = Some(until));
     }
 
-    /// A heartbeat of the log goes with the next datagram to its node, or soon by itself. False: the link is to bring it as well.
+    /// Queues a Raft heartbeat for the next datagram to its node, or for its own datagram shortly. Returns false if it
+    /// must also be sent over the link.
     pub fn piggyback(&self, beat: Beat) -> bool {
         let both_vote = {
             let voters = &self.0.mailbox.lock().expect("no thread panics with it").latest.voters;
@@ -287,7 +291,7 @@ impl Heartbeats {
         self.0.beats.clone()
     }
 
-    /// Answers to heartbeats of the log that have come since.
+    /// Returns the responses to Raft heartbeats that arrived since the last call.
     pub fn take_responses(&self) -> Vec<consensus::io::Message> {
         self.0.beats.take_responses()
     }
@@ -299,7 +303,7 @@ impl Heartbeats {
     }
 
     fn wake(&self) {
-        // It fails only when the counter is full, and then the thread wakes anyway.
+        // Fails only if the counter is full, and then the thread wakes anyway.
         let _ = rustix::io::write(&self.0.wake, &1u64.to_ne_bytes());
     }
 }
@@ -316,7 +320,7 @@ struct HeartbeatThread {
     verifier: ReleaseVerifier,
     authenticator: Authenticator,
     outputs: Vec<Output>,
-    /// Where the system sends nothing: each is said once.
+    /// Addresses to which sending currently fails, so that each is logged once.
     unsendable: BTreeSet<SocketAddr>,
     extra_sockets: BTreeMap<IpAddr, Arc<UdpSocket>>,
     dedup: Deduplicator,
@@ -330,7 +334,8 @@ impl HeartbeatThread {
         loop {
             self.wait();
             self.apply_updates();
-            // Everything that arrived is seen before time is, so that a thread that was frozen removes no node that it can hear.
+            // Drain the sockets before checking timers, so that a thread that was frozen does not declare a reachable
+            // node down.
             while let Ok((length, from)) = self.socket.recv_from(&mut buffer) {
                 self.receive(&buffer[..length], from, None);
             }
@@ -364,12 +369,13 @@ impl HeartbeatThread {
         }
         let left = self.shared.beats.sleep_deadline(until).since_ns(now);
         let timeout = Timespec { tv_sec: (left / 1_000_000_000) as i64, tv_nsec: (left % 1_000_000_000) as i64 };
-        // Whatever ends the wait: the loop looks at everything.
+        // The cause of the wake-up is irrelevant: the loop checks everything.
         let _ = poll(&mut fds, Some(&timeout));
         let _ = rustix::io::read(wake, &mut [0u8; 8]);
     }
 
-    /// Before each input: a promise must not be judged by what was true before it.
+    /// Applies the event loop's updates. Called before each input, so that a promise is never judged against outdated
+    /// state.
     fn apply_updates(&mut self) {
         let generation = self.shared.generation.load(Ordering::Acquire);
         let commit_index = self.shared.commit_index.load(Ordering::Acquire);
@@ -400,13 +406,13 @@ impl HeartbeatThread {
             self.handle(Input::LeaseCut { until });
         }
         if let Some(PauseRequest { reply, resume }) = pause {
-            // Its end is the word to go on.
+            // Dropping the sender is the signal to resume.
             let _ = reply.send(self.machine.last_sent());
             let _ = resume.recv();
         }
     }
 
-    /// `at`: which of this node's other addresses.
+    /// Handles one datagram. `at`: the additional address on which it arrived, if any.
     fn receive(&mut self, datagram: &[u8], source: SocketAddr, at: Option<IpAddr>) {
         self.apply_updates();
         match datagram.first() {
@@ -445,7 +451,7 @@ impl HeartbeatThread {
             self.events.send(Event::SplitBrain(SplitBrain::TwoIncarnations(from)));
         }
         self.path_selector.record(from, source, single_network);
-        // The log believes no node that may be another one, whatever the functional level.
+        // Raft accepts only authenticated senders, at every functional level.
         if let Some(beat) = beat.filter(|_| envelope.has_tag() && self.authenticator.has_key_for(from))
             && let Some(request) = self.shared.beats.receive(beat)
         {
@@ -456,7 +462,7 @@ impl HeartbeatThread {
         }
     }
 
-    /// Only of nodes that the state names: any machine may send a datagram with any number.
+    /// Records contact, but only for nodes in the state: any machine can send a datagram with any node id.
     fn record_contact(&self, from: NodeId) {
         if self.shared.mailbox.lock().expect("no thread panics with it").routes.contains_key(&from) {
             let mut seen = self.shared.contacts.last_seen.lock().expect("no thread panics with it");
@@ -464,7 +470,7 @@ impl HeartbeatThread {
         }
     }
 
-    /// A host's last word counts only with the signature of the incarnation it speaks of (leases 9).
+    /// Handles a host's release message, which counts only if signed by the incarnation that it names (leases 9).
     fn receive_released(&mut self, datagram: &[u8], from: SocketAddr, at: Option<IpAddr>) {
         let verdict = {
             let mailbox = self.shared.mailbox.lock().expect("no thread panics with it");
@@ -517,9 +523,9 @@ impl HeartbeatThread {
         address.and_then(|address| self.extra_sockets.get(&address)).map_or(&self.socket, |socket| socket)
     }
 
-    /// With the heartbeat of the log that waits, if there is one.
+    /// Sends a datagram, piggybacking the queued Raft heartbeat if there is one.
     fn send(&mut self, to: NodeId, message: Option<Message>, over: PathPolicy) {
-        // A node that cannot verify that it is this node's does not take it.
+        // The recipient would reject a beat that it cannot authenticate.
         let beat = self.shared.beats.take(to).filter(|_| self.authenticator.has_key_for(to));
         let routes = self.shared.mailbox.lock().expect("no thread panics with it").routes.get(&to).cloned();
         let Some(all) = routes else { return };
@@ -531,7 +537,7 @@ impl HeartbeatThread {
         for &UdpRoute { from, to: address } in routes {
             match self.socket_at(from).send_to(&bytes, address) {
                 Ok(_) => drop(self.unsendable.remove(&address)),
-                // A datagram that cannot be sent is a datagram lost; a full buffer is no error.
+                // An unsent datagram counts as lost; a full buffer is not an error.
                 Err(error) if error.kind() == ErrorKind::WouldBlock => {}
                 Err(error) if self.unsendable.insert(address) => {
                     tracing::warn!(node = %to, %address, %error, "heartbeats cannot be sent");
@@ -544,7 +550,7 @@ impl HeartbeatThread {
     fn renew_host(&self, until: BootTime) {
         let mut mailbox = self.shared.mailbox.lock().expect("no thread panics with it");
         if mailbox.lease_sender.as_ref().is_some_and(|sender| sender.send(until).is_err()) {
-            // The host is gone; the thread that waits for its end starts another.
+            // The host is gone; a new one is started once its exit is noticed.
             mailbox.lease_sender = None;
         }
     }

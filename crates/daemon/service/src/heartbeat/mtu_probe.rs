@@ -1,7 +1,7 @@
-//! Whether packets as large as the network cards of this machine are set to arrive at the other nodes.
+//! Probes whether packets of this machine's full MTU reach the other nodes.
 //!
-//! A switch that passes on less drops them without a word. The nodes keep their own packets small, but what runs on them may not:
-//! an administrator finds the size in the log, before a user finds that large answers never come.
+//! A switch with a smaller MTU drops them silently. The nodes keep their own packets small, but workloads may not, so
+//! the log warns the administrator before users notice that large responses never arrive.
 
 use crate::runtime::published_state::StateReader;
 use model::{Guid, NodeId};
@@ -13,22 +13,22 @@ use std::time::Duration;
 use tokio::net::{UdpSocket, lookup_host};
 use tokio::time::{Instant, sleep, timeout_at};
 
-/// First bytes of a question, which is filled up to the size that is tried, and of its answer, which is not. The instance of the
-/// cluster and a number follow. Programs that do not know the question say nothing.
+/// First byte of a probe, which is padded to the size under test, and of its reply, which is not. The cluster instance
+/// and a number follow. Programs that do not know the probe ignore it.
 const PROBE: u8 = b'P';
 const REPLY: u8 = b'A';
 const HEADER_BYTES: usize = 1 + 16 + 8;
 
 const PROBE_INTERVAL: Duration = Duration::from_secs(60);
 const REPLY_TIMEOUT: Duration = Duration::from_millis(500);
-/// Single losses are no finding.
+/// Attempts per size, so that occasional packet loss is not reported.
 const ATTEMPTS: u64 = 4;
-/// Every path passes this on.
+/// Every path supports this size.
 const MTU_MIN: usize = 1_280;
-/// No card of a network has more; a machine's way to itself has.
+/// No network card has a larger MTU; only the loopback does.
 const MTU_MAX: usize = 16_384;
 
-/// What to say to this datagram, if it is a question of this cluster.
+/// Returns the reply to this datagram if it is a probe from this cluster.
 pub fn reply_to(datagram: &[u8], instance: Guid) -> Option<[u8; HEADER_BYTES]> {
     let mut reply: [u8; HEADER_BYTES] = *datagram.first_chunk()?;
     let is_probe = reply[0] == PROBE && reply[1..17] == instance.0;
@@ -36,14 +36,14 @@ pub fn reply_to(datagram: &[u8], instance: Guid) -> Option<[u8; HEADER_BYTES]> {
     is_probe.then_some(reply)
 }
 
-/// Looks again and again, for as long as the service runs.
+/// Probes all other nodes periodically until the service exits.
 pub async fn watch(latest: StateReader, me: NodeId, from: IpAddr, instance: Guid) {
     let mut lost = BTreeSet::new();
     loop {
         sleep(PROBE_INTERVAL).await;
         let nodes = latest.get().state.node_addresses();
         for (node, address) in nodes.into_iter().filter(|(node, _)| *node != me) {
-            // Other checks notice a node that cannot be asked.
+            // Other checks report a node that cannot be probed.
             let Ok(found) = probe_mtu(&address, from, instance).await else { continue };
             match found {
                 Some(size) if lost.insert(node) => tracing::warn!(
@@ -58,7 +58,7 @@ pub async fn watch(latest: StateReader, me: NodeId, from: IpAddr, instance: Guid
     }
 }
 
-/// The size of a packet that this machine would send there, if such packets are lost.
+/// Returns this machine's MTU towards `address` if packets of that size are lost.
 pub async fn probe_mtu(address: &str, from: IpAddr, instance: Guid) -> Result<Option<usize>> {
     let same_family = |address: &SocketAddr| address.is_ipv4() == from.is_ipv4();
     let Some(address) = lookup_host(address).await?.find(same_family) else { return Ok(None) };
@@ -70,7 +70,7 @@ pub async fn probe_mtu(address: &str, from: IpAddr, instance: Guid) -> Result<Op
     Ok((needs_probe && is_lost(&socket, instance, size - headers).await).then_some(size))
 }
 
-/// Whether questions of this length get no answer while short ones do, before and after.
+/// Returns whether probes of this length go unanswered, while short ones before and after are answered.
 async fn is_lost(socket: &UdpSocket, instance: Guid, length: usize) -> bool {
     arrives(socket, instance, HEADER_BYTES).await
         && !arrives(socket, instance, length).await
@@ -82,10 +82,10 @@ async fn arrives(socket: &UdpSocket, instance: Guid, length: usize) -> bool {
     probe[0] = PROBE;
     probe[1..17].copy_from_slice(&instance.0);
     for number in 0..ATTEMPTS {
-        // The length too, so that a late answer to another question is none to this one.
+        // Include the length, so that a late reply to another probe does not match this one.
         probe[17..HEADER_BYTES].copy_from_slice(&(number << 32 | length as u64).to_be_bytes());
         let until = Instant::now() + REPLY_TIMEOUT;
-        // A refusal of the system is a packet lost.
+        // A send error counts as a lost packet.
         let _ = socket.send(&probe).await;
         let mut reply = [0; HEADER_BYTES];
         while let Ok(Ok(received)) = timeout_at(until, socket.recv(&mut reply)).await {
@@ -103,7 +103,7 @@ mod tests {
 
     const CLUSTER: Guid = Guid([7; 16]);
 
-    /// A node behind a switch that passes on no more than `most` bytes.
+    /// Returns a socket connected to a node behind a switch that drops packets larger than `max` bytes.
     async fn node_behind(max: usize) -> UdpSocket {
         let node = UdpSocket::bind("127.0.0.1:0").await.expect("a port");
         let socket = UdpSocket::bind("127.0.0.1:0").await.expect("a port");

@@ -1,5 +1,5 @@
-//! Over which of the networks that two nodes share a datagram goes. One that works is enough for what is said again when no answer comes:
-//! with many nodes half of the datagrams are saved.
+//! Selects which of the networks shared by two nodes a datagram is sent over. One working network is enough for
+//! messages that are retransmitted when unanswered, which halves the datagrams in a large cluster.
 
 use crate::heartbeat::UdpRoute;
 use membership::output::PathPolicy;
@@ -7,13 +7,13 @@ use model::NodeId;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
-/// How each node was heard last.
+/// Remembers the path on which each node was last seen.
 #[derive(Default)]
 pub struct PathSelector(BTreeMap<NodeId, LastPath>);
 
 struct LastPath {
     from: SocketAddr,
-    /// It spoke over this network only.
+    /// The node sent over this network only.
     single_path: bool,
 }
 
@@ -22,7 +22,7 @@ impl PathSelector {
         self.0.insert(node, LastPath { from, single_path });
     }
 
-    /// Which of these ways to take: one of several, or all.
+    /// Returns the routes to use: one of them, or all.
     pub fn choose<'a>(&self, to: NodeId, over: PathPolicy, routes: &'a [UdpRoute]) -> &'a [UdpRoute] {
         let last = self.0.get(&to).filter(|last| match over {
             PathPolicy::One => true,

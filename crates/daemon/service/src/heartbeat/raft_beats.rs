@@ -1,5 +1,5 @@
-//! Heartbeats of the log on their way through the thread of the lease machine: out with datagrams that leave anyway, and in to the event loop
-//! (docs/decisions/0014-links.md).
+//! Queues for Raft heartbeats ("beats") that pass through the heartbeat thread: outgoing beats are piggybacked on lease
+//! datagrams, and incoming ones are passed to the event loop (docs/decisions/0014-links.md).
 
 use consensus::io::Message;
 use consensus::{Beat, BeatTracker};
@@ -8,11 +8,12 @@ use model::{BootTime, NodeId};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
 
-/// How long a beat waits for a datagram that leaves anyway, and how many may be without an answer until the link brings them too. Between voters there
-/// is a datagram for each round of the lease machine, and an answer comes before the next beat but one, so that a lost one brings no election nearer.
+/// How long a beat waits for a datagram to piggyback on, and how many may go unanswered before they are also sent over
+/// the link. Voters exchange a datagram in every round of the lease machine, and a response arrives before the next
+/// beat but one, so a lost beat does not bring an election closer.
 const REQUEST_POLICY: SendPolicy = SendPolicy { wait_ms: 60, unanswered_max: 2 };
 const RESPONSE_POLICY: SendPolicy = SendPolicy { wait_ms: 20, unanswered_max: 2 };
-/// A node without a vote is asked only whether it keeps up with the log.
+/// Beats to a non-voting node only check that it keeps up with the log.
 const LEARNER_POLICY: SendPolicy = SendPolicy { wait_ms: 250, unanswered_max: 1 };
 
 struct SendPolicy {
@@ -26,35 +27,36 @@ pub struct RaftBeats(Mutex<Inner>);
 #[derive(Default)]
 struct Inner {
     answering: BeatTracker,
-    /// The newest for each node.
+    /// Newest outgoing beat for each node.
     queued: BTreeMap<NodeId, QueuedBeat>,
-    /// Until when the thread rests if nothing arrives.
+    /// Time until which the heartbeat thread sleeps if nothing arrives.
     sleeps_until: BootTime,
-    /// Term and sending of the newest that came from each node. An older one is late, doubled, or repeated by another sender.
+    /// Term and send time of the newest beat from each node. An older one is late, duplicated or replayed.
     newest: BTreeMap<NodeId, (u64, BootTime)>,
-    /// The newest of each node: the event loop takes them with its next step, which is early enough.
+    /// Newest response from each node. The event loop collects them in its next step, which is early enough.
     responses: BTreeMap<NodeId, Beat>,
 }
 
 struct QueuedBeat {
     beat: Beat,
-    /// When it leaves in a datagram of its own, if no other has taken it along.
+    /// Deadline at which the beat is sent in its own datagram if it has not been piggybacked.
     due: BootTime,
-    /// One network is enough while the last beat was answered: a lost one is followed by the next over all of them, early enough for an election.
+    /// Networks to use. One is enough while the previous beat was answered: after a loss the next beat uses all of
+    /// them, in time to prevent an election.
     over: PathPolicy,
 }
 
-/// What becomes of a beat that the event loop has handed in.
+/// Result of queueing a beat.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct EnqueueOutcome {
-    /// It need not go over the link as well.
+    /// The beat need not also be sent over the link.
     pub is_enough: bool,
-    /// The thread would rest for too long.
+    /// The thread would sleep past the beat's deadline.
     pub needs_wake: bool,
 }
 
 impl RaftBeats {
-    /// `votes`: both nodes do.
+    /// Queues an outgoing beat. `both_vote`: sender and recipient are both voters.
     pub fn enqueue(&self, now: BootTime, beat: Beat, both_vote: bool) -> EnqueueOutcome {
         let policy = match both_vote {
             false => LEARNER_POLICY,
@@ -68,18 +70,18 @@ impl RaftBeats {
         EnqueueOutcome { is_enough, needs_wake: due < inner.sleeps_until }
     }
 
-    /// For a datagram that leaves now.
+    /// Removes the queued beat for a datagram that is being sent now.
     pub fn take(&self, to: NodeId) -> Option<Beat> {
         self.lock().queued.remove(&to).map(|queued| queued.beat)
     }
 
-    /// The nodes to which a datagram has to go for the beat alone.
+    /// Returns the nodes whose beat is due and needs its own datagram.
     pub fn due(&self, now: BootTime) -> Vec<(NodeId, PathPolicy)> {
         let inner = self.lock();
         inner.queued.iter().filter(|(_, queued)| queued.due <= now).map(|(to, queued)| (*to, queued.over)).collect()
     }
 
-    /// The thread rests until then, or until the first beat has to leave.
+    /// Records and returns when the thread must wake: at `until`, or earlier if a beat is due.
     pub fn sleep_deadline(&self, until: BootTime) -> BootTime {
         let mut inner = self.lock();
         let first = inner.queued.values().map(|queued| queued.due).min();
@@ -87,7 +89,7 @@ impl RaftBeats {
         inner.sleeps_until
     }
 
-    /// A beat has come, with its proof. Given back is what the event loop is to have at once.
+    /// Accepts an authenticated beat. Returns it if the event loop needs it immediately; responses are stored instead.
     pub fn receive(&self, beat: Beat) -> Option<Message> {
         let (mut inner, order) = (self.lock(), (beat.term, beat.sent));
         if inner.newest.get(&beat.from.node).is_some_and(|newest| *newest >= order) {
@@ -102,7 +104,7 @@ impl RaftBeats {
         None
     }
 
-    /// An answer has come over a link. It is not worth waking the event loop either.
+    /// Stores a response that arrived over a link; it is not worth waking the event loop either.
     pub fn store_response(&self, response: Beat) {
         self.lock().responses.insert(response.from.node, response);
     }

@@ -1,24 +1,25 @@
-//! How old the state that this node has applied can be: the commit index of each grant says what there was at the leader after the
-//! renewal was sent, so a node that has applied that much lacks nothing that is older (decision 0010, "Consistency").
+//! Bounds the staleness of this node's applied state. Each grant carries the leader's commit index from after the
+//! renewal was sent, so a node that has applied that index misses nothing older (decision 0010, "Consistency").
 
 use model::BootTime;
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard};
 
-/// Grants remembered. Those of one lease fit in, as long as the log moves on between them.
+/// Maximum number of remembered grants. Enough for one lease even if the log advances between all of them.
 const GRANTS_MAX: usize = 128;
 
-/// Commit indices of grants, and until when each is recent; both grow.
+/// Commit indices of grants, each with the time until which it counts as recent. Both ascend.
 #[derive(Default)]
 pub struct Recency(Mutex<VecDeque<(u64, BootTime)>>);
 
 impl Recency {
-    /// Takes the newest grant, which may be known.
+    /// Records the newest grant, which may be known already.
     pub fn record(&self, now: BootTime, index: u64, until: BootTime) {
         let mut grants = self.lock();
         match grants.back_mut() {
             Some(last) if *last == (index, until) => return,
-            // A new leader may know less than the last one did, and then this says less.
+            // A new leader may report a lower index than its predecessor; keeping the higher one is the stricter
+            // choice.
             Some(last) if last.0 >= index => last.1 = last.1.max(until),
             _ => grants.push_back((index, until)),
         }
@@ -27,7 +28,7 @@ impl Recency {
         }
     }
 
-    /// Whether a state that is applied up to here lacks nothing that is older than a lease.
+    /// Returns whether a state applied up to this index is at most one lease out of date.
     pub fn covers(&self, now: BootTime, applied: u64) -> bool {
         self.lock().iter().any(|(index, until)| *index <= applied && now < *until)
     }
@@ -53,7 +54,7 @@ mod tests {
         recency.record(at(260), 9, at(1_250));
         assert!(recency.covers(at(300), 9) && recency.covers(at(1_249), 9));
         assert!(!recency.covers(at(1_250), 9));
-        // The log of this node stands still, and its lease goes on.
+        // This node's log stalls while its lease is still renewed.
         assert!(recency.covers(at(999), 5) && !recency.covers(at(1_000), 5));
         assert!(!recency.covers(at(300), 4));
     }

@@ -1,31 +1,31 @@
-//! The last words of resource hosts, as they arrive (leases 9).
+//! Verifies the release messages that arrive from resource hosts (leases 9).
 
 use bytes::Bytes;
 use model::{Incarnation, NodeId, Released};
 use resource_host::released;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Remembered releases; enough for every node to be restarted many times while a host repeats itself.
+/// Maximum number of remembered releases; enough for every node to restart many times while a host retransmits.
 const VERIFIED_MAX: usize = 256;
 
-/// What to do with a datagram.
+/// Result of verifying a release datagram.
 pub enum ReleaseVerdict {
-    /// Signed by the present life of its node: for the lease machine.
+    /// Signed by the node's active incarnation: pass it to the lease machine.
     Valid(Released),
-    /// The applied state shows it already: tell the host that it may stop repeating.
+    /// Already in the applied state: send this acknowledgement, so that the host stops retransmitting.
     AlreadyApplied(Vec<u8>),
-    /// Neither. Not for us, or not to be believed.
+    /// Malformed, unknown or wrongly signed.
     Invalid,
 }
 
-/// Checks signatures, and remembers which releases were good, to acknowledge them once the state shows them.
+/// Checks signatures, and remembers valid releases in order to acknowledge them once the state reflects them.
 #[derive(Default)]
 pub struct ReleaseVerifier {
     verified: BTreeSet<(NodeId, Incarnation)>,
 }
 
 impl ReleaseVerifier {
-    /// `keys`: of the lives that the applied state calls active.
+    /// Verifies a datagram. `keys`: release keys of the incarnations that are active in the applied state.
     pub fn check(&mut self, datagram: &[u8], keys: &BTreeMap<(NodeId, Incarnation), Bytes>) -> ReleaseVerdict {
         let Ok(signed) = released::decode(datagram) else { return ReleaseVerdict::Invalid };
         let sender = (signed.released.node, signed.released.incarnation);

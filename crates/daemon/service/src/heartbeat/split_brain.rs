@@ -1,4 +1,4 @@
-//! Detects two copies of a node from their heartbeats, and reports a split brain as a health fault.
+//! Detects two running copies of a node from their heartbeats, and reports a split brain as a health fault.
 
 use crate::event_loop::EventLoop;
 use cluster_state::command::{ClusterCommand, Command};
@@ -8,22 +8,24 @@ use node::quorum::split_brain::SplitBrain;
 use node::{Input, Now};
 use std::collections::BTreeMap;
 
-/// So often two lives have to speak in turn. A few heartbeats of a life that has ended may still be on their way.
+/// Number of times that two incarnations must alternate. A few heartbeats of an ended incarnation may still be in
+/// flight.
 const ALTERNATIONS_MIN: u32 = 8;
 
-/// The two latest lives of each node, from their heartbeats.
+/// Tracks the two latest incarnations of each node from their heartbeats.
 #[derive(Default)]
 pub struct CloneDetector(BTreeMap<NodeId, SeenIncarnations>);
 
 struct SeenIncarnations {
-    /// Each with the highest number of its heartbeats.
+    /// Each incarnation with its highest heartbeat number.
     latest: (Incarnation, u64),
     other: Option<(Incarnation, u64)>,
     alternations: u32,
 }
 
 impl CloneDetector {
-    /// Whether the node has two lives; true again and again while that lasts. A heartbeat that is repeated counts for nothing.
+    /// Returns whether the node has two live incarnations; true repeatedly while that lasts. Replayed heartbeats are
+    /// ignored.
     pub fn has_two_incarnations(&mut self, node: NodeId, heartbeat: &Heartbeat) -> bool {
         let sender @ (incarnation, number) = (heartbeat.incarnation, heartbeat.number);
         let seen = self.0.entry(node).or_insert(SeenIncarnations { latest: sender, other: None, alternations: 0 });
@@ -59,7 +61,7 @@ mod tests {
     use super::*;
     use model::BootTime;
 
-    /// Heartbeats of one node, as incarnation and number.
+    /// Feeds heartbeats of one node, as pairs of incarnation and number, to a new detector.
     fn has_two_incarnations(heartbeats: impl IntoIterator<Item = (u64, u64)>) -> bool {
         let mut detector = CloneDetector::default();
         heartbeats.into_iter().any(|(sender, number)| {

@@ -1,4 +1,5 @@
-//! What is asked of the resource host of this node, most of it control codes for libraries, and its answers.
+//! Requests to this node's resource host (mostly control codes for resource libraries), matched to their responses by
+//! call number.
 
 use crate::runtime::event::{Event, EventSender};
 use bytes::Bytes;
@@ -26,12 +27,13 @@ impl HostControls {
         HostControls { events, pending: Arc::default() }
     }
 
-    /// No change of it can be half done when a thread panics.
+    /// Ignores poisoning: a panic cannot leave an update half done.
     fn pending(&self) -> MutexGuard<'_, PendingCalls> {
         self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Asks about a resource, by its id, or without one about a type. `opening` is how the library is reached while it does not run.
+    /// Sends a control code to a resource, or to a type if the request has no resource id. `opening` lets the host
+    /// reach the library while the resource is not running.
     pub async fn control(&self, request: &ControlResourceRequest, opening: Option<Start>) -> ControlResourceReply {
         let resource = match request.resource.parse() {
             Ok(Guid(resource)) => Bytes::copy_from_slice(&resource),
@@ -43,12 +45,12 @@ impl HostControls {
         self.events.send(Event::Control(Control { resource, call, code, input, room: capacity, opening }));
         match response.await {
             Ok(Controlled { code, output, size, .. }) => ControlResourceReply { code, output, size, built_in: false },
-            // The host has died, and the resource with it.
+            // The host died, and the resource with it.
             Err(_) => ControlResourceReply::by_default(),
         }
     }
 
-    /// Prepares for what another node hands over. An error says why it cannot come.
+    /// Asks the host to prepare for an incoming live migration. An error explains why it cannot.
     pub async fn prepare_receive(&self, start: Start) -> Result<(), String> {
         let (call, response) = self.register_call();
         self.events.send(Event::Receive(Receive { call, start: Some(start) }));
@@ -62,7 +64,7 @@ impl HostControls {
     fn register_call(&self) -> (u64, oneshot::Receiver<Controlled>) {
         let (sender, response) = oneshot::channel();
         let mut pending = self.pending();
-        // The caller may have given up.
+        // Drop calls whose caller has given up.
         pending.calls.retain(|_, sender| !sender.is_closed());
         pending.last_call += 1;
         let number = pending.last_call;
@@ -78,7 +80,7 @@ impl HostControls {
         }
     }
 
-    /// There will be no answers.
+    /// Fails all pending calls, because no response will come.
     pub fn cancel_all(&self) {
         self.pending().calls.clear();
     }

@@ -1,4 +1,4 @@
-//! What the resource host reports of online resources, on its way into the state of the cluster.
+//! Forwards the resource host's descriptions of online resources (status text and facts) to the cluster state.
 
 use crate::api::ClientApi;
 use crate::peers::new_request_id;
@@ -14,14 +14,14 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::sleep;
 
-/// After no node has taken one.
+/// Retry delay after a description could not be submitted.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
-/// The sending end, for what reads the host's messages.
+/// Sending end, used by the reader of the host's messages.
 #[derive(Clone)]
 pub struct DescriptionSender(mpsc::UnboundedSender<Described>);
 
-/// One for each resource, the latest.
+/// Latest unsubmitted description of each resource.
 type PendingDescriptions = BTreeMap<ResourceId, Description>;
 
 impl DescriptionSender {
@@ -31,12 +31,12 @@ impl DescriptionSender {
     }
 
     pub fn send(&self, update: Described) {
-        // The service is stopping.
+        // Fails only when the service is stopping.
         drop(self.0.send(update));
     }
 }
 
-/// As long as the service runs.
+/// Submits descriptions to the cluster until the service exits.
 pub async fn submit(api: ClientApi, mut update: mpsc::UnboundedReceiver<Described>) {
     let mut latest = api.router.latest.clone();
     let mut pending = PendingDescriptions::new();
@@ -88,7 +88,7 @@ fn decode(update: Described) -> Result<Description, DecodeError> {
     })
 }
 
-/// The later one, with what only the earlier one of the same attempt has told.
+/// Returns the newer description, plus the facts that only the previous one of the same attempt has.
 fn merge(before: Option<Description>, mut update: Description) -> Description {
     let known = before.filter(|before| before.attempt == update.attempt).map(|before| before.properties);
     for (name, value) in known.into_iter().flatten() {
@@ -99,7 +99,8 @@ fn merge(before: Option<Description>, mut update: Description) -> Description {
     update
 }
 
-/// Those whose resources the cluster knows to be online. What comes with `online` itself would replace others. Those that are over are dropped.
+/// Removes and returns the descriptions of resources that the cluster knows to be online. Earlier ones are held back,
+/// because the `online` report would overwrite them. Descriptions of finished attempts are dropped.
 fn take_ready(pending: &mut PendingDescriptions, state: &State) -> Vec<Description> {
     let mut ready = Vec::new();
     let is_current =

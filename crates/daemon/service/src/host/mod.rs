@@ -1,4 +1,5 @@
-//! The service's side of the resource host: starts it, speaks with it, and replaces one that died.
+//! The service's side of the resource host: starts the process, exchanges messages with it, and restarts it after a
+//! crash.
 
 pub(crate) mod controls;
 pub(crate) mod descriptions;
@@ -37,10 +38,10 @@ use tokio::sync::{mpsc, oneshot};
 use wire::from_host::Message as FromHost;
 use wire::to_host::Message as ToHost;
 
-/// How long it may take until nothing is read or written any more; both are waiting tasks.
+/// Timeout for the reader task to pause and for the writer task to flush; both are normally idle.
 const PAUSE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// What a host is told of its service; the same for every host of one life of the service.
+/// Settings that are passed to a host; the same for every host of one incarnation.
 #[derive(Clone)]
 pub struct HostSettings {
     pub node: NodeId,
@@ -55,7 +56,7 @@ pub struct HostSettings {
     pub descriptions: DescriptionSender,
 }
 
-/// Process id of the present host, for status displays; 0 while there is none.
+/// Process id of the current host, for status displays; 0 if there is none.
 #[derive(Clone, Default)]
 pub struct HostPid(Arc<AtomicU32>);
 
@@ -65,31 +66,31 @@ impl HostPid {
     }
 }
 
-/// A host that a predecessor has left, with everything that is known of it.
+/// A running host that was inherited in a hand-over.
 pub struct RunningHost {
     pub pid: u32,
     pub protocol: u32,
     pub socket: UnixStream,
     pub lease: LeaseSender,
     pub peers: Vec<String>,
-    /// Read from the socket and not understood yet.
+    /// Bytes that were read from the socket but not yet decoded.
     pub unread: Bytes,
 }
 
-/// The connections to the present host, once more, for the next program.
+/// Duplicates of the connections to the current host, kept for a hand-over.
 struct Connection {
     socket: UnixStream,
     lease: LeaseSender,
     pause: mpsc::UnboundedSender<PauseReading>,
 }
 
-/// Nothing is read until `resume` is dropped; `said` gets what was read and not understood.
+/// Request that the reader pause until `resume` is dropped. `reply` receives the bytes that were read but not decoded.
 struct PauseReading {
     reply: std::sync::mpsc::Sender<Bytes>,
     resume: oneshot::Receiver<()>,
 }
 
-/// Nothing that the host says is read, until [`Host::resume`].
+/// Guard for the paused reader: nothing is read from the host until [`Host::resume`].
 pub struct PausedHost {
     socket: UnixStream,
     lease: LeaseSender,
@@ -111,17 +112,17 @@ impl PausedHost {
     }
 }
 
-/// To be written to the host, in order.
+/// An item in the ordered write queue to the host.
 enum Outgoing {
     Frame(Bytes),
-    /// Everything before it has been written when this is dropped.
+    /// Dropped when everything before it has been written.
     Flush(std::sync::mpsc::Sender<()>),
 }
 
-/// Whose end is waited for.
+/// The host process whose exit is awaited.
 enum HostProcess {
     Started(Child),
-    /// A child of this process all the same.
+    /// Inherited in a hand-over, and therefore still a child of this process.
     Inherited(u32),
 }
 
@@ -132,16 +133,16 @@ pub struct Host {
     frames: Option<mpsc::UnboundedSender<Outgoing>>,
     connection: Option<Connection>,
     pid: HostPid,
-    /// Of the protocol, as the present host speaks it.
+    /// Protocol version of the current host.
     protocol: Arc<AtomicU32>,
-    /// The present host has said that it starts nothing any more.
+    /// The current host has reported that it will start nothing more.
     finished: Arc<AtomicBool>,
-    /// The service has closed the connection, so the host's end is no news.
+    /// The service closed the connection, so the host's exit is expected.
     is_closed: Arc<AtomicBool>,
     peers: Vec<String>,
-    /// Where names are registered; `None` while it is not known.
+    /// Name server at which names are registered; `None` while unknown.
     name_server: Option<wire::NameServer>,
-    /// The present host is one of an earlier release.
+    /// The current host is from an earlier release.
     is_older: bool,
 }
 
@@ -158,7 +159,7 @@ impl Host {
         Ok(host)
     }
 
-    /// Goes on with a host that runs: nothing is said to it.
+    /// Adopts a running host after a hand-over, without sending it anything.
     pub fn adopt(
         settings: HostSettings,
         running: RunningHost,
@@ -202,7 +203,7 @@ impl Host {
         self.finished.load(Ordering::Acquire)
     }
 
-    /// Starts a host in place of one that is gone with everything it ran.
+    /// Starts a new host. Any previous one must be gone, with everything that it ran.
     pub fn restart(&mut self, heartbeats: &Heartbeats) -> Result<()> {
         self.is_older = false;
         let Launched { child, socket, lease } = launch(&self.settings.state_dir, self.settings.incarnation)?;
@@ -226,7 +227,7 @@ impl Host {
         heartbeats: &Heartbeats,
     ) -> Result<()> {
         self.pid.0.store(pid, Ordering::Relaxed);
-        // Questions to an earlier host get no answer.
+        // Calls to the previous host will get no response.
         self.settings.controls.cancel_all();
         let (frames, outgoing) = mpsc::unbounded_channel();
         self.frames = Some(frames);
@@ -250,7 +251,8 @@ impl Host {
         Ok(())
     }
 
-    /// Leases 14: stops reading. `None` while there is no host, or it does not answer.
+    /// Stops reading from the host (leases 14). Returns `None` if there is no host or the reader does not pause in
+    /// time.
     pub fn pause(&self) -> Option<PausedHost> {
         let connection = self.connection.as_ref()?;
         let (reply, reply_receiver) = std::sync::mpsc::channel();
@@ -262,19 +264,19 @@ impl Host {
     }
 
     pub fn resume(&self, paused: PausedHost) {
-        // A reader that has ended needs no word.
+        // Also fine if the reader has already exited.
         drop(paused.resume);
     }
 
-    /// Whether everything that was said to the host has been written to its socket.
+    /// Waits until all queued messages are written to the host's socket. Returns false on timeout or without a host.
     pub fn flush(&self) -> bool {
         let (done, wait) = std::sync::mpsc::channel();
         let is_queued = self.frames.as_ref().is_some_and(|frames| frames.send(Outgoing::Flush(done)).is_ok());
-        // Nothing is sent: it is dropped.
+        // The writer signals completion by dropping the sender.
         is_queued && wait.recv_timeout(PAUSE_TIMEOUT) == Err(std::sync::mpsc::RecvTimeoutError::Disconnected)
     }
 
-    /// A program that was to be replaced has the signals of a new one: a broken pipe must be an error again.
+    /// Makes a broken pipe an error again after a failed `exec`, which left SIGPIPE reset for the new program.
     pub fn restore_signals(&self) {
         let _on_runtime = self.runtime.enter();
         if let Err(error) = tokio::signal::unix::signal(tokio::signal::unix::SignalKind::pipe()) {
@@ -282,7 +284,7 @@ impl Host {
         }
     }
 
-    /// Of the present host's protocol; 1 until it has said so.
+    /// Returns the current host's protocol version, or 1 until it has reported one.
     pub fn protocol(&self) -> u32 {
         self.protocol.load(Ordering::Relaxed).max(1)
     }
@@ -296,22 +298,23 @@ impl Host {
         Ok(tokio::net::UnixStream::from_std(socket)?.into_split())
     }
 
-    /// Waits for the host's end on a thread of its own, and then until nothing of what it ran is left.
+    /// Spawns a thread that waits for the host to exit and then for all of its processes to be gone.
     fn watch_exit(&self, process: HostProcess, all_read: std::sync::mpsc::Receiver<()>) {
         let (events, pid, state_dir) = (self.events.clone(), self.pid.clone(), self.settings.state_dir.clone());
         let (finished, is_closed) = (self.finished.clone(), self.is_closed.clone());
         spawn_thread("host end", move || {
             let status = process.wait();
             pid.0.store(0, Ordering::Relaxed);
-            // Its last word may still be on its way: a host that said it is not replaced (leases 8). Nothing is sent; the error says
-            // that the reader has seen the end.
+            // The release message may still be in flight, and a host that sent it is not replaced (leases 8). Nothing
+            // is sent on this channel: it disconnects when the reader reaches end of stream.
             let _ = all_read.recv();
             if !finished.load(Ordering::Acquire) {
                 if !is_closed.load(Ordering::Acquire) {
                     tracing::error!(?status, "the resource host died");
                 }
                 if let Err(error) = resource_host::leftovers::clean_up(&state_dir) {
-                    // What may still run must not run twice: the lease has to end, and with it this incarnation.
+                    // What may still be running must not run twice: the lease has to expire, which ends this
+                    // incarnation.
                     events.send(Event::Fatal(error.to_string()));
                     return;
                 }
@@ -342,7 +345,7 @@ impl Host {
             HostCommand::Maintain { resource, attempt, on } => {
                 ToHost::Maintain(wire::Maintain { resource: id_to_wire(resource), attempt: attempt.0, on })
             }
-            // What a host of any version understands: it knows the attempt, so it starts nothing.
+            // Hosts of every version understand this form: the attempt is known, so nothing is started.
             HostCommand::ChangeGroup { resource, attempt, group, epoch } => ToHost::Start(wire::Start {
                 resource: id_to_wire(resource),
                 attempt: attempt.0,
@@ -353,17 +356,17 @@ impl Host {
         });
     }
 
-    /// A host that is older than this program does not understand it, and goes on as before.
+    /// Sends changed properties of a running attempt. An older host ignores the message.
     pub fn send_change(&self, start: &Start) {
         self.send_message(ToHost::Change(start_to_wire(start)));
     }
 
-    /// Everything is to be taken offline in order, for good.
+    /// Tells the host to take everything offline in order and start nothing more.
     pub fn finish(&self) {
         self.send_message(ToHost::Finish(wire::Finish {}));
     }
 
-    /// The host lets go of what it still runs when it sees this.
+    /// Closes the connection, which makes the host release whatever it still runs.
     pub fn close(&mut self) {
         self.is_closed.store(true, Ordering::Release);
         self.frames = None;
@@ -387,7 +390,8 @@ impl Host {
         self.name_server = Some(server);
     }
 
-    /// A host of an earlier release runs no library, and would not answer.
+    /// Sends a control code. Answered locally for a host of an earlier release, which runs no libraries and would not
+    /// respond.
     pub fn control(&self, request: wire::Control) {
         if self.is_older {
             let (call, code) = (request.call, Win32Code::ERROR_INVALID_FUNCTION.number());
@@ -406,7 +410,7 @@ impl Host {
 
     fn send_message(&self, message: ToHost) {
         if let Some(frames) = &self.frames {
-            // A host that has just died is replaced, and told everything again.
+            // If the host has just died, its replacement is sent everything again.
             drop(frames.send(Outgoing::Frame(encode_frame(&wire::ToHost { message: Some(message) }))));
         }
     }
@@ -441,7 +445,7 @@ impl HostProcess {
             HostProcess::Started(mut child) => format!("{:?}", child.wait()),
             HostProcess::Inherited(pid) => {
                 let pid = Pid::from_raw(pid.cast_signed());
-                // An error means that it has ended and was waited for by the predecessor.
+                // An error means that it has exited and the predecessor has already reaped it.
                 format!("{:?}", rustix::io::retry_on_intr(|| waitpid(pid, WaitOptions::empty())))
             }
         }
@@ -456,11 +460,11 @@ async fn write_frames(mut socket: OwnedWriteHalf, mut outgoing: mpsc::UnboundedR
             Outgoing::Flush(done) => drop(done),
         }
     }
-    // Dropping this half is not enough: the host is to see the end now.
+    // Dropping this half is not enough: the host must see end of stream now.
     drop(socket.shutdown().await);
 }
 
-/// Where the reader of a host passes on its messages.
+/// Destinations for the messages that are read from a host.
 struct ReaderContext {
     events: EventSender,
     finished: Arc<AtomicBool>,
@@ -468,7 +472,7 @@ struct ReaderContext {
     logs: ResourceLogs,
     controls: HostControls,
     descriptions: DescriptionSender,
-    /// Dropped when the host is gone and all that it said was read.
+    /// Dropped when the host is gone and all of its messages have been read.
     _reader_done: std::sync::mpsc::Sender<()>,
 }
 
@@ -483,7 +487,7 @@ async fn read_host(
             next = frames.next::<wire::FromHost>() => next,
             Some(PauseReading { reply, resume }) = pauses.recv() => {
                 drop(reply.send(Bytes::copy_from_slice(frames.unread())));
-                // Its end is the word to go on.
+                // Dropping the sender is the signal to resume.
                 drop(resume.await);
                 continue;
             }
@@ -492,7 +496,7 @@ async fn read_host(
             Ok(Some(wire::FromHost { message: Some(message) })) => handle_message(message, &context),
             Ok(Some(wire::FromHost { message: None })) => {}
             Ok(None) => return,
-            // It runs what this service would never hear of again.
+            // Fatal, because the host runs resources about which this service would get no more reports.
             Err(error) => {
                 let reason = format!("the resource host cannot be understood: {error}");
                 return context.events.send(Event::Fatal(reason));
@@ -527,7 +531,7 @@ fn handle_message(message: FromHost, context: &ReaderContext) {
     }
 }
 
-/// What resources print, and what the host says of itself.
+/// Logs a line of a resource's output, or of the host's own log.
 fn log(log: &wire::Log, logs: &ResourceLogs) {
     let resource = log.resource.as_ref().try_into().map(|id_to_wire| ResourceId(model::Guid(id_to_wire)));
     match (resource, wire::Stream::try_from(log.stream)) {
@@ -545,7 +549,7 @@ fn log(log: &wire::Log, logs: &ResourceLogs) {
     }
 }
 
-/// Whether the host with this process ID runs a program that knows only the first functional level.
+/// Returns whether the host with this process id runs a program that supports only the first functional level.
 fn is_first_release(pid: u32) -> bool {
     let versions = resource_host::versions::query(std::path::Path::new(&format!("/proc/{pid}/exe")));
     versions.is_ok_and(|versions| versions.levels.highest < model::Version::SECOND)

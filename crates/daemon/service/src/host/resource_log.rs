@@ -1,6 +1,8 @@
-//! What the resources of this node have printed, beside the log of the service: the newest of each in files of its own.
+//! Stores the recent output of each of this node's resources in its own rotated files, in addition to the service's
+//! log.
 //!
-//! A resource that prints never waits for the disk: what does not fit is left out, and its place is marked.
+//! A resource never waits for the disk: lines that do not fit in the queue are dropped, and a marker line records the
+//! gap.
 
 use crate::runtime::published_state::StateReader;
 use cluster_state::State;
@@ -16,23 +18,23 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::time::{Duration, Instant};
 use tokio::sync::broadcast;
 
-/// Of one file; a full one is kept until the next one is full.
+/// Size at which a file is rotated. One rotated file is kept.
 const FILE_BYTES_MAX: u64 = 512 * 1024;
-/// Lines that the disk has not taken.
+/// Capacity of the queue of lines waiting for the disk.
 const WRITE_QUEUE_CAPACITY: usize = 4_096;
-/// Lines that a follower has not taken.
+/// Number of lines by which a follower may lag.
 const FOLLOWER_QUEUE_CAPACITY: usize = 1_024;
-/// Between two looks for the files of resources that are deleted.
+/// Interval between sweeps for the files of deleted resources.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(600);
 
-/// Of what is said about a resource, not by it.
+/// Stream name for lines about a resource, as opposed to its own output.
 pub const HOST_STREAM: &str = "host";
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Line {
     /// RFC 3339, UTC.
     pub time: String,
-    /// stdout, stderr, host.
+    /// `stdout`, `stderr` or `host`.
     pub stream: String,
     pub text: String,
 }
@@ -59,7 +61,7 @@ pub struct ResourceLogs {
 }
 
 impl ResourceLogs {
-    /// Begins to keep them below a node's state directory.
+    /// Starts the writer thread, which stores the logs under the node's state directory.
     pub fn start(state_dir: &Path, latest: StateReader) -> ResourceLogs {
         let dir = state_dir.join("resource-logs");
         let (queue, lines) = sync_channel(WRITE_QUEUE_CAPACITY);
@@ -75,7 +77,7 @@ impl ResourceLogs {
         }
     }
 
-    /// Of a resource and its group.
+    /// Returns the names of a resource and of its group.
     pub fn names(&self, resource: ResourceId) -> (String, String) {
         let published = self.latest.get();
         let found = published.state.config().resources.get(&resource);
@@ -97,11 +99,11 @@ impl ResourceLogs {
         }
     }
 
-    /// The newest lines, oldest first. Reads the disk.
+    /// Reads the newest lines from disk, oldest first.
     pub fn newest(&self, resource: ResourceId, lines: usize) -> Vec<Line> {
         let mut newest = VecDeque::new();
         for path in [rotated_path(&self.dir, resource), current_path(&self.dir, resource)] {
-            // There is none before the first line.
+            // The file does not exist before the first line.
             let bytes = std::fs::read(path).unwrap_or_default();
             for line in String::from_utf8_lossy(&bytes).lines().filter_map(Line::parse) {
                 newest.push_back(line);
@@ -113,7 +115,7 @@ impl ResourceLogs {
         newest.into()
     }
 
-    /// From now on, of all resources.
+    /// Subscribes to new lines of all resources.
     pub fn follow(&self) -> broadcast::Receiver<(ResourceId, Line)> {
         self.followers.subscribe()
     }
@@ -127,12 +129,12 @@ fn rotated_path(dir: &Path, resource: ResourceId) -> PathBuf {
     dir.join(format!("{resource}.log.1"))
 }
 
-/// The thread that writes.
+/// State of the writer thread.
 struct LogFileWriter {
     dir: PathBuf,
     latest: StateReader,
     swept_at: Instant,
-    /// That the disk takes nothing.
+    /// The current write failure has already been logged.
     failure_logged: bool,
 }
 
@@ -179,7 +181,7 @@ fn append(dir: &Path, resource: ResourceId, text: &str) -> Result<()> {
     file.write_all(text.as_bytes())
 }
 
-/// Removes what is left of resources that are deleted.
+/// Removes the files of deleted resources.
 fn sweep(dir: &Path, state: &State) -> Result<()> {
     for entry in std::fs::read_dir(dir)? {
         let path = entry?.path();

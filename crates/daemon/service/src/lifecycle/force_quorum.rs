@@ -1,7 +1,8 @@
-//! Forced quorum: the majority is gone for good, and this node goes on with what it has, alone. Its service does not run meanwhile.
+//! Forced quorum: after the permanent loss of the majority, this node continues alone with the log that it has. Runs
+//! while its service is stopped.
 //!
-//! It becomes the only voter of another cluster, with the same name and a new identity. What is left of the old one never talks to it: a node
-//! that comes back is taken in again. The old log is kept beside the new one.
+//! The node becomes the only voter of a new cluster with the same name and a new identity. The remaining nodes of the
+//! old cluster cannot talk to it and must be added again. The old log is kept next to the new one.
 
 use crate::announce_new_node;
 use crate::lifecycle::log_loss;
@@ -15,22 +16,22 @@ use rustix::fs::{CWD, RenameFlags, renameat_with};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-/// What came of it.
+/// Result of forcing quorum.
 #[derive(Clone, Debug)]
 pub struct ForcedNode {
     pub node: String,
     pub cluster: String,
-    /// Names of those that are to be taken in again.
+    /// Names of the nodes that must be added again.
     pub others: Vec<String>,
-    /// Of the last change that this node has.
+    /// Time of the last change in this node's log.
     pub last_change: WallTime,
-    /// Where its log is as it was.
+    /// Path at which the old log is preserved.
     pub old_log: PathBuf,
 }
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
-/// Can be repeated after a crash at any point.
+/// Makes this node the only voter of a new cluster. Safe to repeat after a crash at any point.
 pub fn force_quorum(settings_file: &Path) -> Result<ForcedNode, Refusal> {
     let failed = |error: Failure| {
         if error.downcast_ref::<StorageError>().is_some_and(|error| matches!(error, StorageError::InUse { .. })) {
@@ -52,7 +53,7 @@ fn force(settings_file: &Path, settings: Settings) -> Result<ForcedNode, Failure
     let _lock = opened.lock()?;
     let stored = match opened.load() {
         Ok((.., stored)) => stored,
-        // An earlier try was cut off after it had exchanged the two.
+        // An earlier attempt was interrupted after it had exchanged the two directories.
         Err(error) if new.exists() => {
             let (.., stored) = DiskLog::open(&new, old, me)?.load().map_err(|_| error)?;
             exchange(&log, &new)?;
@@ -88,7 +89,7 @@ fn force(settings_file: &Path, settings: Settings) -> Result<ForcedNode, Failure
     })
 }
 
-/// Both are there at any moment.
+/// Swaps two paths atomically, so that both exist at all times.
 fn exchange(one: &Path, other: &Path) -> std::io::Result<()> {
     renameat_with(CWD, one, CWD, other, RenameFlags::EXCHANGE)?;
     File::open(one.parent().unwrap_or(one))?.sync_all()

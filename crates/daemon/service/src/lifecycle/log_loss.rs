@@ -1,5 +1,6 @@
-//! A node whose log is lost, or is an older copy: how it is noticed at start, and what an administrator is told. Such a node must not vote
-//! under its old number, because it has forgotten what it acknowledged (docs/decisions/0004-journal.md).
+//! Detects at startup that a node's log is lost or is an older copy, and explains the recovery to the administrator.
+//! Such a node must not vote under its old voter id, because it has forgotten what it acknowledged
+//! (docs/decisions/0004-journal.md).
 
 use crate::lifecycle::setup::StartOptions;
 use crate::settings::Settings;
@@ -9,10 +10,10 @@ use raft_log::{SecondMark, StorageError};
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
-/// Where `quorate node reset` looks when it is not told.
+/// Default settings path of `quorate node reset`.
 const DEFAULT_SETTINGS_PATH: &str = "/etc/quorate/node.toml";
 
-/// Beside the settings, so that it does not get lost with the log.
+/// Returns the path of the mark file, which is next to the settings so that it is not lost with the log.
 pub(crate) fn mark_file(settings: &Path) -> PathBuf {
     settings.with_extension("mark")
 }
@@ -20,11 +21,12 @@ pub(crate) fn mark_file(settings: &Path) -> PathBuf {
 pub(crate) fn second_mark(settings: &Path) -> Result<SecondMark, getrandom::Error> {
     let mut number = [0; 8];
     getrandom::fill(&mut number)?;
-    // 0 stands for none.
+    // 0 means none.
     Ok(SecondMark { path: mark_file(settings), fresh_number: u64::from_be_bytes(number).max(1) })
 }
 
-/// To be called before settings are written that make this machine a new node: it has no log yet, and misses none.
+/// Records that this machine is a new node, so that its missing log is not taken for a lost one. Call it before writing
+/// the settings.
 pub fn announce_new_node(settings_file: &Path, settings: &Settings) -> std::io::Result<()> {
     let instance = settings.cluster.instance.parse::<Guid>();
     let instance = instance.map_err(|_| std::io::Error::other("cluster.instance is not a GUID"))?;
@@ -32,8 +34,9 @@ pub fn announce_new_node(settings_file: &Path, settings: &Settings) -> std::io::
     raft_log::init_second_mark(&mark_file(settings_file), instance, voter).map_err(std::io::Error::other)
 }
 
-/// Others have proved that this log is not what it was. It stays refused; but one that is only older than the cluster is asked again at
-/// each start, because any machine on the network could say that it is a member.
+/// Marks the log as unusable after other nodes have proved it stale, and returns the explanation. A log that is merely
+/// older than the cluster is not marked but checked again at each start, because any machine on the network could claim
+/// to be a member.
 pub(crate) fn condemn_and_explain(start: &StartOptions, loss: LogLoss) -> String {
     if !matches!(loss, LogLoss::Outdated { .. }) {
         let log = Settings::load(&start.settings).map(|settings| log_dir(&settings));
@@ -54,7 +57,7 @@ pub(crate) fn log_dir(settings: &Settings) -> PathBuf {
     settings.state_dir.join("log")
 }
 
-/// Why the service cannot run, and where its log is lost, everything that has to be done.
+/// Explains why the service cannot run, including the recovery steps if its log is lost.
 pub(crate) fn explain_error(start: &StartOptions, error: &(dyn std::error::Error + Send + Sync + 'static)) -> String {
     let mut text = error.to_string();
     if let Some(error) = error.downcast_ref::<StorageError>().filter(|error| error.is_loss()) {
@@ -66,7 +69,7 @@ pub(crate) fn explain_error(start: &StartOptions, error: &(dyn std::error::Error
     text
 }
 
-/// Every step from a lost log to a node that votes again, with the commands as they are to be typed.
+/// Returns the steps, with exact commands, that lead from a lost log back to a voting node.
 pub(crate) fn recovery_steps(start: &StartOptions) -> String {
     let settings = Settings::load(&start.settings).ok();
     let (node, address) = settings

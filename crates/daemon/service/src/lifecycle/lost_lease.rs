@@ -1,5 +1,5 @@
-//! A life that ends because it lost its lease leaves a file for the next one. That tells a recovery from the start of machines that were off, whose
-//! groups wait much longer for each other (policies 7.15).
+//! Marker file that an incarnation leaves for the next one when it ends by losing its lease. It distinguishes a
+//! recovery from a cold start, in which groups wait much longer for each other (policies 7.15).
 
 use node::EndCause;
 use std::path::Path;
@@ -8,12 +8,12 @@ const MARKER_FILE: &str = "lost-lease";
 
 pub fn record(state_dir: &Path, cause: EndCause) {
     if cause.is_lost_lease() {
-        // Without the file, groups only wait longer.
+        // Without the file, groups merely wait longer.
         drop(std::fs::write(state_dir.join(MARKER_FILE), ""));
     }
 }
 
-/// Whether the previous life has left it. Only one life finds it.
+/// Removes the marker and returns whether it existed, so that only one incarnation sees it.
 pub fn take(state_dir: &Path) -> bool {
     std::fs::remove_file(state_dir.join(MARKER_FILE)).is_ok()
 }

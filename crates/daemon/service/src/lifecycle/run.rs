@@ -1,4 +1,5 @@
-//! One life of the service, from its settings to its end.
+//! Entry point of the daemon: loads the settings, opens the log, starts all threads and tasks, runs the event loop, and
+//! maps its result to an exit status.
 
 use crate::api::{ClientApi, Router};
 use crate::event_loop::cluster_shutdown;
@@ -51,22 +52,22 @@ use tokio::runtime::Runtime;
 use tokio::sync::{broadcast, mpsc};
 use transport::{LinkEvent, Links, LinksConfig, PeerService, Trust};
 
-/// EX_TEMPFAIL: this life of the service is over, and it should be started again at once.
+/// EX_TEMPFAIL: this incarnation is over, and the service should be restarted immediately.
 const EXIT_RESTART: u8 = 75;
-/// EX_CONFIG: the cluster was shut down; the service is started again only on request.
+/// EX_CONFIG: the cluster was shut down; the service is restarted only on request.
 const EXIT_SHUT_DOWN: u8 = 78;
-/// EX_NOPERM: the node is no longer part of the cluster; starting it again is of no use.
+/// EX_NOPERM: the node is no longer part of the cluster, so a restart is pointless.
 const EXIT_EVICTED: u8 = 77;
-/// In this time every member of the cluster that can reach this node has opened a link to it: it tries again after at most a second, and an
-/// attempt takes at most another one (`transport::link`).
+/// Time within which every member that can reach this node has opened a link to it: a member retries after at most a
+/// second, and an attempt takes at most another (`transport::link`).
 const PEER_DISCOVERY_MS: u64 = 3_000;
-/// Steps of the event loop with notifications that a watcher may be behind.
+/// Number of event loop steps with notifications by which a subscriber may lag.
 const NOTIFICATION_QUEUE_CAPACITY: usize = 4_096;
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
-/// Runs the service in this process until it is asked to stop, or its incarnation is over (exit status 75: start it again).
-/// Without settings it waits to be configured first. `inherited`: a life goes on that another program began.
+/// Runs the service in this process until it is asked to stop or its incarnation is over (exit status 75: restart it).
+/// Without settings it first waits to be configured. `inherited` continues an incarnation after a hand-over.
 pub fn run(start: &StartOptions, format: LogFormat, inherited: Option<Inherited>) -> ExitCode {
     logging::start(format);
     match configure_and_run(start, inherited) {
@@ -114,7 +115,7 @@ fn configure_and_run(start: &StartOptions, inherited: Option<Inherited>) -> Resu
             return run_incarnation(start, settings, stop, None);
         }
         let outcome = setup::run(start, &stop).map_err(|error| {
-            // Perhaps the path was only mistyped.
+            // Name the path, which may just be mistyped.
             let settings = start.settings.display();
             format!("there are no settings in {settings}, and to wait until this machine is made a node fails: {error}")
         })?;
@@ -129,7 +130,7 @@ fn fail(reason: &str) -> ExitCode {
     ExitCode::FAILURE
 }
 
-/// What this life is told apart from its settings.
+/// Settings, identity and start parameters of this incarnation.
 struct ServiceContext {
     settings: Arc<Settings>,
     identity: Identity,
@@ -138,19 +139,20 @@ struct ServiceContext {
     form: Option<Form>,
     page: Page,
     ignore_persistent_state: bool,
-    /// What the core goes on from, and the last heartbeat that was sent, if another program began this life.
+    /// After a hand-over: the state from which the core continues, and the number of the last heartbeat sent.
     inheritance: Option<InheritedState>,
     sent_before: u64,
 }
 
-/// What a life has before its threads start.
+/// Everything that is opened before the threads start.
 struct OpenedService {
     context: ServiceContext,
     listeners: Listeners,
     log: raft_log::DiskLogWriter,
     snapshots: raft_log::DiskSnapshots,
     node: Node,
-    /// Boot clock when the lock on the storage was had: no earlier life has promised anything later (leases C2).
+    /// Boot time at which the storage lock was acquired; no earlier incarnation has promised anything after it (leases
+    /// C2).
     locked_at: BootTime,
     lock: File,
     host: Option<RunningHost>,
@@ -175,7 +177,8 @@ fn run_incarnation(
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(2)
         .enable_all()
-        // The kernel may have to write to a shared volume before it has memory again, and these threads bring that there.
+        // The kernel may need to write to a shared volume in order to free memory, and these threads relay those
+        // writes.
         .on_thread_start(|| {
             let _ = rustix::process::configure_io_flusher_behavior(true);
         })
@@ -201,7 +204,8 @@ fn open(start: &StartOptions, settings: Settings) -> Result<OpenedService, Failu
     let mark = log_loss::second_mark(&start.settings)?;
     let log = match raft_log::DiskLog::open_marked(&context.log_dir(), context.instance, context.me, mark) {
         Err(error) if !matches!(error, StorageError::InUse { .. }) => {
-            // Without a log there is no lock: that the ports are free says that no other service of this node lives.
+            // Without a log there is no lock, so free ports are the proof that no other service of this node is
+            // running.
             let _listeners = Listeners::bind(&context.settings, None)?;
             if let Err(cleanup_error) = clean_up_leftovers(&context.settings) {
                 tracing::error!("{cleanup_error}");
@@ -211,13 +215,14 @@ fn open(start: &StartOptions, settings: Settings) -> Result<OpenedService, Failu
         opened => opened?,
     };
     let locked_at = boot_time();
-    // With the lock, so that what it finds is not of a service that lives; and before anything that can keep this one from running.
+    // Do this under the lock, so that nothing of a running service is killed, and before anything that could make this
+    // start fail.
     clean_up_leftovers(&context.settings)?;
     let listeners = Listeners::bind(&context.settings, None)?;
     OpenedService::load(context, listeners, log, locked_at)
 }
 
-/// Leases 15: with the lock, the connections and the life of another program that this process was.
+/// Resumes after a hand-over, with the predecessor's lock, connections and incarnation (leases 15).
 fn resume(start: &StartOptions, settings: Settings, mut inherited: Inherited) -> Result<OpenedService, Failure> {
     inherited.check(&settings)?;
     let listeners = Listeners::bind(&settings, Some(&mut inherited))?;
@@ -225,7 +230,7 @@ fn resume(start: &StartOptions, settings: Settings, mut inherited: Inherited) ->
     context.inheritance = Some(inherited.inheritance()?);
     context.sent_before = inherited.last_heartbeat();
     let log = raft_log::DiskLog::open_with_lock(&context.log_dir(), context.instance, context.me, inherited.lock()?)?;
-    // What the predecessor acknowledged it acknowledged before this program began.
+    // Everything that the predecessor acknowledged precedes the start of this program.
     let locked_at = boot_time();
     let log = log.with_mark(log_loss::second_mark(&start.settings)?);
     let mut opened = OpenedService::load(context, listeners, log, locked_at)?;
@@ -339,7 +344,7 @@ fn initial_published_state(node: &Node) -> PublishedState {
     PublishedState { state: node.state().clone(), status: node.status().clone(), handing_over: node.is_handing_over() }
 }
 
-/// Over the machine and the links, as long as the service runs.
+/// Spawns the background tasks, which run until the service exits.
 fn spawn_background_tasks(
     runtime: &Runtime,
     context: &ServiceContext,
@@ -406,7 +411,7 @@ impl ServiceContext {
         PeerService::new(self.me, self.instance, trust, Arc::new(handler))
     }
 
-    /// Or why there is none. Nodes that know this one's keys do not believe it then.
+    /// Loads or creates the node's secret. Without it, nodes that know this node's keys reject its messages.
     fn secret(&self) -> Result<Arc<NodeSecret>, String> {
         let secret = key_file::load_or_create(&self.settings.state_dir).map_err(|error| error.to_string());
         if let Err(reason) = &secret {
@@ -421,7 +426,7 @@ impl ServiceContext {
         log_loss::log_dir(&self.settings)
     }
 
-    /// Kept for the next program.
+    /// Collects what a successor needs after a hand-over.
     fn hand_over_assets(
         &self,
         lock: File,
@@ -489,7 +494,7 @@ impl ServiceContext {
     }
 }
 
-/// What forms the cluster, the same on every founding node.
+/// Builds the command that forms the cluster, which is identical on every founding node.
 fn form(settings: &Settings, instance: Guid) -> Result<Form, Failure> {
     let guid = |name: &str, text: &str| -> Result<Guid, Failure> {
         text.parse().map_err(|_| format!("cluster.{name} in the settings is not a GUID").into())
@@ -512,7 +517,7 @@ fn form(settings: &Settings, instance: Guid) -> Result<Form, Failure> {
     })
 }
 
-/// Whether a cluster can be formed of these settings: a refusal now, in the answer to the command.
+/// Checks that these settings can form a cluster, so that the caller gets a refusal now rather than a failure later.
 pub(crate) fn check_form(settings: &Settings) -> Result<(), Refusal> {
     let invalid = |error: Failure| Refusal::new(Win32Code::ERROR_INVALID_DATA, error.to_string());
     let instance = settings.cluster.instance.parse().map_err(|_| invalid("cluster.instance is not a GUID".into()))?;
@@ -530,9 +535,9 @@ pub(crate) fn check_form(settings: &Settings) -> Result<(), Refusal> {
     State::empty().apply(1, &entry).reply.unwrap_or(Ok(Reply::Done)).map(|_| ())
 }
 
-/// leases 10: nothing of an earlier life is left before this one joins.
+/// Cleans up the leftovers of earlier incarnations before this one joins (leases 10).
 fn clean_up_leftovers(settings: &Settings) -> Result<(), Failure> {
-    // First, because processes may wait for them.
+    // Volumes first, because processes may be blocked on them.
     shared_volume::abandon(&resource_types::volumes_directory(&settings.state_dir))?;
     let killed = resource_host::leftovers::clean_up(&settings.state_dir)?;
     if !killed.is_empty() {

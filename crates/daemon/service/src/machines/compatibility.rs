@@ -1,5 +1,6 @@
-//! What a machine needs on another node to go on there: an equal QEMU, an equal processor, and the very disks that it writes to. A file by the same
-//! path is no proof, because it may be a copy. So the source puts a mark beside it, which the target has to see.
+//! Checks that the target node can resume a machine: it needs the same QEMU version, the same CPU and the very disks
+//! that the machine writes to. A file with the same path may be a copy, so the source creates a marker file next to it,
+//! which the target must see.
 
 use block_device::Machine;
 use resource_host::qmp::QmpConnection;
@@ -19,23 +20,24 @@ struct Requirements {
     disks: Vec<Disk>,
 }
 
-/// Something that the machine writes to.
+/// A disk that the machine writes to.
 #[derive(Serialize, Deserialize)]
 struct Disk {
     path: PathBuf,
-    /// The file beside it; or of a device, what identifies it everywhere.
+    /// Name of the marker next to a disk file. A block device has `device` instead: its id, which is the same on all
+    /// nodes.
     mark: Option<String>,
     device: Option<String>,
 }
 
-/// Removed when they are dropped.
+/// Marker files, which are removed on drop.
 pub(super) struct MarkerFiles(Vec<PathBuf>);
 
 impl Drop for MarkerFiles {
     fn drop(&mut self) {
         let markers = std::mem::take(&mut self.0);
         let remove = move || markers.iter().for_each(|marker| drop(remove_file(marker)));
-        // On a shared volume this waits for the very threads of the runtime.
+        // On a shared volume, the removal depends on the runtime's own threads, so it must not block them.
         match Handle::try_current() {
             Ok(runtime) => drop(runtime.spawn_blocking(remove)),
             Err(_) => remove(),
@@ -43,7 +45,7 @@ impl Drop for MarkerFiles {
     }
 }
 
-/// As text for [`check`], with the marks by which the target knows the disks.
+/// Returns the machine's requirements as JSON for [`check`], and the markers by which the target recognizes the disks.
 pub(super) async fn collect_requirements(qmp: &mut QmpConnection) -> Result<(String, MarkerFiles), String> {
     let blocks = execute(qmp, json!({"execute": "query-block"})).await?;
     let (version, accelerator, processor) = query_host(qmp).await?;
@@ -54,7 +56,8 @@ pub(super) async fn collect_requirements(qmp: &mut QmpConnection) -> Result<(Str
     Ok((serde_json::to_string(&requirements).map_err(|error| error.to_string())?, markers))
 }
 
-/// Whether this node has it all. `options`: further ones of the machine. Who names a processor or a type of machine there answers for it.
+/// Checks that this node meets the requirements. `options` are the machine's extra QEMU options: if they set a CPU
+/// model or machine type, that compatibility is the administrator's responsibility.
 pub(super) async fn check(requirements: &str, options: &str, qmp: &mut QmpConnection) -> Result<(), String> {
     let requirements: Requirements =
         serde_json::from_str(requirements).map_err(|error| format!("what it needs cannot be read: {error}"))?;
@@ -73,7 +76,7 @@ pub(super) async fn check(requirements: &str, options: &str, qmp: &mut QmpConnec
     checked.map_err(|error| error.to_string())?
 }
 
-/// Its version without that of the package, whether it uses KVM, and all that a processor can have here.
+/// Returns the QEMU version (major and minor), whether KVM is enabled, and all CPU features available on this node.
 async fn query_host(qmp: &mut QmpConnection) -> Result<(Value, Value, Value), String> {
     let version = execute(qmp, json!({"execute": "query-version"})).await?;
     let accelerator = execute(qmp, json!({"execute": "query-kvm"})).await?;
@@ -101,7 +104,7 @@ fn create_markers(files: Vec<String>) -> Result<(Vec<Disk>, MarkerFiles), String
         if file.starts_with("json:") {
             return Err(format!("it is not certain that the other node has the same disk: {file}"));
         }
-        // Others are on the network: nbd://, rbd:
+        // Anything else is network storage, such as nbd:// or rbd:.
         if !file.starts_with('/') {
             continue;
         }
@@ -133,7 +136,8 @@ fn check_same_disk(disk: &Disk) -> Result<(), String> {
     if is_same { Ok(()) } else { Err(format!("the other node has another {path}")) }
 }
 
-/// Of a disk or a partition as it is on every machine: by its own id, or by that of the device mapper (LVM, multipath).
+/// Returns an id of a disk or partition that is the same on all nodes: the disk's own id, or its device-mapper UUID
+/// (LVM, multipath).
 fn device_id(device: &Path) -> Option<String> {
     let name = device.file_name()?.to_str()?;
     let disk = Machine::default().disks().into_iter().find(|disk| disk.devices().any(|own| own == name));

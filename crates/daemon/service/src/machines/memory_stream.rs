@@ -1,7 +1,7 @@
-//! The way of the memory from one QEMU to the other, by a link between the two services.
+//! Tunnels the migration stream from one QEMU to the other over a link between the two services.
 //!
-//! QEMU notices that its way is lost only when it writes more than the buffers take, and that may be after the machine has left. So the source asks
-//! with a frame that has no data, and the target answers with another one when its QEMU has taken everything before it.
+//! QEMU notices a lost connection only once it has filled the buffers, which may be after the machine has left. So the
+//! source probes with an empty frame, and the target replies with one when its QEMU has accepted all earlier data.
 
 use crate::peers::tunnel::{self, FRAME_QUEUE_CAPACITY};
 use bytes::Bytes;
@@ -15,20 +15,20 @@ use tonic::Status;
 
 pub(super) const CONNECTION_LOST: &str = "the connection to the other node was lost";
 pub(super) const NO_RESPONSE: &str = "the other node does not answer";
-/// For the answer of the target, while the machine stands still.
+/// Timeout for the target's confirmation, during which the machine is paused.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What the source knows of it.
+/// The source's handle to the migration stream.
 pub(super) struct MemoryStream {
-    /// Does not keep the way open when QEMU has closed it.
+    /// Weak, so that the stream ends when QEMU closes it.
     frames: mpsc::WeakSender<MachineFrame>,
-    /// Closed when the target says no more.
+    /// Closed when the target's response stream ends.
     confirmed: mpsc::Receiver<()>,
 }
 
 impl MemoryStream {
-    /// With the work of carrying what QEMU sends to `listener`. That lasts until both ends have closed the way: QEMU waits for the other one to say that it
-    /// has everything.
+    /// Returns the handle and a future that tunnels what QEMU sends to `listener`. The future runs until both ends have
+    /// closed, because QEMU waits for its peer to acknowledge all data.
     pub(super) fn outgoing(
         listener: UnixListener,
         frames: mpsc::Sender<MachineFrame>,
@@ -49,7 +49,7 @@ impl MemoryStream {
         self.confirmed.is_closed()
     }
 
-    /// Whether the target still takes the memory.
+    /// Checks that the target is still receiving.
     pub(super) async fn confirm(&mut self) -> Result<(), String> {
         let probe = async {
             self.frames.upgrade()?.send(MachineFrame::default()).await.ok()?;
@@ -59,7 +59,7 @@ impl MemoryStream {
     }
 }
 
-/// The answers of the target, with the work of carrying the frames into its QEMU.
+/// Returns the target's response stream and a future that feeds `frames` into its QEMU.
 pub(super) fn incoming(
     memory: UnixStream,
     frames: impl Stream<Item = Result<MachineFrame, Status>> + Unpin,
@@ -81,7 +81,7 @@ fn frame(data: Bytes) -> MachineFrame {
     MachineFrame { data, ..MachineFrame::default() }
 }
 
-/// Takes the data out of a frame, and calls `without` for one that has none.
+/// Returns a function that extracts the data of a frame, and calls `on_empty` for an empty one.
 fn frame_data(on_empty: impl Fn()) -> impl Fn(MachineFrame) -> Bytes {
     move |frame| {
         if frame.data.is_empty() {

@@ -1,7 +1,8 @@
-//! Virtual machines that go to another node while they run. The service of the source has QEMU copy the memory, and brings it over the links between
-//! nodes ([`source`]) to the service of the target, which takes it to the QEMU that waits there ([`target`]).
+//! Live migration of virtual machines. The source node's service has QEMU copy the memory and tunnels it over a peer
+//! link ([`source`]); the target node's service feeds it to a waiting QEMU ([`target`]).
 //!
-//! Nothing is decided here: the state says which machine goes where, and whether it goes on there (docs/decisions/0027-live-migration.md).
+//! Makes no decisions: the cluster state says which machine moves where, and whether it resumes there
+//! (docs/decisions/0027-live-migration.md).
 
 mod compatibility;
 mod memory_stream;
@@ -20,12 +21,12 @@ use tokio::runtime::Runtime;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-/// Between two looks at machines that are on their way.
+/// Poll interval while migrations are in progress.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-/// For one answer of a QEMU on this machine.
+/// Timeout for one response from a local QEMU.
 const QMP_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Shared by all tasks.
+/// Handle to the live migrations of this node, shared by all tasks.
 #[derive(Clone)]
 pub struct LiveMigrations {
     api: ClientApi,
@@ -36,7 +37,7 @@ impl LiveMigrations {
         LiveMigrations { api }
     }
 
-    /// Kept for as long as the service runs.
+    /// Spawns the task that runs outgoing migrations until the service stops.
     pub fn start(api: ClientApi, runtime: &Runtime) -> LiveMigrations {
         let migrations = LiveMigrations::new(api);
         runtime.spawn(migrations.clone().run());
@@ -54,7 +55,7 @@ impl LiveMigrations {
             }
             let is_running = match desired.is_empty() && outgoing.is_empty() {
                 true => latest.changed().await,
-                // Another move of the same machine waits for the end of the one before.
+                // Poll, because a second migration of a machine must wait for the task of the first to finish.
                 false => timeout(POLL_INTERVAL, latest.changed()).await.unwrap_or(true),
             };
             if !is_running {
@@ -63,19 +64,19 @@ impl LiveMigrations {
         }
     }
 
-    /// Where the sockets of its QEMU are.
+    /// Returns the directory with the sockets of the machine's QEMU.
     fn socket_directory(&self, id: ResourceId) -> PathBuf {
         resource_directory(&self.api.settings.state_dir, id)
     }
 
-    /// Waits for a state of which that is so.
+    /// Waits until the cluster state satisfies `condition`.
     async fn wait_until(&self, condition: impl Fn(&State) -> bool) {
         let mut latest = self.api.router.latest.clone();
         while !condition(&latest.get().state) && latest.changed().await {}
     }
 }
 
-/// With the QEMU whose sockets are there.
+/// Opens a QMP session with the QEMU whose sockets are in `directory`.
 async fn connect_qmp(directory: &Path) -> Result<QmpConnection, String> {
     let handshake = async {
         let mut qmp = QmpConnection::connect(&directory.join(MACHINE_MIGRATION)).await?;
@@ -85,21 +86,21 @@ async fn connect_qmp(directory: &Path) -> Result<QmpConnection, String> {
     timeout(QMP_TIMEOUT, handshake).await.unwrap_or_else(|_| Err("QEMU does not answer".into()))
 }
 
-/// One command that ends what is under way.
+/// Sends one QMP command that aborts whatever is in progress, and ignores errors.
 async fn send_best_effort(directory: &Path, command: &str) {
     let send = async { connect_qmp(directory).await?.execute(command).await };
-    // It may have ended.
+    // QEMU may have exited.
     drop(timeout(QMP_TIMEOUT, send).await);
 }
 
-/// Switches on what a migration can do.
+/// Builds the QMP command that enables the given migration capabilities.
 fn enable_capabilities(names: &[&str]) -> String {
     let on: Vec<serde_json::Value> =
         names.iter().map(|name| serde_json::json!({"capability": name, "state": true})).collect();
     serde_json::json!({"execute": "migrate-set-capabilities", "arguments": {"capabilities": on}}).to_string()
 }
 
-/// `migrate` or `migrate-incoming` by way of a socket on this machine.
+/// Builds a `migrate` or `migrate-incoming` command for a local Unix socket.
 fn migrate_command(command: &str, socket: &Path) -> String {
     let uri = format!("unix:{}", socket.display());
     serde_json::json!({"execute": command, "arguments": {"uri": uri}}).to_string()

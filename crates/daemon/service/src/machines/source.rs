@@ -1,5 +1,6 @@
-//! The node that has the machine. QEMU copies the memory while the machine runs, pauses the machine when little is missing, and waits. When the cluster
-//! has had the resource taken offline, the rest follows. The resource host sees how that ends, and reports it.
+//! Source side of a live migration. QEMU copies the memory while the machine runs, pauses the machine when little is
+//! left, and waits. Once the cluster takes the resource offline, the rest is copied. The resource host observes the
+//! outcome and reports it.
 
 use super::memory_stream::{CONNECTION_LOST, MemoryStream, NO_RESPONSE};
 use super::{LiveMigrations, compatibility, connect_qmp, enable_capabilities, migrate_command, send_best_effort};
@@ -23,26 +24,26 @@ use tokio::time::{Instant, sleep, timeout};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Streaming;
 
-/// A connection that was lost, or a service that was replaced, is no reason to shut a machine down. Neither is one refusal: a target that has just started
-/// lacks its lease and its volumes for a moment.
+/// Attempts before a failure is reported. A lost connection or a replaced service is no reason to shut a machine down.
+/// Neither is a single refusal: a target that has just started lacks its lease and its volumes for a moment.
 const ATTEMPTS_MAX: u32 = 4;
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 const TARGET_DOWN_TIMEOUT: Duration = Duration::from_secs(5);
-/// The target starts a QEMU.
+/// Timeout for the target to get ready, which includes starting a QEMU.
 const TARGET_READY_TIMEOUT: Duration = Duration::from_secs(30);
-/// Between two looks at a copy: a part of the time for which the machine stands still.
+/// Poll interval for the migration status. It adds to the machine's downtime.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
-/// For the last memory, while the machine stands still. After that it runs on where it is.
+/// Timeout for copying the remaining memory while the machine is paused. After that, the machine resumes on the source.
 const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(10);
 
 const CANCEL: &str = r#"{"execute":"migrate_cancel"}"#;
 const CONTINUE: &str = r#"{"execute":"migrate-continue","arguments":{"state":"pre-switchover"}}"#;
 const QUERY: &str = r#"{"execute":"query-migrate"}"#;
 
-/// Why the memory did not get there.
+/// The reason why the memory copy failed.
 struct CopyError {
     why: String,
-    /// It would not get there the next time either.
+    /// True if a retry would fail too.
     is_permanent: bool,
 }
 
@@ -53,9 +54,10 @@ impl From<String> for CopyError {
 }
 
 impl LiveMigrations {
-    /// Ends when the state does not want it any more: the machine has gone, is shut down instead, or stays.
+    /// Migrates a machine. Returns when the state no longer has this migration: the machine has moved, is shut down
+    /// instead, or stays.
     pub(super) async fn migrate(self, id: ResourceId, migration: Migration) {
-        // The service that was here before may have begun a copy, whose way has ended with it.
+        // The previous service process may have started a copy, whose connection died with it.
         send_best_effort(&self.socket_directory(id), CANCEL).await;
         let mut tries = 0;
         loop {
@@ -65,7 +67,7 @@ impl LiveMigrations {
                 lost = self.wait_for_target_loss(id, migration) => Err::<Infallible, CopyError>(lost),
                 never = self.copy(id, migration) => never,
             };
-            // If it stood still, it runs on.
+            // Cancelling resumes the machine if it was paused.
             send_best_effort(&self.socket_directory(id), CANCEL).await;
             tries += 1;
             let (to, why) = (migration.to, &problem.why);
@@ -86,7 +88,7 @@ impl LiveMigrations {
         self.wait_until(|state| state.migration(id).is_none_or(is_other)).await;
     }
 
-    /// Ends when the target has been down for longer than its service takes to start again.
+    /// Returns when the target has been down for longer than a restart of its service takes.
     async fn wait_for_target_loss(&self, id: ResourceId, migration: Migration) -> CopyError {
         let is_down = |state: &State| state.active_incarnation(migration.to).is_none();
         loop {
@@ -105,7 +107,7 @@ impl LiveMigrations {
 
     async fn copy(&self, id: ResourceId, migration: Migration) -> Result<Infallible, CopyError> {
         if !self.is_copying(id, migration) {
-            // It was being handed over when its way was lost. The host shuts it down.
+            // The connection was lost during the switchover. The resource host shuts the machine down.
             return pending().await;
         }
         self.wait_until(|state| state.active_incarnation(migration.to).is_some()).await;
@@ -113,7 +115,7 @@ impl LiveMigrations {
         let socket = directory.join(MACHINE_MEMORY);
         let mut qmp = connect_qmp(&directory).await?;
         let (requirements, markers) = compatibility::collect_requirements(&mut qmp).await?;
-        // That of an earlier copy.
+        // Remove the socket of an earlier copy.
         drop(std::fs::remove_file(&socket));
         let listener = UnixListener::bind(&socket).map_err(|error| format!("{}: {error}", socket.display()))?;
         let (frames, responses) = self.connect_to_target(id, migration, requirements).await?;
@@ -131,7 +133,7 @@ impl LiveMigrations {
         }
     }
 
-    /// Answers when the target is ready.
+    /// Opens the stream to the target, and returns when the target is ready.
     async fn connect_to_target(
         &self,
         id: ResourceId,
@@ -146,14 +148,14 @@ impl LiveMigrations {
             needs: requirements,
             data: Bytes::new(),
         };
-        // There is room for it.
+        // The channel is new, so it has capacity.
         drop(frames.try_send(first));
         let request = self.api.router.forwarder.tunnel_migration(migration.to, ReceiverStream::new(outgoing));
         let responses = timeout(TARGET_READY_TIMEOUT, request).await.map_err(|_| NO_RESPONSE)?;
         Ok((frames, responses.map_err(|status| status.message().to_owned())?))
     }
 
-    /// From the first byte to the last.
+    /// Drives the migration from the first byte through the switchover.
     async fn drive(
         &self,
         qmp: &mut QmpConnection,
@@ -167,7 +169,7 @@ impl LiveMigrations {
             }
             sleep(POLL_INTERVAL).await;
         }
-        // Once the cluster is told, a lost way shuts the machine down.
+        // Confirm first: once the cluster is notified, a lost connection shuts the machine down.
         stream.confirm().await?;
         self.report_copy_result(id, migration, "").await;
         let is_stopping = |runtime: &ResourceRuntime| runtime.state == ResourceState::OfflinePending;
@@ -178,14 +180,14 @@ impl LiveMigrations {
             match status(qmp).await {
                 Ok(status) if status != "completed" => sleep(POLL_INTERVAL).await,
                 Err(problem) if !problem.is_permanent => return Err(problem),
-                // The host ends it then.
+                // QEMU has finished or exited; the resource host takes over from here.
                 _ => return pending().await,
             }
         }
         Err(CopyError::from("its last memory took too long".to_owned()))
     }
 
-    /// Until the state shows it.
+    /// Reports the result of the copy to the cluster, and retries until the state reflects it.
     async fn report_copy_result(&self, id: ResourceId, migration: Migration, problem: &str) {
         while self.is_copying(id, migration) {
             let command = MemberCommand::MemoryCopied {
@@ -202,7 +204,7 @@ impl LiveMigrations {
     }
 }
 
-/// Of its migration, as QEMU calls it. An error that lasts: QEMU is gone.
+/// Returns QEMU's migration status. A permanent error means that QEMU is gone.
 async fn status(qmp: &mut QmpConnection) -> Result<String, CopyError> {
     let response = qmp.execute(QUERY).await.map_err(|why| CopyError { why, is_permanent: true })?;
     let response: Value = serde_json::from_str(&response).unwrap_or_default();

@@ -1,4 +1,5 @@
-//! The node to which the machine goes. Its resource host starts a QEMU that runs nothing, and this brings the memory there.
+//! Target side of a live migration. The resource host starts an empty QEMU, and this module feeds it the incoming
+//! memory.
 
 use super::{
     LiveMigrations, compatibility, connect_qmp, enable_capabilities, memory_stream, migrate_command, send_best_effort,
@@ -14,12 +15,12 @@ use tokio_stream::{Stream, StreamExt};
 use tonic::Status;
 use transport::MachineResponses;
 
-/// Until this node has applied what the other one had.
+/// Timeout for this node to catch up with the source's applied index.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(5);
 const QUIT: &str = r#"{"execute":"quit"}"#;
 
 impl LiveMigrations {
-    /// Answers when the machine can come. `from` has proved its identity.
+    /// Accepts an incoming migration, and returns when QEMU is ready for it. `from` is already authenticated.
     pub async fn receive<S>(&self, from: NodeId, mut frames: S) -> Result<MachineResponses, Status>
     where
         S: Stream<Item = Result<MachineFrame, Status>> + Send + Unpin + 'static,
@@ -48,19 +49,20 @@ impl LiveMigrations {
         }
     }
 
-    /// The way into the QEMU that waits, if this node has what the machine needs.
+    /// Checks that this node meets the machine's requirements, and connects to the waiting QEMU.
     async fn start_incoming(&self, id: ResourceId, requirements: &str, options: &str) -> Result<UnixStream, String> {
         let directory = self.socket_directory(id);
         let socket = directory.join(MACHINE_MEMORY);
         let mut qmp = connect_qmp(&directory).await?;
         compatibility::check(requirements, options, &mut qmp).await?;
-        // The disks stay with the source until the machine goes on here.
+        // The source keeps the disks until the machine resumes here.
         qmp.execute(&enable_capabilities(&["late-block-activate", "return-path"])).await?;
         qmp.execute(&migrate_command("migrate-incoming", &socket)).await?;
         UnixStream::connect(&socket).await.map_err(|error| error.to_string())
     }
 
-    /// Nothing may run here of what belongs to another node, so nothing that runs is ended.
+    /// Stops the waiting QEMU unless the machine has moved here. A machine that another node owns cannot be running
+    /// here, so this never stops a running one.
     async fn discard_unless_migrated(&self, id: ResourceId, attempt: Attempt) {
         let me = self.api.me();
         self.wait_until(|state| !state.expects_migration(id, attempt, me)).await;

@@ -1,4 +1,4 @@
-//! The cluster as this node knows it.
+//! Cluster-wide metrics, from this node's view of the state.
 
 use super::MetricsScope;
 use super::table as of;

@@ -1,4 +1,4 @@
-//! What has happened since the service was started, counted from the events of the cluster.
+//! Counters and histograms derived from the cluster events since this service started.
 
 use super::histogram::{Histogram, LONG_BUCKETS_S};
 use super::table as of;
@@ -16,24 +16,24 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-/// Of this process.
+/// The counters of this process.
 static COUNTERS: Mutex<EventCounters> = Mutex::new(EventCounters::new());
 
-/// By the ids of objects, so that they may be renamed.
+/// Counts by object id, so that they survive renames.
 type Counts = BTreeMap<String, u64>;
 
 #[derive(Default)]
 pub struct EventCounters {
-    /// By level.
+    /// Event counts by level.
     events: [u64; 3],
     failovers: Counts,
     failures: Counts,
     restarts: Counts,
-    /// By cause and phase.
+    /// Downtime of groups, by cause and phase.
     gaps: BTreeMap<(&'static str, &'static str), Histogram>,
 }
 
-/// As long as the service runs.
+/// Counts events until the service stops.
 pub async fn count_events(latest: StateReader) {
     let mut feed = EventFeed::from_now(latest);
     while let Some((_, events)) = feed.next().await {
@@ -46,7 +46,8 @@ pub fn write_all(text: &mut TextEncoder, state: &State) {
     COUNTERS.lock().unwrap_or_else(PoisonError::into_inner).write(text, state);
 }
 
-/// Why a group is on its way, by its first phase: a node that is lost is not asked.
+/// Returns the `cause` label for a group's move, given its first phase. A move after the loss of a node has no
+/// Requested phase.
 pub fn cause_of(first: Phase) -> &'static str {
     if first == Phase::Requested { "move" } else { "node" }
 }
@@ -80,7 +81,7 @@ impl EventCounters {
         self.record_phases(&event.phases);
     }
 
-    /// Each phase is the time since the one before it.
+    /// Records the duration of each phase, which is the time since the previous one.
     fn record_phases(&mut self, phases: &[(Phase, u32)]) {
         let [(first, started_ms), .., (_, online_ms)] = phases else { return };
         let cause = cause_of(*first);
@@ -102,7 +103,7 @@ impl EventCounters {
                 samples.add(&[name], self.events[level as usize]);
             }
         });
-        // What was deleted since has no name.
+        // Objects that have been deleted have no name and are skipped.
         let group = |id: &str| Some(state.config().groups.get(&id.parse::<GroupId>().ok()?)?.name.clone());
         let resource = |id: &str| Some(state.config().resources.get(&id.parse::<ResourceId>().ok()?)?.name.clone());
         text.add(&of::FAILOVERS, |samples| {

@@ -1,20 +1,20 @@
-//! How long something takes, counted by any thread without waiting for another.
+//! A lock-free histogram of durations.
 
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
-/// No histogram here has more ends.
+/// Maximum number of bucket bounds.
 const BOUNDS_MAX: usize = 15;
 
-/// From a fast disk to a slow network.
+/// Bucket bounds in seconds, from a fast disk to a slow network.
 pub const SHORT_BUCKETS_S: &[f64] = &[0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0];
-/// From a move on one machine to an application that takes its time.
+/// Bucket bounds in seconds, from a move within one machine to a slow application start.
 pub const LONG_BUCKETS_S: &[f64] = &[0.01, 0.05, 0.1, 0.25, 0.5, 1.0, 2.0, 5.0, 10.0, 30.0, 60.0, 300.0];
 
 pub struct Histogram {
-    /// Upper ends, growing.
+    /// Upper bounds of the buckets, ascending.
     bounds_s: &'static [f64],
-    /// One for each end, and one for what is beyond the last.
+    /// One count per bucket, plus one for values above the last bound.
     counts: [AtomicU64; BOUNDS_MAX + 1],
     sum_ns: AtomicU64,
 }
@@ -32,7 +32,7 @@ impl Histogram {
         self.sum_ns.fetch_add(u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX), Relaxed);
     }
 
-    /// How many took at most so long, for each end, and how many there are in all.
+    /// Returns the cumulative count for each bound, and the total count.
     pub fn cumulative_counts(&self) -> (Vec<(f64, u64)>, u64) {
         let mut sum = 0;
         let mut accumulate = |bucket: usize| {

@@ -1,6 +1,7 @@
-//! What Prometheus reads: made from what is published, on a thread of its own, so that nothing waits for it however many groups there are.
+//! Prometheus metrics. The page is rendered from the published state on a blocking thread, so nothing waits for it,
+//! however many groups there are.
 //!
-//! Start reading at [`table`]; a new metric is a row there, and a line where it is written.
+//! Start reading at [`table`]: a new metric needs a row there and a line that writes it.
 
 mod cluster;
 mod event_counters;
@@ -20,18 +21,19 @@ use node::NodeMetrics;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use text_format::TextEncoder;
 
-// Of this process; counted where it happens.
+// Process-wide metrics, updated by the code that they measure.
 pub static COMMIT_LATENCY: Histogram = Histogram::new(SHORT_BUCKETS_S);
 pub static SYNC_LATENCY: Histogram = Histogram::new(SHORT_BUCKETS_S);
 pub static LEASE_MARGINS: Histogram = Histogram::new(SHORT_BUCKETS_S);
 pub static ALERTS_DELIVERED: AtomicU64 = AtomicU64::new(0);
 pub static ALERTS_GIVEN_UP: AtomicU64 = AtomicU64::new(0);
 
-/// Of which nodes the groups and resources are told.
+/// Selects the groups and resources that a metrics page includes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MetricsScope {
     All,
-    /// Those of this node; and where it leads, of nodes that are down: so that all nodes together tell of each once.
+    /// Those that this node owns and, on the leader, those of nodes that are down. Across all nodes, each is reported
+    /// exactly once.
     Own(NodeId),
 }
 

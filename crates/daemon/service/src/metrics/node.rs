@@ -1,4 +1,4 @@
-//! This node, and how it is connected.
+//! Metrics of this node and its connections to peers.
 
 use super::table as of;
 use super::text_format::TextEncoder;
@@ -11,7 +11,7 @@ use consensus::io::Role;
 use rustix::fs::statvfs;
 use std::path::Path;
 
-/// What only this service knows.
+/// Node-local values that are not part of the published state.
 #[derive(Default)]
 pub struct NodeMetrics {
     pub cluster: String,
@@ -27,7 +27,7 @@ pub struct NodeMetrics {
 pub struct PeerMetrics {
     pub name: String,
     pub connected: bool,
-    /// `None`: never heard.
+    /// Time since the last message; `None` if there never was one.
     pub silent_ms: Option<u64>,
 }
 
@@ -54,7 +54,7 @@ impl NodeMetrics {
     }
 }
 
-/// Of the files in a folder. One that has just gone has no size.
+/// Returns the total size of the files in `directory`, ignoring any that vanish in the meantime.
 fn directory_size(directory: &Path) -> u64 {
     let files = std::fs::read_dir(directory).into_iter().flatten().flatten();
     files.filter_map(|file| file.metadata().ok()).filter(std::fs::Metadata::is_file).map(|file| file.len()).sum()

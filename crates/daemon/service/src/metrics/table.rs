@@ -1,4 +1,4 @@
-//! Every metric. The names and labels are an interface: a change here breaks dashboards.
+//! Definitions of all metrics. Names and labels are a public interface: changing one breaks dashboards.
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Kind {
@@ -29,7 +29,7 @@ macro_rules! metrics {
     ($($constant:ident $kind:ident $name:literal [$($label:literal)*] $help:literal;)*) => {
         $(pub const $constant: Metric =
             Metric { name: $name, kind: Kind::$kind, labels: &[$($label),*], help: $help };)*
-        /// In the order in which they are written.
+        /// All metrics, in output order.
         #[cfg(test)]
         pub const TABLE: &[Metric] = &[$($constant),*];
     };
@@ -55,7 +55,7 @@ metrics! {
     COMMIT Histogram "quorate_commit_seconds" [] "On the leader: time from the arrival of a change until it is done";
     DATABASE_SIZE Gauge "quorate_database_bytes" [] "Size of the log and the snapshots on this node's disk";
     DISK_FREE Gauge "quorate_disk_free_bytes" [] "Free space where they are";
-    // The cluster, as this node knows it.
+    // The cluster, as seen from this node.
     LEVEL Gauge "quorate_functional_level" [] "Functional level of the cluster";
     VOTES Gauge "quorate_votes" ["voter"] "Votes of each node that has any, and of the witness";
     VOTES_PRESENT Gauge "quorate_votes_present" [] "Votes of nodes that are up, and of the witness";
@@ -67,7 +67,7 @@ metrics! {
     RESOURCE_STATE Gauge "quorate_resource_state" ["resource" "group" "type" "owner" "state"]
         "1 for the present state of each resource: Online, Offline, Failed, OnlinePending, OfflinePending";
     HEALTH_FAULTS Gauge "quorate_health_faults" [] "Health faults that are reported";
-    // What has happened since the service of this node was started.
+    // Counted since this node's service started.
     EVENTS Counter "quorate_events_total" ["level"] "Events: information, warning, error";
     FAILOVERS Counter "quorate_failovers_total" ["group"] "Changes of a group's owner after a failure";
     FAILURES Counter "quorate_resource_failures_total" ["resource"] "Failures of a resource";
@@ -94,7 +94,7 @@ mod tests {
         rows
     }
 
-    /// The table in docs/monitoring.md is made of the one here: `UPDATE_DOCS=1` writes it.
+    /// The table in docs/monitoring.md is generated from this one; `UPDATE_DOCS=1` rewrites it.
     #[test]
     fn manual_lists_every_metric() {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/monitoring.md");
@@ -118,7 +118,7 @@ mod tests {
         }
     }
 
-    /// What the rules and the board in packaging/monitoring ask for is there.
+    /// The alert rules and the dashboard in packaging/monitoring use only metrics that exist.
     #[test]
     fn rules_and_dashboard_use_known_metrics() {
         let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../packaging/monitoring");

@@ -1,4 +1,4 @@
-//! The text format of Prometheus, version 0.0.4.
+//! Writer for the Prometheus text exposition format, version 0.0.4.
 
 use super::histogram::Histogram;
 use super::table::Metric;
@@ -9,7 +9,7 @@ pub const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 #[derive(Default)]
 pub struct TextEncoder(String);
 
-/// Of one metric, all in one piece.
+/// Writes the samples of one metric, which must be contiguous.
 pub struct Samples<'a> {
     metric: &'a Metric,
     text: &'a mut String,
@@ -22,7 +22,7 @@ impl TextEncoder {
         write(&mut Samples { metric, text: &mut self.0 });
     }
 
-    /// A metric without labels.
+    /// Adds a metric without labels.
     pub fn add_one(&mut self, metric: &Metric, value: impl Display) {
         self.add(metric, |samples| samples.add(&[], value));
     }
@@ -37,7 +37,7 @@ impl TextEncoder {
 }
 
 impl Samples<'_> {
-    /// The values of the labels, in the order of the table.
+    /// Adds a sample. `labels` are the label values, in the order of the metric's definition.
     pub fn add(&mut self, labels: &[&str], value: impl Display) {
         self.line("", labels, None, value);
     }
@@ -94,7 +94,7 @@ pub mod tests {
     use std::collections::{BTreeMap, BTreeSet};
     use std::time::Duration;
 
-    /// Reads a page as strictly as it is to be written. Answers the samples by name and labels.
+    /// Parses a page strictly and returns its samples by name and labels.
     pub fn parse_page(page: &str) -> BTreeMap<String, f64> {
         let (mut samples, mut seen, mut current) = (BTreeMap::new(), BTreeSet::new(), None::<&Metric>);
         let mut lines = page.lines();

@@ -1,4 +1,5 @@
-//! What deleted Network Names have in the DNS is removed there, by the leader's service, however long the name server is away.
+//! Removes the DNS records of deleted Network Names. Runs on the leader, and keeps retrying however long the name
+//! server is unavailable.
 
 use super::dns_server;
 use crate::api::ClientApi;
@@ -12,12 +13,12 @@ use model::{ResourceId, Value};
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
-/// Between two looks at a state that changes.
+/// Minimum interval between checks while the state keeps changing.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// After the name server has not done it.
+/// Delay before a failed removal is retried.
 const RETRY_INTERVAL: Duration = Duration::from_secs(300);
 
-/// As long as the service runs.
+/// Removes the records of deleted names until the service stops.
 pub(crate) async fn watch(api: ClientApi) {
     let mut latest = api.router.latest.clone();
     loop {
@@ -38,7 +39,7 @@ pub(crate) async fn watch(api: ClientApi) {
     }
 }
 
-/// Waits for another name server, or other names to remove; false when the service ends.
+/// Waits until the name server or the set of deleted names changes. Returns false if the service stops.
 async fn changed_since(latest: &mut StateReader, before: &State) -> bool {
     while latest.changed().await {
         let state = &latest.get().state;
@@ -52,16 +53,16 @@ async fn changed_since(latest: &mut StateReader, before: &State) -> bool {
     false
 }
 
-/// One that the server does not remove keeps none of the others.
+/// Removes the records of all deleted names. A name that the server refuses to remove does not block the others.
 async fn remove_all(api: &ClientApi, state: &State) -> Result<(), String> {
     let Some(key) = state.hive().key(keys::DELETED_NAMES).filter(|key| key.value_count() > 0) else { return Ok(()) };
-    // They wait until there is a server again.
+    // The removals stay pending until a server is configured again.
     let Some(server) = dns_server::configured(&api.vault, state)? else { return Ok(()) };
     let zone = Zone::new(&server).map_err(|error| error.message)?;
     let mut result = Ok(());
     for (resource, records) in key.values() {
         if let (Ok(id), Value::MultiSz(records)) = (resource.parse::<ResourceId>(), records)
-            // One that was restored since has its names again.
+            // A resource that has been restored keeps its names.
             && !state.config().resources.contains_key(&id)
         {
             let done = zone.reconcile(Owner(id.0.0), &DesiredRecords::default(), records).await;

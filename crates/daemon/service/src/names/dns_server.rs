@@ -1,4 +1,4 @@
-//! The name server that the cluster has set, with the secret of its key.
+//! Reads the cluster's name server setting, decrypts its key, and passes both to the resource host.
 
 use crate::api::ClientApi;
 use crate::runtime::event::Event;
@@ -12,10 +12,11 @@ use model::{Version, from_hex};
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// Between two looks at a state that changes.
+/// Minimum interval between checks while the state keeps changing.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// `None` where names are registered nowhere, or in /etc/hosts. An error says why the server cannot be used.
+/// Returns the configured name server; `None` if names are not registered, or only in /etc/hosts. The error says why
+/// the server is unusable.
 pub(crate) fn configured(vault: &Vault, state: &State) -> Result<Option<NameServer>, String> {
     let setting = state.name_server();
     if setting.hosts_file || setting.address.is_empty() {
@@ -62,16 +63,16 @@ fn for_host(vault: &Vault, state: &State) -> wire::NameServer {
     }
 }
 
-/// Tells the resource host of the name server, and of each change, as long as the service runs.
+/// Sends the name server setting, and every change of it, to the resource host until the service stops.
 pub(crate) async fn watch(api: ClientApi) {
     let mut latest = api.router.latest.clone();
     let mut followed = KeyWatcher::new([keys::PARAMETERS, keys::VAULT]);
     let mut last_sent: Option<wire::NameServer> = None;
     loop {
         let state = &latest.get().state;
-        // This node may be able to read by now what it was not.
+        // Retry after an error: this node may be able to decrypt the key by now.
         let had_problem = last_sent.as_ref().is_some_and(|server| !server.problem.is_empty());
-        // Before that level a Network Name is only held.
+        // Below that functional level, Network Names are not registered.
         if (followed.has_changed(state) || had_problem) && state.version() >= Version::SECOND {
             let server = for_host(&api.vault, state);
             if last_sent.as_ref() != Some(&server) {

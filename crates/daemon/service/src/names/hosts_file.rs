@@ -1,5 +1,5 @@
-//! Where the cluster has no name server, each node can keep its names in /etc/hosts. Each line of the cluster ends in a comment by which the service
-//! knows it again; all others are left as they are, byte for byte.
+//! Maintains the cluster's names in /etc/hosts, for clusters without a name server. Each managed line ends in a marker
+//! comment; all other lines are preserved byte for byte.
 
 use crate::api::ClientApi;
 use cluster_state::{KnownName, State};
@@ -15,23 +15,23 @@ use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
 
 const PATH: &str = "/etc/hosts";
-/// Between two looks at a state that changes.
+/// Minimum interval between checks while the state keeps changing.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// Other programs may write the whole file.
+/// Interval between checks without a state change, because other programs may rewrite the file.
 const RESYNC_INTERVAL: Duration = Duration::from_secs(60);
-/// A longer name is none (RFC 1035 2.3.4).
+/// Maximum length of a host name (RFC 1035 2.3.4).
 const NAME_BYTES_MAX: usize = 253;
-/// Of what a file has besides its owner and its mode: an access list, the label of SELinux.
+/// Maximum size of extended attributes, such as an ACL or an SELinux label.
 const ATTRIBUTE_BYTES_MAX: usize = 64 * 1024;
 
-/// As long as the service runs.
+/// Keeps /etc/hosts up to date until the service stops.
 pub(crate) async fn watch(api: ClientApi) {
     let mut latest = api.router.latest.clone();
     let mut last_problem = String::new();
-    // An earlier life of the service may have left some.
+    // An earlier incarnation may have left lines behind.
     let mut may_have_lines = true;
     loop {
-        // Before it is a member its state may be an old one.
+        // The state may be stale until this node is a member.
         let state = latest.get().state.clone();
         let desired = lines(&state);
         let is_idle = desired.is_empty() && !may_have_lines;
@@ -51,7 +51,7 @@ pub(crate) async fn watch(api: ClientApi) {
     }
 }
 
-/// Says what keeps the file from being right; nothing when it is.
+/// Updates the file. Returns the error message, or an empty string on success.
 async fn sync_hosts_file(api: &ClientApi, desired: Vec<String>) -> String {
     let cluster = api.settings.cluster.instance.clone();
     match spawn_blocking(move || update_file(Path::new(PATH), &cluster, &desired)).await {
@@ -60,12 +60,12 @@ async fn sync_hosts_file(api: &ClientApi, desired: Vec<String>) -> String {
     }
 }
 
-/// Takes the names of a cluster out of the file of this machine, which is no node of it any more.
+/// Removes a cluster's names from /etc/hosts after this machine has left the cluster.
 pub fn forget(cluster: &str) -> Result<()> {
     update_file(Path::new(PATH), cluster, &[])
 }
 
-/// What the file is to have; nothing where that is not wanted.
+/// Returns the lines that the file should have; none if the feature is off.
 fn lines(state: &State) -> Vec<String> {
     let is_enabled = state.version() >= Version::SECOND && state.name_server().hosts_file;
     if is_enabled { state.known_names().iter().flat_map(lines_of).collect() } else { Vec::new() }
@@ -83,7 +83,7 @@ fn lines_of(known: &KnownName) -> Vec<String> {
     addresses.filter(|_| !names.is_empty()).map(|address| format!("{address}\t{}", names.join(" "))).collect()
 }
 
-/// Nothing else may get into a line, and no cluster takes the name that every machine has for itself.
+/// Returns true for a valid host name other than `localhost`. Keeps anything else from being injected into a line.
 fn is_host_name(name: &str) -> bool {
     let is_label = |label: &str| {
         !label.is_empty() && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_'))
@@ -91,9 +91,9 @@ fn is_host_name(name: &str) -> bool {
     name.len() <= NAME_BYTES_MAX && name.split('.').all(is_label) && !name.eq_ignore_ascii_case("localhost")
 }
 
-/// Writes the file if it has to be another one.
+/// Rewrites the file if its content has to change.
 fn update_file(path: &Path, cluster: &str, desired: &[String]) -> Result<()> {
-    // Behind a link is the file that others write, too.
+    // Follow symlinks, to update the file that other programs write too.
     let path = match fs::canonicalize(path) {
         Err(error) if error.kind() == ErrorKind::NotFound && desired.is_empty() => return Ok(()),
         path => path?,
@@ -103,7 +103,7 @@ fn update_file(path: &Path, cluster: &str, desired: &[String]) -> Result<()> {
     if after == before { Ok(()) } else { replace(&path, &before, &after) }
 }
 
-/// The content with these lines of the cluster, where its lines were, or at the end.
+/// Returns the content with the cluster's lines replaced in place, or appended if there were none.
 fn with_lines(before: &[u8], cluster: &str, desired: &[String]) -> Vec<u8> {
     let marker = format!("# quorate {cluster}");
     let is_own = |line: &[u8]| line.trim_ascii_end().ends_with(marker.as_bytes());
@@ -125,20 +125,21 @@ fn with_lines(before: &[u8], cluster: &str, desired: &[String]) -> Vec<u8> {
     after
 }
 
-/// At once, so that no program reads half of it. A file that is mounted by itself, as in containers, cannot be replaced: it is written.
+/// Replaces the file atomically, so that no reader sees half of it. A bind-mounted file, as in containers, cannot be
+/// replaced and is overwritten instead.
 fn replace(path: &Path, before: &[u8], after: &[u8]) -> Result<()> {
     let new = path.with_extension("quorate-new");
     let Err(error) = write_with_metadata(path, &new, after).and_then(|()| fs::rename(&new, path)) else {
         return Ok(());
     };
-    // It may not be there.
+    // The temporary file may not exist.
     drop(fs::remove_file(&new));
     match error.kind() {
         ErrorKind::ResourceBusy
         | ErrorKind::CrossesDevices
         | ErrorKind::ReadOnlyFilesystem
         | ErrorKind::PermissionDenied => overwrite(path, after).inspect_err(|_| {
-            // For that there was room.
+            // Restore the old content, for which there was enough space.
             drop(overwrite(path, before));
         }),
         _ => Err(error),
@@ -152,7 +153,7 @@ fn overwrite(path: &Path, content: &[u8]) -> Result<()> {
     file.sync_all()
 }
 
-/// A new file with the owner, the mode and the attributes of another one.
+/// Creates `new` with the owner, mode and extended attributes of `old`.
 fn write_with_metadata(old: &Path, new: &Path, content: &[u8]) -> Result<()> {
     drop(fs::remove_file(new));
     let old = File::open(old)?;
@@ -168,7 +169,7 @@ fn write_with_metadata(old: &Path, new: &Path, content: &[u8]) -> Result<()> {
 fn copy_attributes(old: &File, new: &File) -> Result<()> {
     let mut names = vec![0; ATTRIBUTE_BYTES_MAX];
     let length = match flistxattr(old, names.as_mut_slice()) {
-        // The filesystem has none.
+        // The filesystem does not support extended attributes.
         Err(rustix::io::Errno::NOTSUP) => 0,
         length => length?,
     };
@@ -176,7 +177,7 @@ fn copy_attributes(old: &File, new: &File) -> Result<()> {
         let mut value = vec![0; ATTRIBUTE_BYTES_MAX];
         let length = fgetxattr(old, name, value.as_mut_slice())?;
         let mut current = vec![0; ATTRIBUTE_BYTES_MAX];
-        // The new file may have it already, and not every user may set it then.
+        // The new file may have inherited the attribute, and setting it again may require privileges.
         let is_same = fgetxattr(new, name, current.as_mut_slice()).is_ok_and(|size| current[..size] == value[..length]);
         if !is_same {
             fsetxattr(new, name, &value[..length], XattrFlags::empty())?;

@@ -1,7 +1,9 @@
-//! The names of Network Names, as far as it is the service's: it tells the resource host where they are registered ([`server`]), removes what deleted
-//! ones have there ([`removal`]), and keeps /etc/hosts where that is wanted ([`hosts_file`]).
+//! The service's part of Network Name resources: passes the name server to the resource host ([`dns_server`]), removes
+//! the DNS records of deleted resources ([`dns_cleanup`]), and maintains /etc/hosts if that is enabled
+//! ([`hosts_file`]).
 //!
-//! Never here: when a name is registered, and with which addresses. That is for its type, in the resource host.
+//! Out of scope: when a name is registered, and with which addresses. The resource type decides that, in the resource
+//! host.
 
 pub(crate) mod dns_cleanup;
 pub(crate) mod dns_server;

@@ -1,4 +1,5 @@
-//! Where this node listens for the others beside the address by which it was added: once in each further network that nodes may use.
+//! Peer listeners on this node's additional addresses: one in each further network that nodes may use, besides the
+//! address with which the node was added.
 
 use crate::system::clock::boot_time;
 use model::BootTime;
@@ -11,14 +12,15 @@ use tokio::task::JoinHandle;
 use tonic::service::Routes;
 use transport::PeerService;
 
-/// An address may be there a moment after the cluster knows of it, and a port may be taken for a while.
+/// Retry interval for binding: an address may appear shortly after the cluster learns of it, and a port may be in use
+/// for a while.
 const RETRY_INTERVAL_MS: u64 = 2_000;
 
 pub struct ExtraListeners {
-    /// By which this node was added.
+    /// Address with which this node was added.
     primary: SocketAddr,
     service: PeerService,
-    /// For users of other machines, and for machines that join: they know any of the addresses.
+    /// Routes for remote users and joining machines, which may use any of the addresses.
     extra_routes: Routes,
     runtime: Handle,
     open: BTreeMap<IpAddr, Listener>,
@@ -41,13 +43,13 @@ impl ExtraListeners {
         ExtraListeners { primary, service, extra_routes, runtime, open: BTreeMap::new(), failed: BTreeMap::new() }
     }
 
-    /// Opens and closes what there is to; whether anything is otherwise than before.
+    /// Opens and closes listeners to match `desired`. Returns whether anything changed.
     pub fn reconcile(&mut self, desired: &BTreeSet<IpAddr>) -> bool {
         let (before, now) = (self.open.len(), boot_time());
         self.open.retain(|address, _| desired.contains(address));
         self.failed.retain(|address, _| desired.contains(address));
         let mut changed = self.open.len() != before;
-        // A socket that listens everywhere listens there too.
+        // A wildcard listener already covers every address.
         let missing =
             desired.iter().filter(|address| !self.primary.ip().is_unspecified() && !self.open.contains_key(*address));
         let missing: Vec<IpAddr> = missing.copied().collect();

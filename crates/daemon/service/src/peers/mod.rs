@@ -1,4 +1,4 @@
-//! The other nodes: where they are, and the links to them.
+//! The other nodes: their addresses and routes, the links to them, and requests forwarded over those links.
 
 pub(crate) mod extra_listeners;
 pub(crate) mod public_keys;
@@ -31,29 +31,29 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use transport::{Addresses, LinkEvent, Links};
 
-/// Between two lookups of the names of nodes.
+/// Interval at which the host names of nodes are resolved again.
 const RESOLVE_INTERVAL: Duration = Duration::from_secs(30);
-/// The kernel itself says something again after 200 ms (`tcp(7)`).
+/// Minimum time before a silent link switches networks. The kernel itself retransmits after 200 ms (`tcp(7)`).
 const LINK_TIMEOUT_MIN: Duration = Duration::from_millis(250);
-/// How long a forwarded command may take: longer than it takes a leader to notice that it is none.
+/// Timeout for a forwarded command: longer than a deposed leader takes to notice that it no longer leads.
 const FORWARD_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The event loop's side.
+/// The event loop's view of the other nodes.
 pub struct Peers {
     me: NodeId,
-    /// Where the others found this node when its settings were written.
+    /// This node's address as the others knew it when its settings were written.
     initial_address: Option<String>,
     forwarder: Forwarder,
     runtime: Handle,
-    /// `host:port` of each other node, as the state has it.
+    /// `host:port` of each other node, according to the state.
     names: BTreeMap<NodeId, String>,
-    /// The nodes to which there is to be a link; `None`: to all.
+    /// Nodes to keep a link to; `None` means all.
     linked: Option<BTreeSet<NodeId>>,
-    /// What those addresses are: they may be names.
+    /// Resolved socket addresses, since `names` may contain host names.
     added_at: PrimaryAddresses,
-    /// Over every network, as far as the state knows them.
+    /// Routes to each node over every network that the state knows.
     routes: BTreeMap<NodeId, Vec<Route>>,
-    /// Where this node is to listen beside the address by which it was added.
+    /// Additional addresses on which this node must listen.
     extra_addresses: BTreeSet<IpAddr>,
     watcher: KeyWatcher<3>,
     resolver: std::sync::mpsc::Sender<BTreeMap<NodeId, String>>,
@@ -90,7 +90,8 @@ impl Peers {
         peers
     }
 
-    /// Follows the nodes and networks that the state names; whether there is news. An unformed state names none: then the settings hold.
+    /// Updates nodes and networks from the state, and returns whether they changed. Until the cluster is formed, the
+    /// settings apply.
     pub fn update(&mut self, state: &State) -> bool {
         if !state.is_formed() || !self.watcher.has_changed(state) {
             return false;
@@ -106,7 +107,7 @@ impl Peers {
         self.update_links();
     }
 
-    /// Where the others look for this node, if it listens at another address.
+    /// Returns the address that the other nodes have for this node, if it differs from the one it listens on.
     pub fn mismatched_address(&self, state: &State) -> Option<SocketAddr> {
         let known =
             if state.is_formed() { state.node_addresses().remove(&self.me) } else { self.initial_address.clone() };
@@ -118,8 +119,8 @@ impl Peers {
         addresses.iter().filter(|(node, _)| **node != self.me).map(|(node, at)| (*node, at.clone())).collect()
     }
 
-    /// Addresses count at once, names when they are looked up: that may take long, and nodes come and go while a name service
-    /// is away. Until then a name means what it meant.
+    /// Sets the nodes' addresses. IP addresses apply immediately, host names once they are resolved: that may be slow,
+    /// and nodes may come and go while DNS is down. Until then an unchanged name keeps its previous address.
     fn set_addresses(&mut self, addresses: &BTreeMap<NodeId, String>) {
         let others = self.others(addresses);
         let before = std::mem::replace(&mut self.names, others.clone());
@@ -131,7 +132,7 @@ impl Peers {
                 Err(_) => drop(unknown.insert(*node, at.clone())),
             }
         }
-        // The thread lives as long as this.
+        // The resolver thread lives as long as `self`.
         drop(self.resolver.send(unknown));
     }
 
@@ -146,8 +147,9 @@ impl Peers {
         self.forwarder.links.set_peers(linked.map(|(node, at)| (*node, at.clone())).collect(), &all);
     }
 
-    /// Where not all vote, only those that do have links to all: the log goes by way of them, and with a link between any two nodes the work of
-    /// each would grow with their number. And who leads: a node that is behind may not know yet that its leader votes.
+    /// In a large cluster, links a non-voter only to the voters: the log travels through them, and a full mesh would
+    /// make each node's work grow with the cluster. The leader is always included, because a lagging node may not know
+    /// yet that it votes.
     fn update_linked_nodes(&mut self, status: &Status) {
         let voters = status.voters.nodes().chain(status.leader).map(|voter| voter.node);
         let voters: BTreeSet<NodeId> = voters.collect();
@@ -159,7 +161,7 @@ impl Peers {
         }
     }
 
-    /// Takes what names mean now; whether that is news.
+    /// Stores newly resolved addresses, and returns whether any changed.
     pub fn apply_resolved(&mut self, resolved: ResolvedNames, state: &State) -> bool {
         let mut changed = false;
         for (node, (name, address)) in resolved {
@@ -173,7 +175,7 @@ impl Peers {
         changed
     }
 
-    /// Where the others take heartbeats: the port of their node-to-node service, over UDP, in every network.
+    /// Returns the heartbeat routes to each node: the port of its node-to-node service, over UDP, in every network.
     pub fn heartbeat_routes(&self) -> BTreeMap<NodeId, Vec<UdpRoute>> {
         let others = self.added_at.iter().filter(|(node, _)| **node != self.me);
         let udp_routes = others.map(|(node, added_at)| {
@@ -192,7 +194,7 @@ impl Peers {
         self.routes.values().any(|routes| routes.len() > 1)
     }
 
-    /// Interfaces of nodes that do not answer, although the node does over another network.
+    /// Returns the interfaces that do not respond although their node does over another network.
     pub fn unreachable_interfaces(&self) -> BTreeSet<NetInterfaceId> {
         let broken = self.forwarder.links.unreachable_addresses();
         let routes = broken.iter().filter_map(|(node, addresses)| Some((self.routes.get(node)?, addresses)));
@@ -212,12 +214,12 @@ impl Peers {
         self.forwarder.is_connected(node)
     }
 
-    /// Whether every other node was called once, and has answered or not.
+    /// Returns whether a connection to every other node has been attempted, successfully or not.
     pub fn have_dialed_all(&self) -> bool {
         self.forwarder.links.have_attempted_all()
     }
 
-    /// Hands a proposal of this node's agent to the leader. If it gets lost, the agent makes it again.
+    /// Forwards a proposal of this node's agent to the leader. If it is lost, the agent proposes it again.
     pub fn forward_proposal(&self, leader: Option<NodeId>, command: LogCommand) {
         let Some(leader) = leader.filter(|leader| *leader != self.me) else { return };
         let forwarder = self.forwarder.clone();
@@ -228,7 +230,7 @@ impl Peers {
 }
 
 impl EventLoop {
-    /// The addresses of nodes may change while the members stay the same.
+    /// Updates links, routes and listeners; addresses may change while the members stay the same.
     pub(crate) fn update_addresses(&mut self) {
         self.peers.update_linked_nodes(self.node.status());
         let state = self.node.state();
@@ -254,10 +256,11 @@ impl EventLoop {
     }
 }
 
-/// What names of nodes mean.
+/// Host name and resolved address of each node.
 pub type ResolvedNames = BTreeMap<NodeId, (String, SocketAddr)>;
 
-/// Looks names up for as long as there are peers, and again and again, because they may come to mean something else.
+/// Resolver thread: resolves names on request and periodically, since their addresses may change. Exits when [`Peers`]
+/// is dropped.
 fn resolve_names(requests: &std::sync::mpsc::Receiver<BTreeMap<NodeId, String>>, events: &EventSender) {
     let mut names = BTreeMap::new();
     let mut failing = BTreeSet::new();
@@ -274,7 +277,7 @@ fn resolve_names(requests: &std::sync::mpsc::Receiver<BTreeMap<NodeId, String>>,
                     failing.remove(name);
                     resolved.insert(*node, (name.clone(), address));
                 }
-                // Said once, until it has been found again.
+                // Logged once until the name resolves again.
                 failed if failing.insert(name.clone()) => {
                     let reason = failed.err().map_or_else(|| "there is none".into(), |error| error.to_string());
                     tracing::warn!(%node, name, reason, "the address of a node cannot be found");
@@ -292,7 +295,7 @@ pub(crate) fn new_request_id() -> RequestId {
     RequestId(uuid::Uuid::new_v4().as_u128())
 }
 
-/// Brings commands to the leader; shared by all tasks.
+/// Sends commands to the leader and requests to other nodes. Shared by all tasks.
 #[derive(Clone)]
 pub struct Forwarder {
     links: Arc<Links>,
@@ -307,17 +310,17 @@ impl Forwarder {
         self.links.forward(leader, request, command, FORWARD_TIMEOUT).await
     }
 
-    /// Asks the leader to hand over to another node.
+    /// Asks the leader to transfer leadership to another node.
     pub async fn transfer_leadership(&self, leader: NodeId, to: NodeId) -> Forwarded {
         self.links.transfer_leadership(leader, to, FORWARD_TIMEOUT).await
     }
 
-    /// What the machine of another node offers to it.
+    /// Runs the machine checks of `quorate validate` on another node.
     pub async fn validate(&self, node: NodeId, request: ValidateRequest) -> Result<ValidateReply, tonic::Status> {
         self.links.validate(node, request).await
     }
 
-    /// What a resource has printed on another node.
+    /// Streams a resource's output from another node.
     pub async fn resource_log(
         &self,
         node: NodeId,
@@ -326,7 +329,7 @@ impl Forwarder {
         self.links.resource_log(node, request).await
     }
 
-    /// Whether another node finds the record of a witness.
+    /// Asks whether another node can find a witness's record.
     pub async fn find_witness(
         &self,
         node: NodeId,
@@ -335,17 +338,17 @@ impl Forwarder {
         self.links.find_witness(node, request).await
     }
 
-    /// The disks that another node sees.
+    /// Lists the disks that another node sees.
     pub async fn disks(&self, node: NodeId) -> Result<DisksReply, tonic::Status> {
         self.links.disks(node).await
     }
 
-    /// The shared volumes as another node has them.
+    /// Lists the shared volumes as another node sees them.
     pub async fn volumes(&self, node: NodeId) -> Result<VolumesReply, tonic::Status> {
         self.links.volumes(node).await
     }
 
-    /// Brings what this node says to the server of a shared volume to the node that has it.
+    /// Opens a tunnel to the node that serves a shared volume.
     pub async fn tunnel_volume(
         &self,
         node: NodeId,
@@ -354,7 +357,7 @@ impl Forwarder {
         self.links.tunnel_volume(node, frames).await
     }
 
-    /// Brings the memory of a virtual machine to another node.
+    /// Opens a tunnel for migrating a virtual machine's memory to another node.
     pub async fn tunnel_migration(
         &self,
         node: NodeId,
@@ -363,7 +366,7 @@ impl Forwarder {
         self.links.tunnel_machine(node, frames).await
     }
 
-    /// Asks the library of a resource that another node owns, or that of a type.
+    /// Sends a control code to the library of a resource or type on another node.
     pub async fn control_resource(
         &self,
         node: NodeId,
@@ -377,7 +380,7 @@ impl Forwarder {
     }
 }
 
-/// Tells the event loop what happens on the links.
+/// Forwards link events to the event loop.
 pub async fn watch_links(mut link_events: mpsc::UnboundedReceiver<LinkEvent>, events: EventSender) {
     while let Some(event) = link_events.recv().await {
         match event {

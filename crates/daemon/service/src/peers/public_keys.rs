@@ -1,4 +1,5 @@
-//! What this node knows of the others' keys, followed as the state changes: for its links and for its heartbeats.
+//! Tracks the other nodes' public keys in the state, and passes them to the links (TLS) and the heartbeat thread
+//! (HMAC).
 
 use crate::heartbeat::Heartbeats;
 use crate::heartbeat::authentication::{Authenticator, KeyCache};
@@ -20,17 +21,17 @@ pub struct PeerKeys {
     instance: Guid,
     secret: Arc<NodeSecret>,
     trust: Arc<Trust>,
-    /// `None` while nothing is proved or encrypted.
+    /// `None` while traffic is neither authenticated nor encrypted.
     nodes: Option<KeysByVoter>,
     passes: BTreeMap<NodeId, Pass>,
     key_cache: KeyCache,
-    /// What the rest is read from.
+    /// Detects changes of the database keys from which the other fields are read.
     watcher: KeyWatcher<2>,
 }
 
 impl PeerKeys {
-    /// Until there is a state, the settings hold: the client that added this machine has written the keys there. Without a secret of its own the
-    /// node has one that no other knows.
+    /// Starts with the keys in the settings, which the client that added this machine wrote; they apply until there is
+    /// a state. A node without its own secret gets a temporary one that no other node knows.
     pub fn new(me: VoterId, instance: Guid, secret: Option<&Arc<NodeSecret>>, settings: &Settings) -> PeerKeys {
         let secret = secret.map_or_else(|| Arc::new(NodeSecret::ephemeral()), Arc::clone);
         let named = settings.cluster.nodes.iter();
@@ -49,7 +50,7 @@ impl PeerKeys {
         &self.trust
     }
 
-    /// Takes what the state says now. Asked at every tick, and nearly always nothing has changed.
+    /// Updates the keys from the state. Called on every tick, and cheap if nothing has changed.
     pub fn update(&mut self, state: &State, heartbeats: &Heartbeats) {
         if !state.is_formed() || !self.watcher.has_changed(state) {
             return;

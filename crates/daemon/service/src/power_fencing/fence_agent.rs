@@ -1,4 +1,4 @@
-//! Runs a program of `fence-agents`, which reads its options from its standard input (FenceAgentAPI).
+//! Runs a fence agent from the `fence-agents` package, passing its options on standard input (FenceAgentAPI).
 
 use crate::system::subprocess::Program;
 use crate::vault::Vault;
@@ -6,12 +6,12 @@ use cluster_state::State;
 use model::{NodeId, ResourceId, fold};
 use resource_types::{POWER_AGENT, check_power_agent};
 
-/// Exit status of `status` for a machine that is off.
+/// Exit status of the `status` action for a machine that is off.
 const EXIT_STATUS_OFF: i32 = 2;
 /// Options whose values are not secret.
 const PUBLIC_OPTIONS: &[&str] = &["ip", "ipaddr", "ipport", "plug", "port", "lanplus", "ssl", "ssl_insecure"];
 
-/// The program for one node, with what it reads.
+/// The fence agent of one node, with its options.
 pub(super) struct FenceAgent {
     program: String,
     options: String,
@@ -23,7 +23,7 @@ pub(super) enum PowerState {
 }
 
 impl FenceAgent {
-    /// `None` for a node without one.
+    /// Returns the node's agent, or `None` if it has none configured.
     pub(super) fn for_node(vault: &Vault, state: &State, node: NodeId) -> Option<Result<FenceAgent, String>> {
         let name = &state.config().nodes.get(&node)?.name;
         let of_type = state.config().resources.values().filter(|resource| resource.type_name == POWER_AGENT);
@@ -49,12 +49,12 @@ impl FenceAgent {
             .map(|status| if status == EXIT_STATUS_OFF { PowerState::Off } else { PowerState::On })
     }
 
-    /// Its exit status, if that is an expected one.
+    /// Runs an action, and returns the exit status if it is one of `expected`.
     async fn run(&self, action: &str, expected: &[i32]) -> Result<i32, String> {
         let input = format!("{}\naction={action}\n", self.options).into_bytes();
         let output = Program { args: vec![&self.program], env: Vec::new(), input }.run_to_end().await?;
         output.status.code().filter(|code| expected.contains(code)).ok_or_else(|| {
-            // A line that was cut may begin with the rest of a secret, which would not be recognized.
+            // Skip a truncated first line: it may start with the tail of a secret, which would not be masked.
             let complete_lines = output.stderr.split_once('\n').map_or("", |(_, complete_lines)| complete_lines);
             let reason =
                 failure_reason(if output.is_truncated { complete_lines } else { &output.stderr }, &self.options);
@@ -63,12 +63,13 @@ impl FenceAgent {
     }
 }
 
-/// The last error that an agent has logged, or its last line. Everybody who may read the cluster sees it, so values of options are hidden.
+/// Returns the last error that the agent logged, or else its last line. Option values are masked, because everyone with
+/// read access to the cluster sees the text.
 fn failure_reason(errors: &str, options: &str) -> String {
     let values = options.lines().filter_map(|line| line.split_once('='));
     let secrets = values.filter(|(name, _)| !PUBLIC_OPTIONS.contains(&name.trim())).map(|(_, value)| value.trim());
     let mut secrets: Vec<&str> = secrets.filter(|value| !value.is_empty()).collect();
-    // One may be a part of another.
+    // Longest first, because one secret may contain another.
     secrets.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
     let errors = secrets.iter().fold(errors.to_owned(), |errors, secret| errors.replace(secret, "***"));
     let lines = || errors.lines().map(str::trim).filter(|line| !line.is_empty() && !line.contains("Please use '-h'"));

@@ -1,5 +1,7 @@
-//! Switches the machine of a silent node off, where a power agent is set for it, and tells the cluster once it is off (leases 23). Never needed:
-//! it only ends waits that are long, and those that otherwise an administrator ends.
+//! Power fencing (STONITH): powers off the machine of a silent node that has a power agent, and reports to the cluster
+//! once it is off (leases 23).
+//!
+//! Never required for safety: it only shortens long waits, and ends those that would otherwise need an administrator.
 
 mod fence_agent;
 mod silence;
@@ -23,14 +25,16 @@ use tokio::time::{MissedTickBehavior, interval, timeout};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const RETRY_INTERVAL_MS: u64 = 15_000;
-/// Agents have timeouts of their own; those for clouds wait for minutes until an instance has stopped.
+/// Upper bound for one fencing attempt. Agents have their own timeouts; cloud agents wait minutes for an instance to
+/// stop.
 const AGENT_TIMEOUT: Duration = Duration::from_secs(600);
-/// `quorate validate` waits no longer for an agent's `status`.
+/// Timeout for an agent's `status` action in `quorate validate`.
 const VALIDATE_TIMEOUT: Duration = Duration::from_secs(10);
 const CHECK_NAME: &str = "power agent";
 const NEXT_COMMAND: &str = "quorate node power-agent --help";
 
-/// As long as the service runs. Only the leader does anything, and only while a majority answers it: a node that is cut off finds all others silent.
+/// Fences silent nodes until the service exits. Only the leader acts, and only while a majority responds to it, because
+/// to an isolated node all others look silent.
 pub async fn watch(api: ClientApi) {
     let mut ticks = interval(POLL_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -56,13 +60,13 @@ pub async fn watch(api: ClientApi) {
     }
 }
 
-/// Whether a group waits for the end of what the node ran, and for long.
+/// Returns whether groups face a long wait until what the node ran is known to have stopped.
 fn needs_fencing(api: &ClientApi, state: &State, node: NodeId, timer: &SilenceTimer) -> bool {
     if state.active_incarnation(node).is_none() {
         return state.waits_for_leftovers_on(node, SILENCE_MS);
     }
     let is_silent = api.contacts.last_seen(node).is_some_and(|seen_at| timer.is_silent_since(seen_at));
-    // A node that hands over says nothing meanwhile.
+    // A node is expected to be silent during a hand-over.
     is_silent && !state.members().hand_over_leases.iter().any(|(holder, ..)| *holder == node)
 }
 
@@ -80,7 +84,8 @@ async fn fence_node(api: ClientApi, node: NodeId, incarnation: Option<Incarnatio
     report(&api, node, result).await;
 }
 
-/// A failure stays a health fault until `off` has worked, or an administrator removes it: a good `status` says nothing about `off`.
+/// Records a failure as a health fault, which stays until `off` succeeds or an administrator removes it: a working
+/// `status` proves nothing about `off`.
 async fn report(api: &ClientApi, node: NodeId, result: Result<(), String>) {
     let published = api.router.latest.get();
     let name = node_name(&published.state, node);
@@ -99,7 +104,7 @@ async fn report(api: &ClientApi, node: NodeId, result: Result<(), String>) {
         (Ok(()), true) => ClusterCommand::RemoveHealthFault { id },
         _ => return,
     };
-    // The next attempt reports what is not recorded now.
+    // If this fails, the next attempt reports again.
     drop(api.router.execute(new_request_id().into(), Command::Cluster(command).into()).await);
 }
 
@@ -119,7 +124,7 @@ async fn power_off_and_confirm(api: &ClientApi, node: NodeId, agent: Result<Fenc
 const WRONG_MACHINE_MESSAGE: &str =
     "the agent says that the machine is off, but the node answers: the options name another machine";
 
-/// Asks each agent for the status of its machine, so that a wrong option or password is found before it matters.
+/// Queries each agent for its machine's status, so that a wrong option or password is found before it matters.
 pub async fn validate(api: &ClientApi) -> Vec<Finding> {
     let published = api.router.latest.get();
     let state = &published.state;

@@ -1,11 +1,12 @@
-//! When a node counts as silent. Only the time counts in which the leader could have heard it: not a pause of the leader's own, and not a time
-//! without a majority.
+//! Decides when a node counts as silent. Only time in which the leader could have received its heartbeats counts, which
+//! excludes the leader's own stalls and time without a majority.
 
 use model::BootTime;
 
-/// An agent needs some seconds itself, and the lease of a node nearby has ended before.
+/// Silence after which a node is fenced. An agent needs a few seconds itself, and the lease of a nearby node has
+/// expired by then.
 pub(super) const SILENCE_MS: u64 = 3_000;
-/// A longer time between two observations is a pause of this process.
+/// A longer gap between two observations means that this process stalled.
 const STALL_THRESHOLD_MS: u64 = 1_500;
 
 pub(super) struct SilenceTimer {
@@ -19,7 +20,8 @@ impl SilenceTimer {
         SilenceTimer { now, awake_since: now, connected_since: now }
     }
 
-    /// To be called at least once a second. `confirmed`: when the last round began that a majority answered; there is one every `delay_ms`.
+    /// Advances the timer; call it at least once a second. `confirmed`: start of the last round that a majority
+    /// answered. A round starts every `delay_ms`.
     pub(super) fn observe(&mut self, now: BootTime, confirmed: BootTime, delay_ms: u64) {
         if now > self.now.plus_ms(STALL_THRESHOLD_MS) {
             self.awake_since = now;
@@ -30,7 +32,7 @@ impl SilenceTimer {
         self.now = now;
     }
 
-    /// The other nodes have had time to speak since the last pause.
+    /// Returns whether the other nodes have had time to send heartbeats since the last stall.
     pub(super) fn is_awake(&self) -> bool {
         self.now > self.awake_since.plus_ms(SILENCE_MS)
     }
@@ -48,7 +50,8 @@ mod tests {
         BootTime(0).plus_ms(ms)
     }
 
-    /// When a node that was last heard at 10 s counts as silent. The leader pauses, or lacks a majority, in the given times.
+    /// Returns when a node last seen at 10 s counts as silent, if the leader stalls or lacks a majority during the
+    /// given ranges.
     fn silent_at(paused: std::ops::Range<u64>, alone: std::ops::Range<u64>) -> Option<u64> {
         let mut timer = SilenceTimer::new(at(0));
         (0..30_000).step_by(500).filter(|ms| !paused.contains(ms)).find(|ms| {

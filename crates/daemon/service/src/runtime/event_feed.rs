@@ -1,4 +1,4 @@
-//! Events as this node applies them, for those who look on.
+//! A stream of cluster events as this node applies them, for observers such as metrics and traces.
 
 use crate::runtime::published_state::{PublishedState, StateReader};
 use crate::system::clock::wall_time;
@@ -8,13 +8,13 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// What happens together is looked at once.
+/// Minimum interval between two checks, so that a burst of events is handled once.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 pub struct EventFeed {
     latest: StateReader,
     last_sequence: u64,
-    /// A service that starts applies its log again, with all that happened before.
+    /// Older events are skipped, because a starting service replays its log and with it all earlier events.
     started_at: WallTime,
 }
 
@@ -24,7 +24,7 @@ impl EventFeed {
         EventFeed { latest, last_sequence, started_at: wall_time() }
     }
 
-    /// Waits for new ones, each of which is given once; `None` when the service ends.
+    /// Waits for new events and returns each one once. Returns `None` when the service is stopping.
     pub async fn next(&mut self) -> Option<(Arc<PublishedState>, Vec<Event>)> {
         loop {
             if !self.latest.changed().await {

@@ -1,4 +1,5 @@
-//! What identifies this life of the service: its incarnation, and the key with which its resource host signs the last word.
+//! Identity of one run of the service: its incarnation, and the key with which its resource host signs the release
+//! message.
 
 use bytes::Bytes;
 use model::Incarnation;
@@ -6,14 +7,14 @@ use ring::signature::{Ed25519KeyPair, KeyPair};
 
 pub struct Identity {
     pub incarnation: Incarnation,
-    /// Secret: handed to the resource host only.
+    /// Secret signing seed, passed only to the resource host and to a successor.
     pub release_seed: [u8; 32],
-    /// Public: every node knows it from the join.
+    /// Public key, which every node learns from the join command.
     pub release_key: Bytes,
 }
 
 impl Identity {
-    /// Draws a new identity from the system's random source.
+    /// Generates a new identity from the system's random source.
     pub fn generate() -> Result<Identity, getrandom::Error> {
         let mut number = [0u8; 8];
         let mut release_seed = [0u8; 32];
@@ -22,7 +23,7 @@ impl Identity {
         Ok(Identity::from_seed(Incarnation(u64::from_be_bytes(number)), release_seed))
     }
 
-    /// One that goes on under another program.
+    /// Rebuilds an identity, for example after a hand-over.
     pub fn from_seed(incarnation: Incarnation, release_seed: [u8; 32]) -> Identity {
         let pair = Ed25519KeyPair::from_seed_unchecked(&release_seed).expect("any 32 bytes are a seed");
         let release_key = Bytes::copy_from_slice(pair.public_key().as_ref());

@@ -1,11 +1,11 @@
-//! Keys of the database that are looked at with every tick, where nearly always nothing has changed.
+//! Cheap change detection for database keys that are checked on every tick but rarely change.
 
 use cluster_state::State;
 use model::Version;
 use model::hive::Key;
 use std::sync::Arc;
 
-/// What was seen last.
+/// Remembers the last seen version of a fixed set of keys.
 pub struct KeyWatcher<const N: usize> {
     names: [&'static str; N],
     last_seen: Option<(Version, [Option<Arc<Key>>; N])>,
@@ -16,7 +16,7 @@ impl<const N: usize> KeyWatcher<N> {
         KeyWatcher { names, last_seen: None }
     }
 
-    /// Whether they, or the functional level, have changed since the last call.
+    /// Returns whether any of the keys, or the functional level, changed since the last call.
     pub fn has_changed(&mut self, state: &State) -> bool {
         let current = (state.version(), self.names.map(|name| state.hive().shared_key(name)));
         let pointer = |key: &Option<Arc<Key>>| key.as_ref().map(Arc::as_ptr);

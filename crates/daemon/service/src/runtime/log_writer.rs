@@ -1,5 +1,5 @@
-//! The disk threads: one makes batches durable and groups all that wait into one sync, the other encodes and saves snapshots,
-//! so that a large one holds up no write.
+//! The two disk threads. One makes log batches durable, with one sync for all queued batches. The other encodes and
+//! saves snapshots, so that a large snapshot delays no log write.
 
 use crate::metrics::SYNC_LATENCY;
 use crate::runtime::event::{Event, EventSender};
@@ -10,7 +10,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::mpsc;
 use std::time::Instant;
 
-/// Hands batches to the writing thread and snapshot tasks to the other.
+/// Handle that queues batches for the log thread and tasks for the snapshot thread.
 pub struct LogWriter {
     batches: mpsc::Sender<Persist>,
     tasks: mpsc::Sender<SnapshotTask>,
@@ -39,8 +39,9 @@ impl LogWriter {
     }
 }
 
-/// A panic is a broken invariant, and the process ends with it: a service that went on without its disk or its lease would
-/// be there for its peers and do nothing for them. The resource host sees the end and lets go.
+/// Spawns a named thread that aborts the process if it panics. A panic is a broken invariant, and a service without its
+/// disk or lease thread would look alive to its peers while doing nothing. The resource host sees the exit and releases
+/// everything.
 pub(crate) fn spawn_thread(name: &str, run: impl FnOnce() + Send + 'static) {
     let run_or_abort = move || {
         if catch_unwind(AssertUnwindSafe(run)).is_err() {

@@ -1,12 +1,12 @@
-//! What watchers are told.
+//! Updates that the event loop broadcasts to subscribed clients.
 
 use cluster_state::committed_batch::CommittedBatch;
 use cluster_state::outcome::Notification;
 use std::sync::Arc;
 
-/// What is told of one entry, with its index.
+/// One update, with its log index.
 pub struct IndexedUpdate {
-    /// Of the last entry.
+    /// Index of the last entry that the update reflects.
     pub index: u64,
     pub update: WatchUpdate,
 }
@@ -14,9 +14,10 @@ pub struct IndexedUpdate {
 pub enum WatchUpdate {
     Notification(Notification),
     Batch(CommittedBatch),
-    /// Something happened without a notification: this node took a snapshot in place of entries.
+    /// Changes were missed, because this node installed a snapshot instead of applying entries.
     Gap,
 }
 
-/// What is told at once, shared by all who watch: so a watcher is behind by so many steps, however much happens in one.
+/// All updates of one event loop step, shared by all subscribers. A subscriber's lag is therefore counted in steps,
+/// however large they are.
 pub type StepUpdates = Arc<[IndexedUpdate]>;

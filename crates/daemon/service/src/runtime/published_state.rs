@@ -1,4 +1,4 @@
-//! What readers see: the latest applied state and where the log stands, replaced as a whole.
+//! The latest applied state and Raft status, which the event loop publishes atomically for all readers.
 
 use cluster_state::State;
 use consensus::io::Status;
@@ -10,12 +10,13 @@ use tokio::sync::watch;
 pub struct PublishedState {
     pub state: State,
     pub status: Status,
-    /// The service is becoming another program, or has not said yet that it has.
+    /// A hand-over is in progress, or has not been reported as complete yet.
     pub handing_over: bool,
 }
 
 impl PublishedState {
-    /// As far as this node knows, which may be cut off: see [`crate::api::ClientApi::is_confirmed_leader`].
+    /// Returns whether `node` is the leader as far as this node knows. It may be partitioned: see
+    /// [`crate::api::ClientApi::is_confirmed_leader`].
     pub fn is_led_by(&self, node: NodeId) -> bool {
         self.status.leader.is_some_and(|leader| leader.node == node)
     }
@@ -24,7 +25,7 @@ impl PublishedState {
 /// The writing side, held by the event loop.
 pub struct Publisher(watch::Sender<Arc<PublishedState>>);
 
-/// The reading side. A clone of the state costs nothing, so a reader never holds up the loop.
+/// The reading side. Cloning the state is cheap, so a reader never delays the loop.
 #[derive(Clone)]
 pub struct StateReader(watch::Receiver<Arc<PublishedState>>);
 
@@ -44,7 +45,7 @@ impl StateReader {
         self.0.borrow().clone()
     }
 
-    /// Waits until something newer than the last call saw is published; false when the service ends.
+    /// Waits until a value newer than at the last call is published. Returns false when the service is stopping.
     pub async fn changed(&mut self) -> bool {
         self.0.changed().await.is_ok()
     }

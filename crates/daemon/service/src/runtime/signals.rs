@@ -1,26 +1,26 @@
-//! SIGTERM and SIGINT: the service stops in order; SIGTERM has the node drained first (DrainOnShutdown). Taken for the whole life of the process, also between waiting to be configured and
-//! normal service.
+//! Turns SIGTERM and SIGINT into requests for a graceful stop; SIGTERM drains the node first (DrainOnShutdown). The
+//! handlers stay installed for the whole process, including the switch from setup to normal service.
 
 use std::io::Result;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 
-/// How a service was asked to stop.
+/// The kind of stop that was requested.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum StopRequest {
-    /// SIGTERM: its groups are moved away first, if the cluster wants that.
+    /// SIGTERM: the node's groups are moved away first, if the cluster is configured for that.
     #[default]
     AfterDrain,
-    /// SIGINT, or a second request: what it runs is taken offline here.
+    /// SIGINT, or a second request: resources are taken offline without a drain.
     Immediate,
 }
 
-/// Whether the service has been asked to stop; clones see the same.
+/// Receiver of stop requests. Every clone sees every request.
 #[derive(Clone)]
 pub struct StopRequests(watch::Receiver<StopRequest>);
 
 impl StopRequests {
-    /// Takes the signals from now on.
+    /// Installs the signal handlers.
     pub fn install() -> Result<StopRequests> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let (mut terminate, mut interrupt) = {
@@ -45,7 +45,7 @@ impl StopRequests {
         Ok(StopRequests(requests))
     }
 
-    /// A request has come that this clone has not seen.
+    /// Returns whether there is a request that this clone has not seen.
     pub fn is_pending(&self) -> bool {
         self.0.has_changed().unwrap_or(false)
     }

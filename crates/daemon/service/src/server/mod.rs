@@ -1,4 +1,5 @@
-//! Where the service listens, and what it serves there.
+//! Binds the service's sockets and starts its servers on them: the client API, the web page and the node-to-node
+//! service.
 
 pub(crate) mod peer_handler;
 
@@ -25,12 +26,12 @@ use tonic::service::{LayerExt, Routes};
 use tonic::transport::Server;
 use transport::{FIRST_BYTE_TIMEOUT, LimitedStream, PeerService};
 
-/// A client of another machine that says nothing is asked whether it is there, and has as long to answer.
+/// Interval of keepalive pings to an idle TCP client, and the timeout for its response.
 const KEEPALIVE: Duration = Duration::from_secs(30);
-/// When the system has no place for another connection.
+/// Retry delay after `accept` fails, typically for lack of descriptors.
 const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
-/// Everything the service listens on, bound before the log is read, so that a port in use is said at once.
+/// All sockets of the service. They are bound before the log is read, so that a port in use is reported immediately.
 pub struct Listeners {
     pub udp: UdpSocket,
     pub unix: UnixListener,
@@ -39,8 +40,8 @@ pub struct Listeners {
 }
 
 impl Listeners {
-    /// Refuses to serve clients of other machines unless the settings allow it: it is in the clear.
-    /// Those of a predecessor are used on, so that no client is refused meanwhile.
+    /// Binds the sockets, reusing those of a predecessor so that no client is refused during a hand-over. Refuses a
+    /// client address beyond loopback unless the settings allow it, because that traffic is unencrypted.
     pub fn bind(settings: &Settings, inherited: Option<&mut Inherited>) -> Result<Listeners> {
         if let Some(address) = settings.client_listen.filter(is_non_loopback)
             && !settings.allow_beyond_loopback
@@ -74,7 +75,7 @@ impl Listeners {
     }
 }
 
-/// A sentence for each thing that an administrator should know about how this service listens.
+/// Returns one warning for each insecure aspect of how this service listens.
 pub fn warnings(settings: &Settings, state: &State) -> Vec<String> {
     let clients = settings.client_listen.filter(is_non_loopback).map(|address| {
         let all = state.config().cluster.access.is_none();
@@ -100,7 +101,8 @@ fn with_address_context<T>(address: SocketAddr, bound: Result<T>) -> Result<T> {
     bound.map_err(|error| Error::new(error.kind(), format!("cannot listen on {address}: {error}")))
 }
 
-/// The client API's socket, for this user only so far. One without a service is what a killed service left behind.
+/// Binds the client API's Unix socket, at first accessible to its owner only. A socket file without a listener was left
+/// by a killed service and is replaced.
 pub fn bind_socket(path: &Path) -> Result<UnixListener> {
     if let Some(directory) = path.parent() {
         std::fs::create_dir_all(directory)
@@ -120,7 +122,8 @@ pub fn bind_socket(path: &Path) -> Result<UnixListener> {
     Ok(listener)
 }
 
-/// Serves clients and peers until the runtime ends. Answers what is served beside the links of the peers, on each address for them.
+/// Serves clients and peers until the runtime shuts down. Returns the routes that are served next to the peer links,
+/// for reuse on this node's other addresses.
 pub fn serve(
     runtime: &Runtime,
     unix: UnixListener,
@@ -146,7 +149,7 @@ pub fn serve(
     let setup = SetupServer::new(member).max_decoding_message_size(JOINING_BYTES_MAX);
     let api_server = |is_local| {
         let api = ClusterServer::new(ClientApi { is_secure: is_local, ..api.clone() });
-        // A program of this machine may be stopped for any time, and its end is always noticed.
+        // No keepalive for local clients: they may be suspended for any time, and their exit is always noticed.
         let keepalive = (!is_local).then_some(KEEPALIVE);
         Server::builder()
             .http2_keepalive_interval(keepalive)
@@ -173,8 +176,8 @@ pub fn serve(
     Ok(extra_routes)
 }
 
-/// Hands connections to a socket to the server for gRPC. Those that ask for states without it are answered here, and those that say nothing, or
-/// are too many, are closed.
+/// Accepts connections on the Unix socket and passes them to the gRPC server. Connections that use the non-gRPC state
+/// protocol are served here; silent ones and those over the limit are closed.
 async fn accept_local(
     listener: tokio::net::UnixListener,
     connector: LocalConnector,
@@ -195,7 +198,7 @@ async fn accept_local(
         tokio::spawn(async move {
             match tokio::time::timeout(FIRST_BYTE_TIMEOUT, is_state_client(&stream.stream)).await {
                 Ok(Ok(true)) => {
-                    // However it ends, it is over, and the client notices.
+                    // Errors need no handling: the connection closes, and the client notices.
                     drop(states.serve(stream, access).await);
                     drop(permit);
                 }
@@ -206,7 +209,7 @@ async fn accept_local(
     }
 }
 
-/// A server that ends by itself is a failure of the service.
+/// Runs a server, and treats its failure as fatal for the service.
 async fn supervise<E: std::fmt::Display>(
     events: EventSender,
     name: &'static str,

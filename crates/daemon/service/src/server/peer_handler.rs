@@ -1,4 +1,4 @@
-//! What other nodes send to this one, and which of it they may.
+//! Handles messages and requests from other nodes, and checks which commands a node may forward.
 
 use crate::api::{self, ClientApi};
 use crate::heartbeat::raft_beats::RaftBeats;
@@ -19,7 +19,7 @@ use proto::client::{DisksReply, VolumesReply};
 use std::sync::Arc;
 use transport::{MachineResponses, PeerHandler, ResourceLog, VolumeResponses};
 
-/// Takes messages of the log, and commands because it leads, or did.
+/// Receives Raft messages, and commands that are forwarded because this node is, or was, the leader.
 pub struct PeerRequestHandler {
     pub api: ClientApi,
     pub volumes: Volumes,
@@ -53,7 +53,7 @@ impl PeerHandler for PeerRequestHandler {
                 self.api.router.execute_locally(request, command).await
             }
             AllowedOrigin::Node(node) if node == from.node => {
-                // Without an answer: it is said again until the state shows it.
+                // The outcome is not awaited: the sender repeats the command until the state reflects it.
                 self.api.router.events.send(Event::Input(Input::Proposal(command)));
                 Forwarded::Answered(Ok(Reply::Done))
             }
@@ -126,7 +126,8 @@ impl PeerHandler for PeerRequestHandler {
     }
 }
 
-/// It replaces everything on this node's disk, so it is read once before; a large one takes its time.
+/// Validates a snapshot before delivering it, because it replaces everything on this node's disk. Slow for a large
+/// snapshot.
 fn deliver_snapshot(message: Message, events: &EventSender) {
     match message.snapshot.as_ref().map_or(Ok(()), node::check_snapshot) {
         Ok(()) => events.input(Input::Message(message)),
@@ -137,16 +138,16 @@ fn deliver_snapshot(message: Message, events: &EventSender) {
     }
 }
 
-/// Who may give a command.
+/// The party that may issue a command.
 #[derive(PartialEq, Eq, Debug)]
 enum AllowedOrigin {
     /// A client, at any node.
     Any,
-    /// The node that it is about.
+    /// The node that the command is about.
     Node(NodeId),
-    /// The same, once the cluster knows its keys; before that, the client that adds the node.
+    /// The node that the command is about, once the cluster knows its keys; before that, the client that adds the node.
     KeyOwner(NodeId),
-    /// The leader, which concludes it by itself in its own term (leases 6) and never forwards it.
+    /// The leader, which generates the command in its own term (leases 6) and never forwards it.
     Leader,
 }
 

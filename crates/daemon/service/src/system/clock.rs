@@ -1,4 +1,4 @@
-//! The two clocks of this machine, and its time zone.
+//! This machine's boot clock, wall clock and time zone.
 
 use model::{BootTime, WallTime};
 use node::Now;
@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI32, Ordering};
 use std::time::Duration;
 
-/// How often the time zone is looked up: a change of daylight saving is seen within this.
+/// Refresh interval of the time zone; a daylight saving change is noticed within this time.
 const ZONE_REFRESH_INTERVAL: Duration = Duration::from_secs(20);
 
-/// `CLOCK_BOOTTIME`: goes on through suspend, is the same for every process of the machine.
+/// Reads `CLOCK_BOOTTIME`, which keeps running during suspend and is the same for every process on the machine.
 pub fn boot_time() -> BootTime {
     let time = clock_gettime(ClockId::Boottime);
     BootTime(time.tv_sec as u64 * 1_000_000_000 + time.tv_nsec as u64)
@@ -21,8 +21,8 @@ pub fn wall_time() -> WallTime {
     WallTime(time.tv_sec as u64 * 1_000 + time.tv_nsec as u64 / 1_000_000)
 }
 
-/// What local time is ahead of UTC, looked up beside those who ask: the zone is read from a file, which the event loop must not
-/// wait for.
+/// Cached offset of local time from UTC. It is refreshed in the background because the zone is read from a file, and
+/// the event loop must not wait for that.
 #[derive(Clone)]
 pub struct ZoneOffset(Arc<AtomicI32>);
 
@@ -31,7 +31,7 @@ impl ZoneOffset {
         ZoneOffset(Arc::new(AtomicI32::new(system_zone_offset_s())))
     }
 
-    /// Looks again for as long as the runtime runs.
+    /// Refreshes the offset periodically until the runtime shuts down.
     pub async fn refresh_forever(self) {
         loop {
             tokio::time::sleep(ZONE_REFRESH_INTERVAL).await;
@@ -46,7 +46,7 @@ impl ZoneOffset {
     }
 }
 
-/// Of `TZ` or `/etc/localtime`; 0 where neither says anything.
+/// Returns the UTC offset according to `TZ` or `/etc/localtime`, or 0 if neither is set.
 pub fn system_zone_offset_s() -> i32 {
     jiff::tz::TimeZone::system().to_offset(jiff::Timestamp::now()).seconds()
 }

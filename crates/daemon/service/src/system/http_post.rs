@@ -1,4 +1,4 @@
-//! Something told to a program elsewhere over HTTP.
+//! Sends JSON by HTTP POST, for alerts and traces.
 
 use reqwest::redirect::Policy;
 use reqwest::{Client, StatusCode};
@@ -7,10 +7,10 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(20);
-/// Of what the other side says when it refuses.
+/// Maximum length of an error response's body in a message.
 const BODY_CHARS_MAX: usize = 200;
 
-/// The server that is asked has to accept it: a redirect counts as a failure. A reason never has the URL in it, which may be a secret.
+/// Posts `body` to `url`. A redirect counts as a failure. The error never contains the URL, which may be a secret.
 pub async fn post(url: &str, headers: &[(&str, &str)], body: Vec<u8>) -> Result<(), String> {
     let mut request = client(url)?.post(url).header("Content-Type", "application/json").body(body);
     for (name, value) in headers {
@@ -25,8 +25,8 @@ pub async fn post(url: &str, headers: &[(&str, &str)], body: Vec<u8>) -> Result<
     Err(describe_status(status, &text))
 }
 
-/// One for all URLs with TLS and one for those without, which keep their connections. The second needs no CA certificates, which a minimal system
-/// lacks. A failure is not kept: they may be installed later.
+/// Returns the shared client for TLS or for plain URLs; both pool their connections. The plain one needs no CA
+/// certificates, which a minimal system lacks. A failure is not cached, because they may be installed later.
 fn client(url: &str) -> Result<&'static Client, String> {
     static WITH_TLS: OnceLock<Client> = OnceLock::new();
     static PLAIN: OnceLock<Client> = OnceLock::new();
@@ -35,12 +35,12 @@ fn client(url: &str) -> Result<&'static Client, String> {
     if let Some(client) = cache.get() {
         return Ok(client);
     }
-    // A process may have chosen already.
+    // The process may have installed a provider already.
     #[allow(deprecated, reason = "the other one needs more tools to build")]
     drop(rustls::crypto::ring::default_provider().install_default());
     let agent = concat!("quorate/", env!("CARGO_PKG_VERSION"));
     let builder = || Client::builder().timeout(TIMEOUT).redirect(Policy::none()).user_agent(agent);
-    // With the certificates wherever there are any: a proxy may need them.
+    // Use the CA certificates if there are any, even for plain URLs: a proxy may need them.
     let client =
         builder().build().or_else(|error| if is_plain { builder().tls_certs_only([]).build() } else { Err(error) });
     let client = client.map_err(|error| error_chain(&error))?;
@@ -55,7 +55,7 @@ fn describe_send_error(error: &reqwest::Error) -> String {
     }
 }
 
-/// What is behind all else: the layers between them only say that they have failed too.
+/// Returns the root cause; the layers above it add nothing useful.
 fn root_cause(error: &dyn Error) -> String {
     let mut cause = error;
     while let Some(source) = cause.source() {
@@ -69,7 +69,7 @@ fn describe_status(status: StatusCode, text: &str) -> String {
     if text.is_empty() { format!("it answers {status}") } else { format!("it answers {status}: {text}") }
 }
 
-/// With what is behind it, which is what helps.
+/// Formats an error with its chain of causes.
 fn error_chain(error: &dyn Error) -> String {
     let mut text = error.to_string();
     let mut source = error.source();

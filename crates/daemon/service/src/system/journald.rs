@@ -1,5 +1,5 @@
-//! The journal of systemd, when it is where the service's standard error leads: each line with its fields, so that `journalctl
-//! QUORATE_RESOURCE=Web` finds what is about one resource.
+//! Structured logging to the systemd journal, used when standard error is connected to it. Each entry keeps its fields,
+//! so that `journalctl QUORATE_RESOURCE=Web` finds the entries of one resource.
 
 use rustix::fs::fstat;
 use std::fmt::{Debug, Write};
@@ -17,7 +17,7 @@ const PREFIX: &str = "QUORATE_";
 pub struct Journal(UnixDatagram);
 
 impl Journal {
-    /// `None` where standard error leads elsewhere (systemd.exec(5), JOURNAL_STREAM).
+    /// Connects to the journal. Returns `None` if standard error goes elsewhere (systemd.exec(5), JOURNAL_STREAM).
     pub fn connect_if_stderr() -> Option<Journal> {
         let stream = std::env::var("JOURNAL_STREAM").ok()?;
         let stat = fstat(std::io::stderr()).ok()?;
@@ -35,7 +35,7 @@ impl<S: Subscriber> Layer<S> for Journal {
     fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
         let mut entry = JournalEntry::default();
         event.record(&mut entry);
-        // What cannot be logged has no other place.
+        // There is nowhere to report a failure to log.
         let _ = self.0.send(&entry.encode(*event.metadata().level()));
     }
 }
@@ -43,7 +43,7 @@ impl<S: Subscriber> Layer<S> for Journal {
 #[derive(Default)]
 struct JournalEntry {
     message: String,
-    /// As they stand behind the message.
+    /// The fields as text, appended to the message.
     fields_text: String,
     fields: Vec<(String, String)>,
 }
@@ -69,8 +69,8 @@ impl JournalEntry {
         }
     }
 
-    /// The native protocol: a field on each line, one with line ends in it behind its length. The message has the fields too, for users who read
-    /// the journal without them.
+    /// Encodes the entry in the journal's native protocol: one field per line, with a length prefix for multi-line
+    /// values. The message repeats the fields for users who read the journal without them.
     fn encode(&self, level: Level) -> Vec<u8> {
         let mut bytes = Vec::new();
         put_field(&mut bytes, "MESSAGE", &format!("{}{}", self.message, self.fields_text));

@@ -1,5 +1,5 @@
-//! Logs: what a person reads on a terminal, or JSON for machines; to stderr, or with their fields to the journal behind it; filtered by
-//! `QUORATE_LOG` (default `info`).
+//! Sets up logging: human-readable text or JSON to stderr, or structured entries if stderr is the systemd journal.
+//! Filtered by `QUORATE_LOG` (default `info`).
 
 use crate::system::journald::Journal;
 use tracing::Level;
@@ -13,7 +13,7 @@ pub enum LogFormat {
     Json,
 }
 
-/// Sets up the process-wide log. A second call changes nothing.
+/// Installs the process-wide logger. A second call has no effect.
 pub fn start(format: LogFormat) {
     let configured = std::env::var("QUORATE_LOG").ok().and_then(|configured| configured.parse::<Targets>().ok());
     let filter = configured.unwrap_or_else(|| Targets::new().with_default(Level::INFO));

@@ -1,4 +1,5 @@
-//! Runs a program of this machine with an input, and keeps the end of its errors.
+//! Runs a local program with given input and captures the tail of its standard error. Used for alert commands and fence
+//! agents.
 
 use rustix::process::{Pid, Signal, kill_process_group};
 use std::process::{ExitStatus, Stdio};
@@ -7,9 +8,9 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::process::{Child, ChildStderr, ChildStdin, Command};
 use tokio::time::timeout;
 
-/// Of what it complains about, the end.
+/// Number of trailing bytes of standard error that are kept.
 const STDERR_BYTES_MAX: usize = 1_024;
-/// For what it wrote just before it ended.
+/// Timeout for reading what the program wrote just before it exited.
 const STDERR_DRAIN_TIMEOUT: Duration = Duration::from_millis(100);
 
 pub struct Program<'a> {
@@ -18,17 +19,17 @@ pub struct Program<'a> {
     pub input: Vec<u8>,
 }
 
-/// How a program has ended.
+/// Exit status and error output of a program.
 pub struct ProgramExit {
     pub status: ExitStatus,
-    /// The end of its standard error.
+    /// Tail of standard error.
     pub stderr: String,
-    /// The beginning of `errors` is missing, perhaps in the middle of a word.
+    /// The start of `stderr` is missing, possibly in the middle of a word.
     pub is_truncated: bool,
 }
 
 impl Program<'_> {
-    /// Runs it with little priority, and waits for its end. Whatever is not exit status 0 is a reason.
+    /// Runs the program at low priority and waits for it. Anything but exit status 0 is an error.
     pub async fn run_niced(mut self, limit: Duration) -> Result<(), String> {
         self.args.splice(..0, ["nice", "-n", "10"]);
         let exit = timeout(limit, self.run_to_end()).await;
@@ -36,7 +37,7 @@ impl Program<'_> {
         if exit.status.success() { Ok(()) } else { Err(describe_failure(&exit)) }
     }
 
-    /// Dropping the future kills the program, and all that it has started.
+    /// Runs the program and waits for it. Dropping the future kills its whole process group.
     pub async fn run_to_end(self) -> Result<ProgramExit, String> {
         let program = self.args.first().copied().unwrap_or_default();
         let mut command = Command::new(program);
@@ -65,26 +66,27 @@ impl Program<'_> {
     }
 }
 
-/// The leader of a process group, which is killed with the value unless the leader has ended.
+/// A process group leader. Dropping it kills the group, unless the leader has already exited.
 struct ProcessGroup(Child);
 
 impl Drop for ProcessGroup {
     fn drop(&mut self) {
         if let Some(group) = self.0.id().and_then(|pid| Pid::from_raw(pid.cast_signed())) {
-            // It may have ended just now.
+            // It may have just exited.
             let _ = kill_process_group(group, Signal::KILL);
         }
     }
 }
 
-/// One that does not read it says so by its status, if it matters.
+/// Writes the input, ignoring errors: if unread input matters, the exit status shows it.
 async fn write_input(input: Option<ChildStdin>, text: Vec<u8>) {
     if let Some(mut input) = input {
         drop(input.write_all(&text).await);
     }
 }
 
-/// What it leaves running may hold its output open, and is not waited for.
+/// Waits for the child while collecting its standard error. Processes that it leaves behind may hold the pipe open and
+/// are not waited for.
 async fn wait_and_capture(
     child: &mut Child,
     pipe: Option<ChildStderr>,
@@ -147,7 +149,7 @@ mod tests {
     #[tokio::test]
     async fn background_children_are_not_awaited() {
         let directory = tempfile::tempdir().unwrap();
-        // The child outlives the call, whatever that takes: it ends with the folder.
+        // The child outlives the call, however long that takes, and exits when the directory is removed.
         let line = format!("while test -d '{}'; do sleep 0.1; done & exit 0", directory.path().display());
         assert_eq!(run(&line, LONG).await, Ok(()));
     }

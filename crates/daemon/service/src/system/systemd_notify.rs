@@ -1,8 +1,8 @@
-//! Word to the service manager: ready and stopping. Without one, nothing happens.
+//! Status notifications to systemd (sd_notify). They do nothing when there is no service manager.
 
 use sd_notify::NotifyState;
 
-/// Longer than a stop takes once the groups have been moved away, and than a stall between two words.
+/// Extension of the stop timeout: longer than a stop takes after the drain, and than a stall between two notifications.
 pub const TIMEOUT_EXTENSION_MS: u32 = 60_000;
 const EXTEND_TIMEOUT: NotifyState<'static> = NotifyState::ExtendTimeoutUsec(TIMEOUT_EXTENSION_MS * 1_000);
 
@@ -10,7 +10,7 @@ pub fn ready(status: &str) {
     notify(&[NotifyState::Ready, NotifyState::Status(status)]);
 }
 
-/// The next program says ready, as this very process.
+/// Reports a reload; the next program then reports ready from this same process.
 pub fn reloading() {
     let mut states = vec![NotifyState::Reloading];
     states.extend(NotifyState::monotonic_usec_now());
@@ -21,7 +21,8 @@ pub fn stopping() {
     notify(&[NotifyState::Stopping, EXTEND_TIMEOUT]);
 }
 
-/// To be said again before [`TIMEOUT_EXTENSION_MS`] are over: without it the manager ends what takes longer than its own limit.
+/// Extends the stop timeout. Must be repeated within [`TIMEOUT_EXTENSION_MS`], or systemd kills a service that exceeds
+/// its own timeout.
 pub fn extend_timeout() {
     notify(&[EXTEND_TIMEOUT]);
 }

@@ -1,5 +1,6 @@
-//! Some changes of a resource count while it is online: parameters of some OCF agents, some properties of built-in types, and which files move with it.
-//! Here the resource host of this node is told of them; it knows what the resource was started with, and what of that it can take.
+//! Notifies this node's resource host of changes that apply while a resource is online: parameters of some OCF agents,
+//! some properties of built-in types, and the list of checkpointed files. The host knows what the resource was started
+//! with, and decides which changes it can apply.
 
 use crate::api::ClientApi;
 use crate::runtime::event::Event;
@@ -12,16 +13,16 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// Between two looks at a state that changes.
+/// Minimum interval between two checks of a changing state.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// The state that was looked at last, and the attempts that were online here then.
+/// The last state that was checked, and the attempts that were online here at that time.
 struct LastCheck {
     state: State,
     online: BTreeMap<ResourceId, Attempt>,
 }
 
-/// As long as the service runs.
+/// Sends changes to the host until the service exits.
 pub async fn watch(api: ClientApi) {
     let mut latest = api.router.latest.clone();
     let mut last_check: Option<LastCheck> = None;
@@ -39,7 +40,7 @@ pub async fn watch(api: ClientApi) {
 
 fn send_changes(api: &ClientApi, state: &State, last_check: Option<&LastCheck>) -> LastCheck {
     let is_online = |id| state.resource_runtime(id).is_some_and(|runtime| runtime.state == ResourceState::Online);
-    // Before that the host may not have begun with the attempt.
+    // Only online resources: before that, the host may not have started the attempt.
     let here = state.assignments(api.me()).into_iter().filter(|wanted| is_online(wanted.resource));
     let online: BTreeMap<ResourceId, Attempt> = here.map(|wanted| (wanted.resource, wanted.attempt)).collect();
     let nothing_changed = last_check.is_some_and(|last_check| {
@@ -51,7 +52,7 @@ fn send_changes(api: &ClientApi, state: &State, last_check: Option<&LastCheck>) 
             .filter(|last_check| last_check.online.get(id) == Some(attempt))
             .map(|last_check| &last_check.state);
         let unmodified = before.is_some_and(|before| nothing_changed || is_unchanged(before, state, config));
-        // One that has lost its last file is told so.
+        // Check the previous state too, so that the host learns when the last checkpoint is removed.
         let accepts_any = || {
             accepts_online_changes(state, config) || before.is_some_and(|before| accepts_online_changes(before, config))
         };
@@ -59,7 +60,7 @@ fn send_changes(api: &ClientApi, state: &State, last_check: Option<&LastCheck>) 
             && accepts_any()
             && let Some(mut start) = state.start_spec(*id)
         {
-            // What is in the files the host has saved itself.
+            // The host saved the file contents itself.
             start.checkpoints.iter_mut().for_each(|file| file.image = None);
             api.router.events.send(Event::ResourceChanged(Box::new(start)));
         }
@@ -67,7 +68,7 @@ fn send_changes(api: &ClientApi, state: &State, last_check: Option<&LastCheck>) 
     LastCheck { state: state.clone(), online }
 }
 
-/// Whether there is anything that its host can take while it is online.
+/// Returns whether the resource has anything that its host can change while it is online.
 fn accepts_online_changes(state: &State, config: &ResourceConfig) -> bool {
     let type_accepts_any = match resource_types::find(&config.type_name) {
         Some(known) => !known.reconfigurable.is_empty(),
@@ -76,14 +77,15 @@ fn accepts_online_changes(state: &State, config: &ResourceConfig) -> bool {
     type_accepts_any || !state.checkpoint_paths(config.id).is_empty()
 }
 
-/// Nothing of the resource was written since, nor of its type and of what it depends on.
+/// Returns whether the resource, its type and its providers are all unmodified since `before`.
 fn is_unchanged(before: &State, now: &State, config: &ResourceConfig) -> bool {
     let own = [Object::Resource(config.id), Object::ResourceType(config.type_name.clone())];
     let providers = config.dependencies.providers().map(|id| Object::Resource(*id));
     own.into_iter().chain(providers).all(|object| shares_key(before, now, &object.path()))
 }
 
-/// The two states have the same key there. Both are alive, so no other one can have come to lie where it was.
+/// Returns whether both states share the key at `path`. Comparing addresses is sound because both states are alive, so
+/// no address can have been reused.
 fn shares_key(before: &State, now: &State, path: &str) -> bool {
     let key = |state: &State| state.hive().key(path).map(std::ptr::from_ref);
     key(before) == key(now)

@@ -1,6 +1,8 @@
-//! The standing proof that the cluster survives the loss of any one node. Worked out beside the threads that carry connections, and only when
-//! something has changed that it depends on. Where groups would stop although several nodes may run them, the leader's service reports a
-//! health fault.
+//! Runs plans (dry runs) off the threads that serve connections, and continuously checks that the cluster would survive
+//! the loss of any one node.
+//!
+//! The check is recomputed only when its inputs change. The leader reports a health fault if a loss would stop a group
+//! that has several possible owners.
 
 use crate::api::{ClientApi, group_name, node_name};
 use crate::peers::new_request_id;
@@ -17,9 +19,9 @@ use std::time::Duration;
 use tokio::sync::{Mutex, Semaphore};
 use tokio::task::spawn_blocking;
 
-/// Plans that are worked out at the same time: the rest of the machine is for what runs.
+/// Maximum number of plans computed at once, to leave the rest of the machine to the workloads.
 const CONCURRENT_PLANS_MAX: usize = 2;
-/// A change is rarely alone, and what it sets in motion has to come to rest.
+/// Delay between a change and the check: changes come in bursts, and their effects need time to settle.
 const SETTLE_DELAY: Duration = Duration::from_secs(60);
 const PROVIDER: &str = "quorate plan";
 
@@ -29,7 +31,7 @@ pub struct Planner {
     cache: Arc<Mutex<Option<CachedLosses>>>,
 }
 
-/// What the losses would bring in this state.
+/// Effects of each node's loss, with the state they were computed from.
 struct CachedLosses {
     state: State,
     losses: Arc<Vec<NodeLoss>>,
@@ -42,7 +44,7 @@ impl Default for Planner {
 }
 
 impl Planner {
-    /// Has a plan worked out when it is its turn. `None` when the service ends.
+    /// Runs `plan` on a blocking thread once a slot is free. Returns `None` if the service is stopping.
     pub async fn run<T: Send + 'static>(&self, plan: impl FnOnce() -> T + Send + 'static) -> Option<T> {
         let _permit = self.permits.acquire().await.ok()?;
         spawn_blocking(plan).await.ok()
@@ -61,13 +63,13 @@ impl Planner {
     }
 }
 
-/// How long the others wait until they are certain that nothing runs on a node that has failed.
+/// Returns how long the other nodes wait until they are certain that nothing runs on a failed node.
 pub fn failure_detection_ms(state: &State) -> u64 {
     let longest_ms = state.members().longest_lease_ms;
     longest_ms + timing::margin_ms(longest_ms) + timing::release_ms(longest_ms)
 }
 
-/// What `quorate validate` says of it. That only one node may run a group is said for itself.
+/// Returns the findings for `quorate validate`. Groups with a single possible owner are reported separately.
 pub fn findings(state: &State, losses: &[NodeLoss]) -> Vec<Finding> {
     let found = |severity: Severity, text: String, next: String| {
         let (node, check) = (String::new(), "node loss".into());
@@ -88,7 +90,8 @@ pub fn findings(state: &State, losses: &[NodeLoss]) -> Vec<Finding> {
     warnings
 }
 
-/// `None` when every group finds a place that may have another one.
+/// Describes the groups that this loss would stop. Returns `None` if every group with several possible owners would
+/// find a node.
 fn describe_loss(state: &State, loss: &NodeLoss) -> Option<String> {
     let stops = loss.stops.iter().filter(|group| state.possible_owners_of_group(group.id).len() > 1);
     let names: Vec<String> = stops.map(|group| group_name(state, group.id)).collect();
@@ -102,7 +105,7 @@ fn describe_loss(state: &State, loss: &NodeLoss) -> Option<String> {
     }
 }
 
-/// Keeps the health faults of this provider true, for as long as the service runs.
+/// Keeps this provider's health faults up to date until the service exits.
 pub async fn watch(api: ClientApi) {
     let mut latest = api.router.latest.clone();
     while latest.changed().await {
@@ -114,13 +117,13 @@ pub async fn watch(api: ClientApi) {
         let state = &published.state;
         let losses = api.foresight.losses(state).await;
         for command in changes(faults(state, &losses), &state.health_faults()) {
-            // The next change sees to what is not done.
+            // A failure is corrected after the next change.
             drop(api.router.execute(new_request_id().into(), Command::Cluster(command).into()).await);
         }
     }
 }
 
-/// Only with all nodes there: what is away, or paused on purpose, is told for itself.
+/// Returns the faults, but only while all nodes are up: a node that is down or paused is reported separately.
 fn faults(state: &State, losses: &[NodeLoss]) -> Vec<HealthFault> {
     let is_up = |node| state.node_runtime(node).is_some_and(|node| node.state == NodeState::Up);
     if !state.config().nodes.keys().all(|node| is_up(*node)) {
@@ -134,7 +137,7 @@ fn faults(state: &State, losses: &[NodeLoss]) -> Vec<HealthFault> {
     losses.iter().filter_map(fault).collect()
 }
 
-/// What makes the faults of this provider those.
+/// Returns the commands that turn this provider's current faults into `faults`.
 fn changes(faults: Vec<HealthFault>, known: &[HealthFault]) -> Vec<ClusterCommand> {
     let own = known.iter().filter(|fault| fault.provider == PROVIDER);
     let gone = own.filter(|known| faults.iter().all(|fault| fault.id != known.id));

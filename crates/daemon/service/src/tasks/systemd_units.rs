@@ -1,5 +1,5 @@
-//! A service of systemd that is a resource (Generic Service) is started by the cluster alone: on every node, also when the machine boots and while this
-//! service is down. One that runs beside the cluster is stopped.
+//! Ensures that only the cluster starts a systemd service that is a Generic Service resource. This holds on every node,
+//! including at boot and while this daemon is down. An instance running outside the cluster's control is stopped.
 
 use crate::api::ClientApi;
 use crate::peers::new_request_id;
@@ -13,17 +13,18 @@ use std::time::Duration;
 use systemd::{Service, Systemd, UnitError, unit_name};
 use tokio::time::sleep;
 
-/// Between two looks at a state that changes.
+/// Minimum interval between two checks of a changing state.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// After systemd could not be asked.
+/// Retry delay after a request to systemd failed.
 const RETRY_DELAY: Duration = Duration::from_secs(10);
-/// A resource host may be about to permit a service, or have taken its permit away to stop it.
+/// Delay before the second check: a resource host may be about to permit the service, or may have just revoked the
+/// permit in order to stop it.
 const RECHECK_DELAY: Duration = Duration::from_secs(1);
 
-/// By its name for systemd.
+/// The clustered services, by systemd unit name.
 type DesiredUnits = BTreeMap<String, ResourceId>;
 
-/// As long as this service runs.
+/// Keeps the bound units in line with the cluster state until the daemon exits.
 pub async fn watch(api: ClientApi) {
     let mut latest = api.router.latest.clone();
     let mut applied = None;
@@ -32,7 +33,7 @@ pub async fn watch(api: ClientApi) {
         if applied.as_ref() != Some(&desired) {
             match reconcile(&api, &desired).await {
                 Ok(()) => applied = Some(desired),
-                // A machine without systemd has no such services, and none are wanted.
+                // Without systemd there is nothing to unbind, and nothing needs binding.
                 Err(UnitError::NoSystemd(_)) if desired.is_empty() => applied = Some(desired),
                 Err(error) => {
                     tracing::warn!("services of the system may start beside the cluster: {error}");
@@ -49,7 +50,7 @@ pub async fn watch(api: ClientApi) {
 }
 
 fn desired_units(state: &State) -> DesiredUnits {
-    // Before that it is a type of the user's own.
+    // Below the second functional level this name is a user-defined type.
     let resources = state.config().resources.values().filter(|_| state.version() >= Version::SECOND);
     let of_type = resources.filter(|resource| resource.type_name == GENERIC_SERVICE);
     let name =
@@ -66,11 +67,11 @@ async fn reconcile(api: &ClientApi, desired: &DesiredUnits) -> Result<(), UnitEr
     Ok(())
 }
 
-/// Has these services, and no others, start only by permit. Gives back those that there are on this machine.
+/// Makes exactly these services require a permit to start. Returns those that exist on this machine.
 async fn bind(systemd: &Systemd, node: &Path, desired: &DesiredUnits) -> Result<Vec<(Service, ResourceId)>, UnitError> {
     let (mut services, mut names, mut needs_reload) = (Vec::new(), BTreeSet::new(), false);
     for (name, resource) in desired {
-        // One that is installed later must not start either.
+        // Bind missing units too: one that is installed later must not start either.
         let found = systemd.service(name).await;
         let name = found.as_ref().map_or(name.as_str(), Service::name).to_owned();
         needs_reload |= systemd.bind(&name, node)?;
@@ -100,13 +101,14 @@ async fn stop_if_unmanaged(api: &ClientApi, service: &Service, resource: Resourc
         tracing::warn!("{} ran beside the cluster, and was stopped", service.name());
         let (node, incarnation, service) = (api.me(), api.incarnation, service.name().to_owned());
         let report = MemberCommand::RanOutsideCluster { node, incarnation, resource, service };
-        // Without a leader the history lacks it; the log of this service has it.
+        // Without a leader the event is missing from the history, but the daemon's log has it.
         drop(api.router.execute(new_request_id().into(), report.into()).await);
     }
     Ok(())
 }
 
-/// Whether it runs, and neither this node nor another one on this machine runs it for the cluster.
+/// Returns whether the service is running although neither this node nor another node on this machine runs it for the
+/// cluster.
 async fn runs_unmanaged(api: &ClientApi, service: &Service, resource: ResourceId) -> Result<bool, UnitError> {
     let state = &api.router.latest.get().state;
     let is_here = state.assignment_for(resource).is_some_and(|(node, _)| node == api.me());

@@ -1,5 +1,5 @@
-//! One trace of each way of a group to another node, for collectors of OpenTelemetry: OTLP over HTTP, as JSON. The service that leads
-//! sends them, to the endpoint that the usual variables name; without one there are none.
+//! Exports an OpenTelemetry trace for each failover or move of a group, as OTLP/JSON over HTTP. The leader sends them
+//! to the endpoint in the standard environment variables; without one, tracing is off.
 
 use crate::api::{ClientApi, node_name};
 use crate::metrics::cause_of;
@@ -11,15 +11,15 @@ use model::{GroupId, WallTime, from_hex, to_hex};
 use ring::digest::{SHA256, digest};
 use serde_json::{Value as Json, json};
 
-/// Used as it is.
+/// Variable with the full URL for traces.
 const TRACES_ENDPOINT: &str = "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT";
-/// Of everything; traces have their place below it.
+/// Variable with the base URL for all signals; the path for traces is appended.
 const ENDPOINT: &str = "OTEL_EXPORTER_OTLP_ENDPOINT";
 const HEADERS: &str = "OTEL_EXPORTER_OTLP_HEADERS";
 
 const TRACE_ID_BYTES: usize = 16;
 const SPAN_ID_BYTES: usize = 8;
-/// These spans are neither the client's nor the server's side of a call: `SPAN_KIND_INTERNAL`.
+/// `SPAN_KIND_INTERNAL`: these spans are neither the client nor the server side of a call.
 const SPAN_KIND_INTERNAL: u32 = 1;
 
 struct Endpoint {
@@ -27,7 +27,7 @@ struct Endpoint {
     headers: Vec<(String, String)>,
 }
 
-/// As long as the service runs. What cannot be sent is lost: the events have it, too.
+/// Exports traces until the service exits. A trace that cannot be sent is dropped; the events have the same data.
 pub async fn export(api: ClientApi) {
     let Some(endpoint) = Endpoint::new(|name| std::env::var(name).ok()) else { return };
     let headers: Vec<(&str, &str)> = endpoint.headers.iter().map(|(name, value)| (&**name, &**value)).collect();
@@ -61,7 +61,7 @@ impl Endpoint {
     }
 }
 
-/// With `%20` for a space, as the variable has it.
+/// Decodes percent-encoding, such as `%20` for a space, which the headers variable uses.
 fn percent_decode(text: &str) -> String {
     let mut parts = text.split('%');
     let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
@@ -92,7 +92,8 @@ fn request(state: &State, node: &str, spans: Vec<Json>) -> Json {
     }] })
 }
 
-/// The whole way, and each phase of it. None for an event that has no phases.
+/// Returns a root span for the whole failover or move and a child span for each phase. Empty for an event without
+/// phases.
 fn spans(state: &State, event: &Event) -> Vec<Json> {
     let [(first, _), .., (_, online_ms)] = event.phases[..] else { return Vec::new() };
     let started_at = WallTime(event.wall.0.saturating_sub(online_ms.into()));
@@ -119,7 +120,8 @@ fn spans(state: &State, event: &Event) -> Vec<Json> {
     [span(1, root_name, 0, online_ms)].into_iter().chain(phases).collect()
 }
 
-/// The same from every node: a collector that is told twice, when the leader has changed, has it once.
+/// Derives an id that is the same on every node, so that a collector can deduplicate a trace that is sent twice after a
+/// change of leader.
 fn id(state: &State, event: &Event, number: u8, bytes: usize) -> String {
     let instance = state.config().cluster.instance;
     let source = [&instance.0[..], &event.sequence.to_be_bytes(), &[number]].concat();

@@ -1,4 +1,4 @@
-//! What only all nodes together show.
+//! Validation checks that span the nodes: reachability, clocks, versions, votes and possible owners.
 
 use super::{PeerReport, finding};
 use crate::api::node_name;
@@ -8,7 +8,7 @@ use model::{GroupId, NodeId, VoterId};
 use proto::client::Severity::{Error, Passed, Warning};
 use proto::client::{Finding, MachineFacts};
 
-/// Events and failback windows are dated by the leader's clock.
+/// Maximum clock skew. Event times and failback windows use the leader's clock.
 const CLOCK_SKEW_MAX_MS: u64 = 1_000;
 
 pub fn findings(published: &PublishedState, me: NodeId, own: &MachineFacts, reports: &[PeerReport]) -> Vec<Finding> {
@@ -51,7 +51,7 @@ fn compare(node: &str, own: &MachineFacts, report: &PeerReport, lease_ms: u64, f
     }
 }
 
-/// Whether any one node may be lost.
+/// Checks whether the cluster survives the loss of any one node.
 fn check_votes(published: &PublishedState) -> Finding {
     let (state, voters) = (&published.state, &published.status.voters);
     let second = voters.voters.iter().find_map(|voter| voter.second_of());
@@ -84,7 +84,7 @@ fn check_votes(published: &PublishedState) -> Finding {
     }
 }
 
-/// A group that only one node may run is lost with it.
+/// Reports a group that fewer than two nodes may run, since it cannot fail over.
 fn check_possible_owners(state: &State, group: GroupId) -> Option<Finding> {
     let config = state.config();
     let group = config.groups.get(&group).filter(|group| !group.resources.is_empty() && config.nodes.len() > 1)?;

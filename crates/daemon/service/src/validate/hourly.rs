@@ -1,4 +1,4 @@
-//! Serious findings as health faults: made while they last, by the leader's service.
+//! Hourly validation on the leader. Each error becomes a health fault for as long as it lasts.
 
 use crate::api::ClientApi;
 use crate::peers::new_request_id;
@@ -10,7 +10,7 @@ use std::time::Duration;
 const PERIOD: Duration = Duration::from_secs(3_600);
 const PROVIDER: &str = "quorate validate";
 
-/// Looks again and again, for as long as the service runs.
+/// Validates the cluster every hour until the service stops.
 pub async fn watch(api: ClientApi) {
     loop {
         tokio::time::sleep(PERIOD).await;
@@ -20,13 +20,13 @@ pub async fn watch(api: ClientApi) {
         }
         let found = api.validate(ValidateRequest::default()).await.findings;
         for command in changes(&found, &published.state.health_faults()) {
-            // The next hour sees to what is not done.
+            // A failed command is retried in the next hour.
             drop(api.router.execute(new_request_id().into(), Command::Cluster(command).into()).await);
         }
     }
 }
 
-/// What makes the faults of this provider those that were found.
+/// Returns the commands that bring this provider's health faults in line with the findings.
 fn changes(found: &[Finding], known: &[HealthFault]) -> Vec<ClusterCommand> {
     let serious = found.iter().filter(|finding| finding.severity() == Severity::Error);
     let faults: Vec<HealthFault> = serious.map(fault).collect();

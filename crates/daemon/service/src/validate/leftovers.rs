@@ -1,4 +1,5 @@
-//! Resources that could still run on a silent node when their group starts elsewhere, because the cluster misjudges what they leave.
+//! Finds resources whose `Leftover` the cluster may misjudge, so that they could still be active on an unresponsive
+//! node when their group starts elsewhere.
 
 use super::finding;
 use cluster_state::State;
@@ -11,7 +12,7 @@ use std::collections::BTreeMap;
 
 const CHECK: &str = "leftover";
 
-/// One for each resource type at most.
+/// Returns at most one finding per resource type.
 pub fn findings(state: &State) -> Vec<Finding> {
     let mut found = BTreeMap::new();
     for resource in state.config().resources.values() {

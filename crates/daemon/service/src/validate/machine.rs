@@ -1,4 +1,5 @@
-//! What one machine offers to its node.
+//! Validation checks of the local machine: disk, cgroups, memory locking, watchdog, network paths, witness and name
+//! server.
 
 use super::watchdog::check_watchdog;
 use super::{facts, finding};
@@ -22,32 +23,32 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use witness::WitnessStore;
 
-/// Syncs whose middle one counts: a disk may be busy for a moment.
+/// Number of test syncs. The median counts, because a disk may be busy for a moment.
 const SYNC_SAMPLES: usize = 9;
-/// As much as a short command of the log.
+/// Size of a test write: about one short log entry.
 const SYNC_BYTES: usize = 4_096;
-/// The log and two snapshots of a large cluster.
+/// Free space below which to warn: the log and two snapshots of a large cluster.
 const FREE_BYTES_WARNING: u64 = 1 << 30;
 const FREE_BYTES_ERROR: u64 = 100 << 20;
 const NAME_SERVER_TIMEOUT: Duration = Duration::from_secs(2);
-/// Where no cluster says how long a lease is: its default.
+/// The default lease duration, used on a machine without a cluster.
 const DEFAULT_LEASE_MS: u64 = 1_000;
 
-/// A machine with what its service was told.
+/// The local machine, with the settings that its checks need.
 #[derive(Clone)]
 pub struct Machine {
     pub name: String,
     pub state_dir: PathBuf,
     pub lease_ms: u64,
-    /// About how the service listens.
+    /// Warnings about the service's listen addresses.
     pub warnings: Vec<String>,
-    /// `host:port` of the other nodes.
+    /// Name and `host:port` of each other node.
     pub others: Vec<(String, String)>,
-    /// From which address, and of which cluster, the others are asked whether large packets arrive.
+    /// Source address and cluster instance for the path MTU probes.
     pub from: Option<(IpAddr, Guid)>,
-    /// The witness that votes, and what leads to its record.
+    /// The voting witness, and what is needed to read its record.
     pub witness: Option<(VoterId, WitnessStores, State)>,
-    /// Where Network Names are registered.
+    /// The server on which Network Names are registered.
     pub name_server: Option<std::result::Result<NameServer, String>>,
 }
 
@@ -68,7 +69,7 @@ impl Machine {
         }
     }
 
-    /// One that is no node yet.
+    /// Describes a machine that is not a node yet.
     pub fn unconfigured(name: String, state_dir: PathBuf) -> Machine {
         let (warnings, others) = (Vec::new(), Vec::new());
         Machine {
@@ -105,7 +106,7 @@ impl Machine {
         findings
     }
 
-    /// Only who reaches it can go on alone.
+    /// Checks the witness: a node can continue alone only if it reaches it.
     async fn witness(&self) -> Option<Finding> {
         let (voter, witnesses, state) = self.witness.as_ref()?;
         let (check, place) = ("witness", witnesses.store_of(state, *voter)?);
@@ -127,7 +128,7 @@ impl Machine {
         Some(finding(Error, &self.name, check, text, "quorate quorum show"))
     }
 
-    /// Every node may be the next that registers a name.
+    /// Checks the name server: any node may be the next to register a name.
     async fn name_server(&self) -> Option<Finding> {
         let result = match self.name_server.clone()? {
             Ok(server) => match Zone::new(&server) {
@@ -155,7 +156,7 @@ impl Machine {
             Ok(time) => {
                 let ms = time.as_secs_f64() * 1_000.0;
                 let text = format!("a write is durable in {ms:.1} ms; a lease lasts {} ms", self.lease_ms);
-                // Every change waits for it, and a leader that waits too long is replaced.
+                // Every change waits for a sync, and a leader that waits too long is replaced.
                 let (severity, next) = match time.as_millis() as u64 {
                     sync_ms if 2 * sync_ms > self.lease_ms => (Error, "iostat -x 1"),
                     sync_ms if 10 * sync_ms > self.lease_ms => (Warning, "iostat -x 1"),

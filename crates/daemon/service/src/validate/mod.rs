@@ -1,7 +1,8 @@
-//! `quorate validate`: what would keep this cluster from its work, or from bearing the next loss, before that happens.
+//! `quorate validate`: finds problems that would keep the cluster from working or from surviving the next failure.
 //!
-//! Each service looks at its own machine ([`machine`]); the one that is asked compares what all have said, and looks at the votes and the
-//! groups ([`cluster`]). What is serious is found every hour, too, and stays as a health fault until it is gone ([`hourly`]).
+//! Each service checks its own machine ([`machine`]). The node that receives the request compares the results and
+//! checks votes and groups ([`cluster`]). Errors are also detected every hour, and remain health faults until they are
+//! fixed ([`hourly`]).
 
 mod cluster;
 mod hourly;
@@ -22,33 +23,34 @@ use std::time::Duration;
 use tokio::sync::Mutex;
 use tokio::time::timeout;
 
-/// For the answer of another machine, which tries its disk and the paths to all nodes.
+/// Timeout for another node's checks, which test its disk and the paths to all nodes.
 const PEER_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// Each look writes to every disk, so frequent calls share one.
+/// Lifetime of a cached result. Each validation writes to every node's disk, so frequent requests share one.
 const CACHE_TTL_MS: u64 = 60_000;
 
-/// What was found last.
+/// The latest validation result, and its time.
 pub type ValidationCache = Arc<Mutex<Option<(BootTime, ValidateReply)>>>;
 
-/// A result; `next` may be empty.
+/// Creates a finding. `next`, the suggested command, may be empty.
 pub fn finding(severity: Severity, node: &str, check: &str, text: impl Into<String>, next: &str) -> Finding {
     let (node, check, text, next) = (node.into(), check.into(), text.into(), next.into());
     Finding { node, check, severity: severity.into(), text, next }
 }
 
-/// What another node said of its machine, and when.
+/// Another node's report about its machine, with timing.
 struct PeerReport {
     node: NodeId,
     facts: MachineFacts,
-    /// From the question to the answer, without the time for the checks.
+    /// Round-trip time, excluding the time for the checks.
     round_trip_ms: u64,
-    /// What its time of day is ahead of this machine's.
+    /// How far the node's wall clock is ahead of this machine's.
     ahead_ms: i64,
 }
 
 impl ClientApi {
-    /// One look for all who ask at the same time. It goes on when they do not wait for it.
+    /// Returns a cached validation if it is recent. Concurrent callers share one run, which completes even if they stop
+    /// waiting.
     pub async fn validate_cached(&self) -> ValidateReply {
         let api = self.clone();
         let task = tokio::spawn(async move {
@@ -67,13 +69,14 @@ impl ClientApi {
         if request.alone {
             return self.run_validation(request).await;
         }
-        // Not in the frequent validation: each of these logs in to a controller.
+        // Fence agents are not part of the cached validation, because each check logs in to a controller.
         let (mut reply, agents) = tokio::join!(self.run_validation(request), crate::power_fencing::validate(self));
         reply.findings.extend(agents);
         self.with_losses(reply).await
     }
 
-    /// What the loss of a node would stop is always told of now: nodes come and groups move while a look counts.
+    /// Adds findings on what the loss of a node would stop. These are never cached, because nodes join and groups move
+    /// while a result is reused.
     async fn with_losses(&self, mut reply: ValidateReply) -> ValidateReply {
         let published = self.router.latest.get();
         let losses = self.foresight.losses(&published.state).await;
@@ -97,7 +100,7 @@ impl ClientApi {
                     let forwarder = forwarder.clone();
                     async move { timeout(PEER_TIMEOUT, forwarder.validate(node, request)).await.ok()?.ok() }
                 };
-                // The clock is compared with the shorter question.
+                // Compare the clocks using the cheap request, which runs no checks.
                 let (before, wall) = (boot_time(), wall_time());
                 let facts = query(false).await?.machine?;
                 let round_trip_ms = boot_time().since_ns(before) / 1_000_000;

@@ -1,4 +1,4 @@
-//! A watchdog that is named but not used resets nothing.
+//! Checks that the configured watchdog is armed: an unused one never resets the machine.
 
 use super::finding;
 use proto::client::Finding;
@@ -8,7 +8,7 @@ use std::path::Path;
 
 const SYSFS_CLASS: &str = "/sys/class/watchdog";
 
-/// `None` where none is named.
+/// Returns `None` if no watchdog is configured.
 pub fn check_watchdog(node: &str) -> Option<Finding> {
     let path = std::env::var_os(WATCHDOG).filter(|path| !path.is_empty())?;
     Some(check_device(node, Path::new(&path), Path::new(SYSFS_CLASS)))
@@ -16,7 +16,7 @@ pub fn check_watchdog(node: &str) -> Option<Finding> {
 
 fn check_device(node: &str, device: &Path, class: &Path) -> Finding {
     let (check, name) = ("watchdog", device.file_name().unwrap_or_default());
-    // The first one has two names.
+    // /dev/watchdog is an alias of /dev/watchdog0.
     let name = if name == "watchdog" { "watchdog0".as_ref() } else { name };
     let attribute =
         |file: &str| std::fs::read_to_string(class.join(name).join(file)).map(|text| text.trim().to_owned());

@@ -1,19 +1,20 @@
-//! The arithmetic of the cluster's keys: wrapping one for a node, and encrypting with one (docs/decisions/0011-keys.md).
+//! Cryptography of the vault: wraps the cluster key for a node (X25519, HKDF) and encrypts data with it (AES-256-GCM);
+//! see docs/decisions/0011-keys.md.
 
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use ring::hkdf::{HKDF_SHA256, Salt};
 use ring::rand::{SecureRandom, SystemRandom};
 use x25519_dalek::{PublicKey, StaticSecret};
 
-/// A generation of the cluster's key, or one that was derived from it.
+/// A generation of the cluster key, or a key derived from one.
 pub type Key = [u8; 32];
 
 const TAG_LEN: usize = 16;
-/// Format, generation and nonce.
+/// Length of the ciphertext header: magic, generation and nonce.
 const HEADER_LEN: usize = 4 + 4 + NONCE_LEN;
-/// What every ciphertext of this form begins with.
+/// Magic bytes at the start of every ciphertext in this format.
 const MAGIC: &[u8; 4] = b"QCB1";
-/// What a wrapped key is long.
+/// Length of a wrapped key: ephemeral public key, encrypted key and tag.
 pub const WRAPPED_KEY_LEN: usize = 32 + 32 + TAG_LEN;
 
 pub fn random<const N: usize>() -> [u8; N] {
@@ -22,7 +23,7 @@ pub fn random<const N: usize>() -> [u8; N] {
     bytes
 }
 
-/// What a wrapped key is bound to: it opens for no other cluster, generation and node.
+/// Associated data of a wrapped key, which binds it to one cluster, generation and node.
 #[derive(Clone, Copy)]
 pub struct WrapContext {
     pub instance: model::Guid,
@@ -36,7 +37,7 @@ impl WrapContext {
     }
 }
 
-/// Encrypts a key for the owner of the other half of `public`. Nothing for a public key that has no such half.
+/// Encrypts `key` for the owner of `public`. Returns `None` for a malformed or low-order public key.
 pub fn wrap(key: &Key, public: &[u8], context: WrapContext) -> Option<[u8; WRAPPED_KEY_LEN]> {
     let public: [u8; 32] = public.try_into().ok()?;
     let ephemeral = StaticSecret::from(random::<32>());
@@ -47,7 +48,7 @@ pub fn wrap(key: &Key, public: &[u8], context: WrapContext) -> Option<[u8; WRAPP
     }
     let wrapping_key = derive(shared.as_bytes(), &[ephemeral_public.as_bytes(), &public], b"quorate wrap");
     let mut sealed = key.to_vec();
-    // The key of this one message is used once, so any nonce will do.
+    // The wrapping key is used only once, so a fixed nonce is safe.
     let nonce = Nonce::assume_unique_for_key([0; NONCE_LEN]);
     aead(&wrapping_key).seal_in_place_append_tag(nonce, Aad::from(context.bytes()), &mut sealed).ok()?;
     let mut wrapped = [0; WRAPPED_KEY_LEN];
@@ -56,7 +57,7 @@ pub fn wrap(key: &Key, public: &[u8], context: WrapContext) -> Option<[u8; WRAPP
     Some(wrapped)
 }
 
-/// Nothing for what was not wrapped for this secret, cluster, generation and node.
+/// Decrypts a wrapped key. Returns `None` unless it was wrapped for this secret, cluster, generation and node.
 pub fn unwrap(wrapped: &[u8], secret: &StaticSecret, context: WrapContext) -> Option<Key> {
     let wrapped: &[u8; WRAPPED_KEY_LEN] = wrapped.try_into().ok()?;
     let (ephemeral_public, sealed) = wrapped.split_first_chunk::<32>()?;
@@ -72,14 +73,14 @@ pub fn unwrap(wrapped: &[u8], secret: &StaticSecret, context: WrapContext) -> Op
     Key::try_from(&*key).ok()
 }
 
-/// What data is encrypted for: the container of a resource. Its salt goes with the resource, and the key with it.
+/// The key container of a resource. Deleting the resource deletes the salt, and with it the derived key.
 pub struct Container<'a> {
     pub salt: &'a [u8],
     /// The resource's id and the name of the container.
     pub name: &'a str,
 }
 
-/// Format, generation, nonce, ciphertext and tag.
+/// Encrypts `data`. The result consists of magic, generation, nonce, ciphertext and tag.
 pub fn seal(key: &Key, generation: u32, container: &Container<'_>, data: &[u8]) -> Vec<u8> {
     let nonce: [u8; NONCE_LEN] = random();
     let mut sealed = Vec::with_capacity(HEADER_LEN + data.len() + TAG_LEN);
@@ -95,13 +96,13 @@ pub fn seal(key: &Key, generation: u32, container: &Container<'_>, data: &[u8]) 
     sealed
 }
 
-/// The generation that something was encrypted with; nothing for what is of no known form.
+/// Returns the key generation of a ciphertext, or `None` if the format is unknown.
 pub fn generation_of(sealed: &[u8]) -> Option<u32> {
     let header = sealed.get(..HEADER_LEN).filter(|header| header.starts_with(MAGIC))?;
     (sealed.len() >= HEADER_LEN + TAG_LEN).then(|| u32::from_be_bytes([header[4], header[5], header[6], header[7]]))
 }
 
-/// Nothing for what was changed, or encrypted with another key or for another container.
+/// Decrypts `sealed`. Returns `None` if it was modified, or encrypted with another key or for another container.
 pub fn open(key: &Key, container: &Container<'_>, sealed: &[u8]) -> Option<Vec<u8>> {
     generation_of(sealed)?;
     let (header, body) = sealed.split_at(HEADER_LEN);
@@ -154,7 +155,7 @@ mod tests {
             assert_eq!(unwrap(&changed, &secret, CONTEXT), None, "byte {at}");
         }
         assert_eq!(unwrap(&wrapped[1..], &secret, CONTEXT), None);
-        // Points whose shared secret is publicly known.
+        // Low-order points give a publicly known shared secret.
         assert_eq!(wrap(&key, &[0; 32], CONTEXT), None);
         assert_eq!(wrap(&key, &[1; 31], CONTEXT), None);
     }

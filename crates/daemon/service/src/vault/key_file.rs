@@ -1,4 +1,4 @@
-//! The node's own secret: a file beside its state that no other user may read.
+//! The node's secret, `node.key`: a file next to its state that no other user may read.
 
 use super::crypto::{derive, random};
 use model::{Guid, NodeKeys, Pass, PublicKey};
@@ -11,10 +11,10 @@ use x25519_dalek::{PublicKey as SealingKey, StaticSecret};
 
 pub(crate) const KEY_FILE_NAME: &str = "node.key";
 const SECRET_BYTES: usize = 32;
-/// Mode bits that let other users do something with the file.
+/// Permission bits for group and others.
 const GROUP_OTHER_BITS: u32 = 0o077;
 
-/// What both of the node's keys are made of.
+/// The secret from which the node's sealing and signing keys are derived.
 pub struct NodeSecret {
     sealing: StaticSecret,
     keys: NodeKeys,
@@ -31,7 +31,7 @@ impl From<[u8; SECRET_BYTES]> for NodeSecret {
 }
 
 impl NodeSecret {
-    /// One that is forgotten with the process.
+    /// Creates a random secret that is never stored.
     pub fn ephemeral() -> NodeSecret {
         NodeSecret::from(random())
     }
@@ -40,7 +40,7 @@ impl NodeSecret {
         &self.sealing
     }
 
-    /// The Ed25519 key of the node's certificate.
+    /// Returns the Ed25519 seed for the node's certificate.
     pub fn signing_seed(&self) -> [u8; 32] {
         signing_seed(&self.sealing)
     }
@@ -49,17 +49,17 @@ impl NodeSecret {
         self.keys
     }
 
-    /// For the members of this cluster.
+    /// Derives the pass by which members of `cluster` prove their membership to this node.
     pub fn pass(&self, cluster: Guid) -> Pass {
         derive(self.sealing.as_bytes(), &[&cluster.0], b"quorate pass")
     }
 
-    /// By which this node knows the visitors of its web page again.
+    /// Derives the key with which this node authenticates web sessions.
     pub fn web_session_key(&self) -> [u8; 32] {
         derive(self.sealing.as_bytes(), &[], b"quorate web page")
     }
 
-    /// A key that only this node and the one with that key can work out. Nothing for a key that has no other half.
+    /// Derives a key shared with the owner of `with` (X25519). Returns `None` for a low-order public key.
     pub fn derive_shared_key(&self, with: &PublicKey, salt: &[u8], purpose: &[u8]) -> Option<[u8; 32]> {
         let shared = self.sealing.diffie_hellman(&SealingKey::from(*with));
         shared.was_contributory().then(|| derive(shared.as_bytes(), &[salt], purpose))
@@ -70,7 +70,7 @@ fn signing_seed(secret: &StaticSecret) -> [u8; 32] {
     derive(secret.as_bytes(), &[], b"quorate certificate")
 }
 
-/// The secret that is there, or a new one. One that others may read is refused: it is no secret.
+/// Loads the secret, or creates it if there is none. Rejects a file that other users can access.
 pub fn load_or_create(directory: &Path) -> Result<NodeSecret> {
     let path = directory.join(KEY_FILE_NAME);
     match OpenOptions::new().read(true).custom_flags(rustix::fs::OFlags::NOFOLLOW.bits().cast_signed()).open(&path) {
@@ -95,7 +95,7 @@ fn load(path: &Path, mut file: File) -> Result<NodeSecret> {
     Ok(NodeSecret::from(bytes))
 }
 
-/// Under another name first, so that there is a whole key or none.
+/// Creates the key file atomically, by writing it under a temporary name first.
 fn create(directory: &Path, path: &Path) -> Result<NodeSecret> {
     let secret: [u8; SECRET_BYTES] = random();
     let new = directory.join(format!("{KEY_FILE_NAME}.new"));

@@ -1,9 +1,11 @@
-//! Encrypting for resources with a key that the cluster has and its database has not (docs/decisions/0011-keys.md).
+//! Encrypts data for resources with a cluster key that the database never holds in plaintext
+//! (docs/decisions/0011-keys.md).
 //!
-//! Each node has a key of its own in a file ([`key_file`]). The database holds the public halves, and each generation of the cluster's key
-//! encrypted to each of them ([`sealing`]). This service opens what was wrapped for its node, and wraps for nodes that came later.
+//! Each node has its own key in a file ([`key_file`]). The database holds the public keys, and each generation of the
+//! cluster key wrapped for each of them ([`crypto`]). This service unwraps its own copies, and wraps the key for nodes
+//! that join later.
 //!
-//! Never here: decisions about the cluster, and the network.
+//! Out of scope: cluster decisions, networking.
 
 mod crypto;
 pub(crate) mod key_file;
@@ -24,25 +26,25 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-/// Between two looks at what there is to wrap.
+/// Minimum interval between checks for keys to wrap.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// How often a generation is proposed in competition with other nodes.
+/// Maximum attempts to propose a generation while other nodes compete.
 const ROTATION_ATTEMPTS: usize = 5;
-/// Where a resource's containers are, below its key.
+/// Subkey of a resource that holds its key containers.
 const CONTAINERS: &str = "Cryptography";
 const SALT: &str = "Salt";
 
 pub struct Vault {
     me: NodeId,
     instance: Guid,
-    /// Or why there is none.
+    /// This node's secret, or the reason why it is unavailable.
     secret: Result<Arc<NodeSecret>, String>,
     router: Router,
-    /// Generations that were opened.
+    /// Cache of unwrapped keys, by generation.
     unwrapped: Mutex<BTreeMap<u32, Key>>,
 }
 
-/// A container that a caller names.
+/// A caller's reference to a key container.
 #[derive(Clone, Copy)]
 pub struct ContainerRef<'a> {
     /// Name or id of the resource.
@@ -50,21 +52,21 @@ pub struct ContainerRef<'a> {
     pub container: &'a str,
 }
 
-/// A new generation of the cluster's key.
+/// The result of a key rotation.
 pub struct KeyRotation {
     pub generation: u32,
-    /// Names of the nodes that can open it, and of those that will be given it when they are there.
+    /// Names of the nodes that can unwrap the new key. Those in `missing` get it when they are back.
     pub holders: Vec<String>,
     pub missing: Vec<String>,
 }
 
 impl Vault {
-    /// Without a secret nothing is encrypted here, and requests for it are told why.
+    /// Creates the vault. Without a secret it cannot encrypt, and requests fail with the given reason.
     pub fn new(me: NodeId, instance: Guid, secret: Result<Arc<NodeSecret>, String>, router: Router) -> Arc<Vault> {
         Arc::new(Vault { me, instance, secret, router, unwrapped: Mutex::default() })
     }
 
-    /// Tells the cluster this node's public keys, and wraps what other nodes lack; until the service ends.
+    /// Publishes this node's public keys and wraps the cluster key for nodes that lack it, until the service stops.
     pub async fn run(self: Arc<Self>) {
         let mut latest = self.router.latest.clone();
         loop {
@@ -89,7 +91,7 @@ impl Vault {
         for generation in 1..=state.key_generation() {
             let mut nodes = state.config().nodes.keys().copied();
             let holds = |node: &NodeId| state.wrapped_key(generation, *node).is_some();
-            // One node does it for all: the first that is there and can.
+            // Only one node does this: the first that is up and holds the key.
             let first = nodes.find(|node| state.active_incarnation(*node).is_some() && holds(node));
             if first != Some(self.me) {
                 continue;
@@ -105,7 +107,7 @@ impl Vault {
         Ok(())
     }
 
-    /// Has the cluster know this node's public keys. Whether it had to be told.
+    /// Publishes this node's public keys unless the cluster has them. Returns true if it had to.
     async fn publish_own_keys(&self, state: &State, secret: &NodeSecret) -> Result<bool, Refusal> {
         let (node, keys) = (self.me, secret.keys());
         let public = Bytes::copy_from_slice(&keys.sealing);
@@ -121,7 +123,8 @@ impl Vault {
         Ok(true)
     }
 
-    /// Refuses ERROR_RESOURCE_NOT_FOUND, ERROR_FILE_NOT_FOUND without the container, and ERROR_CLUSTER_NODE_NOT_READY.
+    /// Encrypts `data` for a key container. Fails with ERROR_RESOURCE_NOT_FOUND, ERROR_FILE_NOT_FOUND (no such
+    /// container) or ERROR_CLUSTER_NODE_NOT_READY.
     pub async fn encrypt(&self, reference: ContainerRef<'_>, data: &[u8]) -> Result<Vec<u8>, Refusal> {
         let mut state = self.router.read().await?.state.clone();
         let (name, salt) = resolve_container(&state, reference)?;
@@ -134,7 +137,8 @@ impl Vault {
         Ok(crypto::seal(&key, generation, &Container { salt: &salt, name: &name }, data))
     }
 
-    /// As [`Vault::encrypt`]; what is damaged, or of another container, is ERROR_INVALID_DATA.
+    /// Reverses [`Vault::encrypt`], with the same errors. Data that is corrupt or belongs to another container gives
+    /// ERROR_INVALID_DATA.
     pub async fn decrypt(&self, reference: ContainerRef<'_>, sealed: &[u8]) -> Result<Vec<u8>, Refusal> {
         let state = self.router.read().await?.state.clone();
         self.decrypt_with_state(&state, reference, sealed)
@@ -153,8 +157,8 @@ impl Vault {
         crypto::open(&key, &Container { salt: &salt, name: &name }, sealed).ok_or_else(invalid_ciphertext)
     }
 
-    /// A private text of a resource, which the cluster may have encrypted ([`api::sealed`]). Works without a quorum, because
-    /// what keeps a cluster alive has to open then.
+    /// Returns a private text property of a resource, decrypted if necessary ([`api::sealed`]). Works without quorum,
+    /// because secrets that keep the cluster alive are needed exactly then.
     pub fn decrypt_text(&self, state: &State, resource: ResourceId, text: &str) -> Result<String, Refusal> {
         let Some(data) = sealed::from_text(text) else { return Ok(text.to_owned()) };
         let resource = resource.to_string();
@@ -163,7 +167,7 @@ impl Vault {
         String::from_utf8(plaintext).map_err(|_| invalid_ciphertext())
     }
 
-    /// From now on the cluster encrypts with another key; what was encrypted before opens still.
+    /// Switches the cluster to a new key. Data encrypted with earlier keys can still be decrypted.
     pub async fn rotate(&self) -> Result<KeyRotation, Refusal> {
         let before = self.router.read().await?.state.key_generation();
         self.rotate_after(before).await?;
@@ -177,7 +181,7 @@ impl Vault {
         Ok(KeyRotation { generation, holders: names(holders), missing: names(missing) })
     }
 
-    /// Makes a new generation, unless another node has made one since `before`.
+    /// Creates a new generation, unless another node has created one after `before`.
     async fn rotate_after(&self, before: u32) -> Result<(), Refusal> {
         let mut refused = None;
         for _ in 0..ROTATION_ATTEMPTS {
@@ -202,7 +206,7 @@ impl Vault {
         Err(refused.unwrap_or_else(|| not_ready(before + 1)))
     }
 
-    /// A generation of the cluster's key, opened with this node's own.
+    /// Returns a generation of the cluster key, unwrapped with this node's secret.
     fn key(&self, state: &State, generation: u32) -> Result<Key, Refusal> {
         let mut unwrapped = self.unwrapped.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(key) = unwrapped.get(&generation) {
@@ -231,7 +235,7 @@ impl Vault {
     }
 }
 
-/// The name that a container's data is bound to, and the salt of its key.
+/// Returns the name that a container's data is bound to, and the salt for its key.
 fn resolve_container(state: &State, reference: ContainerRef<'_>) -> Result<(String, Bytes), Refusal> {
     let id = state.resolve_resource(reference.resource)?;
     let path = join(&join(&join("Resources", &id.to_string()), CONTAINERS), reference.container);
@@ -254,7 +258,7 @@ fn not_ready(generation: u32) -> Refusal {
     Refusal::new(Win32Code::ERROR_CLUSTER_NODE_NOT_READY, message).next("quorate node list")
 }
 
-/// All generations of the cluster's key that this node can open, encrypted to it as a node of the new cluster.
+/// Rewraps every generation of the cluster key that this node can unwrap, for the same node in the cluster `new`.
 pub(crate) fn rewrap(state: &State, me: NodeId, secret: &NodeSecret, old: Guid, new: Guid) -> Vec<(u32, Bytes)> {
     let context = |instance, generation| WrapContext { instance, generation, node: me.0 };
     let generations = 1..=state.key_generation();

@@ -1,4 +1,5 @@
-//! The coordinator's side: what other nodes, and this one, say to the kernel's server here.
+//! Coordinator side of a shared volume: passes the requests of all nodes, including this one, to the local kernel's
+//! server.
 
 use super::mount::blocking;
 use super::{VolumeFrame, Volumes};
@@ -18,7 +19,7 @@ use tonic::Status;
 use transport::VolumeResponses;
 
 impl Volumes {
-    /// Answers when the server has taken the connection. `from` has proved its identity.
+    /// Serves a node's connection, and returns once the server has accepted it. `from` is already authenticated.
     pub async fn serve<S>(&self, from: NodeId, mut frames: S) -> Result<VolumeResponses, Status>
     where
         S: Stream<Item = Result<VolumeFrame, Status>> + Send + Unpin + 'static,
@@ -51,7 +52,8 @@ impl Volumes {
         }
     }
 
-    /// The sender of a frame knew of the removals up to its index, and may run by now what ran on those nodes: so they are fenced first.
+    /// Forwards requests to the server. The sender of a frame knew of all removals up to its index and may already run
+    /// the groups of those nodes, so they are fenced first.
     async fn forward_requests(
         &self,
         mut frames: impl Stream<Item = Result<VolumeFrame, Status>> + Unpin,
@@ -65,8 +67,9 @@ impl Volumes {
         }
     }
 
-    /// Without a lease another node may serve the volume by now, and what the disk has refused here is no answer. Neither is what it has refused because
-    /// this node has lost it: another node is going to serve the volume, and is asked again then.
+    /// Forwards the server's responses while this node holds its lease. Without one, another node may serve the volume
+    /// by now, so a disk error here is not a valid response. Neither is an error caused by losing the disk: another
+    /// node will serve the volume, and the request is resent there.
     async fn forward_responses(
         &self,
         volume: ResourceId,
@@ -85,7 +88,7 @@ impl Volumes {
         }
     }
 
-    /// Asks the resource, which fails at once if it has not.
+    /// Checks with the disk resource that this node still has the disk. If not, the resource fails at once.
     async fn has_disk(&self, volume: ResourceId) -> bool {
         let request = ControlResourceRequest {
             resource: volume.to_string(),

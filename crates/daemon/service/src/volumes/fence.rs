@@ -1,5 +1,6 @@
-//! Before this node serves a volume to nodes that know of the removal of another one, it has made sure that the removed node writes nothing more there,
-//! and that its locks are free. So what ran on that node may start elsewhere at once.
+//! I/O fencing for shared volumes. Before this node serves a request from a node that knows of another node's removal,
+//! it ensures that the removed node can no longer write and that its locks are released. So the removed node's groups
+//! can start elsewhere at once.
 
 use super::Volumes;
 use super::mount::blocking;
@@ -13,15 +14,15 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
-/// After the kernel has refused it.
+/// Delay before a failed fencing operation is retried.
 const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
-/// A life of a node.
+/// One incarnation of a node.
 type Member = (NodeId, Incarnation);
 
 #[derive(Default)]
 pub(super) struct Fence {
-    /// All nodes that were removed up to this index of the log are fenced.
+    /// All nodes that were removed up to this log index are fenced.
     reached: watch::Sender<u64>,
     admitted: Mutex<Admitted>,
 }
@@ -34,11 +35,11 @@ struct Admitted {
 
 impl Fence {
     pub(super) async fn reached(&self, index: u64) {
-        // It lives as long as this.
+        // This cannot fail: `self` owns the sender.
         drop(self.reached.subscribe().wait_for(|reached| *reached >= index).await);
     }
 
-    /// Carries on for as long as the member is one; false when it is none.
+    /// Runs `relay` for as long as `member` stays a member. Returns false if it is not one now.
     pub(super) fn admit(&self, member: Member, relay: impl Future<Output = ()> + Send + 'static) -> bool {
         let mut admitted = self.admitted();
         admitted.relays.retain(|(_, task)| !task.is_finished());
@@ -49,7 +50,8 @@ impl Fence {
         is_member
     }
 
-    /// From now on these alone. Answers what was carried for others, and whether there were others.
+    /// Replaces the set of admitted members. Returns the relay tasks of the removed ones, and whether any member may
+    /// have been removed.
     fn replace(&self, members: BTreeSet<Member>) -> (Vec<JoinHandle<()>>, bool) {
         let mut admitted = self.admitted();
         let needs_expiry = admitted.members.is_empty() || !admitted.members.is_subset(&members);
@@ -60,14 +62,14 @@ impl Fence {
         (removed.into_iter().map(|(_, task)| task).collect(), needs_expiry)
     }
 
-    /// No panic leaves it half changed.
+    /// Ignores poisoning: no panic can leave the data half updated.
     fn admitted(&self) -> MutexGuard<'_, Admitted> {
         self.admitted.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Volumes {
-    /// As long as this service runs.
+    /// Fences removed nodes until the service stops.
     pub(super) async fn run_fencing(&self) {
         let mut latest = self.api.router.latest.clone();
         loop {
@@ -76,7 +78,7 @@ impl Volumes {
             let (removed, needs_expiry) = self.fence.replace(members.clone());
             for task in removed {
                 task.abort();
-                // Ended or aborted: nothing of it reaches a server any more.
+                // Once the task has finished or been aborted, none of its data can reach a server.
                 drop(task.await);
             }
             while needs_expiry && !self.expire_others(&published.state, &members).await {
@@ -89,7 +91,8 @@ impl Volumes {
         }
     }
 
-    /// What they have said already is done or refused when this ends.
+    /// Expires all non-members on the servers of all volumes. On success, their pending requests have been completed or
+    /// rejected.
     async fn expire_others(&self, state: &State, members: &BTreeSet<Member>) -> bool {
         let names: Vec<String> = members.iter().map(|(node, incarnation)| member_name(*node, *incarnation)).collect();
         for volume in state.shared_volumes() {

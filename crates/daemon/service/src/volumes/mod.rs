@@ -1,7 +1,8 @@
-//! Shared volumes. Each service mounts them, and takes what its kernel says there to the node that serves the volume, the coordinator
-//! ([`attached`], [`carrier`]). A coordinator brings it to the kernel's server, as long as the node that says it is a member ([`served`], [`fence`]).
+//! Shared volumes. Each service mounts them ([`mount`]) and relays its kernel's requests to the coordinator, the node
+//! that serves the volume ([`relay`]). The coordinator passes them to its kernel's server for as long as the sender is
+//! a member ([`coordinator`], [`fence`]).
 //!
-//! Nothing is decided here: the state says which volumes there are, which nodes serve them, and which are members. How that comes together is in
+//! Makes no decisions: the cluster state says which volumes exist, which nodes serve them and which are members. See
 //! docs/decisions/0023-shared-volumes.md.
 
 mod coordinator;
@@ -29,19 +30,19 @@ use tokio::runtime::Runtime;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-/// Between two looks at a state that changes.
+/// Minimum interval between checks while the state keeps changing.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// Characters of a reason why a volume is missing.
+/// Maximum length, in characters, of the reason why a volume is missing.
 const REASON_MAX: usize = 200;
 
-/// Shared by all tasks.
+/// Handle to the shared volumes of this node, shared by all tasks.
 #[derive(Clone)]
 pub struct Volumes {
     api: ClientApi,
     fence: Arc<Fence>,
 }
 
-/// Why this node does not have one of them.
+/// The volumes that this node could not mount, with the reasons.
 pub type MissingVolumes = Arc<watch::Sender<BTreeMap<ResourceId, String>>>;
 
 impl Volumes {
@@ -49,7 +50,7 @@ impl Volumes {
         Volumes { api, fence: Arc::default() }
     }
 
-    /// Kept for as long as the service runs.
+    /// Spawns the tasks that mount and fence volumes until the service stops.
     pub fn start(api: ClientApi, runtime: &Runtime) -> Volumes {
         let volumes = Volumes::new(api);
         runtime.spawn(volumes.clone().run());
@@ -60,7 +61,7 @@ impl Volumes {
         tokio::join!(self.run_fencing(), self.reconcile_mounts(), self.report_missing());
     }
 
-    /// What the state wants this node to have, and nothing else.
+    /// Keeps exactly those volumes mounted that the state requires on this node.
     async fn reconcile_mounts(&self) {
         let mut latest = self.api.router.latest.clone();
         let mut mounts: BTreeMap<ResourceId, VolumeMount> = BTreeMap::new();
@@ -97,12 +98,12 @@ impl Volumes {
         VolumeDir::new(volume_directory(&self.api.settings.state_dir, resource))
     }
 
-    /// As the servers of volumes know this life of the node.
+    /// Returns the name by which volume servers know this incarnation of the node.
     fn member(&self) -> String {
         member_name(self.api.me(), self.api.incarnation)
     }
 
-    /// Said in the log when it is news.
+    /// Sets or clears the reason why a volume is missing, and logs a new reason.
     fn set_missing(&self, volume: ResourceId, why: Option<String>) {
         let why = why.map(|why| truncate(&why, REASON_MAX));
         self.api.missing_volumes.send_if_modified(|missing| match why {
@@ -116,7 +117,7 @@ impl Volumes {
         });
     }
 
-    /// What this node does not have, until the state shows it.
+    /// Reports the missing volumes to the cluster whenever the state differs from them.
     async fn report_missing(&self) {
         let (me, incarnation) = (self.api.me(), self.api.incarnation);
         let (mut latest, mut missing) = (self.api.router.latest.clone(), self.api.missing_volumes.subscribe());
@@ -128,7 +129,7 @@ impl Volumes {
             if is_member && *state.missing_volumes(me) != current {
                 let command =
                     MemberCommand::MissingVolumes { node: me, incarnation, missing: current.into_iter().collect() };
-                // One that is not taken is said again.
+                // A failed report is repeated in the next pass.
                 drop(self.api.router.execute(new_request_id().into(), command.into()).await);
             }
             tokio::select! {

@@ -1,4 +1,5 @@
-//! A volume as this node has it: mounted, and heard by this service, which is the only way from there to a server.
+//! Mounts a shared volume on this node, and accepts the kernel's connections for it. This service is the only path from
+//! the mount to a server.
 
 use super::Volumes;
 use model::ResourceId;
@@ -12,14 +13,14 @@ use tokio::sync::Mutex;
 use tokio::task::{JoinHandle, JoinSet, spawn_blocking};
 use tokio::time::sleep;
 
-/// After the kernel has refused something.
+/// Delay before a failed kernel operation is retried.
 const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 
 pub(super) struct VolumeMount {
     pub(super) directory: PathBuf,
     place: VolumeDir,
     task: JoinHandle<()>,
-    /// Held while it is being mounted; true when it is to be mounted no more.
+    /// Locked while a mount is in progress; true once the volume must no longer be mounted.
     stopped: Arc<Mutex<bool>>,
 }
 
@@ -30,7 +31,7 @@ impl VolumeMount {
         VolumeMount { directory, place, task, stopped }
     }
 
-    /// What was written goes to its server first, as long as there is one.
+    /// Unmounts the volume. Pending writes are flushed first, as long as there is a server.
     pub(super) async fn stop(self) {
         *self.stopped.lock().await = true;
         let (place, directory) = (self.place, self.directory.clone());
@@ -60,7 +61,7 @@ impl Volumes {
         TcpListener::from_std(listener)
     }
 
-    /// The kernel has one connection, and makes a new one when that is closed.
+    /// Accepts and relays the kernel's connections. The kernel has one at a time, and reconnects when it is closed.
     async fn accept_connections(&self, volume: ResourceId, listener: &TcpListener) {
         let mut relays = JoinSet::new();
         loop {
@@ -99,7 +100,7 @@ impl Volumes {
     }
 }
 
-/// What waits for the kernel.
+/// Runs a blocking system call on the blocking thread pool.
 pub(super) async fn blocking<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
     spawn_blocking(work).await.map_err(Error::other)?
 }

@@ -1,5 +1,6 @@
-//! The way from this node's kernel to the coordinator. When another node becomes it, the connection of the kernel is closed: it makes a new one, which
-//! waits here until the volume is served again, and says once more what was not answered.
+//! Relays the kernel's connection for a shared volume to the coordinator. When the coordinator changes, the connection
+//! is closed. The kernel then reconnects, waits here until the volume is served again, and resends its unanswered
+//! requests.
 
 use super::Volumes;
 use crate::peers::tunnel::{self, FRAME_QUEUE_CAPACITY};
@@ -16,20 +17,20 @@ use tokio_stream::wrappers::ReceiverStream;
 use tokio_stream::{Stream, StreamExt};
 use tonic::Status;
 
-/// A coordinator that has not answered by then is asked again.
+/// Timeout for the coordinator to accept a connection, after which it is tried again.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
 type ResponseStream = Pin<Box<dyn Stream<Item = Result<VolumeFrame, Status>> + Send>>;
 
 impl Volumes {
-    /// Ends with the connection.
+    /// Relays one kernel connection until it closes.
     pub(super) async fn relay(self, volume: ResourceId, kernel: TcpStream) {
-        // The kernel waits for each answer.
+        // The kernel waits for each response, so small writes must not be delayed.
         drop(kernel.set_nodelay(true));
         let (coordinator, frames, responses) = self.connect_with_retries(volume).await;
         let (reader, writer) = kernel.into_split();
-        // The index is read after the data: its sender had seen no more.
+        // Read the index after the data, so that it covers everything that the sender of the data can have seen.
         let frame = |data| VolumeFrame { index: self.applied_index(), data, ..VolumeFrame::default() };
         tokio::select! {
             () = tunnel::send(reader, frames, frame) => {}
@@ -38,7 +39,7 @@ impl Volumes {
         }
     }
 
-    /// Until one has taken the connection.
+    /// Retries until a coordinator accepts the connection.
     async fn connect_with_retries(
         &self,
         volume: ResourceId,
@@ -68,7 +69,7 @@ impl Volumes {
             index: self.applied_index(),
             data: Bytes::new(),
         };
-        // There is room for it.
+        // The channel is new, so it has capacity.
         drop(frames.try_send(first));
         let outgoing = ReceiverStream::new(outgoing);
         let responses: ResponseStream = match node == self.api.me() {
@@ -82,7 +83,7 @@ impl Volumes {
         self.api.router.latest.get().state.index()
     }
 
-    /// Waits until there is one.
+    /// Waits until the volume has a coordinator.
     pub(super) async fn wait_for_coordinator(&self, volume: ResourceId) -> (NodeId, Attempt) {
         let mut latest = self.api.router.latest.clone();
         loop {
@@ -90,14 +91,14 @@ impl Volumes {
                 return coordinator;
             }
             if !latest.changed().await {
-                // The service ends.
+                // The service is stopping.
                 std::future::pending::<()>().await;
             }
         }
     }
 
-    /// Ends when another node serves the volume, or the same one in another attempt. One that stops in order answers what it has begun, and closes
-    /// the connection itself.
+    /// Returns when another node serves the volume, or the same node in another attempt. A coordinator that stops
+    /// cleanly finishes its pending requests and closes the connection itself.
     async fn wait_for_coordinator_change(&self, volume: ResourceId, known: (NodeId, Attempt)) {
         let mut latest = self.api.router.latest.clone();
         let is_known = |latest: &StateReader| latest.get().state.coordinator(volume).is_none_or(|now| now == known);

@@ -1,4 +1,4 @@
-//! The shared volumes for people and programs: how each node has them.
+//! The Volumes RPC: reports the state of each shared volume on each node.
 
 use super::Volumes;
 use super::mount::blocking;
@@ -11,11 +11,11 @@ use std::path::Path;
 use std::time::Duration;
 use tokio::time::timeout;
 
-/// For another node.
+/// Timeout for the response of one node.
 const PEER_TIMEOUT: Duration = Duration::from_secs(3);
 
 impl Volumes {
-    /// With nothing but this node.
+    /// Returns the status of the volumes on this node only.
     pub async fn local_status(&self) -> VolumesReply {
         let published = self.api.router.latest.get();
         let mut volumes = Vec::new();
@@ -52,7 +52,7 @@ impl Volumes {
         missing.get(&volume.resource).cloned().unwrap_or_else(|| "it is not mounted yet".to_owned())
     }
 
-    /// Of a node that does not answer nothing is known.
+    /// Collects the status from all nodes. A node that does not respond is listed with only the reason.
     pub async fn cluster_status(&self) -> VolumesReply {
         let published = self.api.router.latest.get();
         let (state, me) = (&published.state, self.api.me());

@@ -1,5 +1,6 @@
-//! Who gets to the web page: browsers of this machine, and only known users (docs/decisions/0026-web-page.md). The page itself is made elsewhere; it
-//! uses the client API with the rights of its visitor.
+//! Access control for the web page: only browsers on this machine, and only known users
+//! (docs/decisions/0026-web-page.md). The page itself is implemented elsewhere, and uses the client API with the rights
+//! of the logged-in user.
 
 use super::sessions::{SessionCredentials, Sessions};
 use super::{RemoteAddr, listen_address};
@@ -30,11 +31,11 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::os::unix::net::UnixStream;
 use std::sync::Arc;
 
-/// A command line, or the file of a token.
+/// Maximum size of a request body, which is a command line or a token file.
 const BODY_BYTES_MAX: usize = 64 * 1024;
-/// Before the names in the header of a request.
+/// Scheme of the Authorization header.
 const AUTH_SCHEME: &str = "Quorate ";
-/// Everything comes from this service, and nothing of what users have written is ever run.
+/// Content security policy: load everything from this service, and never run user-supplied content.
 const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; base-uri 'none'; \
                       form-action 'none'; frame-ancestors 'none'";
 const SECURITY_HEADERS: [(HeaderName, &str); 5] = [
@@ -45,16 +46,16 @@ const SECURITY_HEADERS: [(HeaderName, &str); 5] = [
     (CACHE_CONTROL, "no-cache"),
 ];
 
-/// What is served of the page.
+/// The routes of the web page.
 #[derive(Clone, Debug, Default)]
 pub struct Page {
-    /// Its files, for every visitor: nothing of the cluster is in them.
+    /// Static files, served without a login. They contain no cluster data.
     pub files: Router,
-    /// What it asks; each request has a [`WebSession`].
+    /// Routes that require a login. Each request has a [`WebSession`] extension.
     pub protected: Router,
 }
 
-/// A visit to the page.
+/// The authenticated user of a web request.
 #[derive(Clone)]
 pub struct WebSession {
     entrance: LocalConnector,
@@ -62,18 +63,18 @@ pub struct WebSession {
 }
 
 impl WebSession {
-    /// A connection to the client API with the rights of the visitor.
+    /// Opens a connection to the client API with the user's rights.
     pub fn open(&self) -> std::io::Result<UnixStream> {
         self.entrance.open(self.principal.clone())
     }
 
-    /// The SID of the visitor's account.
+    /// Returns the SID of the user's account.
     pub fn account(&self) -> String {
         self.principal.account()
     }
 }
 
-/// The page of this node, and who may see it.
+/// This node's web page and its sessions.
 #[derive(Clone)]
 pub struct Web {
     page: Page,
@@ -82,13 +83,13 @@ pub struct Web {
 }
 
 impl Web {
-    /// Without a secret of the node, a visit ends with this process.
+    /// Without a node secret, sessions end with this process.
     pub fn new(page: Page, secret: Option<&NodeSecret>, node_name: &str) -> Web {
         let secret = secret.map_or_else(random, NodeSecret::web_session_key);
         Web { page, sessions: Arc::new(Sessions::new(secret)), node_name: node_name.into() }
     }
 
-    /// The URL that lets one browser of this machine in, as `who`.
+    /// Returns a one-time URL that logs a local browser in as `principal`.
     pub fn login_url(&self, principal: &Principal) -> Result<String, Refusal> {
         let refuse = |why: &str| {
             let message = format!("{} serves no page: {why}", self.node_name);
@@ -104,7 +105,7 @@ impl Web {
     }
 }
 
-/// `None` when this machine reaches it by no address of loopback.
+/// Returns the loopback address at which the server is reachable, if there is one.
 fn loopback_address(served: SocketAddr) -> Option<SocketAddr> {
     let ip = match served.ip() {
         IpAddr::V4(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
@@ -129,7 +130,8 @@ pub(super) fn routes(api: &ClientApi, entrance: LocalConnector) -> Router {
     web.page.files.merge(login).merge(protected).route_layer(from_fn_with_state(auth, require_local))
 }
 
-/// Refuses what comes from other machines, or from pages that are not ours: names that lead here (DNS rebinding), and requests across sites.
+/// Rejects requests from other machines, with foreign host names (DNS rebinding), or from other sites. Adds the
+/// security headers to every response.
 async fn require_local(
     State(auth): State<Arc<Authenticator>>,
     Extension(RemoteAddr(from)): Extension<RemoteAddr>,
@@ -156,7 +158,8 @@ async fn require_local(
     response
 }
 
-/// It is asked for by a name that only this machine has, and by no page of another one. The port may be that of a tunnel.
+/// Returns true if Host is a loopback name and Origin, if present, matches it. Any port is accepted, since it may
+/// belong to a tunnel.
 fn is_same_origin_loopback(headers: &HeaderMap) -> bool {
     let text = |name| headers.get(name).map(|value: &HeaderValue| value.to_str().unwrap_or(""));
     let Some(host) = text(HOST) else { return false };
@@ -212,7 +215,7 @@ fn log_in_again() -> Refusal {
     Refusal::new(Win32Code::ERROR_ACCESS_DENIED, "This service does not know you any more").next("quorate web")
 }
 
-/// The public half of the key in the file of a cluster, or in that of a certificate.
+/// Returns the public key of the token in a cluster file or a PEM key file.
 fn parse_token(file: &str) -> Option<[u8; 32]> {
     let words: Vec<&str> = file.trim_start_matches('\u{feff}').split_whitespace().collect();
     let named = words.windows(2).find(|pair| pair[0].eq_ignore_ascii_case("token")).map(|pair| pair[1]);
@@ -221,11 +224,11 @@ fn parse_token(file: &str) -> Option<[u8; 32]> {
     Ed25519KeyPair::from_seed_unchecked(&seed).ok()?.public_key().as_ref().try_into().ok()
 }
 
-/// What a browser says to be let in.
+/// The body of a login request.
 #[derive(Deserialize)]
 struct LoginRequest {
     ticket: Option<String>,
-    /// The text of the file.
+    /// The content of a token file.
     token: Option<String>,
 }
 
@@ -243,7 +246,7 @@ struct ChallengeRequest {
     nonce: String,
 }
 
-/// The service proves who it is before a browser says anything to it.
+/// Proves the service's identity to a browser before the browser sends it any signed request.
 async fn prove_identity(State(auth): State<Arc<Authenticator>>, body: Bytes) -> Response {
     let challenge: Option<ChallengeRequest> = serde_json::from_slice(&body).ok();
     let known = challenge.as_ref().and_then(|it| auth.web.sessions.prove_identity(&it.name, &it.nonce, wall_time().0));
@@ -257,7 +260,7 @@ fn json_response(status: StatusCode, value: &serde_json::Value) -> Response {
     (status, [(CONTENT_TYPE, "application/json")], value.to_string()).into_response()
 }
 
-/// As `quorate -o json` writes it.
+/// Returns a refusal in the format of `quorate -o json`.
 fn refusal_response(status: StatusCode, refusal: &Refusal) -> Response {
     let Refusal { code, message, next } = refusal;
     let (code, name) = (code.number(), code.name());

@@ -1,11 +1,11 @@
-//! Whether a load balancer is to use this node: status 200 or 503.
+//! Health checks for load balancers: status 200 if this node should get traffic, 503 otherwise.
 
 use crate::api::ClientApi;
 use crate::runtime::published_state::PublishedState;
 use crate::system::clock::boot_time;
 use model::{BootTime, GroupState, Incarnation, NodeId};
 
-/// What this node is sure of by itself.
+/// This node's identity and lease, which it knows without asking others.
 struct LeaseStatus {
     me: NodeId,
     incarnation: Incarnation,
@@ -13,13 +13,13 @@ struct LeaseStatus {
     now: BootTime,
 }
 
-/// It is a member, and may run what it runs.
+/// Succeeds if this node is a member, holds a lease and knows a leader.
 pub fn check_node(api: &ClientApi) -> Result<String, String> {
     let published = api.router.latest.get();
     lease_status(api).check(&published).map(|()| format!("{} is well", api.settings.node_name))
 }
 
-/// The group is online, and here.
+/// Succeeds if this node is healthy and the group is online on it.
 pub fn check_group(api: &ClientApi, group: &str) -> Result<String, String> {
     let published = api.router.latest.get();
     lease_status(api).check(&published)?;
@@ -50,7 +50,7 @@ impl LeaseStatus {
         }
     }
 
-    /// The name of the group.
+    /// Returns the name of the group if it is online on this node.
     fn check_online_here(&self, published: &PublishedState, group: &str) -> Result<String, String> {
         let state = &published.state;
         let id = state.resolve_group(group).map_err(|refused| refused.message.to_string())?;

@@ -1,7 +1,7 @@
-//! What a node serves over HTTP: metrics for Prometheus, whether it is well for load balancers, and the web page. On this machine alone, unless the
-//! settings say otherwise.
+//! The node's HTTP server: metrics for Prometheus, health checks for load balancers, and the web page. Listens on
+//! loopback only, unless the settings say otherwise.
 //!
-//! A service without its port runs as well as with it, so nothing here ends it.
+//! The service works without this port, so no error here is fatal.
 
 mod auth;
 mod health;
@@ -33,25 +33,25 @@ use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
 use tokio::time::sleep;
 use tower::ServiceExt;
 
-/// Further connections wait. Each open page keeps one.
+/// Maximum number of connections; further ones wait. Each open page uses one.
 const CONNECTIONS_MAX: usize = 256;
-/// A connection on which no request has come within this time is closed.
+/// A connection that sends no request for this long is closed.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
-/// While another program has the port.
+/// Retry interval while another program holds the port.
 const BIND_RETRY_INTERVAL: Duration = Duration::from_secs(10);
-/// When the system cannot take another connection.
+/// Delay after a failed `accept`.
 const ACCEPT_RETRY_INTERVAL: Duration = Duration::from_millis(100);
-/// However many scrape, a page is made once in this time.
+/// Lifetime of a cached metrics page, however many scrapers there are.
 const METRICS_CACHE_TTL_MS: u64 = 1_000;
 
-/// Where this process serves, once it does.
+/// The bound address, once this process is listening.
 static LISTEN_ADDRESS: OnceLock<SocketAddr> = OnceLock::new();
 
 pub fn listen_address() -> Option<SocketAddr> {
     LISTEN_ADDRESS.get().copied()
 }
 
-/// As long as the service runs.
+/// Serves HTTP until the service stops.
 pub async fn serve(api: ClientApi, entrance: LocalConnector) {
     let Some(address) = api.settings.web_address() else { return };
     let listener = listen(address).await;
@@ -92,7 +92,7 @@ async fn listen(address: SocketAddr) -> TcpListener {
     }
 }
 
-/// Where a request comes from.
+/// The remote address of a request.
 #[derive(Clone, Copy)]
 struct RemoteAddr(SocketAddr);
 
@@ -103,7 +103,7 @@ async fn serve_connection(stream: TcpStream, from: RemoteAddr, routes: Router, p
     });
     let mut server = http1::Builder::new();
     server.timer(TokioTimer::new()).header_read_timeout(IDLE_TIMEOUT);
-    // A client that has gone needs no answer.
+    // Errors only mean that the client has gone.
     drop(server.serve_connection(TokioIo::new(stream), TowerToHyperService::new(routes)).await);
     drop(permit);
 }
@@ -111,11 +111,11 @@ async fn serve_connection(stream: TcpStream, from: RemoteAddr, routes: Router, p
 #[derive(Clone)]
 struct HttpState {
     api: ClientApi,
-    /// Of all, and of this node's own.
+    /// Cached pages for `/metrics` and `/metrics?own`.
     pages: Arc<[Mutex<Option<CachedMetrics>>; 2]>,
 }
 
-/// The latest one.
+/// The most recently rendered metrics page.
 struct CachedMetrics {
     rendered_at: BootTime,
     text: Bytes,
@@ -131,7 +131,7 @@ fn routes(api: ClientApi, entrance: LocalConnector) -> Router {
     router.with_state(state).merge(page)
 }
 
-/// `/metrics?own` leaves out groups and resources of other nodes.
+/// Serves `/metrics`. With `?own`, the groups and resources of other nodes are omitted.
 async fn metrics_page(State(state): State<HttpState>, RawQuery(query): RawQuery) -> Response {
     let is_own = query.is_some_and(|query| query.split('&').any(|word| word == "own" || word == "own=1"));
     let mut page = state.pages[usize::from(is_own)].lock().await;

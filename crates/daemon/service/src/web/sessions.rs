@@ -1,7 +1,8 @@
-//! The visitors of the page, and how they prove who they are (docs/decisions/0026-web-page.md).
+//! Sessions of the web page: login tickets and signed requests (docs/decisions/0026-web-page.md).
 //!
-//! Every user of the machine reaches the port, and may even take it while the service is away. So a browser never says anything that another program
-//! could repeat: it signs each request, for this one life of the service, with a key that both know since the login.
+//! Every local user can reach the port, and could even bind it while the service is down. So a browser never sends
+//! anything replayable: it signs each request for one incarnation of the service, with a key that both have shared
+//! since the login.
 
 use crate::access::Principal;
 use crate::vault::random;
@@ -13,16 +14,16 @@ use std::str::FromStr;
 use std::sync::{Mutex, PoisonError};
 use sys::Caller;
 
-/// Time enough to make a tunnel to the machine.
+/// Lifetime of a login ticket; long enough to set up a tunnel to the machine.
 const TICKET_TTL_MS: u64 = 10 * 60_000;
-/// Then the groups of a user, for one, may be others.
+/// Lifetime of a session. It is limited because, for example, the user's groups may change.
 const SESSION_TTL_MS: u64 = 12 * 3_600_000;
-/// Tickets that have not been used yet. The oldest makes room.
+/// Maximum number of unused tickets. The oldest is evicted first.
 const TICKETS_MAX: usize = 256;
 
 pub struct Sessions {
     secret: hmac::Key,
-    /// Of this process, so that what was signed for an earlier one is of no use.
+    /// Random id of this process, which invalidates signatures made for an earlier one.
     incarnation: String,
     tickets: Mutex<Vec<Ticket>>,
 }
@@ -33,23 +34,23 @@ struct Ticket {
     expires_at: BootTime,
 }
 
-/// What a browser gets at the login.
+/// The credentials that a browser receives at login.
 #[derive(Debug)]
 pub struct SessionCredentials {
-    /// Names the visitor. No secret.
+    /// Identifies the session. Not secret.
     pub name: String,
-    /// The key for signatures.
+    /// The key with which the browser signs requests.
     pub key: String,
 }
 
 impl Sessions {
-    /// `secret` is the same in each life of the node.
+    /// `secret` must be the same in every incarnation of the node, so that sessions survive restarts.
     pub fn new(secret: [u8; 32]) -> Sessions {
         let secret = hmac::Key::new(hmac::HMAC_SHA256, &secret);
         Sessions { secret, incarnation: to_hex(&random::<16>()), tickets: Mutex::default() }
     }
 
-    /// Lets one browser in, once, as `who`; nothing for an unknown caller.
+    /// Issues a single-use login ticket for `principal`. Returns `None` for an anonymous caller.
     pub fn issue_ticket(&self, principal: &Principal, now: BootTime) -> Option<String> {
         let ticket = Ticket {
             code: to_hex(&random::<16>()),
@@ -72,21 +73,22 @@ impl Sessions {
         Some(tickets.remove(found).user.into_principal())
     }
 
-    /// `now_ms` is the time of day: a visit outlasts the service.
+    /// Starts a session. `now_ms` is wall-clock time, because sessions outlive the service.
     pub fn start_session(&self, principal: &Principal, now_ms: u64) -> Option<SessionCredentials> {
         let claim = format!("{}.{}", now_ms + SESSION_TTL_MS, SessionUser::from_principal(principal)?);
         let name = format!("{claim}.{}", to_hex(self.claim_mac(&claim).as_ref()));
         Some(SessionCredentials { key: to_hex(self.key_bytes(&name).as_ref()), name })
     }
 
-    /// This life, and the proof for that visitor that it is the service that says so.
+    /// Returns the incarnation id, and a proof for the session's browser that it comes from this service.
     pub fn prove_identity(&self, name: &str, nonce: &str, now_ms: u64) -> Option<(&str, String)> {
         self.verify_session(name, now_ms)?;
         let proof = hmac::sign(&self.key_of(name), format!("service\n{nonce}\n{}", self.incarnation).as_bytes());
         Some((&self.incarnation, to_hex(proof.as_ref())))
     }
 
-    /// The visitor who has signed this request in this life of the service. `request`: the method, the path with its query, and the body, a line each.
+    /// Verifies that a request was signed for this incarnation, and returns the signer. `request` is the method, the
+    /// path with its query, and the body, separated by newlines.
     pub fn verify_request(&self, name: &str, signature: &str, request: &[u8], now_ms: u64) -> Option<Principal> {
         let user = self.verify_session(name, now_ms)?;
         let signed = [self.incarnation.as_bytes(), b"\n", request].concat();
@@ -118,7 +120,7 @@ fn claim_mac_input(claim: &str) -> String {
     format!("name\n{claim}")
 }
 
-/// A visitor, in words that fit into a header.
+/// The user of a session, with a text form that fits into an HTTP header.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum SessionUser {
     User { uid: u32, gids: Vec<u32> },
@@ -138,7 +140,7 @@ impl SessionUser {
     fn into_principal(self) -> Principal {
         match self {
             SessionUser::User { uid, gids } => Principal::from_caller(Caller { uid, gids, pid: 0 }),
-            // The visitor is at this machine.
+            // The browser is on this machine, so there is no remote address.
             SessionUser::Key(key) => Principal::Remote { key: Some(key), from: None },
         }
     }

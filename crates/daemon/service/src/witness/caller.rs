@@ -1,4 +1,5 @@
-//! Makes the calls to witnesses that the log asks for, and brings the answers to the event loop, which waits for none of them.
+//! Executes the witness calls that consensus requests, each on its own thread, and sends the results to the event loop,
+//! which never waits for them.
 
 use super::WitnessStores;
 use super::confirm::confirm;
@@ -17,7 +18,7 @@ pub struct WitnessCaller {
     me: NodeId,
     witnesses: WitnessStores,
     router: Router,
-    /// What was logged last about each witness that fails.
+    /// Last logged error of each failing witness.
     problems: Arc<Mutex<BTreeMap<VoterId, String>>>,
 }
 
@@ -26,7 +27,8 @@ impl WitnessCaller {
         WitnessCaller { me, witnesses, router, problems: Arc::default() }
     }
 
-    /// The log has one call under way for each witness, so a place that hangs holds one thread and delays no other witness.
+    /// Starts a call. Consensus has at most one in flight per witness, so a hanging store blocks one thread and delays
+    /// no other witness.
     pub fn start_call(&self, call: WitnessCall, state: &State) {
         let Some(store) = self.witnesses.store_of(state, call.witness) else { return };
         let caller = self.clone();

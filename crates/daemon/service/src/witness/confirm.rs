@@ -1,5 +1,5 @@
-//! A new record counts only when all live nodes find it (witness 10): the same path may lead to a share on one node, and to a bare mount point
-//! on another.
+//! Confirms that all live nodes find a new witness record before it counts (witness 10): the same path may be a mounted
+//! share on one node and a bare mount point on another.
 
 use super::trial::open_candidate;
 use super::{CALL_TIMEOUT, WitnessStores};
@@ -13,7 +13,7 @@ use tonic::Code;
 use witness::{WitnessStore, WitnessStoreError};
 
 impl WitnessStores {
-    /// Whether this node reads the record.
+    /// Checks that this node can read the record.
     pub async fn find(&self, state: &State, request: &FindWitnessRequest) -> Result<(), WitnessStoreError> {
         let number = request.number;
         let store = match request.resource.parse() {
@@ -26,7 +26,7 @@ impl WitnessStores {
     }
 }
 
-/// Asks the other voters that are up.
+/// Checks that every other voter that is up finds the record.
 pub(super) async fn confirm(
     router: &Router,
     me: NodeId,
@@ -40,7 +40,7 @@ pub(super) async fn confirm(
         calls.spawn(async move {
             let problem = match timeout(CALL_TIMEOUT, forwarder.find_witness(node, request)).await {
                 Ok(Ok(reply)) => reply.problem,
-                // An earlier release cannot tell, and the witness has to work during an upgrade.
+                // An earlier release cannot check this, and the witness has to work during an upgrade.
                 Ok(Err(status)) if status.code() == Code::Unimplemented => String::new(),
                 Ok(Err(_)) | Err(_) => "the node does not answer".to_owned(),
             };

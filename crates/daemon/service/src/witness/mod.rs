@@ -1,4 +1,5 @@
-//! The witness of the cluster: where its record lies. A call there may take for ever, so each has a thread of its own.
+//! Access to the cluster's witness: opens the file share, bucket or disk that stores its record. A call to it may hang
+//! indefinitely, so each runs on its own thread.
 
 mod caller;
 mod confirm;
@@ -19,26 +20,26 @@ use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 use witness::{AnyWitnessStore, Bucket, Cloud, FileShare, Provider, Secret, SharedDisk, WitnessStoreError};
 
-/// Of a call that somebody waits for: a few requests of a second each.
+/// Timeout for a call that someone waits for, which makes a few requests of up to a second each.
 const CALL_TIMEOUT: Duration = Duration::from_secs(8);
 
-/// As WSFC names one.
+/// Default container name, as in WSFC.
 const DEFAULT_CONTAINER: &str = "msft-cloud-witness";
 const DEFAULT_REGION: &str = "us-east-1";
 
-/// Finds places, with what opens them.
+/// Opens witness stores, with their credentials from the vault.
 #[derive(Clone)]
 pub struct WitnessStores {
     vault: Arc<Vault>,
     runtime: Handle,
-    /// The bucket that was used last keeps its connection.
+    /// The last used bucket, cached to keep its connection.
     cloud: Arc<Mutex<Option<(Bucket, u32, Cloud)>>>,
-    /// The numbers of the witnesses at which a call of [`WitnessStores::call`] has timed out and not returned yet.
+    /// Numbers of the witnesses for which a [`WitnessStores::call`] has timed out and not yet returned.
     hanging: Arc<Mutex<BTreeSet<u32>>>,
 }
 
 impl WitnessStores {
-    /// `runtime` does what goes over the network.
+    /// `runtime` runs the network requests.
     pub fn new(vault: Arc<Vault>, runtime: Handle) -> WitnessStores {
         WitnessStores { vault, runtime, cloud: Arc::default(), hanging: Arc::default() }
     }
@@ -47,7 +48,7 @@ impl WitnessStores {
         &self.vault
     }
 
-    /// `None` for a voter that is no witness.
+    /// Opens the store of a witness. Returns `None` if the voter is not a witness.
     pub fn store_of(&self, state: &State, witness: VoterId) -> Option<Result<AnyWitnessStore, WitnessStoreError>> {
         let place = state.witness_location(witness.witness_place()?);
         Some(self.open(state, place, witness.storage))
@@ -76,7 +77,8 @@ impl WitnessStores {
         }
     }
 
-    /// Does blocking `work` at the witness of this number, with a timeout. A share that hangs gets no further threads.
+    /// Runs blocking `work` for the witness with this number, with a timeout. No further thread is started for a
+    /// witness that hangs.
     pub async fn call<T: Send + 'static>(
         &self,
         number: u32,
@@ -136,7 +138,7 @@ impl WitnessStores {
     }
 }
 
-/// What people call the place.
+/// Returns the witness's location for display: a path, a disk or a bucket URL.
 pub fn describe_location(state: &State, place: u16) -> String {
     match state.witness_location(place) {
         Some(WitnessLocation::Directory(place) | WitnessLocation::Disk(place)) => place.to_owned(),

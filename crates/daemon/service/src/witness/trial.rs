@@ -1,4 +1,4 @@
-//! A share or bucket is tried before it becomes the witness, because the witness before it is given up in the same step.
+//! Tests a share or bucket before it becomes the witness, because the previous witness is given up in the same step.
 
 use super::WitnessStores;
 use super::confirm::confirm;
@@ -13,11 +13,13 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 use witness::{AnyWitnessStore, WitnessStore, WitnessStoreError};
 
-/// Other nodes learn of the resource, and get the key to its secret, a moment later.
+/// How long to retry the confirmation: other nodes learn of the resource, and get the key to its secret, slightly
+/// later.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(3);
 const RETRY_DELAY: Duration = Duration::from_millis(100);
 
-/// `None` for a resource that is no share or bucket. A disk is tried when it comes online.
+/// Opens the store of a candidate witness. Returns `None` unless the resource is a share or bucket; a disk is tested
+/// when it comes online.
 pub(super) fn open_candidate(
     witnesses: &WitnessStores,
     state: &State,
@@ -33,13 +35,14 @@ pub(super) fn open_candidate(
 }
 
 impl ClientApi {
-    /// Writes a record that never votes, and has the other nodes read it. What is wrong with the resource itself is left to the state to refuse.
+    /// Writes a record that never votes and has the other nodes read it. Errors in the resource itself are left for the
+    /// state machine to refuse.
     pub async fn try_witness(&self, resource: &str) -> Result<(), Refusal> {
         let published = self.router.read().await?;
         let state = &published.state;
         let is_new = |id: &ResourceId| state.config().cluster.witness.is_none_or(|witness| witness.resource != *id);
         let Some(id) = state.resolve_resource(resource).ok().filter(is_new) else { return Ok(()) };
-        // The numbers of witnesses that vote have a place in their upper half.
+        // Use only the lower half: the numbers of voting witnesses have their location in the upper half.
         let number = u32::from(uuid::Uuid::new_v4().as_u128() as u16);
         let Some(store) = open_candidate(&self.witnesses, state, id, number) else { return Ok(()) };
         let request = FindWitnessRequest { number, resource: id.to_string() };

@@ -1,4 +1,4 @@
-//! The contract of a link, over real loopback sockets.
+//! Delivery, ordering and reconnection of links, over real loopback sockets.
 
 use crate::support::*;
 use bytes::Bytes;
@@ -50,7 +50,7 @@ async fn link_reconnects_after_the_peer_restarts() {
     let mut server = Server::start(1, CLUSTER, &address.to_string()).await;
     sender.wait_for(Up(NodeId(1))).await;
     sender.links.send(message(2, 1, 2));
-    // What was said last while the peer was away is said first.
+    // The message that was queued while the peer was down arrives first.
     assert_eq!(server.next().await.index, 1);
     assert_eq!(server.next().await.index, 2);
 }
@@ -141,7 +141,7 @@ async fn large_snapshot_arrives_intact_without_delaying_messages() {
     let snapshot = Snapshot { index: 5, term: 2, voters: Default::default(), data };
     let with_snapshot = Message { snapshot: Some(snapshot), ..message(2, 1, 5) };
     sender.links.send(with_snapshot.clone());
-    // A second one meanwhile is refused at once.
+    // A second snapshot during the transfer fails at once.
     sender.links.send(with_snapshot.clone());
     assert_eq!(sender.next_event().await, SnapshotSent { to: voter(1), delivered: false });
     sender.links.send(message(2, 1, 6));
@@ -165,7 +165,7 @@ async fn large_snapshot_arrives_intact_without_delaying_messages() {
     assert_eq!(sender.next_event().await, SnapshotSent { to: voter(1), delivered: true });
 }
 
-/// A node that heard no heartbeat because of a large change would campaign against a living leader.
+/// A node that missed heartbeats because of a large change would campaign against a healthy leader.
 #[tokio::test]
 async fn large_append_does_not_delay_a_heartbeat() {
     let mut server = Server::start(1, CLUSTER, LOOPBACK).await;
@@ -208,7 +208,7 @@ async fn garbage_on_the_port_does_not_affect_links() {
     let not_http2 = b"GET / HTTP/1.1\r\nhost: x\r\n\r\n".to_vec();
     for bytes in [garbage, cut_frame, huge_frame, preface[..10].to_vec(), not_http2] {
         let mut stream = TcpStream::connect(server.address).await.expect("listens");
-        // It may be closed before all was written.
+        // The server may close the connection before everything is written.
         let _ = stream.write_all(&bytes).await;
         let _ = stream.shutdown().await;
         let mut rest = Vec::new();
@@ -244,7 +244,7 @@ async fn commands_are_forwarded() {
     assert_eq!(late, Forwarded::Retry);
     let unknown = sender.links.forward(NodeId(9), &test_request(REQUEST_DONE), &LogCommand::Tick, DEADLINE).await;
     assert_eq!(unknown, Forwarded::Retry);
-    // A peer that goes away while it is asked.
+    // The peer stops during the request.
     let (gone, ()) = tokio::join!(forward(REQUEST_HANGS), server.stop());
     assert_eq!(gone, Forwarded::Retry);
 }
@@ -254,7 +254,7 @@ async fn sending_never_blocks() {
     let server = Server::start(1, CLUSTER, LOOPBACK).await;
     let mut sender = Sender::start(2, CLUSTER, &[(1, server.address)]);
     sender.wait_for(Up(NodeId(1))).await;
-    // Nothing is read at the other end: what does not fit into the queue and the sockets is dropped.
+    // The peer reads nothing, so whatever exceeds the queue and the socket buffers is dropped.
     let context = Bytes::from(vec![1; 16 * 1024]);
     for index in 0..20_000 {
         sender.links.send(Message { context: context.clone(), ..message(2, 1, index) });
@@ -262,7 +262,7 @@ async fn sending_never_blocks() {
     assert!(sender.links.is_up(NodeId(1)));
 }
 
-/// Short messages are said over both networks, large ones over the better one that works.
+/// Short messages go over both networks, large ones over the best that works.
 #[tokio::test]
 async fn link_survives_the_loss_of_one_of_two_networks() {
     let mut first = Server::start(1, CLUSTER, LOOPBACK).await;

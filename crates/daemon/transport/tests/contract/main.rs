@@ -1,4 +1,4 @@
-//! What every transport between nodes has to keep to, shown on real loopback sockets.
+//! Contract tests for the transport between nodes, on real loopback sockets.
 
 mod links;
 mod processes;

@@ -1,4 +1,4 @@
-//! How soon the end of a peer's process is seen: peers that are real processes, killed and frozen.
+//! Failure detection, with peers that are real processes and get killed or frozen.
 
 use crate::support::*;
 use model::NodeId;
@@ -9,11 +9,11 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 use transport::LinkEvent::{Down, Up};
 
-/// How long a link waits for the answer to a keepalive.
+/// Timeout for the response to a keepalive.
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(2);
 const READY: &str = "listening on ";
 
-/// Not a test: the process that the tests start and kill.
+/// Not a test: the peer process that the other tests start and kill.
 #[tokio::test]
 #[ignore = "started by the other tests"]
 async fn peer_process() {
@@ -68,7 +68,7 @@ async fn killed_peer_is_detected_at_once() {
         times.push(time);
     }
     println!("seen after {times:?}");
-    // A keepalive never ends a link so soon, so the closed connection has.
+    // A keepalive cannot end a link this soon, so the closed connection did.
     assert!(times.iter().any(|time| *time < KEEPALIVE_TIMEOUT), "seen after {times:?}");
 }
 

@@ -1,4 +1,4 @@
-//! A node's transport over real loopback sockets.
+//! Test fixtures: the sending and receiving sides of a node, on real loopback sockets.
 
 use model::{Guid, NodeId, Reason, Refusal, Request, RequestId, Requester, VoterId, Win32Code};
 use peer_proto::forward::Forwarded;
@@ -15,7 +15,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
 use transport::{Addresses, Keyring, LinkEvent, Links, LinksConfig, PeerHandler, PeerService, Trust, serve};
 
-/// Long enough for a loaded machine; no test passes because of it.
+/// Long enough for a loaded machine; no test relies on it to pass.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(20);
 
 pub(crate) const CLUSTER: Guid = Guid([7; 16]);
@@ -28,7 +28,7 @@ pub(crate) fn message(from: u32, to: u32, index: u64) -> Message {
     Message { from: voter(from).as_u64(), to: voter(to).as_u64(), index, ..Message::default() }
 }
 
-/// What the test nodes know of each other: their keys, and that nothing is said in the clear.
+/// Returns the keyring of the test nodes: all their keys, with TLS required.
 pub(crate) fn keyring() -> Keyring {
     let keys = (1..=4).map(|node| (voter(node), Some(credentials(node).signing_key())));
     Keyring { nodes: keys.collect(), encrypted: true, ..Keyring::default() }
@@ -38,7 +38,7 @@ pub(crate) fn credentials(node: u32) -> Credentials {
     Credentials::new(&[node as u8; 32], &format!("n{node}"))
 }
 
-/// Answers by the number of the request: what the tests ask for by name.
+/// A handler that selects its response by request id.
 struct FakeHandler {
     messages: mpsc::UnboundedSender<Message>,
 }
@@ -48,7 +48,7 @@ pub(crate) const REQUEST_REFUSED: RequestId = RequestId(2);
 pub(crate) const REQUEST_NOT_LEADER: RequestId = RequestId(3);
 pub(crate) const REQUEST_HANGS: RequestId = RequestId(4);
 
-/// As the canned node expects it.
+/// Returns the request that the fake handler expects.
 pub(crate) fn test_request(id: RequestId) -> Request {
     Request {
         id,
@@ -61,7 +61,7 @@ pub(crate) fn test_request(id: RequestId) -> Request {
 #[tonic::async_trait]
 impl PeerHandler for FakeHandler {
     fn deliver(&self, message: Message) {
-        // A test that has seen enough listens no more.
+        // The test may have dropped the receiver.
         let _ = self.messages.send(message);
     }
 
@@ -75,7 +75,7 @@ impl PeerHandler for FakeHandler {
         }
     }
 
-    /// Does not lead; names who was meant.
+    /// Responds as a non-leader, and echoes the requested node.
     async fn transfer_leadership(&self, to: NodeId) -> Forwarded {
         Forwarded::NotLeader(Some(voter(to.0)))
     }
@@ -97,7 +97,7 @@ impl Server {
 
     pub(crate) async fn with_trust(node: u32, cluster: Guid, address: &str, trust: Trust) -> Server {
         let listener = within(async {
-            // The address of a server that has just ended may need a moment.
+            // The address of a server that has just stopped may still be in use for a moment.
             loop {
                 match TcpListener::bind(address).await {
                     Ok(listener) => break listener,
@@ -146,7 +146,7 @@ impl Sender {
         Sender::new(node, cluster, peers, Arc::new(trust))
     }
 
-    /// With what a server of the same node knows.
+    /// Creates a sender that shares its `Trust` with a server of the same node.
     pub(crate) fn with_shared_trust(node: u32, peers: &[(u32, SocketAddr)], trust: Arc<Trust>) -> Sender {
         Sender::new(node, CLUSTER, peers, trust)
     }
@@ -175,7 +175,7 @@ pub(crate) async fn within<T>(future: impl Future<Output = T>) -> T {
     tokio::time::timeout(DEADLINE, future).await.expect("it takes too long")
 }
 
-/// How long the future took, and its result.
+/// Returns how long the future took, and its result.
 pub(crate) async fn timed<T>(future: impl Future<Output = T>) -> (Duration, T) {
     let started_at = Instant::now();
     let result = future.await;

@@ -1,4 +1,4 @@
-//! Which callers are heard: by keys, over real loopback sockets.
+//! Authentication of peers by key, over real loopback sockets.
 
 use crate::support::*;
 use model::NodeId;
@@ -16,7 +16,8 @@ fn plaintext_keyring() -> Keyring {
 async fn key_mismatch_on_either_side_blocks_the_link() {
     let mut server = Server::start(1, CLUSTER, LOOPBACK).await;
     let peers = [(1, server.address)];
-    // It says that it is node 2, and has not its key; and the real node 2 takes no other for node 1.
+    // One sender claims to be node 2 without its key; the other is the real node 2, but expects a different key from
+    // node 1.
     let mut stranger = Sender::with_trust(2, CLUSTER, &peers, Trust::new(credentials(9), [0; 32], keyring()));
     let mut keys = keyring();
     keys.nodes.insert(voter(1), Some([5; 32]));
@@ -49,7 +50,7 @@ async fn link_upgrades_to_tls_without_downtime_or_is_cut_off() {
         Server::with_trust(1, CLUSTER, LOOPBACK, Trust::new(credentials(1), [0; 32], plaintext_keyring())).await;
     let peers = [(1, server.address)];
     let mut sender = Sender::with_trust(2, CLUSTER, &peers, Trust::new(credentials(2), [0; 32], plaintext_keyring()));
-    // This one has another key for node 1, so it cannot come back.
+    // This sender has a wrong key for node 1, so it cannot reconnect.
     let wrong = Keyring { nodes: BTreeMap::from([(voter(1), Some([5; 32]))]), ..Keyring::default() };
     let mut stubborn = Sender::with_trust(3, CLUSTER, &peers, Trust::new(credentials(3), [0; 32], wrong));
     for sender in [&mut sender, &mut stubborn] {
@@ -67,7 +68,7 @@ async fn link_upgrades_to_tls_without_downtime_or_is_cut_off() {
 
 #[tokio::test]
 async fn known_node_introduces_an_unknown_one() {
-    // Node 1 is behind: it knows node 2, and not yet node 3, which calls it.
+    // Node 1 is behind: it knows node 2, but not yet its caller, node 3.
     let mut known = keyring();
     known.nodes.retain(|voter, _| voter.node.0 < 3);
     let mut behind = Server::with_trust(1, CLUSTER, LOOPBACK, Trust::new(credentials(1), [0; 32], known)).await;

@@ -1,4 +1,5 @@
-//! Disks: one that is only simulated, and where WITNESS_DISK names one, that disk too, by the program DISK_PROGRAM. What it has is lost.
+//! Disks for the tests: a simulated one and, if WITNESS_DISK is set, that real disk, accessed through DISK_PROGRAM. The
+//! real disk's contents are destroyed.
 
 use crate::TestBackend;
 use crate::kinds::Kind;
@@ -11,10 +12,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use witness::{SharedDisk, WitnessStore};
 
-/// Whose witnesses are there.
+/// Owner named in the disk's mark.
 const OWNER: &str = "tests";
 
-/// One that is lost when this is dropped.
+/// A disk that becomes unreachable when this value is dropped.
 pub struct Disk(Arc<RecordingBlocks>);
 
 impl Disk {
@@ -46,7 +47,7 @@ impl TestBackend for Disk {
         Box::new(SharedDisk::new(self.0.clone(), OWNER, Kind::CLUSTER, number))
     }
 
-    /// An older copy is put back.
+    /// Restores the previous contents of the block that was written last.
     fn delete(&self, _number: u32, _version: u64) {
         let (block, before, after) = self.0.written.lock().unwrap().pop().expect("something was written");
         assert!(self.0.blocks.replace(block, &after, &before).unwrap());
@@ -62,7 +63,7 @@ impl Drop for Disk {
 #[derive(Debug)]
 struct RecordingBlocks {
     blocks: Box<dyn Blocks>,
-    /// Block, before and after.
+    /// Each write, as block, old contents and new contents.
     written: Mutex<Vec<(u64, String, String)>>,
     is_lost: AtomicBool,
 }

@@ -1,4 +1,4 @@
-//! Buckets that misbehave as real ones do.
+//! Tests against a fake bucket that misbehaves in the ways real ones do.
 
 use crate::held;
 use crate::kinds::{Kind, runtime};
@@ -7,7 +7,7 @@ use lab::fake_s3::{self, FakeBucket};
 use std::net::TcpListener;
 use witness::{Bucket, Cloud, Provider, Secret, execute};
 
-/// A witness that was created there.
+/// Starts a fake bucket and creates a witness in it.
 fn start() -> (Cloud, FakeBucket) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoint = format!("http://{}", listener.local_addr().unwrap());
@@ -45,7 +45,7 @@ fn write_is_retried_after_transient_error() {
 fn cached_record_is_replaced_with_one_request() {
     let (mut store, server) = start();
     let mut before = Record::default();
-    // On a busy machine the read may be too old by the time of the write.
+    // On a busy machine the cached read may expire before the write, so try several times.
     let used_cache = (2..20).any(|version| {
         execute(&mut store, WitnessRequest::Read).unwrap();
         server.behavior().requests = 0;

@@ -1,5 +1,5 @@
-//! The kinds of places: a directory, moto in place of S3, and Azurite in that of Azure. The last two are left out where they are not
-//! installed, but not in CI.
+//! Witness stores for the tests: a directory, moto in place of S3, and Azurite in place of Azure. The last two are
+//! skipped if they are not installed, except in CI.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -13,13 +13,13 @@ use tempfile::TempDir;
 use tokio::runtime::{Handle, Runtime};
 use witness::{Bucket, Cloud, FileShare, Provider, Secret, WitnessStore};
 
-/// Of Azurite, for everybody.
+/// Azurite's well-known public account key.
 pub const SECRET: &str = "Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1OUzFT50uSRZ6IFsuFq2UVErCz4I6tq/K1SZFPTOtr/KBHBeksoGMGw==";
 const ACCOUNT: &str = "devstoreaccount1";
 const NAME: &str = "witness";
 const DEADLINE: Duration = Duration::from_secs(60);
 
-/// It ends, and what it holds is gone, when this is dropped.
+/// A test backend. Dropping it stops its server and deletes its contents.
 pub enum Kind {
     Share(TempDir),
     Cloud { bucket: Bucket, server: Child, _folder: TempDir },
@@ -79,7 +79,7 @@ impl Kind {
         }
     }
 
-    /// As an administrator might.
+    /// Deletes a version, as an administrator might.
     pub fn delete(&self, number: u32, version: u64) {
         let directory = format!("quorate-{}-{number}", Kind::CLUSTER);
         let name = format!("{version:020}");
@@ -97,15 +97,17 @@ impl Kind {
 
 fn create_bucket(provider: Provider, port: u16) {
     let query = if provider == Provider::Azure { "restype=container" } else { "" };
-    // A connection alone proves nothing: a child of another test may still hold the socket with which the port was probed.
+    // A connection alone proves nothing: a child process of another test may still hold the socket that was used to
+    // probe the port.
     let response =
         lab::wait::until("the server answers", DEADLINE, || http_request(provider, port, "PUT", NAME, query).ok());
     assert!(response.starts_with("HTTP/1.1 20"), "{response}");
 }
 
-/// What no library of the product does: making buckets, and deleting.
+/// Sends a raw HTTP request, for operations that the product's libraries never perform: creating buckets and deleting
+/// objects.
 fn http_request(provider: Provider, port: u16, method: &str, path: &str, query: &str) -> io::Result<String> {
-    // Nobody looks at the signature.
+    // moto does not verify the signature.
     let scope = "Credential=key/20260101/us-east-1/s3/aws4_request, SignedHeaders=host, Signature=none";
     let mut head = format!("Authorization: AWS4-HMAC-SHA256 {scope}\r\n");
     let mut root = "";

@@ -1,4 +1,5 @@
-//! What every place has to do, tried on a directory, on a disk, and on servers that speak like S3 and Azure Blob Storage.
+//! Contract tests for every witness store, run on a directory, a disk, and servers compatible with S3 and Azure Blob
+//! Storage.
 
 mod disks;
 mod faulty_bucket;
@@ -11,11 +12,11 @@ use model::{NodeId, VoterId};
 use std::thread;
 use witness::{FileShare, WitnessStore, execute};
 
-/// A kind of places; what it has is gone when this is dropped.
+/// A backend under test. Dropping it deletes its contents.
 trait TestBackend {
     fn store(&self, number: u32) -> Box<dyn WitnessStore + Send>;
 
-    /// The latest version, as an administrator might.
+    /// Deletes the latest version, as an administrator might.
     fn delete(&self, number: u32, version: u64);
 }
 
@@ -114,7 +115,8 @@ fn deleted_versions_cause_errors() {
     }
 }
 
-/// An older copy was put back, and somebody has gone on from there: who knows the versions that were there before goes by the new ones.
+/// An older copy was restored and another node has continued from it. A node that knew the overwritten versions must
+/// adopt the new ones.
 #[test]
 fn rewritten_version_rejects_stale_writer() {
     for kind in kinds() {

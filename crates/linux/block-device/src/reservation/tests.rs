@@ -1,4 +1,5 @@
-//! Two nodes and a disk that keeps the rules of SPC. One of them is stopped before any of its commands, for as long as the other one needs.
+//! Tests with two nodes and a fake disk that follows SPC. One node is paused before each of its commands in turn, while
+//! the other proceeds.
 
 use super::*;
 use model::{Epoch, Guid, NodeId, ResourceId};
@@ -6,7 +7,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// By path.
+/// The reservation state of the fake disk, indexed by path.
 #[derive(Default, Clone, Debug)]
 struct FakeDisk {
     keys: BTreeMap<u32, Key>,
@@ -23,13 +24,13 @@ impl FakeDisk {
     }
 }
 
-/// What happens before a command of this path reaches the disk.
+/// Runs while a path is paused, before its command reaches the disk.
 type PauseHook = Box<dyn FnMut()>;
 
 struct FakePath {
     disk: Rc<RefCell<FakeDisk>>,
     path: u32,
-    /// Before which command, counted from now.
+    /// The number of commands left before the pause, and what runs during it.
     pause: Option<(usize, PauseHook)>,
 }
 
@@ -113,7 +114,7 @@ fn claimant(node: u32, epoch: u64) -> Claimant {
     Claimant { key, from_others: false }
 }
 
-/// A disk that node 3 had before.
+/// Returns a disk that node 3 has reserved.
 fn reserved_by_node_3() -> Rc<RefCell<FakeDisk>> {
     let disk = Rc::new(RefCell::new(FakeDisk::default()));
     acquire(&mut FakePath::new(&disk, 3), claimant(3, 1), &|| true).expect("nobody has it");
@@ -130,7 +131,7 @@ fn only_new_owner_can_write() {
     assert!(matches!(check(&mut FakePath::new(&disk, 3), claimant(3, 1).key), Err(DeviceError::Conflict)));
 }
 
-/// The lease of node 1 ends while it is stopped. Node 2 then takes the disk, in part or as a whole, before node 1 goes on.
+/// Node 1's lease expires while it is paused. Node 2 then acquires the disk, partly or fully, before node 1 resumes.
 #[test]
 fn paused_claimant_never_blocks_next_owner() {
     let mut stops = 0;

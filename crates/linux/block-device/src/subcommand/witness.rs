@@ -1,4 +1,4 @@
-//! What a process is asked about the disk of a witness. See [`crate::witness_blocks`].
+//! The operations of `quorate resource-disk` on a witness disk. See [`crate::witness_blocks`].
 
 use super::{OperationError, OperationResult, find, open_exclusive};
 use crate::reservation::DeviceError;
@@ -7,7 +7,7 @@ use crate::witness_blocks::{LABEL_PREFIX, owner_label};
 use crate::{Disk, DiskExit, Machine, blkid};
 use std::io::{Write, stdout};
 
-/// By the first path that works.
+/// Runs `request` on each path to the disk until one succeeds, healthy paths first.
 fn try_paths<T>(
     machine: &Machine,
     id: &str,
@@ -74,7 +74,7 @@ pub(super) fn claim(machine: &Machine, disk: &Disk, owner: &str) -> OperationRes
     if first != label.as_bytes() && (!first.is_empty() || !device.replace(0, "", &label).map_err(failed)?) {
         return not_empty("data");
     }
-    // A disk that writes without comparing would elect two leaders.
+    // Verify that the disk really compares: one that writes unconditionally could elect two leaders.
     match device.compare_and_write(0, "", &label).map_err(failed)? {
         true => Err(operation_error(&disk, DeviceError::Unsupported)),
         false => Ok(()),

@@ -1,13 +1,14 @@
-//! The nftables form: a guarded address is in a set of known ones, and while it may be used also in a set of open ones, whose
-//! elements time out. What is known and not open is dropped. The tables outlive this process; while it lives, no other's flush
-//! of the ruleset touches them (Linux 6.9).
+//! The nftables form. A guarded address is in a "known" set, and while it may be used also in an "open" set, whose
+//! elements time out. Packets for an address that is known but not open are dropped. The tables outlive this process;
+//! while it runs, they survive another program's flush of the ruleset (Linux 6.9).
 //!
-//! An element's timeout is relative and runs on jiffies, so two things need care:
-//! - A renewal that is held up between computing the timeout and reaching the kernel would open too long. After the acknowledgement
-//!   the boot clock is looked at again, and what may outlive the deadline is withdrawn. If the process was frozen in between,
-//!   this happens as soon as it runs again: for that moment (well under a millisecond of its own running time) the gate is open.
-//! - Jiffies stand still while the machine is suspended, and the boot clock does not. After a resume an element may live on
-//!   for what was left of it at suspend, at most one lease. Only the strict form has no such gap.
+//! An element's timeout is relative and counted in jiffies, which has two consequences:
+//! - A renewal that is delayed between computing the timeout and reaching the kernel would stay open too long. So the
+//!   boot clock is checked again after the acknowledgement, and elements that could outlive the deadline are withdrawn.
+//!   If the process was frozen in between, that happens as soon as it resumes; for that moment (well under a
+//!   millisecond of its own run time) the gate is open.
+//! - Jiffies stop while the machine is suspended, but the boot clock does not. After a resume, an element can stay open
+//!   for the time that it had left at suspend, at most one lease. Only the strict form has no such gap.
 
 mod netlink;
 mod ruleset;
@@ -23,10 +24,10 @@ use ruleset::{Direction, Set};
 use std::io;
 use std::net::IpAddr;
 
-/// How long an element may outlive the deadline because of the time that its renewal took.
+/// Maximum time by which an element may outlive the deadline because its renewal was slow.
 const OVERRUN_MAX_NS: u64 = 3_000_000;
-/// What is left of a deadline for it to be worth opening: a timeout of less than a jiffy would be rounded up to one, and a timeout of 0
-/// would mean forever. 10 ms is a jiffy of the slowest kernel (100 Hz).
+/// Minimum remaining time for which a gate is opened. A timeout below one jiffy would be rounded up, and 0 would mean
+/// forever. 10 ms is one jiffy of the slowest kernel (100 Hz).
 const TIMEOUT_MIN_MS: u64 = 10;
 
 const FAMILIES: [Family; 3] = [Family::Netdev, Family::Inet, Family::Arp];
@@ -37,9 +38,9 @@ pub struct Nftables {
     netlink: Nfnetlink,
     table: String,
     guarded: GuardedAddresses,
-    /// What the kernel can filter at single interfaces: both directions since Linux 5.16.
+    /// Directions that the kernel can filter per interface: both since Linux 5.16.
     directions: &'static [Direction],
-    /// The interfaces at which it does.
+    /// Interfaces that have netdev chains.
     attached: AttachedInterfaces,
     before_sending: fn(),
 }
@@ -66,7 +67,7 @@ impl Nftables {
             attached: AttachedInterfaces::default(),
             before_sending,
         };
-        // From here on there are tables of this name, and only this function removes them.
+        // The tables exist now, so this function must remove them if it fails.
         if let Err(error) = gate.create_netdev(flags) {
             for family in FAMILIES {
                 remove_table(&mut gate.netlink, &gate.table, family)?;
@@ -87,7 +88,8 @@ impl Nftables {
         }
     }
 
-    /// Filters at interfaces that have no such filter yet, and no longer at those that now belong to another one.
+    /// Adds chains to interfaces that have none yet, and removes them from those that have become ports of another
+    /// interface.
     fn attach_all(&mut self) -> io::Result<()> {
         if self.directions.is_empty() {
             return Ok(());
@@ -101,7 +103,7 @@ impl Nftables {
             }
             match attached {
                 Ok(()) => self.attached.add(interface.index),
-                // Listed, and gone since.
+                // The interface disappeared after it was listed.
                 Err(error) if is_absent(&error) || is_gone(&error) => {}
                 Err(error) => return Err(error),
             }
@@ -119,7 +121,7 @@ impl Nftables {
         self.apply(ruleset::plan_attach(&self.table, interface, self.directions))
     }
 
-    /// Sets that say of the address that it is guarded, or open.
+    /// Returns the "open" or the "known" sets for the address, in the families that the kernel supports.
     fn sets_for(&self, address: IpAddr, open: bool) -> Vec<Set> {
         ruleset::sets_for(address, open).filter(|set| self.supports(set.family)).collect()
     }
@@ -133,8 +135,9 @@ impl Nftables {
         self.netlink.send(&encoded)
     }
 
-    /// Replaces all that is open by what is renewed now. Emptying a set cannot fail on an element that has just timed out, as
-    /// deleting it by name would; adding an element that is there would not renew it. Both together take effect at once.
+    /// Builds a batch that atomically replaces the contents of the open sets with the renewable addresses. It flushes
+    /// the sets, because deleting an element by key fails if it has just timed out, and adding an existing element does
+    /// not renew it.
     fn plan_open(&self, timeout_ms: Option<u64>) -> Batch {
         let mut batch = Batch::default();
         for set in ruleset::open_sets().filter(|set| self.supports(set.family)) {
@@ -170,7 +173,7 @@ impl Gate for Nftables {
     }
 
     fn open_until(&mut self, deadline: BootTime) -> io::Result<()> {
-        // Taken off the timeouts when an attempt took too long, so that the next one may take as long and still be in time.
+        // Subtracted from the timeout after a slow attempt, so that an equally slow retry still meets the deadline.
         let mut margin_ns = 0;
         loop {
             let started_at = boot_now();
@@ -199,7 +202,7 @@ impl Gate for Nftables {
 
     fn shut(&mut self, address: IpAddr) -> io::Result<()> {
         let address = self.guarded.check_guarded(address)?;
-        // Remembered first: whatever the kernel says, no later renewal opens it.
+        // Record it first, so that no later renewal opens the address even if the kernel call fails.
         self.guarded.shut(address);
         self.close(address)
     }
@@ -224,7 +227,7 @@ impl Gate for Nftables {
 }
 
 impl Nftables {
-    /// Takes one address out of the open sets. It may have timed out, then there is nothing to delete.
+    /// Removes one address from the open sets. It may have timed out already, which is not an error.
     fn close(&mut self, address: IpAddr) -> io::Result<()> {
         for set in self.sets_for(address, true) {
             let mut batch = Batch::default();
@@ -238,7 +241,8 @@ impl Nftables {
     }
 }
 
-/// Without the permission to remove there can be nothing that this user made here.
+/// Removes the tables with this name. Succeeds without the privilege to change tables: such a user cannot have created
+/// any.
 pub fn remove_leftovers(name: &GateName) -> io::Result<()> {
     let mut netlink = match Nfnetlink::open() {
         Ok(netlink) => netlink,
@@ -259,7 +263,7 @@ pub fn remove_leftovers(name: &GateName) -> io::Result<()> {
     Ok(())
 }
 
-/// A table that is not there, or a family that the kernel does not know, is fine.
+/// Removes one table. A missing table or an unsupported family is not an error.
 fn remove_table(netlink: &mut Nfnetlink, table: &str, family: Family) -> io::Result<()> {
     let batch = netlink.encode(ruleset::plan_remove(table, family));
     match netlink.send(&batch) {
@@ -268,7 +272,7 @@ fn remove_table(netlink: &mut Nfnetlink, table: &str, family: Family) -> io::Res
     }
 }
 
-/// Says in words what the kernel refused.
+/// Adds a readable explanation to an error from the kernel.
 fn explain_error(error: &io::Error) -> io::Error {
     let message = match error.kind() {
         io::ErrorKind::PermissionDenied => "CAP_NET_ADMIN is missing".to_string(),

@@ -1,4 +1,5 @@
-//! Batches to nf_tables: all messages of a batch take effect together, or none does (`nfnetlink_rcv_batch` in the kernel).
+//! Sends batches to nf_tables over netlink. A batch is atomic: all of its messages take effect, or none does
+//! (`nfnetlink_rcv_batch` in the kernel).
 
 use netlink_packet_core::{NLM_F_ACK, NLM_F_APPEND, NLM_F_CREATE, NLM_F_REQUEST, NetlinkMessage, NetlinkPayload};
 use netlink_packet_netfilter::nftables::{NfTablesMessage, TableMessage};
@@ -8,9 +9,9 @@ use netlink_sys::{Socket, SocketAddr, protocols::NETLINK_NETFILTER};
 use rustix::io::Errno;
 use std::io;
 
-/// `NFNL_SUBSYS_NFTABLES`, which a batch names at its begin and end.
+/// `NFNL_SUBSYS_NFTABLES`, given in the begin and end messages of a batch.
 const SUBSYSTEM: u16 = 10;
-/// `MSG_DONTWAIT`. The kernel handles a batch inside `sendto`, so its answer is there when that returns.
+/// The kernel handles a batch inside `sendto`, so the reply is ready when that returns and a receive never has to wait.
 const MSG_DONTWAIT: i32 = 0x40;
 
 pub struct Nfnetlink {
@@ -25,14 +26,15 @@ pub enum Family {
     Netdev,
 }
 
-/// Messages that take effect together.
+/// Messages that take effect atomically.
 #[derive(Default)]
 pub struct Batch {
     messages: Vec<(u16, NetfilterMessage)>,
 }
 
 impl Batch {
-    /// Something new; an error if it is there already (`EXCL` is for tables, which carry the name).
+    /// Appends a message that creates an object, without `NLM_F_EXCL`. Tables, which carry the gate's name, use
+    /// `create_exclusively`, which fails if the object exists.
     pub fn create(&mut self, family: Family, message: NfTablesMessage) {
         self.push(NLM_F_CREATE | NLM_F_APPEND, family, message);
     }
@@ -60,12 +62,12 @@ impl Nfnetlink {
         let mut socket = Socket::new(NETLINK_NETFILTER)?;
         socket.bind_auto()?;
         socket.connect(&SocketAddr::new(0, 0))?;
-        // Errors without a copy of the request: a batch may be long.
+        // Omit the request from error replies: a batch can be long.
         socket.set_cap_ack(true)?;
         Ok(Nfnetlink { socket, sequence: 0 })
     }
 
-    /// Writes a batch out. Nothing has reached the kernel yet.
+    /// Serializes a batch without sending it.
     pub fn encode(&mut self, batch: Batch) -> EncodedBatch {
         let mut bytes = Vec::new();
         let first = self.next_sequence();
@@ -82,7 +84,7 @@ impl Nfnetlink {
         EncodedBatch { bytes, first, last }
     }
 
-    /// Returns when the kernel has acknowledged all of it; an error means that nothing of it took effect.
+    /// Sends a batch and waits for the acknowledgement. On an error, none of it took effect.
     pub fn send(&mut self, batch: &EncodedBatch) -> io::Result<()> {
         self.socket.send(&batch.bytes, 0)?;
         let mut first_error = None;
@@ -99,7 +101,7 @@ impl Nfnetlink {
                 Err(error) => return Err(error),
             };
             for (sequence, code) in parse_acks(&buffer[..length])? {
-                // What an earlier batch left unread is not about this one.
+                // Skip unread replies to an earlier batch.
                 let is_ours = sequence.wrapping_sub(batch.first) <= batch.last.wrapping_sub(batch.first);
                 if !is_ours {
                     continue;
@@ -107,7 +109,7 @@ impl Nfnetlink {
                 if code != 0 && first_error.is_none() {
                     first_error = Some(io::Error::from_raw_os_error(code));
                 }
-                // An error of the whole batch (permission, commit) is reported for its begin.
+                // An error of the whole batch (permission, commit) is reported for its begin message.
                 if sequence == batch.last || (sequence == batch.first && code != 0) {
                     return first_error.map_or(Ok(()), Err);
                 }
@@ -115,7 +117,8 @@ impl Nfnetlink {
         }
     }
 
-    /// An error if this process may change nothing. What is asked for, a table without a name, no kernel would give.
+    /// Fails if this process may not change the ruleset. Tests that with a request that every kernel rejects: a table
+    /// without a name.
     pub fn check_privileges(&mut self) -> io::Result<()> {
         let mut batch = Batch::default();
         batch.create(Family::Inet, NfTablesMessage::NewTable(TableMessage { attributes: Vec::new() }));
@@ -152,7 +155,7 @@ fn append(bytes: &mut Vec<u8>, sequence: u32, flags: u16, message: NetfilterMess
     message.serialize(&mut bytes[start..]);
 }
 
-/// Sequence number and error code (positive, 0: acknowledged) of each answer in a datagram.
+/// Returns the sequence number and the error code (positive, or 0 for an acknowledgement) of each reply in a datagram.
 fn parse_acks(mut datagram: &[u8]) -> io::Result<Vec<(u32, i32)>> {
     let mut acks = Vec::new();
     while !datagram.is_empty() {
@@ -167,12 +170,12 @@ fn parse_acks(mut datagram: &[u8]) -> io::Result<Vec<(u32, i32)>> {
     Ok(acks)
 }
 
-/// Whether the error says that there is nothing of that kind.
+/// Returns whether the error means that the object does not exist.
 pub fn is_absent(error: &io::Error) -> bool {
     error.raw_os_error() == Some(Errno::NOENT.raw_os_error())
 }
 
-/// Whether the kernel does not know such a family or hook.
+/// Returns whether the error means that the kernel does not support a family or hook.
 pub fn is_unsupported(error: &io::Error) -> bool {
     [Errno::OPNOTSUPP, Errno::AFNOSUPPORT].iter().any(|errno| error.raw_os_error() == Some(errno.raw_os_error()))
 }

@@ -1,4 +1,4 @@
-//! The tables, sets, chains and rules of one node, as data. In the words of `nft(8)`:
+//! Builds the tables, sets, chains and rules of one node. In the syntax of `nft(8)`:
 //!
 //! ```text
 //! table inet quorate-NAME {
@@ -23,13 +23,13 @@
 //! }
 //! ```
 //!
-//! Two layers: inet and arp see what is for this machine's own programs, on every interface, also one that has just appeared.
-//! They do not use prerouting and postrouting, where `br_netfilter` shows them what a bridge passes on between other
-//! machines. netdev sees all that enters and leaves by an interface, also what is redirected to containers, and what
-//! programs send past the kernel's own ARP.
+//! There are two layers. inet and arp see the traffic of this machine's own programs on every interface, including one
+//! that has just appeared. They avoid prerouting and postrouting, where `br_netfilter` would show them traffic that a
+//! bridge forwards between other machines. netdev sees everything that enters or leaves an interface, including traffic
+//! redirected to containers and frames that programs send around the kernel's own ARP.
 //!
-//! An ARP message of which the sender claims a guarded address comes from the machine that has the address now: it is let in, so
-//! that this machine learns where the address went. An answer to it would still have to pass `out`.
+//! An ARP message whose sender claims a guarded address comes from the address's new owner. It is accepted, so that
+//! this machine learns where the address went. A reply to it would still have to pass `out`.
 
 use super::netlink::{Batch, Family};
 use crate::interfaces::Interface;
@@ -41,16 +41,16 @@ use netlink_packet_netfilter::nftables::{
 };
 use std::net::IpAddr;
 
-/// Elements in one message: the length of a netlink attribute has 16 bits.
+/// Maximum number of elements per message: the length of a netlink attribute has 16 bits.
 const ELEMENTS_MAX: usize = 500;
 const LOOKUP_INVERTED: u32 = 1;
 const ACCEPT: u32 = 1;
 const DROP: u32 = 0;
-/// `ARPHRD_LOOPBACK`: what the machine sends to itself is not a client's.
+/// Interface type of loopback. Traffic from the machine to itself is not client traffic, and is not gated.
 const ARPHRD_LOOPBACK: u16 = 772;
 const ICMPV6: u8 = 58;
 
-/// A set of addresses in a table. The key type is only for `nft list`.
+/// An nftables set of addresses. Its key type matters only to `nft list`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Set {
     pub family: Family,
@@ -76,7 +76,7 @@ const SETS: [Set; 10] = [
     set(Family::Netdev, "open6", true, true),
 ];
 
-/// The sets that say of `address` that it is guarded, or open.
+/// Returns the "open" or the "known" sets for the IP version of `address`.
 pub fn sets_for(address: IpAddr, open: bool) -> impl Iterator<Item = Set> {
     SETS.into_iter().filter(move |set| set.v6 == address.is_ipv6() && set.timeout == open)
 }
@@ -85,8 +85,8 @@ pub fn open_sets() -> impl Iterator<Item = Set> {
     SETS.into_iter().filter(|set| set.timeout)
 }
 
-/// Family, name, hook and priority of the chains for all interfaces (`nft(8)`, tables of hooks and priorities). In the inet family hook 1
-/// is input and 3 is output, in the arp family 0 and 1.
+/// Family, direction, hook and priority of the chains that cover all interfaces (see the tables of hooks and priorities
+/// in `nft(8)`). Input and output are hooks 1 and 3 in the inet family, and 0 and 1 in the arp family.
 const CHAINS: [(Family, Direction, u32, i32); 4] = [
     (Family::Inet, Direction::In, 1, -300),
     (Family::Inet, Direction::Out, 3, -300),
@@ -109,14 +109,14 @@ impl Direction {
     }
 }
 
-/// Where the bytes are that a rule looks at.
+/// The header that a payload offset refers to.
 #[derive(Clone, Copy)]
 enum Header {
     Network = 1,
     Transport = 2,
 }
 
-/// What a rule compares first: part of the packet's description, or bytes of the packet.
+/// A condition of a rule, on packet metadata or on payload bytes.
 enum Match {
     Meta(MetaKey, &'static [u8]),
     Bytes(Header, u32, &'static [u8]),
@@ -125,12 +125,14 @@ enum Match {
 const IPV4: &[u8] = &0x0800_u16.to_be_bytes();
 const IPV6: &[u8] = &0x86dd_u16.to_be_bytes();
 const ARP: &[u8] = &0x0806_u16.to_be_bytes();
-/// Ethernet and IPv4: the only ARP there is (RFC 826: hardware 1, protocol 0x0800, lengths 6 and 4).
+/// Start of an ARP packet for IPv4 over Ethernet, the only kind that is matched (RFC 826: hardware 1, protocol 0x0800,
+/// lengths 6 and 4).
 const ARP_ETHERNET_IPV4: &[u8] = &[0, 1, 8, 0, 6, 4];
 const ND_SOLICIT: &[u8] = &[135];
 const ND_ADVERT: &[u8] = &[136];
 
-/// Drop if all of `is` holds, the address at `at` is known and not open, and the one at `unless_known` (if any) is not known.
+/// A rule that drops a packet if all `conditions` hold, the address at `address_at` is known but not open, and the
+/// address at `unless_known` (if any) is not known.
 struct Rule {
     direction: Direction,
     conditions: &'static [Match],
@@ -174,7 +176,7 @@ const RULES: [Rule; 8] = [
     arp_rule(Direction::Out, 14, None),
 ];
 
-/// The rules of a chain. ARP is no part of the inet family, and all of the arp family.
+/// Adds the rules of one chain. The inet family gets no ARP rules, and the arp family gets only those.
 fn plan_rules(batch: &mut Batch, table: &str, family: Family, chain: &str, direction: Direction) {
     let applies = |rule: &&Rule| match family {
         Family::Inet => !rule.is_arp,
@@ -186,13 +188,15 @@ fn plan_rules(batch: &mut Batch, table: &str, family: Family, chain: &str, direc
     }
 }
 
-/// A table that belongs to this process is not touched when another program flushes the ruleset, and it stays when the process ends. Linux
-/// before 6.9 knows this only without the latter, and says that it does not know it.
+/// Returns the flags for a table that belongs to this process: it survives another program's flush of the ruleset, and
+/// persists after the process exits. Linux before 6.9 has ownership without persistence, and rejects these flags as
+/// unsupported.
 pub fn owner_flags() -> TableFlags {
     TableFlags::Owner | TableFlags::Persisent
 }
 
-/// The tables for packets of every interface, empty: nothing is guarded. Fails with `AlreadyExists` if one of that name is there.
+/// Builds a batch that creates the inet and arp tables, with nothing guarded. It fails with `AlreadyExists` if a table
+/// with this name exists.
 pub fn plan_create(table: &str, flags: TableFlags) -> Batch {
     let mut batch = Batch::default();
     for family in [Family::Inet, Family::Arp] {
@@ -213,14 +217,14 @@ pub fn plan_create(table: &str, flags: TableFlags) -> Batch {
     batch
 }
 
-/// The table for single interfaces, without any.
+/// Builds a batch that creates the netdev table, without chains for any interface.
 pub fn plan_create_netdev(table: &str, flags: TableFlags) -> Batch {
     let mut batch = Batch::default();
     plan_table(&mut batch, table, flags, Family::Netdev);
     batch
 }
 
-/// The chains of this interface.
+/// Builds a batch that creates the netdev chains of one interface.
 pub fn plan_attach(table: &str, interface: &Interface, directions: &[Direction]) -> Batch {
     let mut batch = Batch::default();
     for direction in directions {
@@ -278,7 +282,7 @@ pub fn plan_remove(table: &str, family: Family) -> Batch {
 }
 
 impl Batch {
-    /// Adds addresses to a set; `timeout_ms` of 0 would mean forever, and is only for sets without timeouts.
+    /// Adds addresses to a set. A `timeout_ms` of 0 would mean forever; `None` is only for sets without timeouts.
     pub fn add_elements(&mut self, table: &str, set: Set, addresses: &[IpAddr], timeout_ms: Option<u64>) {
         for chunk in addresses.chunks(ELEMENTS_MAX) {
             let elements = elements(table, set, chunk, timeout_ms);
@@ -286,14 +290,14 @@ impl Batch {
         }
     }
 
-    /// An error if one of them is not there.
+    /// Deletes addresses from a set. The batch fails if one of them is missing.
     pub fn delete_elements(&mut self, table: &str, set: Set, addresses: &[IpAddr]) {
         for chunk in addresses.chunks(ELEMENTS_MAX) {
             self.delete(set.family, NfTablesMessage::DeleteSetElement(elements(table, set, chunk, None)));
         }
     }
 
-    /// Removes all elements of a set, however many there are.
+    /// Removes all elements of a set, if any.
     pub fn flush_set(&mut self, table: &str, set: Set) {
         let attributes = vec![SetElementList::Table(table.into()), SetElementList::Set(set.name.into())];
         self.delete(set.family, NfTablesMessage::DeleteSetElement(SetElementMessage { attributes }));
@@ -320,7 +324,7 @@ fn elements(table: &str, set: Set, addresses: &[IpAddr], timeout_ms: Option<u64>
 }
 
 fn new_set(table: &str, set: Set, id: u32) -> SetMessage {
-    // The numbers of `ipv4_addr` and `ipv6_addr` in nft(8), so that it can list what is here.
+    // The type ids of `ipv4_addr` and `ipv6_addr` in nft(8), so that it can list the set.
     let (key_type, key_length) = if set.v6 { (8, 16) } else { (7, 4) };
     SetMessage {
         attributes: vec![

@@ -1,10 +1,11 @@
-//! Instructions of the kernel's virtual machine, with labels instead of distances. Only what the filter needs.
+//! A minimal eBPF assembler with labels. It has only the instructions that the filter needs.
 //!
-//! The encoding is that of `bpf(2)` and of the kernel's `Documentation/bpf/standardization/instruction-set.rst`.
+//! For the encoding, see `bpf(2)` and the kernel's `Documentation/bpf/standardization/instruction-set.rst`.
 
 use std::collections::BTreeMap;
 
-/// Registers: `R0` results, `R1` to `R5` arguments (lost in a call), `R6` to `R9` kept, `R10` the stack, which grows down.
+/// eBPF registers: `R0` holds results, `R1` to `R5` arguments (clobbered by a call), `R6` to `R9` are callee-saved, and
+/// `R10` points to the stack, which grows down.
 #[derive(Clone, Copy)]
 pub enum Reg {
     R0,
@@ -19,7 +20,7 @@ pub enum Reg {
     R10 = 10,
 }
 
-/// Bytes that a load or store moves, as its bits of the opcode.
+/// Width of a load or store (1, 2, 4 or 8 bytes), as its opcode bits.
 #[derive(Clone, Copy)]
 pub enum Size {
     Byte = 0x10,
@@ -28,7 +29,7 @@ pub enum Size {
     DoubleWord = 0x18,
 }
 
-/// When a jump is taken: unsigned comparisons of the whole register.
+/// Condition of a jump: an unsigned comparison of the whole register.
 #[derive(Clone, Copy)]
 pub enum Condition {
     Equal = 0x10,
@@ -37,7 +38,7 @@ pub enum Condition {
     AtMost = 0xb0,
 }
 
-/// Functions of the kernel, by their numbers in `enum bpf_func_id`.
+/// eBPF helper functions, by their numbers in `enum bpf_func_id`.
 #[derive(Clone, Copy)]
 pub enum Helper {
     MapLookupElem = 1,
@@ -49,7 +50,7 @@ pub enum Helper {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Label(usize);
 
-/// Byte position of an instruction that wants the address of a map, and which.
+/// A relocation: the byte offset of an instruction that needs a map's address, and the name of that map.
 pub struct MapReference {
     pub position: u64,
     pub map: &'static str,
@@ -70,7 +71,7 @@ impl Assembler {
         Label(self.label_count)
     }
 
-    /// The label is here.
+    /// Binds the label to the next instruction.
     pub fn bind(&mut self, label: Label) {
         self.label_positions.insert(label, self.instructions.len());
     }
@@ -118,7 +119,7 @@ impl Assembler {
         self.push(0x85, Reg::R0, Reg::R0, 0, helper as i32);
     }
 
-    /// Two instructions long; the loader fills the map in.
+    /// Loads the address of a map. Takes two instruction slots; the loader fills in the map.
     pub fn map(&mut self, dst: Reg, map: &'static str) {
         self.maps.push(MapReference { position: self.instructions.len() as u64 * 8, map });
         self.push(0x18, dst, Reg::R0, 0, 0);
@@ -131,7 +132,7 @@ impl Assembler {
 
     fn push(&mut self, code: u8, dst: Reg, src: Reg, offset: i16, value: i32) {
         let (dst, src) = (dst as u8, src as u8);
-        // Two fields of four bits in C, the first of which is the lower one only on little-endian machines.
+        // Two 4-bit C bit fields, of which the first is the low nibble only on little-endian machines.
         let registers = if cfg!(target_endian = "little") { src << 4 | dst } else { dst << 4 | src };
         let mut bytes = [code, registers, 0, 0, 0, 0, 0, 0];
         bytes[2..4].copy_from_slice(&offset.to_ne_bytes());
@@ -139,7 +140,7 @@ impl Assembler {
         self.instructions.push(bytes);
     }
 
-    /// The code, with all labels resolved, and where it refers to maps.
+    /// Resolves all labels, and returns the code and its map references.
     pub fn finish(mut self) -> (Vec<u8>, Vec<MapReference>) {
         for (position, label) in self.jumps {
             let target = self.label_positions.get(&label).expect("every label that is used is placed");

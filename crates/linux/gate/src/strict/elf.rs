@@ -1,4 +1,5 @@
-//! The object file that the loader wants, written in memory: two programs, two maps, and where the programs refer to the maps.
+//! Builds in memory the ELF object that the eBPF loader needs: two programs, two maps, and the relocations between
+//! them.
 
 use super::filter::{ADDRESSES_MAP, ADDRESSES_MAX, DEADLINE_MAP, Direction, assemble};
 use crate::GateName;
@@ -11,14 +12,14 @@ use std::io;
 /// `enum bpf_map_type`
 const HASH: u32 = 1;
 const ARRAY: u32 = 2;
-/// `R_BPF_64_64`: the instruction's value becomes the map.
+/// `R_BPF_64_64`: the loader replaces the instruction's immediate with the map.
 const MAP_RELOCATION: u32 = 1;
 
-/// Type, size of key, size of value, entries, flags: what a map in the section `maps` begins with.
+/// Map definitions for the `maps` section: type, key size, value size, maximum entries, flags.
 const MAPS: [(&str, [u32; 5]); 2] =
     [(ADDRESSES_MAP, [HASH, 16, 8, ADDRESSES_MAX, 0]), (DEADLINE_MAP, [ARRAY, 4, 8, 1, 0])];
 
-/// The program's name in the kernel, which is also that of its filters.
+/// Returns the program's name in the kernel, which is also the name of its filters.
 pub fn program_name(name: &GateName, direction: Direction) -> String {
     format!("{}{}", name.program(), if direction == Direction::In { 'i' } else { 'e' })
 }
@@ -27,7 +28,7 @@ pub fn write(name: &GateName) -> io::Result<Vec<u8>> {
     let endianness = if cfg!(target_endian = "little") { Endianness::Little } else { Endianness::Big };
     let mut object = Object::new(BinaryFormat::Elf, Architecture::Bpf, endianness);
     let license = object.add_section(Vec::new(), b"license".to_vec(), SectionKind::Data);
-    // No helper that is called is for GPL programs only.
+    // The filter calls no GPL-only helper.
     object.append_section_data(license, b"MIT\0", 1);
     let maps = object.add_section(Vec::new(), b"maps".to_vec(), SectionKind::Data);
     let mut map_symbols = Vec::new();

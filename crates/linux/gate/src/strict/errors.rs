@@ -1,4 +1,4 @@
-//! The loader's errors as `io::Error`: what the kernel answered, and what was being done.
+//! Converts errors of the eBPF loader (aya) to `io::Error`, keeping the kernel's error kind and the context.
 
 use crate::interfaces::is_gone;
 use aya::maps::MapError;
@@ -8,7 +8,7 @@ use rustix::io::Errno;
 use std::error::Error;
 use std::io;
 
-/// Keeps the kind of what the kernel answered, and says the whole chain in words.
+/// Converts an error. The kind comes from the kernel's errno, and the message from the whole chain of sources.
 pub fn to_io(error: impl Error + 'static) -> io::Error {
     let mut message = String::new();
     let mut code = None;
@@ -32,7 +32,8 @@ pub fn to_io(error: impl Error + 'static) -> io::Error {
     }
 }
 
-/// Some of the loader's errors show another one as themselves and do not name it as their source.
+/// Returns the errno in an error. Some of aya's errors are transparent wrappers that do not expose the inner error as
+/// their source.
 fn errno_of(error: &(dyn Error + 'static)) -> Option<i32> {
     if let Some(error) = error.downcast_ref::<io::Error>() {
         return error.raw_os_error();
@@ -52,7 +53,7 @@ fn errno_of(error: &(dyn Error + 'static)) -> Option<i32> {
 fn tc_errno(error: &TcError) -> Option<i32> {
     match error {
         TcError::NetlinkError(error) => error.raw_os_error(),
-        // No filter of that name, which the loader says in words of its own.
+        // No filter has that name. aya reports this with its own message and no errno.
         TcError::IoError(error) if error.kind() == io::ErrorKind::NotFound => Some(Errno::NOENT.raw_os_error()),
         TcError::IoError(error) => error.raw_os_error(),
         _ => None,

@@ -1,16 +1,16 @@
-//! The filter that the kernel runs for each frame, one for each direction. In words:
+//! Generates the eBPF filter that the kernel runs for each frame, one program per direction. In pseudocode:
 //!
 //! ```text
-//! IPv4, IPv6   the address of this machine's side (in: to whom, out: from whom) is guarded and not open: drop
+//! IPv4, IPv6   the local address (in: destination, out: source) is guarded and not open: drop
 //! ICMPv6       in: a neighbour solicitation for such an address: drop; out: an advertisement of one: drop
-//! ARP          in: a question for such an address: drop, unless the sender claims it for itself, which is how this machine
-//!              learns that another one has it now; out: a message that claims such an address: drop
-//! else         no opinion: other filters go on
+//! ARP          in: a request for such an address: drop, unless the sender claims it for itself, which is how this
+//!              machine learns that another one has it now; out: a message that claims such an address: drop
+//! else         no verdict: the next filter decides
 //!
 //! open(address) = it follows the deadline, and the boot clock is before the deadline
 //! ```
 //!
-//! Everything is read relative to the network header, so it does not matter whether the interface has Ethernet headers.
+//! All offsets are relative to the network header, so the filter also works on interfaces without Ethernet headers.
 
 use super::assembler::{Assembler, Condition, Helper, Label, MapReference, Reg, Size};
 
@@ -20,29 +20,29 @@ pub enum Direction {
     Out,
 }
 
-/// From an address (16 bytes, IPv4 mapped into IPv6) to [`SHUT`] or [`FOLLOWS_DEADLINE`].
+/// Name of the map from an address (16 bytes, IPv4 mapped into IPv6) to [`SHUT`] or [`FOLLOWS_DEADLINE`].
 pub const ADDRESSES_MAP: &str = "addresses";
-/// One value: the deadline in nanoseconds of the boot clock.
+/// Name of the map with a single value: the deadline in nanoseconds of the boot clock.
 pub const DEADLINE_MAP: &str = "deadline";
 pub const SHUT: u64 = 0;
-/// The address is open until the deadline that is common to all.
+/// The address is open until the shared deadline.
 pub const FOLLOWS_DEADLINE: u64 = 1;
-/// Guarded addresses of one node.
+/// Maximum number of guarded addresses per node.
 pub const ADDRESSES_MAX: u32 = 4096;
 
 pub const DROP: i32 = 2;
-/// `TC_ACT_UNSPEC`: the next filter is asked.
+/// `TC_ACT_UNSPEC`: continue with the next filter.
 pub const NEXT_FILTER: i32 = -1;
 
-/// `struct __sk_buff`.
+/// Field offsets in `struct __sk_buff`.
 const SKB_LENGTH: i16 = 0;
 const SKB_PROTOCOL: i16 = 16;
 /// `BPF_HDR_START_NET`
 const NETWORK_HEADER: i32 = 1;
-/// More than the headers that are looked at, with Ethernet's.
+/// Maximum number of bytes to pull into the linear area: more than all inspected headers, including Ethernet's.
 const PULL_MAX: i32 = 128;
 
-// The stack: the address that is looked up, the index of the deadline, and the bytes of the packet.
+// Stack layout: the address to look up, the index of the deadline, and the bytes read from the packet.
 const KEY: i16 = -16;
 const INDEX: i16 = -20;
 const BYTES: i16 = -64;
@@ -51,7 +51,8 @@ const ICMPV6: i32 = 58;
 const SOLICITATION: i32 = 135;
 const ADVERTISEMENT: i32 = 136;
 
-/// What differs between the two directions: offsets of the address in each header.
+/// The values that depend on the direction: the offset of the local address in each header, and the neighbour discovery
+/// type.
 struct Offsets {
     ipv4: i16,
     ipv6: i16,
@@ -91,7 +92,7 @@ impl Filter {
         let (ipv4, ipv6, arp) = (self.asm.label(), self.asm.label(), self.asm.label());
         self.asm.copy(Reg::R6, Reg::R1);
         self.asm.load(Size::Word, Reg::R7, Reg::R6, SKB_PROTOCOL);
-        // The kernel has it in network order.
+        // The kernel stores the protocol in network byte order.
         for (ether_type, label) in [(0x0800_u16, ipv4), (0x86dd, ipv6), (0x0806, arp)] {
             self.asm.jump_if(Reg::R7, Condition::Equal, i32::from(ether_type.to_be()), label);
         }
@@ -105,7 +106,7 @@ impl Filter {
     }
 
     fn ipv4(&mut self, offsets: &Offsets) {
-        // Without a whole header it is not known whose it is; the kernel would drop it as well.
+        // A truncated header cannot be matched to an address. The kernel would drop the packet as well.
         self.read_packet(0, 20, self.drop);
         self.key_v4(offsets.ipv4);
         self.drop_unless_open();
@@ -118,7 +119,7 @@ impl Filter {
         self.drop_unless_open();
         self.asm.load(Size::Byte, Reg::R1, Reg::R10, BYTES + 6);
         self.asm.jump_if(Reg::R1, Condition::NotEqual, ICMPV6, self.pass);
-        // Type, code, checksum, flags, target (RFC 4861 4.3, 4.4). A shorter message is another one.
+        // Type, code, checksum, flags, target (RFC 4861 4.3, 4.4). A shorter message is of another type.
         self.read_packet(40, 24, self.pass);
         self.asm.load(Size::Byte, Reg::R1, Reg::R10, BYTES);
         self.asm.jump_if(Reg::R1, Condition::NotEqual, offsets.discovery, self.pass);
@@ -129,7 +130,7 @@ impl Filter {
 
     fn arp(&mut self, direction: Direction, offsets: &Offsets) {
         self.read_packet(0, 28, self.pass);
-        // Ethernet and IPv4, of 6 and 4 bytes (RFC 826).
+        // Ethernet and IPv4, with addresses of 6 and 4 bytes (RFC 826).
         let kind = u32::from_ne_bytes([0, 1, 8, 0]).cast_signed();
         self.asm.load(Size::Word, Reg::R1, Reg::R10, BYTES);
         self.asm.jump_if(Reg::R1, Condition::NotEqual, kind, self.pass);
@@ -150,8 +151,8 @@ impl Filter {
         self.asm.jump(self.pass);
     }
 
-    /// Bytes of the packet to the stack, counted from the network header. They may lie outside the packet's first piece of memory:
-    /// then the kernel brings its begin together, once.
+    /// Emits code that copies packet bytes to the stack; `offset` counts from the network header. If they are outside
+    /// the packet's linear area, the code pulls in the start of the packet and retries once.
     fn read_packet(&mut self, offset: i32, length: i32, on_too_short: Label) {
         let (read, pull) = (self.asm.label(), self.asm.label());
         self.call_load_bytes(offset, length);
@@ -177,7 +178,8 @@ impl Filter {
         self.asm.call(Helper::SkbLoadBytesRelative);
     }
 
-    /// The IPv4 address at an even offset of the bytes, mapped into IPv6 (RFC 4291 2.5.5.2).
+    /// Emits code that builds the key from the IPv4 address at the even `offset` of the copied bytes, mapped into IPv6
+    /// (RFC 4291 2.5.5.2).
     fn key_v4(&mut self, offset: i16) {
         self.asm.store_value(Size::DoubleWord, Reg::R10, KEY, 0);
         self.asm.store_value(Size::Word, Reg::R10, KEY + 8, u32::from_ne_bytes([0, 0, 0xff, 0xff]).cast_signed());
@@ -194,7 +196,7 @@ impl Filter {
         }
     }
 
-    /// Goes on if the address in the key is not guarded, or is open now.
+    /// Emits code that drops the packet unless the address in the key is unguarded or currently open.
     fn drop_unless_open(&mut self) {
         let unguarded = self.asm.label();
         self.lookup(ADDRESSES_MAP, KEY);

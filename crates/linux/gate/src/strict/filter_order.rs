@@ -1,5 +1,5 @@
-//! Whether a gate's filter is asked first. One that lets a packet pass ends the list, and of one priority the latest is asked first; who
-//! removes the queue of an interface removes the filters with it.
+//! Checks that a gate's filter runs first. That matters because a filter that accepts a packet ends the chain, and
+//! within one priority the newest filter runs first. Removing an interface's qdisc also removes its filters.
 
 use crate::GateName;
 use crate::interfaces::Interface;
@@ -11,14 +11,13 @@ use netlink_sys::{Socket, SocketAddr, protocols::NETLINK_ROUTE};
 use rustix::io::Errno;
 use std::io;
 
-/// Multicast groups of links, and of queues with their filters (`rtnetlink(7)`): RTMGRP_LINK, RTMGRP_TC.
+/// Multicast groups for links, and for qdiscs and their filters (`rtnetlink(7)`): RTMGRP_LINK, RTMGRP_TC.
 const MULTICAST_GROUPS: u32 = 0x1 | 0x8;
-/// `MSG_DONTWAIT`
 const MSG_DONTWAIT: i32 = 0x40;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FilterPosition {
-    /// Before it there are filters of other gates at most, which have no opinion of what is not theirs.
+    /// Only filters of other gates run earlier, and those ignore addresses that they do not guard.
     First,
     Behind,
     Missing,
@@ -35,14 +34,14 @@ fn position(programs: impl Iterator<Item = String>, gate_program: &str) -> Filte
     FilterPosition::Missing
 }
 
-/// Among the filters of `tc(8)`.
+/// Returns the program's position among the interface's `tc(8)` filters.
 pub fn tc_position(interface: &Interface, attach_type: TcAttachType, gate_program: &str) -> io::Result<FilterPosition> {
     let mut request = TcMessage::with_index(interface.index.cast_signed());
-    // The two lists of clsact (`linux/pkt_sched.h`: TC_H_CLSACT with TC_H_MIN_INGRESS, TC_H_MIN_EGRESS).
+    // The two filter chains of clsact (`linux/pkt_sched.h`: TC_H_CLSACT with TC_H_MIN_INGRESS, TC_H_MIN_EGRESS).
     request.header.parent = if attach_type == TcAttachType::Ingress { 0xffff_fff2 } else { 0xffff_fff3 }.into();
     let filters = Netlink::open()?.dump(RouteNetlinkMessage::GetTrafficFilter(request))?;
     let programs = filters.into_iter().filter_map(|message| match message {
-        // Each priority begins with an entry for itself, which is no filter.
+        // Each priority starts with a header entry that is not a filter.
         RouteNetlinkMessage::NewTrafficFilter(filter) if u32::from(filter.header.handle) != 0 => {
             Some(program_name(filter))
         }
@@ -51,7 +50,7 @@ pub fn tc_position(interface: &Interface, attach_type: TcAttachType, gate_progra
     Ok(position(programs, gate_program))
 }
 
-/// Empty for a filter without a program.
+/// Returns the name of the filter's program, or an empty string if it has none.
 fn program_name(filter: TcMessage) -> String {
     let options = filter.attributes.into_iter().find_map(|attribute| match attribute {
         TcAttribute::Options(options) => Some(options),
@@ -64,7 +63,8 @@ fn program_name(filter: TcMessage) -> String {
     name.unwrap_or_default()
 }
 
-/// Among the programs that are asked before all filters (tcx). Where the kernel has none, nothing is before them.
+/// Returns the program's position among the tcx programs, which run before all filters. Returns `First` on a kernel
+/// without tcx.
 pub fn tcx_position(interface: &str, attach_type: TcAttachType, gate_program: &str) -> FilterPosition {
     match SchedClassifier::query_tcx(interface, attach_type) {
         Ok((_, programs)) => {
@@ -74,7 +74,7 @@ pub fn tcx_position(interface: &str, attach_type: TcAttachType, gate_program: &s
     }
 }
 
-/// Tells that interfaces, queues or filters have changed.
+/// Detects changes to interfaces, qdiscs and filters.
 pub struct ChangeMonitor(Socket);
 
 impl ChangeMonitor {
@@ -84,11 +84,11 @@ impl ChangeMonitor {
         Ok(ChangeMonitor(socket))
     }
 
-    /// Since it was asked last. One system call while nothing has changed.
+    /// Returns whether anything changed since the last call. Costs one system call if nothing did.
     pub fn has_changed(&self) -> bool {
         let mut changed = false;
         loop {
-            // What was said is looked up, so it need not be read.
+            // The caller queries the current state, so the content of the notification is not needed.
             match self.0.recv(&mut Vec::with_capacity(1), MSG_DONTWAIT) {
                 Ok(_) => changed = true,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}

@@ -1,12 +1,14 @@
-//! The strict form: a filter at both directions of every interface compares the boot clock with the deadline at each packet.
+//! The strict form: an eBPF filter on both directions of every interface compares the boot clock with the deadline for
+//! each packet.
 //!
-//! The deadline is absolute, so neither a renewal that comes late nor a suspend opens anything. The filter belongs to the interface
-//! and the maps to the filter: both outlive this process. One deadline serves all addresses that follow it, so a renewal is
-//! one system call however many there are.
+//! The deadline is absolute, so neither a late renewal nor a suspend opens anything. The interface owns the filter and
+//! the filter owns the maps, so both outlive this process. All addresses share one deadline, which makes a renewal a
+//! single system call for any number of them.
 //!
-//! What it needs: Linux 5.8 (`bpf_ktime_get_boot_ns`), CAP_BPF and CAP_NET_ADMIN, `cls_bpf` and `clsact`, and the kernel's own clock.
-//! The filters of clsact stay when this process ends. While it lives, the same programs are also asked before all filters, by the tcx
-//! links of Linux 6.6, which end with the process; and [`place`] sees when another program gets before them.
+//! Requires Linux 5.8 (`bpf_ktime_get_boot_ns`), CAP_BPF and CAP_NET_ADMIN, `cls_bpf` and `clsact`, and the kernel's
+//! own boot clock. The clsact filters stay when this process exits. While it runs, the same programs are also attached
+//! ahead of all filters through tcx links (Linux 6.6), which end with the process. [`filter_order`] detects when
+//! another program gets ahead of them.
 
 mod assembler;
 mod elf;
@@ -33,9 +35,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::net::IpAddr;
 
-/// Before every other filter of `tc(8)`: one that lets a packet pass ends the list.
+/// The highest `tc(8)` priority. The gate must run first, because a filter that accepts a packet ends the chain.
 const PRIORITY: u16 = 1;
-/// How often it is looked whether another program was put before ours where the kernel does not tell.
+/// Interval for checking whether another tcx program got ahead of ours. The kernel sends no notification for that.
 const ORDER_CHECK_INTERVAL_NS: u64 = 1_000_000_000;
 
 const DIRECTIONS: [(Direction, TcAttachType); 2] =
@@ -43,29 +45,29 @@ const DIRECTIONS: [(Direction, TcAttachType); 2] =
 
 pub struct Strict {
     name: GateName,
-    /// The programs. Dropped, they stay in the kernel for as long as a filter has them.
+    /// The loaded programs. After a drop they stay in the kernel as long as a filter refers to them.
     ebpf: Ebpf,
     addresses: HashMap<MapData, [u8; 16], u64>,
     deadline: Array<MapData, u64>,
-    /// Those that follow the deadline in the kernel.
+    /// Addresses that are set to follow the deadline in the kernel's map.
     following: BTreeSet<IpAddr>,
     guarded: GuardedAddresses,
     attached: AttachedInterfaces,
-    /// Before all filters: by the interface's index its name and both links, none where the kernel has none.
+    /// Name and both tcx links of each interface, by index. The list is empty on a kernel without tcx.
     tcx_links: BTreeMap<u32, (String, Vec<SchedClassifierLink>)>,
-    /// Interfaces where that is still to be done. It takes the kernel 10 ms for each link, and no client waits for it: the filters are
-    /// first when they are new.
+    /// Interfaces that still need tcx links. Each link takes the kernel 10 ms, so this is deferred and no client waits
+    /// for it: new clsact filters are first anyway.
     tcx_pending: BTreeMap<u32, String>,
-    /// It was opened before: the request to put an address on has been answered.
+    /// The gate has been opened before, so the request that added the first address has completed.
     has_opened: bool,
     monitor: ChangeMonitor,
-    /// Something has changed, and the filters were not yet all seen to be first.
+    /// Something changed, and not all filters have been confirmed to be first since.
     needs_recheck: bool,
     checked_at: BootTime,
     before_sending: fn(),
 }
 
-/// The programs, in the kernel and on no interface: gone with this process.
+/// The eBPF programs, loaded into the kernel but not attached to any interface. They go away with this process.
 pub struct LoadedPrograms(Ebpf);
 
 impl LoadedPrograms {
@@ -105,8 +107,8 @@ impl Strict {
         Ok(strict)
     }
 
-    /// Puts the filter on every interface that has none yet; on all of them, or on none. Takes it off those that now belong to
-    /// another one. Returns those that had it before.
+    /// Attaches the filter to every interface that has none yet (all or nothing), and detaches it from those that have
+    /// become ports of another interface. Returns the interfaces that already had it.
     fn attach_all(&mut self) -> io::Result<Vec<Interface>> {
         let changes = self.attached.changes()?;
         let (mut links, mut attached) = (Vec::new(), Vec::new());
@@ -124,7 +126,7 @@ impl Strict {
                 }
             }
         }
-        // Dropping a link takes its filter away, as it should after an error. These are to outlive this process.
+        // Dropping a link detaches its filter, which is right after an error. These filters must outlive this process.
         links.into_iter().for_each(std::mem::forget);
         for interface in attached {
             self.attached.add(interface.index);
@@ -139,9 +141,9 @@ impl Strict {
         Ok(changes.keep)
     }
 
-    /// Before Linux 6.6 there is no such place.
+    /// Attaches the programs ahead of all filters with tcx links. Attaches nothing before Linux 6.6.
     fn attach_tcx(&mut self, index: u32, name: String) {
-        // Those that are there already would be in the way.
+        // Drop the existing links first: a program cannot be attached twice.
         self.tcx_links.remove(&index);
         let links = DIRECTIONS.into_iter().map_while(|(direction, attach_type)| {
             let program = program(&mut self.ebpf, &program_name(&self.name, direction)).ok()?;
@@ -153,7 +155,8 @@ impl Strict {
         self.tcx_links.insert(index, (name, links));
     }
 
-    /// Puts right what others have changed since the last renewal. What cannot be put right now is tried again after a while.
+    /// Puts the filters first again if other programs have changed anything since the last renewal. After a failure,
+    /// retries at the next periodic check.
     fn restore_filter_order(&mut self) {
         let changed = self.monitor.has_changed();
         let now = boot_now();
@@ -163,7 +166,7 @@ impl Strict {
             let result = kept.and_then(|kept| kept.iter().try_for_each(|interface| self.move_filters_first(interface)));
             self.needs_recheck = result.is_err();
         }
-        // One with each renewal.
+        // One interface per renewal.
         if std::mem::replace(&mut self.has_opened, true)
             && let Some((index, name)) = self.tcx_pending.pop_first()
         {
@@ -188,7 +191,8 @@ impl Strict {
         }
     }
 
-    /// Never without a filter in between: another one of the same program holds its place meanwhile.
+    /// Moves the interface's filters to the front. A temporary filter with the same program covers the gap, so the
+    /// interface is never unfiltered.
     fn move_filters_first(&mut self, interface: &Interface) -> io::Result<()> {
         for (direction, attach_type) in DIRECTIONS {
             let handle = TcHandle::from(self.name.filter_handle());
@@ -200,7 +204,7 @@ impl Strict {
                 }
                 FilterPosition::Behind => {
                     let temporary = self.attach_filter(interface, direction, attach_type, TcHandle::AUTO_ASSIGN)?;
-                    // Dropped, it takes the filter away.
+                    // Dropping the link detaches the filter.
                     drop(SchedClassifierLink::attached(&interface.name, attach_type, PRIORITY, handle, None)?);
                     std::mem::forget(self.attach_filter(interface, direction, attach_type, handle)?);
                     drop(temporary);
@@ -225,17 +229,17 @@ impl Strict {
 
     fn attach(&mut self, interface: &Interface) -> io::Result<Vec<SchedClassifierLink>> {
         add_clsact(interface)?;
-        // The handle is the node's own: where an earlier life's filter is, the kernel refuses a second one.
+        // The handle is unique to the node, so the kernel refuses the filter if an earlier incarnation left one.
         let handle = TcHandle::from(self.name.filter_handle());
         let attach_one = |(direction, attach_type)| {
             self.attach_filter(interface, direction, attach_type, handle).map_err(|error| {
                 match (error.kind(), direction) {
-                    // The remains of a life always have the filter of this direction: it comes first and goes last.
+                    // Leftovers always include the ingress filter: it is attached first and detached last.
                     (io::ErrorKind::AlreadyExists, Direction::In) => io::Error::new(
                         error.kind(),
                         "an earlier life left gates of this name; they have to be removed first",
                     ),
-                    // The old ingress queue takes a filter for egress and calls it at ingress.
+                    // The old ingress qdisc accepts an egress filter and runs it at ingress.
                     (io::ErrorKind::AlreadyExists, Direction::Out) => {
                         io::Error::new(io::ErrorKind::Unsupported, "it has an ingress queue instead of clsact")
                     }
@@ -246,7 +250,8 @@ impl Strict {
         DIRECTIONS.into_iter().map(attach_one).collect()
     }
 
-    /// What is shut no longer follows the deadline. Should the kernel refuse, the next renewal tries again before it renews anything.
+    /// Marks shut addresses as such in the kernel's map. If that fails, the next renewal retries it before renewing
+    /// anything.
     fn shut_in_kernel(&mut self) -> io::Result<()> {
         let renewable: BTreeSet<IpAddr> = self.guarded.renewable().collect();
         let shut: Vec<IpAddr> = self.following.difference(&renewable).copied().collect();
@@ -278,7 +283,7 @@ impl Gate for Strict {
     fn open_until(&mut self, deadline: BootTime) -> io::Result<()> {
         self.shut_in_kernel()?;
         (self.before_sending)();
-        // The common deadline first: what begins to follow it never follows an old one.
+        // Set the shared deadline first, so that a newly opened address never follows an old one.
         self.deadline.set(0, deadline.0, 0).map_err(to_io)?;
         if deadline <= boot_now() {
             return Ok(());
@@ -313,7 +318,7 @@ impl Gate for Strict {
     }
 }
 
-/// One that is there may belong to another program.
+/// Adds the clsact qdisc. One that already exists is fine; it may belong to another program.
 fn add_clsact(interface: &Interface) -> io::Result<()> {
     match tc::qdisc_add_clsact(&interface.name).map_err(to_io) {
         Err(error) if error.kind() != io::ErrorKind::AlreadyExists => Err(error),
@@ -321,13 +326,13 @@ fn add_clsact(interface: &Interface) -> io::Result<()> {
     }
 }
 
-/// Takes the filters of that name off every interface; programs and maps end with them. The empty clsact queue stays: it may
-/// belong to another program.
+/// Detaches the filters with this name from every interface, which also frees their programs and maps. Leaves the empty
+/// clsact qdisc, which may belong to another program.
 pub fn remove_leftovers(name: &GateName) -> io::Result<()> {
     interfaces::list()?.iter().try_for_each(|(interface, _)| detach(name, interface))
 }
 
-/// No such filter there is fine.
+/// Detaches both filters from one interface. A missing filter is not an error.
 fn detach(name: &GateName, interface: &Interface) -> io::Result<()> {
     for (direction, attach_type) in DIRECTIONS.into_iter().rev() {
         let removed =
@@ -341,7 +346,7 @@ fn detach(name: &GateName, interface: &Interface) -> io::Result<()> {
 }
 
 fn load(name: &GateName) -> io::Result<Ebpf> {
-    // Without the kernel's type information: the filter uses none, and reading it takes longer than all the rest.
+    // Skip the kernel's BTF: the filter does not use it, and reading it takes longer than everything else.
     let mut ebpf = EbpfLoader::new().btf(None).load(&elf::write(name)?).map_err(to_io)?;
     for (direction, _) in DIRECTIONS {
         program(&mut ebpf, &program_name(name, direction))?.load().map_err(to_io)?;

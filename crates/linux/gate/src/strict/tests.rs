@@ -1,4 +1,5 @@
-//! The filter beside a model of it in Rust: frames made up and cut off at chance, run by the kernel.
+//! Differential test: the kernel runs the filter on random and truncated frames, and its verdicts are compared with a
+//! model in Rust.
 
 use super::filter::{ADDRESSES_MAP, DEADLINE_MAP, DROP, Direction, FOLLOWS_DEADLINE, NEXT_FILTER, SHUT};
 use super::{DIRECTIONS, key, load, program};
@@ -12,14 +13,14 @@ use std::io;
 use std::net::{IpAddr, Ipv6Addr};
 
 const FRAMES: u32 = 40_000;
-/// The kernel's test run takes no frame without these (`bpf_prog_test_run_skb`).
+/// The kernel's test run requires an Ethernet header (`bpf_prog_test_run_skb`).
 const ETHERNET_LENGTH: usize = 14;
 
 fn address(text: &str) -> IpAddr {
     text.parse().expect("an address")
 }
 
-/// Guarded addresses, and whether each is open.
+/// Returns the guarded addresses, each with whether it is open.
 fn guarded() -> [(IpAddr, bool); 4] {
     [
         (address("10.9.0.100"), false),
@@ -29,7 +30,7 @@ fn guarded() -> [(IpAddr, bool); 4] {
     ]
 }
 
-/// What the filter is to do, written without a thought of how it does it.
+/// Reference model of the filter, written independently of its implementation.
 fn model(direction: Direction, frame: &[u8]) -> i32 {
     let packet = &frame[ETHERNET_LENGTH..];
     let is_in = direction == Direction::In;
@@ -38,7 +39,7 @@ fn model(direction: Direction, frame: &[u8]) -> i32 {
             [a, b, c, d] => IpAddr::from([a, b, c, d]),
             _ => IpAddr::from(<[u8; 16]>::try_from(bytes).expect("an address")),
         };
-        // A mapped address on the wire (which should not be sent) counts as the IPv4 address.
+        // An IPv4-mapped address on the wire (which should never be sent) counts as the IPv4 address.
         guarded().iter().any(|(known, open)| *known == address.to_canonical() && !open)
     };
     let dropped = match [frame[12], frame[13]] {
@@ -58,7 +59,7 @@ fn model(direction: Direction, frame: &[u8]) -> i32 {
     if dropped { DROP } else { NEXT_FILTER }
 }
 
-/// A frame that has something to do with the filter, most of the time.
+/// Returns a random frame. Most have a protocol and addresses that the filter inspects.
 fn random_frame(rng: &mut fastrand::Rng) -> Vec<u8> {
     let mut frame: Vec<u8> = (0..rng.usize(ETHERNET_LENGTH..200)).map(|_| rng.u8(..)).collect();
     let kinds: [[u8; 2]; 6] = [[0x08, 0x00], [0x86, 0xdd], [0x86, 0xdd], [0x08, 0x06], [0x81, 0x00], [rng.u8(..), 7]];
@@ -95,7 +96,7 @@ fn random_frame(rng: &mut fastrand::Rng) -> Vec<u8> {
     frame
 }
 
-/// The programs with the guarded addresses in their maps, or why not.
+/// Loads the programs and fills their maps with the guarded addresses.
 fn load_with_addresses() -> io::Result<Ebpf> {
     let mut ebpf = load(&GateName::new("00000000f022")?)?;
     {
@@ -114,7 +115,7 @@ fn set_deadline(ebpf: &mut Ebpf, deadline: u64) {
     map.set(0, deadline, 0).expect("one deadline");
 }
 
-/// What the kernel's run of the filter says; `None` if the kernel takes no such frame in a test run.
+/// Runs the filter in the kernel and returns its verdict, or `None` if the kernel rejects the frame for a test run.
 fn run(ebpf: &mut Ebpf, direction: Direction, frame: &[u8]) -> Option<i32> {
     let program =
         program(ebpf, &program_name(&GateName::new("00000000f022").expect("a name"), direction)).expect("loaded");
@@ -144,7 +145,7 @@ fn filter_matches_model() {
             dropped += u32::from(verdict == DROP);
         }
     }
-    // Neither all nor nothing: the frames reach the filter's branches.
+    // Some frames are dropped and some are not, so they do exercise the filter's branches.
     assert!((FRAMES / 5..FRAMES * 3 / 2).contains(&dropped), "{dropped} of {FRAMES} frames dropped");
     assert!(rejected < FRAMES / 5, "{rejected} of {FRAMES} frames were not taken");
     println!("{dropped} dropped, {rejected} not taken, of {} runs", FRAMES * 2);

@@ -1,15 +1,16 @@
-//! The other processes of a test: this same binary, started again in a role, told what to do line by line.
+//! Child processes of a test. Each is this test binary, run again in a role and driven by one command per line on
+//! stdin.
 
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
 
-/// What a process started again is to be.
+/// Environment variable that selects the role of a child process.
 pub const ROLE: &str = "GATE_TEST_ROLE";
-/// Begins the lines that are answers, among what the test harness writes.
+/// Prefix that distinguishes replies from the output of the test harness.
 const REPLY_PREFIX: &str = "@ ";
-/// Far longer than anything here takes.
+/// Timeout for every wait, far longer than anything here should take.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 pub struct Actor {
@@ -23,29 +24,31 @@ impl Actor {
         Actor::spawn(role, Command::new(std::env::current_exe().expect("this program has a path")))
     }
 
-    /// In a network namespace of its own.
+    /// Starts the role in its own network namespace.
     pub fn start_in_new_netns(role: &str) -> Actor {
         Actor::start_with_unshare(role, "-n")
     }
 
-    /// An owner without rights in this network namespace.
+    /// Starts an owner that has no privileges in this network namespace.
     pub fn start_unprivileged() -> Actor {
         Actor::start_with_unshare("owner", "-U")
     }
 
-    /// An owner in a network namespace of its own which is root there only: it may make tables, and load no programs.
+    /// Starts an owner that is root only in its own user and network namespace: it can create nftables tables, but
+    /// cannot load eBPF programs.
     pub fn start_in_user_namespace() -> Actor {
         Actor::start_with_unshare("owner", "-Urn")
     }
 
-    /// An owner whose boot clock is a day ahead of the kernel's, where a time namespace can be made.
+    /// Starts an owner whose boot clock is a day ahead of the kernel's. Returns `None` if no time namespace can be
+    /// created.
     pub fn start_in_time_namespace() -> Option<Actor> {
         const FLAGS: &str = "--time --fork --boottime 86400";
         let possible = Command::new("unshare").args(FLAGS.split(' ')).arg("true").output();
         possible.is_ok_and(|output| output.status.success()).then(|| Actor::start_with_unshare("owner", FLAGS))
     }
 
-    /// In namespaces that unshare(1) makes for these flags.
+    /// Starts the role under unshare(1) with these flags.
     fn start_with_unshare(role: &str, flags: &str) -> Actor {
         let mut command = Command::new("unshare");
         command.args(flags.split(' ')).arg(std::env::current_exe().expect("this program has a path"));
@@ -81,7 +84,7 @@ impl Actor {
         self.child.id()
     }
 
-    /// Says a line and returns the answer.
+    /// Sends a command and returns the reply.
     pub fn call(&mut self, line: &str) -> String {
         self.send(line);
         self.receive()
@@ -104,7 +107,7 @@ impl Actor {
         rustix::process::kill_process(pid, signal).expect("the role is there");
     }
 
-    /// Whether the kernel says that all its threads are stopped.
+    /// Returns whether `/proc` reports the process as stopped.
     pub fn is_stopped(&self) -> bool {
         let stat = std::fs::read_to_string(format!("/proc/{}/stat", self.pid())).expect("the role is there");
         stat.rsplit(") ").next().is_some_and(|fields| fields.starts_with('T'))
@@ -118,13 +121,13 @@ impl Actor {
 
 impl Drop for Actor {
     fn drop(&mut self) {
-        // The test has ended, in whatever way: nothing of it stays behind.
+        // Leave no process behind, however the test ended.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
 }
 
-/// In a role: answers each line with what `answer` says, until the test ends.
+/// Main loop of a role: replies to each command with the result of `handler`, until the test ends.
 pub fn serve(mut handler: impl FnMut(&str, &str) -> String) {
     println!("\n{REPLY_PREFIX}ready");
     for line in std::io::stdin().lines() {

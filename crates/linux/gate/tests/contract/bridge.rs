@@ -1,4 +1,5 @@
-//! A node whose addresses are on a bridge: what is for the node is gated, what the bridge passes on to other machines is not.
+//! A node whose addresses are on a bridge: its own traffic is gated, but traffic that the bridge forwards to other
+//! machines is not.
 
 use crate::actor::{Actor, wait_until};
 use crate::fixture::{Fixture, LEASE_MS, V4, wait_until_boot};
@@ -6,7 +7,7 @@ use crate::namespace::{CLIENT_LINK, CLIENT_MAC, CLIENT_V4, NODE_LINK, NODE_MAC, 
 use gate::Form;
 use std::net::{TcpListener, TcpStream};
 
-/// On the bridge, while [`V4`] is on another machine behind it.
+/// Address on the bridge itself. [`V4`] is on another machine behind it.
 const LOCAL_ADDRESS: &str = "10.9.0.101";
 
 pub fn bridge_is_gated_but_forwarded_traffic_is_not(form: Form) {
@@ -30,7 +31,8 @@ pub fn bridge_is_gated_but_forwarded_traffic_is_not(form: Form) {
     fixture.listen_on(LOCAL_ADDRESS);
     fixture.client.call(&format!("probe {V4}"));
     fixture.assert_silent(&[LOCAL_ADDRESS]);
-    // Guarded and shut here, served there, through this node's bridge. No program listens, and a refusal is an answer.
+    // The address is guarded and shut here, but served by the other machine through this node's bridge. Nothing listens
+    // there, so a refused connection proves that it is reachable.
     wait_until("the other machine is found", || fixture.traffic(V4).claims > 0);
     let reply = fixture.client.call(&format!("tcp {V4}:22"));
     assert!(reply.contains("ConnectionRefused"), "{reply}");
@@ -40,7 +42,7 @@ pub fn bridge_is_gated_but_forwarded_traffic_is_not(form: Form) {
     fixture.assert_silent(&[LOCAL_ADDRESS]);
     let reply = fixture.client.call(&format!("tcp {V4}:22"));
     assert!(reply.contains("ConnectionRefused"), "{reply}");
-    // What this node says to itself is not gated: its own programs may ask whether their service is alive.
+    // Traffic from the node to itself is not gated, so local health checks still work.
     let listener = TcpListener::bind((LOCAL_ADDRESS, 22)).expect("a port");
     TcpStream::connect((LOCAL_ADDRESS, 22)).expect("loopback is left alone");
     drop(listener);

@@ -1,4 +1,4 @@
-//! What both forms must do.
+//! Contract test cases, each run against both forms.
 
 use crate::actor::{Actor, wait_until};
 use crate::fixture::{BOTH_ADDRESSES, Fixture, LEASE_MS, NAME, V4, V6, add_address, wait_until_boot};
@@ -24,7 +24,7 @@ pub fn address_is_shut_after_guard_and_open_after_renewal(form: Form) {
     fixture.assert_silent(&BOTH_ADDRESSES);
 }
 
-/// All user space that belongs to the gate is stopped; the service goes on by itself, and the client too.
+/// The only process that manages the gate is stopped, while the service and the client keep running.
 pub fn gate_shuts_at_deadline_while_owner_is_stopped(form: Form) {
     let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
     for address in BOTH_ADDRESSES {
@@ -36,7 +36,7 @@ pub fn gate_shuts_at_deadline_while_owner_is_stopped(form: Form) {
         let deadline = fixture.open_ms(LEASE_MS);
         fixture.owner.signal(Signal::STOP);
         wait_until("the owner is stopped", || fixture.owner.is_stopped());
-        // The test would also pass if traffic ended long before.
+        // Check that the gate is still open: the test would also pass if traffic ended much too early.
         wait_until_boot(deadline - LEASE_MS / 2 * MS);
         fixture.wait_until_served(&BOTH_ADDRESSES);
         wait_until_boot(deadline + 30 * MS);
@@ -61,7 +61,7 @@ pub fn gate_stays_shut_after_owner_is_killed(form: Form) {
     fixture.assert_silent(&BOTH_ADDRESSES);
     let name = GateName::new(NAME).expect("a name");
     gate::remove_leftovers(&name).expect("remains can be removed");
-    // The addresses are still on the machine: nothing else was holding them back.
+    // The addresses are still on the machine, so only the gate was blocking them.
     fixture.wait_until_served(&BOTH_ADDRESSES);
     gate::remove_leftovers(&name).expect("nothing there is fine");
     fixture.owner = Actor::start("owner");
@@ -77,7 +77,7 @@ pub fn two_addresses_are_independent(form: Form) {
         fixture.call_owner(&format!("guard {address}"));
         fixture.serve(address);
     }
-    // Open for the others is not open for these.
+    // Newly guarded addresses are shut even while others are open.
     fixture.assert_silent(&second);
     fixture.open_ms(20_000);
     fixture.wait_until_served(&second);
@@ -93,7 +93,7 @@ pub fn two_addresses_are_independent(form: Form) {
     for address in second {
         fixture.call_owner(&format!("forget {address}"));
     }
-    // No longer guarded: as reachable as any address.
+    // Once unguarded, they are reachable like any other address.
     fixture.wait_until_served(&second);
     fixture.assert_silent(&BOTH_ADDRESSES);
     for address in BOTH_ADDRESSES {
@@ -116,7 +116,7 @@ pub fn renewal_never_opens_past_its_deadline(form: Form) {
     let deadline = fixture.open_ms(200);
     wait_until_boot(deadline + 30 * MS);
     fixture.assert_silent(&BOTH_ADDRESSES);
-    // Renewed again and again, it is never shut in between.
+    // With continuous renewals, the gate never shuts.
     let started_at = boot_now();
     let mut last = fixture.open_ms(LEASE_MS);
     fixture.wait_until_served(&BOTH_ADDRESSES);
@@ -129,7 +129,7 @@ pub fn renewal_never_opens_past_its_deadline(form: Form) {
     fixture.assert_silent(&BOTH_ADDRESSES);
 }
 
-/// An address is not shut for the moment in which it is renewed.
+/// A renewal does not shut an address, even briefly.
 pub fn renewals_lose_no_packets(form: Form) {
     let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
     fixture.open_ms(10_000);
@@ -138,7 +138,7 @@ pub fn renewals_lose_no_packets(form: Form) {
     fixture.call_owner("keep_open_ms 2000");
     for address in BOTH_ADDRESSES {
         let traffic = fixture.traffic(address);
-        // Answers that are on their way are no loss, and an advertisement from the address is a packet besides.
+        // Replies in flight are not lost, and an advertisement from the address also counts as a packet.
         let lost = traffic.probes.saturating_sub(traffic.packets.min(traffic.claims));
         println!("\nmeasured: {form:?}: {address}: {lost} answers of {} missing in 200 renewals", traffic.probes);
         assert!(lost <= traffic.probes / 50, "{address}: {traffic:?}");
@@ -243,7 +243,7 @@ pub fn removed_interface_causes_no_panic(form: Form) {
 pub fn cleanup_succeeds_without_leftovers(_form: Form) {
     let _client = connect_client();
     gate::remove_leftovers(&GateName::new(NAME).expect("a name")).expect("nothing there is fine");
-    // A user namespace of its own has no rights over this network namespace.
+    // A process in its own user namespace has no privileges over this network namespace.
     let mut unprivileged = Actor::start_unprivileged();
     assert_eq!(unprivileged.call(&format!("remove_remains {NAME}")), "ok ");
     for form in ["Strict", "Nftables", "best"] {
@@ -261,7 +261,7 @@ pub fn best_available_form_is_chosen(form: Form) {
     assert_eq!(owner.call(&format!("guard {V4}")), "ok ");
 }
 
-/// The old ingress queue and clsact exclude each other, and the program that made the queue needs it.
+/// The old ingress qdisc and clsact are mutually exclusive, and the program that created the qdisc still needs it.
 pub fn ingress_qdisc_forces_nftables_fallback(form: Form) {
     let _client = connect_client();
     let tc = |args: &str| Command::new("tc").args(args.split(' ')).output();
@@ -285,7 +285,7 @@ pub fn kernel_is_at_least(version: (u32, u32)) -> bool {
     (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0)) >= version
 }
 
-/// As every reload of a firewall does.
+/// Every firewall reload flushes the ruleset.
 pub fn ruleset_flush_opens_nothing(form: Form) {
     if form == Form::Nftables && !kernel_is_at_least((6, 9)) {
         return lab::skip("tables that belong to a process and stay need Linux 6.9");

@@ -1,4 +1,5 @@
-//! The role of the client: asks addresses in every way, and notes when it last heard of each.
+//! The client role: probes addresses with UDP, ARP and neighbour solicitations, and records when it last received a
+//! frame from each.
 
 use crate::actor::{Actor, serve, wait_until};
 use crate::frames::{self, Observation};
@@ -10,10 +11,10 @@ use std::net::{IpAddr, Ipv4Addr, TcpStream};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// How often each address is asked.
+/// Interval between two probes of an address.
 const PROBE_INTERVAL: Duration = Duration::from_millis(2);
 
-/// A mark is a question for the node's own address, from an address that says which mark it is.
+/// A mark is an ARP request for the node's own address, whose sender address encodes the mark's number.
 const MARK_BASE: u8 = 200;
 const MARKS: u8 = 50;
 
@@ -21,14 +22,14 @@ const MARKS: u8 = 50;
 struct ProbeState {
     probed: Vec<IpAddr>,
     probes: u64,
-    /// How often and when last, in nanoseconds of the boot clock, which all namespaces share.
+    /// Count and time of the last occurrence, in nanoseconds of the boot clock, which all namespaces share.
     received: BTreeMap<Observation, (u64, u64)>,
-    /// The latest mark that came back, and the one that is awaited.
+    /// The last mark that came back, and the one being waited for.
     mark_received: u8,
     mark_sent: u8,
 }
 
-/// What the client knows of one address.
+/// Traffic that the client has received from one address.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Traffic {
     /// Rounds of probes sent since `reset`.
@@ -72,7 +73,8 @@ pub fn run() {
             }
             "listen" => listen(&state),
             "probe" => state.lock().expect("a lock").probed.push(args.parse().expect("an address")),
-            // What was sent before it and waits to be read would count as heard after it: first all that is read.
+            // Frames still in the socket buffer would be counted after the reset, so drain them first by waiting for a
+            // mark.
             "reset" => {
                 let mark = state.lock().expect("a lock").mark_sent % MARKS + 1;
                 state.lock().expect("a lock").mark_sent = mark;
@@ -82,7 +84,7 @@ pub fn run() {
                 state.probes = 0;
             }
             "heard" => return format_traffic(&state.lock().expect("a lock"), args.parse().expect("an address")),
-            // Through the kernel's own neighbour discovery and a whole connection.
+            // Uses the kernel's own neighbour discovery and a full TCP handshake.
             "tcp" => {
                 let to = args.parse().expect("address and port");
                 return format!("{:?}", TcpStream::connect_timeout(&to, Duration::from_secs(5)).map(drop));
@@ -137,7 +139,8 @@ fn listen(state: &Arc<Mutex<ProbeState>>) {
     });
 }
 
-/// A datagram straight to the node, and the question who has the address.
+/// Returns a UDP datagram sent straight to the node's MAC address, and an ARP request or neighbour solicitation for the
+/// address.
 fn probes(address: IpAddr) -> [Vec<u8>; 2] {
     let (v4, v6) = (CLIENT_V4.parse().expect("an address"), CLIENT_V6.parse().expect("an address"));
     let from = if address.is_ipv4() { IpAddr::V4(v4) } else { IpAddr::V6(v6) };

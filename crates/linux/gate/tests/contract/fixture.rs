@@ -1,4 +1,4 @@
-//! A node with an owner of gates and a service, and a client.
+//! Test fixture: a node with a gate owner and a service, and a client.
 
 use crate::actor::{Actor, wait_until};
 use crate::client::Traffic;
@@ -11,10 +11,10 @@ pub const V6: &str = "fd09::100";
 pub const BOTH_ADDRESSES: [&str; 2] = [V4, V6];
 pub const NAME: &str = "0a1b2c3d4e5f";
 
-/// How long a gate is opened that a test has to see open and then shut. Long enough for a busy machine to look in between.
+/// Open time for a gate that a test must see open and then shut. Long enough for a busy machine to check in between.
 pub const LEASE_MS: u64 = 1_500;
 
-/// Rounds of probes without an answer that count as silence.
+/// Number of unanswered probe rounds that count as silence.
 const SILENCE_PROBES: u64 = 60;
 
 pub struct Fixture {
@@ -24,7 +24,7 @@ pub struct Fixture {
 }
 
 impl Fixture {
-    /// Gates are made, nothing is guarded.
+    /// Creates the gate, with no address guarded.
     pub fn new(form: Form) -> Fixture {
         let client = connect_client();
         let mut fixture = Fixture { client, owner: Actor::start("owner"), service: Actor::start("service") };
@@ -32,7 +32,7 @@ impl Fixture {
         fixture
     }
 
-    /// The addresses are guarded and then on the machine, a service echoes on each, the client asks them.
+    /// Creates the gate, then guards, adds and serves each address. The client probes them.
     pub fn serving(form: Form, addresses: &[&str]) -> Fixture {
         let mut fixture = Fixture::new(form);
         for address in addresses {
@@ -47,19 +47,19 @@ impl Fixture {
         self.listen_on(address);
     }
 
-    /// A service echoes on an address of this machine, the client asks it.
+    /// Starts an echo service on a local address, and has the client probe it.
     pub fn listen_on(&mut self, address: &str) {
         self.service.call(&format!("echo {address}"));
         self.client.call(&format!("probe {address}"));
     }
 
-    /// The owner does it, without an error.
+    /// Sends a command to the owner and returns its reply. Panics if the command fails.
     pub fn call_owner(&mut self, line: &str) -> String {
         let reply = self.owner.call(line);
         reply.strip_prefix("ok").unwrap_or_else(|| panic!("{line}: {reply}")).trim().to_string()
     }
 
-    /// Opens for so long, says until when.
+    /// Opens the gate for `ms` milliseconds and returns the deadline.
     pub fn open_ms(&mut self, ms: u64) -> u64 {
         self.call_owner(&format!("open_ms {ms}")).parse().expect("nanoseconds")
     }
@@ -75,7 +75,7 @@ impl Fixture {
         }
     }
 
-    /// The client asks often enough and hears nothing of any of them.
+    /// Asserts that the client receives nothing from the addresses during `SILENCE_PROBES` rounds.
     pub fn assert_silent(&mut self, addresses: &[&str]) {
         self.client.call("reset");
         for address in addresses {

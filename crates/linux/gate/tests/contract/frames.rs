@@ -1,4 +1,4 @@
-//! Frames as bytes: what the client sends, and what it recognizes. The kernel's own tables of neighbours have no part in it.
+//! Builds and parses raw frames for the tests, bypassing the kernel's neighbour tables.
 
 use pnet_datalink::{Channel, Config, DataLinkReceiver, DataLinkSender};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -6,7 +6,7 @@ use std::time::Duration;
 
 pub const BROADCAST: [u8; 6] = [0xff; 6];
 
-/// A packet socket on a link of this namespace.
+/// Opens a packet socket on a link in this namespace.
 pub fn channel(link: &str) -> (Box<dyn DataLinkSender>, Box<dyn DataLinkReceiver>) {
     let interface =
         pnet_datalink::interfaces().into_iter().find(|interface| interface.name == link).expect("the link is here");
@@ -21,7 +21,7 @@ fn ethernet(to: [u8; 6], from: [u8; 6], kind: u16, payload: &[u8]) -> Vec<u8> {
     [&to[..], &from, &kind.to_be_bytes(), payload].concat()
 }
 
-/// An ARP message; operation 1 asks, 2 answers.
+/// Builds an ARP message. Operation 1 is a request, 2 a reply.
 pub fn arp(from: [u8; 6], to: [u8; 6], operation: u8, sender: Ipv4Addr, target: Ipv4Addr) -> Vec<u8> {
     let head = [0, 1, 8, 0, 6, 4, 0, operation];
     let payload = [&head[..], &from, &sender.octets(), &[0; 6], &target.octets()].concat();
@@ -56,7 +56,7 @@ fn pseudo_header(from: Ipv6Addr, to: Ipv6Addr, next: u8, length: usize) -> Vec<u
     [&from.octets()[..], &to.octets(), &(length as u32).to_be_bytes(), &[0, 0, 0, next]].concat()
 }
 
-/// A UDP datagram between two addresses of one family.
+/// Builds a UDP datagram between two addresses of the same family.
 pub fn udp(from_mac: [u8; 6], to_mac: [u8; 6], from: (IpAddr, u16), to: (IpAddr, u16), data: &[u8]) -> Vec<u8> {
     let length = (8 + data.len() as u16).to_be_bytes();
     let mut datagram = [&from.1.to_be_bytes()[..], &to.1.to_be_bytes(), &length, &[0, 0], data].concat();
@@ -72,7 +72,7 @@ pub fn udp(from_mac: [u8; 6], to_mac: [u8; 6], from: (IpAddr, u16), to: (IpAddr,
     }
 }
 
-/// A neighbour solicitation to the solicited-node multicast address (RFC 4861 4.3).
+/// Builds a neighbour solicitation to the solicited-node multicast address (RFC 4861 4.3).
 pub fn solicit(from_mac: [u8; 6], from: Ipv6Addr, target: Ipv6Addr) -> Vec<u8> {
     let octets = target.octets();
     let group = Ipv6Addr::from([0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xff, octets[13], octets[14], octets[15]]);
@@ -83,7 +83,7 @@ pub fn solicit(from_mac: [u8; 6], from: Ipv6Addr, target: Ipv6Addr) -> Vec<u8> {
     ethernet(group_mac, from_mac, 0x86dd, &ipv6(from, group, 58, &message))
 }
 
-/// An unsolicited neighbour advertisement to all nodes: `target` is at `from_mac` (RFC 4861 4.4).
+/// Builds an unsolicited neighbour advertisement to all nodes, saying that `target` is at `from_mac` (RFC 4861 4.4).
 pub fn advertise(from_mac: [u8; 6], from: Ipv6Addr, target: Ipv6Addr) -> Vec<u8> {
     let all_nodes = Ipv6Addr::from([0xff02, 0, 0, 0, 0, 0, 0, 1]);
     let mut message = [&[136, 0, 0, 0, 0x20, 0, 0, 0][..], &target.octets(), &[2, 1], &from_mac].concat();
@@ -92,16 +92,16 @@ pub fn advertise(from_mac: [u8; 6], from: Ipv6Addr, target: Ipv6Addr) -> Vec<u8>
     ethernet([0x33, 0x33, 0, 0, 0, 1], from_mac, 0x86dd, &ipv6(from, all_nodes, 58, &message))
 }
 
-/// What a frame says to the one who receives it.
+/// Evidence in a received frame that an address is in use.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Observation {
     /// An IP packet from this address.
     PacketFrom(IpAddr),
-    /// An ARP message or a neighbour advertisement which claims that the sender has this address.
+    /// An ARP message or neighbour advertisement in which the sender claims this address.
     Claims(IpAddr),
 }
 
-/// An advertisement from the address itself says both.
+/// Returns the observations in a frame. An advertisement sent from the address itself yields both kinds.
 pub fn parse(frame: &[u8]) -> Vec<Observation> {
     let v4 = |offset: usize| {
         frame.get(offset..offset + 4).and_then(|bytes| <[u8; 4]>::try_from(bytes).ok()).map(IpAddr::from)
@@ -124,7 +124,7 @@ pub fn parse(frame: &[u8]) -> Vec<Observation> {
     observations
 }
 
-/// The address that an ARP message is for, if it is one.
+/// Returns the target address if the frame is an ARP message.
 pub fn arp_target(frame: &[u8]) -> Option<Ipv4Addr> {
     let is_arp = frame.get(12..14) == Some(&[0x08, 0x06]);
     let bytes = <[u8; 4]>::try_from(frame.get(38..42)?).ok()?;

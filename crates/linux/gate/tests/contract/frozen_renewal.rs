@@ -1,4 +1,4 @@
-//! A renewal that is frozen between computing its time and sending it.
+//! Tests a renewal whose process is frozen between computing its time and sending it.
 
 use crate::actor::wait_until;
 use crate::fixture::{BOTH_ADDRESSES, Fixture, LEASE_MS, wait_until_boot};
@@ -8,13 +8,13 @@ use rustix::process::Signal;
 
 const MS: u64 = 1_000_000;
 
-/// The deadline passes while the owner is frozen. When it thaws, its renewal reaches the kernel, too late.
+/// The deadline passes while the owner is frozen, so its renewal reaches the kernel too late.
 pub fn frozen_renewal_opens_nothing(form: Form) {
     let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
     for address in BOTH_ADDRESSES {
         fixture.service.call(&format!("send {address}"));
     }
-    // Opened and lapsed: a renewal would open them in all forms.
+    // Open the addresses and let them expire, so that a renewal would reopen them in either form.
     let deadline = fixture.open_ms(LEASE_MS);
     fixture.wait_until_served(&BOTH_ADDRESSES);
     wait_until_boot(deadline + 30 * MS);
@@ -40,7 +40,7 @@ pub fn frozen_renewal_opens_nothing(form: Form) {
             let traffic = fixture.traffic(address);
             match form {
                 Form::Strict => assert!(traffic.is_silent(), "a late renewal opened {address}: {traffic:?}"),
-                // It is open until the owner notices, and shut before the owner answers.
+                // The gate is open until the owner notices, and shut again before the owner replies.
                 Form::Nftables => longest_us = longest_us.max(traffic.last_ns().saturating_sub(thawed) / 1000),
             }
         }

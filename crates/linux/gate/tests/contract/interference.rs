@@ -1,4 +1,5 @@
-//! What others do to the interfaces of a node after its gates were made, and to its clock.
+//! Tests outside interference: other programs change the node's interfaces after its gate was created, or its clock is
+//! shifted.
 
 use crate::actor::Actor;
 use crate::cases::kernel_is_at_least;
@@ -9,18 +10,19 @@ use rustix::process::Signal;
 use std::process::{Command, Output};
 
 const MS: u64 = 1_000_000;
-/// More than a node of the lab has interfaces.
+/// More than the number of interfaces on the test node.
 const RENEWALS: usize = 5;
-/// Accepts each packet; of the class that it is given, `tc(8)` makes that it may pass.
+/// Classic BPF that matches every packet. Given a class id, `tc(8)` treats a match as "accept".
 const ACCEPT_ALL_BYTECODE: &str = "1,6 0 0 4294967295,";
 
 fn tc(args: &str, extra_args: &[&str]) -> Output {
     Command::new("tc").args(args.split(' ')).args(extra_args).output().expect("tc(8) starts")
 }
 
-/// Puts a filter of the gate's own priority before it, as another program might; false where `tc(8)` cannot.
+/// Adds an accept-all filter ahead of the gate, at the same priority, as another program might. Returns false if
+/// `tc(8)` cannot.
 fn add_accept_all_filter() -> bool {
-    // The nftables form has made no such queue.
+    // The nftables form does not create this qdisc.
     tc(&format!("qdisc add dev {NODE_LINK} clsact"), &[]);
     ["ingress", "egress"].iter().all(|direction| {
         let args = format!("filter add dev {NODE_LINK} {direction} prio 1 protocol all bpf bytecode");
@@ -32,10 +34,10 @@ fn remove_clsact() -> bool {
     tc(&format!("qdisc del dev {NODE_LINK} clsact"), &[]).status.success()
 }
 
-/// A filter that lets a packet pass ends the list, and of one priority the latest is asked first.
+/// A filter that accepts a packet ends the chain, and within one priority the newest filter runs first.
 pub fn later_filters_open_nothing(form: Form) {
     let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
-    // With each of them another interface is guarded against later filters.
+    // Each renewal protects one more interface against later filters.
     let renewals: Vec<u64> = (0..RENEWALS).map(|_| fixture.open_ms(1000)).collect();
     fixture.wait_until_served(&BOTH_ADDRESSES);
     if !add_accept_all_filter() {
@@ -50,7 +52,7 @@ pub fn later_filters_open_nothing(form: Form) {
     let disturbances: [fn() -> bool; 3] = [|| true, add_accept_all_filter, remove_clsact];
     for disturb in disturbances {
         assert!(disturb());
-        // From the next renewal on it is as before, whatever becomes of the owner.
+        // The next renewal repairs the gate, and the repair survives the owner.
         let deadline = fixture.open_ms(LEASE_MS);
         fixture.wait_until_served(&BOTH_ADDRESSES);
         fixture.owner.kill();
@@ -63,7 +65,7 @@ pub fn later_filters_open_nothing(form: Form) {
     }
 }
 
-/// The strict form has filters at single interfaces alone.
+/// The strict form filters only per interface, so it must attach to new ones.
 pub fn new_interface_is_gated(form: Form) {
     let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
     fixture.open_ms(20_000);
@@ -82,7 +84,7 @@ pub fn new_interface_is_gated(form: Form) {
     fixture.wait_until_served(&BOTH_ADDRESSES);
 }
 
-/// The deadline is one of this process's clock, and a program in the kernel knows only the kernel's.
+/// The deadline refers to the process's clock, but an eBPF program sees only the kernel's.
 pub fn time_namespace_forces_nftables_fallback(form: Form) {
     let client = connect_client();
     let Some(mut owner) = Actor::start_in_time_namespace() else {
@@ -99,7 +101,7 @@ pub fn time_namespace_forces_nftables_fallback(form: Form) {
         fixture.serve(address);
     }
     fixture.open_ms(LEASE_MS);
-    // The owner's clock is ahead, so its deadline means nothing here.
+    // The owner's clock is ahead, so its deadline is meaningless in this process.
     let opened_at = crate::owner::boot_now();
     fixture.wait_until_served(&BOTH_ADDRESSES);
     wait_until_boot(opened_at + (LEASE_MS + 100) * MS);

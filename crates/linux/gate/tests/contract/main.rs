@@ -1,5 +1,5 @@
-//! The contract of `Gate`, held to both forms, seen from a client on the other end of a cable. Each test makes its own network
-//! namespaces and runs in them; the owner of the gates, the service on the address and the client are processes of their own.
+//! Contract tests for `Gate`, run against both forms and observed by a client at the other end of a veth pair. Each
+//! test runs in its own network namespaces; the gate owner, the service and the client are separate processes.
 
 mod actor;
 mod bridge;
@@ -13,7 +13,7 @@ mod namespace;
 mod owner;
 mod service;
 
-/// Each case, once for each form.
+/// Generates one test per case and form.
 macro_rules! contract {
     ($($module:ident :: $case:ident),* $(,)?) => {
         mod strict {
@@ -52,7 +52,7 @@ contract!(
     interference::time_namespace_forces_nftables_fallback,
 );
 
-/// Not a test: what this binary does when it was started again as another process of a test.
+/// Not a test: the entry point of this binary when it runs as a child process of a test.
 #[test]
 fn role() {
     match std::env::var(actor::ROLE).as_deref() {

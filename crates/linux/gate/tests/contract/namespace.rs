@@ -1,4 +1,4 @@
-//! Network namespaces that the tests make for themselves: a node's and a client's, with a cable between them.
+//! Network namespaces for the tests: one for the node and one for the client, connected by a veth pair.
 
 use crate::actor::Actor;
 use gate::Form;
@@ -13,27 +13,27 @@ pub const CLIENT_MAC: [u8; 6] = [2, 0, 0, 0, 0, 9];
 pub const NODE_LINK: &str = "n0";
 pub const CLIENT_LINK: &str = "c0";
 
-/// Runs `body` in a network namespace of its own.
+/// Runs `body` in a new network namespace. `test` must be the name of the calling test.
 pub fn in_namespace(test: &str, form: Form, body: fn(Form)) {
-    // A user namespace gives the right to tables, not to programs.
+    // A user namespace is enough for nftables, but not for loading eBPF programs.
     if form == Form::Strict && lab::root_or_skip("load programs into the kernel").is_none() {
         return;
     }
     lab::in_network_namespace(test, || body(form));
 }
 
-/// `ip(8)` with these words; must succeed.
+/// Runs `ip(8)`. Panics if it fails.
 pub fn ip(args: &str) {
     let output = Command::new("ip").args(args.split(' ')).output().expect("ip(8) starts");
     assert!(output.status.success(), "ip {args}: {}", String::from_utf8_lossy(&output.stderr));
 }
 
-/// A hardware address in the words of `ip(8)`.
+/// Formats a MAC address for `ip(8)`.
 pub fn format_mac(mac: [u8; 6]) -> String {
     mac.map(|byte| format!("{byte:02x}")).join(":")
 }
 
-/// Cables this namespace, the node's, to a client in another one, and starts the client there.
+/// Starts the client in a new namespace, and connects it to the current one (the node's) with a veth pair.
 pub fn connect_client() -> Actor {
     ip("link set lo up");
     let mut client = Actor::start_in_new_netns("client");
@@ -45,7 +45,7 @@ pub fn connect_client() -> Actor {
     ip(&format!("link set {NODE_LINK} up"));
     ip(&format!("addr add {NODE_V4}/24 dev {NODE_LINK}"));
     ip(&format!("addr add {NODE_V6}/64 dev {NODE_LINK} nodad"));
-    // The node can answer at once, whatever the gate does to neighbour discovery.
+    // Static entries let the node reply immediately, whatever the gate does to neighbour discovery.
     ip(&format!("neigh add {CLIENT_V4} lladdr {client_mac} dev {NODE_LINK} nud permanent"));
     ip(&format!("neigh add {CLIENT_V6} lladdr {client_mac} dev {NODE_LINK} nud permanent"));
     client.call("listen");

@@ -1,4 +1,4 @@
-//! The role of the process that has the gates.
+//! The owner role: the process that creates and renews the gate.
 
 use crate::actor::serve;
 use gate::{Form, Gate, GateName};
@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 static FREEZE: AtomicBool = AtomicBool::new(false);
 
-/// Stops this process in the middle of a renewal, once, if it was asked for.
+/// Hook that stops this process once in the middle of a renewal, if `freeze_next` requested it.
 fn before_sending() {
     if FREEZE.swap(false, Ordering::SeqCst) {
         kill_process(getpid(), Signal::STOP).expect("a process may stop itself");
@@ -56,14 +56,14 @@ fn execute(gate: &mut Option<Box<dyn Gate>>, verb: &str, args: &str) -> io::Resu
         "forget" => gate.forget(address())?,
         "shut_all" => gate.shut_all()?,
         "freeze_next" => FREEZE.store(true, Ordering::SeqCst),
-        // Says the deadline, which it computes before it calls.
+        // Replies with the deadline, which is computed before the call.
         "open_ms" => {
             let deadline = BootTime(boot_now()).plus_ms(args.parse().expect("milliseconds"));
             gate.open_until(deadline)?;
             return Ok(deadline.0.to_string());
         }
         "open_at" => gate.open_until(BootTime(args.parse().expect("nanoseconds")))?,
-        // For so many milliseconds, a second ahead, five times as often as a lease is renewed.
+        // Renews for the given milliseconds, each time one second ahead, at five times the rate of lease renewals.
         "keep_open_ms" => {
             let started_at = Instant::now();
             let duration = Duration::from_millis(args.parse().expect("milliseconds"));
@@ -72,7 +72,7 @@ fn execute(gate: &mut Option<Box<dyn Gate>>, verb: &str, args: &str) -> io::Resu
                 std::thread::sleep(Duration::from_millis(10));
             }
         }
-        // Microseconds of each of so many renewals.
+        // Replies with the duration in microseconds of each of the given number of renewals.
         "time" => {
             let mut durations_us = Vec::new();
             for _ in 0..args.parse::<u32>().expect("a count") {

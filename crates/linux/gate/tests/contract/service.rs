@@ -1,4 +1,5 @@
-//! The role of a service on the node that is not stopped: it echoes, and it keeps sending from its addresses.
+//! The service role: a process on the node that is never stopped. It echoes datagrams and keeps sending from its
+//! addresses.
 
 use crate::actor::serve;
 use crate::frames;
@@ -7,7 +8,7 @@ use std::net::{IpAddr, UdpSocket};
 use std::time::Duration;
 
 pub const ECHO_PORT: u16 = 7;
-/// An address that no machine has: what is sent there makes the kernel ask for it by ARP, in the sender's name.
+/// An address that no machine has. Sending to it makes the kernel send ARP requests from the sender's address.
 const UNUSED_ADDRESS: &str = "10.9.0.77:9";
 
 pub fn run() {
@@ -30,7 +31,7 @@ fn echo(address: IpAddr) {
         let mut buffer = [0; 64];
         loop {
             if let Ok((length, from)) = socket.recv_from(&mut buffer) {
-                // A shut gate refuses it.
+                // The send fails while the gate is shut.
                 let _ = socket.send_to(&buffer[..length], from);
             }
         }
@@ -51,13 +52,13 @@ fn keep_sending(address: IpAddr) {
     });
 }
 
-/// Claims the address past the kernel's own ARP and neighbour discovery, as programs that take addresses over do: gratuitous ARP
-/// (RFC 5227 3), unsolicited advertisements (RFC 4861 7.2.6).
+/// Keeps claiming the address with raw frames that bypass the kernel's ARP and neighbour discovery, as IP takeover
+/// tools do: gratuitous ARP (RFC 5227 3) and unsolicited advertisements (RFC 4861 7.2.6).
 fn keep_announcing(address: IpAddr) {
     let (mut sender, _receiver) = frames::channel(NODE_LINK);
     let frame = match address {
         IpAddr::V4(v4) => frames::arp(NODE_MAC, frames::BROADCAST, 1, v4, v4),
-        // From an address that is not guarded.
+        // Sent from an unguarded address.
         IpAddr::V6(v6) => frames::advertise(NODE_MAC, NODE_V6.parse().expect("an address"), v6),
     };
     std::thread::spawn(move || {

@@ -1,7 +1,7 @@
-//! An address from a DHCP server. The server knows the resource by an id that is the same on every node, so that its address stays the same when it
-//! moves.
+//! DHCP client. The client id identifies the resource and is the same on every node, so the resource keeps its address
+//! when it moves.
 //!
-//! Each call waits for answers of the network, some seconds at most.
+//! Each call blocks until a server replies, for a few seconds at most.
 
 mod packet;
 
@@ -15,27 +15,27 @@ use std::io;
 use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 
-/// How long one look at the socket waits.
+/// Timeout for one read from the socket.
 const READ_TIMEOUT: Duration = Duration::from_millis(50);
-/// When a question is asked, counted from the first time, and how long an answer is waited for.
+/// Send times of a request and its overall timeout, in milliseconds from the first send.
 type RetrySchedule = (&'static [u64], u64);
-/// The server that gave the address answers at once, and a failover waits for it.
+/// Short, because the server that leased the address replies immediately and a failover is waiting for it.
 const INIT_REBOOT: RetrySchedule = (&[0, 300], 1_000);
-/// Many servers first ask whether the address is in use, for up to three seconds.
+/// Many servers first check whether the address is in use, which takes up to three seconds.
 const DISCOVER: RetrySchedule = (&[0, 1_000, 3_000], 5_000);
 const SELECT: RetrySchedule = (&[0, 1_000, 3_000], 5_000);
 const RENEW: RetrySchedule = (&[0, 1_000], 3_000);
 
-/// What a server has said.
+/// Result of an exchange with the DHCP servers.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum DhcpOutcome {
     Leased(DhcpLease),
-    /// With its reason, or nothing.
+    /// DHCPNAK, with the server's reason (may be empty).
     Refused(String),
     NoReply,
 }
 
-/// Asks on one interface. To be dropped where that does not matter, as a `Probe`.
+/// DHCP client on one interface. Dropping it blocks, as for a `Probe`, so drop it off the critical path.
 pub struct Client {
     mac: MacAddress,
     client_id: Vec<u8>,
@@ -43,17 +43,18 @@ pub struct Client {
 }
 
 impl Client {
-    /// `None` where there are no hardware addresses, and so no servers. `resource`: its id.
+    /// Opens a client for the resource with the id `resource`. Returns `None` on an interface without a MAC address,
+    /// which has no DHCP servers.
     pub fn open(interface: &Interface, resource: [u8; 16]) -> io::Result<Option<Client>> {
         let Some(mac) = interface.mac else { return Ok(None) };
-        // An identity that is bound to no card: a DUID made of a UUID (RFC 4361 6.1, RFC 6355).
+        // A client id that is independent of the NIC: a UUID-based DUID (RFC 4361 6.1, RFC 6355).
         let client_id = [&[255, 0, 0, 0, 1, 0, 4][..], &resource].concat();
         let socket = probe::open_filtered(interface, ETHERTYPE_IPV4, &FILTER, READ_TIMEOUT)?;
         Ok(Some(Client { mac, client_id, socket }))
     }
 
-    /// An address: the one that the resource had before if that is still its own. `was_silent`: no server answered a moment ago, so this waits only as
-    /// long as a healthy server takes.
+    /// Obtains an address, preferring `previous` if it is still the resource's. Set `recently_timed_out` if no server
+    /// replied a moment ago: the call then waits only as long as a healthy server takes.
     pub fn obtain(&mut self, previous: Option<Ipv4Addr>, recently_timed_out: bool) -> io::Result<DhcpOutcome> {
         if let Some(previous) = previous
             && !recently_timed_out
@@ -72,7 +73,7 @@ impl Client {
         self.exchange(ClientMessage::Renew(address), RENEW).map(outcome)
     }
 
-    /// Servers do not answer that.
+    /// Sends DHCPDECLINE. Servers do not reply to it.
     pub fn decline(&mut self, lease: &DhcpLease) -> io::Result<()> {
         let (_, frame) =
             packet::encode_request(self.mac, &self.client_id, ClientMessage::Decline(lease.address, lease.server));
@@ -97,7 +98,7 @@ impl Client {
                     Err(error) if matches!(error.kind(), io::ErrorKind::TimedOut | io::ErrorKind::Interrupted) => None,
                     Err(error) => return Err(error),
                 };
-                // A server that offers an address has not given it.
+                // An offer is not a lease: it counts only as the reply to a discovery.
                 if let Some(reply) = reply.filter(|reply| matches!(reply, ServerMessage::Offer(_)) == is_discovery) {
                     return Ok(Some(reply));
                 }
@@ -107,7 +108,7 @@ impl Client {
     }
 }
 
-/// Whether a frame answers the question with this number: for the fuzzer.
+/// Returns whether `frame` is a reply to the transaction `xid`. Entry point for the fuzzer.
 pub fn is_reply(frame: &[u8], xid: u32) -> bool {
     packet::parse_reply(frame, xid).is_some()
 }

@@ -1,4 +1,5 @@
-//! What a DHCP client says and hears (RFC 2131), as frames of Ethernet: it has no address yet from which it could send a datagram.
+//! Encodes DHCP requests and parses replies (RFC 2131) as raw Ethernet frames, because the client has no address yet to
+//! send datagrams from.
 
 use crate::frame::{BROADCAST, ETHERTYPE_IPV4, MacAddress, ethernet};
 use dhcproto::v4::{CLIENT_PORT, DhcpOption, Flags, HType, Message, MessageType, Opcode, OptionCode, SERVER_PORT};
@@ -9,18 +10,19 @@ use std::net::Ipv4Addr;
 const IPV4_HEADER: usize = 20;
 const UDP_HEADER: usize = 8;
 const UDP: u8 = 17;
-/// Shorter ones are dropped by some (RFC 951).
+/// Minimum message size. Some servers and relays drop shorter messages (RFC 951).
 const MESSAGE_BYTES_MIN: usize = 300;
-/// What a lease without an end says (RFC 2131 3.3).
+/// Lease time that means "infinite" (RFC 2131 3.3).
 const INFINITE_LEASE_S: u32 = u32::MAX;
 
-/// For the port of DHCP clients alone: on a busy interface everything else would be copied to this process. Offsets are those of a whole frame;
-/// the address of the UDP header comes from the length in the first byte of the IPv4 header.
+/// Classic BPF filter that accepts only UDP to the DHCP client port. Without it, all traffic of a busy interface would
+/// be copied to this process. Offsets count from the start of the frame; the offset of the UDP header comes from the
+/// length in the first byte of the IPv4 header.
 pub(super) const FILTER: [SockFilter; 9] = [
     // ldb [23]; jeq #17
     SockFilter::new(0x30, 0, 0, 23),
     SockFilter::new(0x15, 0, 6, UDP as u32),
-    // ldh [20]; jset #0x1fff: a later fragment has no ports.
+    // ldh [20]; jset #0x1fff: only the first fragment has ports.
     SockFilter::new(0x28, 0, 0, 20),
     SockFilter::new(0x45, 4, 0, 0x1FFF),
     // ldx 4*([14]&0xf); ldh [x+16]; jeq #68
@@ -31,18 +33,19 @@ pub(super) const FILTER: [SockFilter; 9] = [
     SockFilter::new(0x06, 0, 0, 0),
 ];
 
-/// What is said to the servers. All of it is broadcast: no other way is known before there is an address, and every server hears who was taken.
+/// A message to the servers. All are broadcast: there is no route before there is an address, and every server must
+/// learn which one was selected.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ClientMessage {
-    /// Who has an address? This one would be liked.
+    /// DHCPDISCOVER, with the preferred address, if any.
     Discover(Option<Ipv4Addr>),
-    /// The offered one, from this server.
+    /// DHCPREQUEST for an offered address: (address, server).
     Select(Ipv4Addr, Ipv4Addr),
-    /// It had this one before.
+    /// DHCPREQUEST for an address that the client had before.
     InitReboot(Ipv4Addr),
-    /// It has this one.
+    /// DHCPREQUEST that extends the lease of the current address.
     Renew(Ipv4Addr),
-    /// Another machine has the one that this server gave.
+    /// DHCPDECLINE, because another machine uses the leased address: (address, server).
     Decline(Ipv4Addr, Ipv4Addr),
 }
 
@@ -50,23 +53,23 @@ pub(super) enum ClientMessage {
 pub(super) enum ServerMessage {
     Offer(DhcpLease),
     Ack(DhcpLease),
-    /// With the server's reason, or nothing.
+    /// Carries the server's reason (may be empty).
     Nak(String),
 }
 
-/// Times are in seconds, counted from the question.
+/// An address that a DHCP server offered or leased. Times are in seconds, counted from the request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DhcpLease {
     pub address: Ipv4Addr,
     pub prefix: u8,
     pub server: Ipv4Addr,
-    /// `None` for a lease without an end.
+    /// Lease time; `None` for an infinite lease.
     pub lease_s: Option<u32>,
-    /// When to ask the server again.
+    /// Time until the lease should be renewed (T1).
     pub renew_s: u32,
 }
 
-/// The number of the question, and its frame.
+/// Returns the transaction id and the frame of a request.
 pub(super) fn encode_request(mac: MacAddress, client_id: &[u8], request: ClientMessage) -> (u32, Vec<u8>) {
     let unspecified = Ipv4Addr::UNSPECIFIED;
     let client_ip = if let ClientMessage::Renew(address) = request { address } else { unspecified };
@@ -94,7 +97,7 @@ pub(super) fn encode_request(mac: MacAddress, client_id: &[u8], request: ClientM
     (message.xid(), frame(mac, client_ip, &bytes))
 }
 
-/// A broadcast datagram from this address.
+/// Wraps `message` in a broadcast UDP datagram with the source address `from`.
 fn frame(mac: MacAddress, from: Ipv4Addr, message: &[u8]) -> Vec<u8> {
     let length = |header: usize| u16::try_from(header + message.len()).expect("a few hundred bytes").to_be_bytes();
     let mut header = vec![0x45, 0];
@@ -109,7 +112,7 @@ fn frame(mac: MacAddress, from: Ipv4Addr, message: &[u8]) -> Vec<u8> {
     frame.extend_from_slice(&CLIENT_PORT.to_be_bytes());
     frame.extend_from_slice(&SERVER_PORT.to_be_bytes());
     frame.extend_from_slice(&length(UDP_HEADER));
-    // Without a sum of its own (RFC 768).
+    // No UDP checksum (RFC 768).
     frame.extend_from_slice(&[0, 0]);
     frame.extend_from_slice(message);
     frame
@@ -123,7 +126,7 @@ fn checksum(header: &[u8]) -> u16 {
     !(sum as u16)
 }
 
-/// Behind the fields of a fixed length and the mark (RFC 2131 3).
+/// Offset of the options, after the fixed fields and the magic cookie (RFC 2131 3).
 const OPTIONS_OFFSET: usize = 240;
 const USED_OPTIONS: [OptionCode; 6] = [
     OptionCode::MessageType,
@@ -134,7 +137,7 @@ const USED_OPTIONS: [OptionCode; 6] = [
     OptionCode::Message,
 ];
 
-/// The answer to a question; `None` for every other frame.
+/// Parses a reply to the transaction `xid`. Returns `None` for any other frame.
 pub(super) fn parse_reply(frame: &[u8], xid: u32) -> Option<ServerMessage> {
     let packet = frame.get(14..)?;
     let header = usize::from(packet.first()? & 0xF) * 4;
@@ -159,7 +162,8 @@ pub(super) fn parse_reply(frame: &[u8], xid: u32) -> Option<ServerMessage> {
     }
 }
 
-/// The other options become padding. Servers may say anything in them, and the library panics at some with an unusual length.
+/// Replaces all unused options with padding. Servers may put anything in them, and `dhcproto` panics on some that have
+/// an unusual length.
 fn strip_unused_options(message: &[u8]) -> Vec<u8> {
     let mut message = message.to_vec();
     let mut offset = OPTIONS_OFFSET;
@@ -186,7 +190,7 @@ fn parse_lease(message: &Message) -> Option<DhcpLease> {
         _ => 32,
     };
     let lease_s = seconds(OptionCode::AddressLeaseTime)?;
-    // Half of it when the server does not say (RFC 2131 4.4.5).
+    // Defaults to half the lease time (RFC 2131 4.4.5).
     let renew_s = seconds(OptionCode::Renewal).filter(|time| *time < lease_s).unwrap_or(lease_s / 2);
     let address = Some(message.yiaddr()).filter(|address| !address.is_unspecified())?;
     Some(DhcpLease {
@@ -206,7 +210,7 @@ mod tests {
     const ADDRESS: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 9);
     const SERVER: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 1);
 
-    /// What a server says, from its port to that of clients.
+    /// Builds a frame from the server port to the client port.
     fn server_frame(xid: u32, kind: MessageType, options: &[DhcpOption]) -> Vec<u8> {
         let unspecified = Ipv4Addr::UNSPECIFIED;
         let mut message = Message::new_with_id(xid, unspecified, ADDRESS, unspecified, unspecified, &OWN_MAC);

@@ -1,5 +1,5 @@
-//! What client addresses do to the other addresses and the routes of their machine: nothing. Each test has a network namespace of
-//! its own.
+//! Checks that client addresses do not affect the machine's other addresses and routes. Each test runs in its own
+//! network namespace.
 
 mod namespace;
 
@@ -10,7 +10,7 @@ use std::os::unix::ffi::OsStrExt;
 
 const LIFETIME_S: u32 = 30;
 
-/// On the card.
+/// Returns a client address on the test interface.
 fn client_address(subnet: &str, needs_route: bool) -> ClientAddress {
     let interface = Interfaces::read().unwrap().by_name(NIC).expect("the card is there").index;
     ClientAddress { interface, subnet: subnet.parse::<Subnet>().unwrap(), needs_route }
@@ -20,7 +20,7 @@ fn has_address(address: &str) -> bool {
     ip(&format!("-o addr show dev {NIC}")).contains(&format!(" {address}/"))
 }
 
-/// The routes to a subnet, as `ip` says them.
+/// Returns the routes to a subnet, as `ip` prints them.
 fn routes(subnet: &str) -> Vec<String> {
     let family = if subnet.contains(':') { "-6" } else { "-4" };
     ip(&format!("{family} route show {subnet}")).lines().map(|line| line.trim().to_owned()).collect()
@@ -59,7 +59,7 @@ fn removing_an_address_keeps_the_others() {
             for (first, second) in [(one, other), (other, one)] {
                 kernel.add(&one, LIFETIME_S).unwrap();
                 kernel.add(&other, LIFETIME_S).unwrap();
-                // The machine gets its own later than the clients'.
+                // The machine gets its own address after the client addresses.
                 ip(&format!("addr add {own} dev {NIC}"));
                 kernel.remove(&first).unwrap();
                 assert!(has_address(&second.ip().to_string()) && has_address(own_ip), "without {}", first.ip());
@@ -115,13 +115,13 @@ fn route_expires_with_its_address() {
     });
 }
 
-/// No route leads to the neighbours of the address.
+/// Returns whether there is no route to a neighbour of the address.
 fn is_subnet_unreachable(address: ClientAddress) -> bool {
     let neighbour = address.ip().to_string().replace("100", "9");
     !std::process::Command::new("ip").args(["route", "get", &neighbour]).output().unwrap().status.success()
 }
 
-/// The kernel permits it, and a decoder that wants text stumbles over it.
+/// The kernel allows such a name, but a decoder that expects UTF-8 fails on it.
 #[test]
 fn non_utf8_interface_name_is_tolerated() {
     in_namespace("non_utf8_interface_name_is_tolerated", || {

@@ -1,11 +1,11 @@
-//! A network namespace that a test makes for itself, with one card.
+//! Test fixture: a private network namespace with one interface.
 
 use std::process::Command;
 
-/// The card: a pair with both ends here, so that it has carrier.
+/// The test interface: a veth pair with both ends in the namespace, so that it has carrier.
 pub const NIC: &str = "n0";
 
-/// Runs `body` in a network namespace of its own.
+/// Runs `body` in a new network namespace. `test` must be the name of the calling test.
 pub fn in_namespace(test: &str, body: fn()) {
     lab::in_network_namespace(test, || {
         ip("link set lo up");
@@ -16,7 +16,7 @@ pub fn in_namespace(test: &str, body: fn()) {
     });
 }
 
-/// `ip(8)` with these words; must succeed. What it says.
+/// Runs `ip(8)` and returns its stdout. Panics if it fails.
 pub fn ip(args: &str) -> String {
     let output = Command::new("ip").args(args.split(' ')).output().expect("ip(8) starts");
     assert!(output.status.success(), "ip {args}: {}", String::from_utf8_lossy(&output.stderr));

@@ -1,4 +1,4 @@
-//! What the stand-in answers.
+//! Handles the D-Bus calls of the fake systemd.
 
 use super::processes::{self, Cgroups};
 use super::{CANNOT_STOP, FORBIDDEN, UNIT_PATH, WANTS_DIRECTORY};
@@ -18,19 +18,19 @@ use zbus::{Connection, Message, MessageStream, OwnedObjectPath, Variant};
 const DENIED: &str = "org.freedesktop.DBus.Error.AccessDenied";
 const UNITS: &str = "/org/freedesktop/systemd1/unit/";
 
-/// What systemd remembers of a service.
+/// The state of one service.
 struct Unit {
     active: &'static str,
     result: &'static str,
     process: u32,
-    /// Jobs that its end ends.
+    /// Stop jobs that complete when the process exits.
     stopping: Vec<u32>,
-    /// `key=value` of its file and drop-ins as they were when they were read last.
+    /// The `key=value` lines of the unit file and its drop-ins, as of the last reload.
     lines: Vec<String>,
     loaded: &'static str,
 }
 
-/// A service, and how its main process has ended.
+/// A service's name and the exit status of its main process.
 type ServiceExit = (String, ExitStatus);
 
 pub(super) struct Manager {
@@ -40,7 +40,7 @@ pub(super) struct Manager {
     groups: Option<Cgroups>,
     units: BTreeMap<String, Unit>,
     jobs: u32,
-    /// The services whose main processes have ended.
+    /// Receives the exits of main processes.
     exits: mpsc::UnboundedReceiver<ServiceExit>,
     exit_sender: mpsc::UnboundedSender<ServiceExit>,
 }
@@ -82,7 +82,7 @@ impl Manager {
         let text = || body.deserialize::<String>().unwrap_or_default();
         match member.as_str() {
             "Subscribe" => self.reply(&header, &()).await,
-            // The names come first.
+            // The first argument is the list of unit names.
             "DisableUnitFiles" => match body.deserialize::<(Vec<String>, bool)>() {
                 Ok((names, _)) if names.iter().any(|name| self.is_forbidden(name)) => {
                     self.reply_error(&header, DENIED).await;
@@ -144,7 +144,7 @@ impl Manager {
         self.root.join(FORBIDDEN).join(name).exists()
     }
 
-    /// As for a unit that the target of the boot wants.
+    /// Removes the link that `enable` created.
     fn disable(&self, name: &str) {
         let _ = fs::remove_file(self.root.join(WANTS_DIRECTORY).join(name));
     }
@@ -211,7 +211,7 @@ impl Manager {
         let (sender, service) = (self.exit_sender.clone(), name.to_owned());
         tokio::spawn(async move {
             let status = process.wait().await.expect("it is a child");
-            // The receiver is gone when the stand-in ends.
+            // The receiver is gone once the fake has stopped.
             let _ = sender.send((service, status));
         });
         self.emit_changed(name).await;
@@ -294,7 +294,7 @@ impl Unit {
     }
 }
 
-/// Its control group, from the root of the stand-in's.
+/// Returns a service's cgroup path, relative to the fake's root cgroup.
 fn relative_cgroup(name: &str) -> String {
     format!("/system.slice/{name}")
 }
@@ -303,7 +303,7 @@ fn job_object(job: u32) -> OwnedObjectPath {
     OwnedObjectPath::try_from(format!("/org/freedesktop/systemd1/job/{job}")).expect("a path")
 }
 
-/// What no path may have is written as `_` and two digits.
+/// Returns a unit's object path. Characters that a path cannot contain are written as `_` and two hex digits.
 fn unit_object(name: &str) -> OwnedObjectPath {
     let escaped = name.bytes().map(|byte| match byte {
         byte if byte.is_ascii_alphanumeric() => char::from(byte).to_string(),

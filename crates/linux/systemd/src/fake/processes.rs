@@ -1,28 +1,29 @@
-//! The processes of the stand-in's services.
+//! Runs the processes of the fake systemd's services, in cgroups where possible.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// Where the hierarchy of version 2 is mounted, alone or beside the older ones.
+/// Mount points of the cgroup v2 hierarchy, in hybrid and in unified mode.
 const MOUNTS: [&str; 2] = ["/sys/fs/cgroup/unified", "/sys/fs/cgroup"];
 
-/// The program is killed with the thread that starts it.
+/// Returns a command whose process is killed when the spawning thread exits.
 pub(super) fn thread_bound_command(program: &str) -> Command {
     let mut command = Command::new("setpriv");
     command.args(["--pdeathsig", "KILL", program]);
     command
 }
 
-/// Where the services' control groups are made.
+/// The cgroup subtree for the services.
 pub(super) struct Cgroups {
     mount: PathBuf,
-    /// From the mount point, with a slash in front.
+    /// Path relative to the mount point, with a leading slash.
     pub(super) root: String,
 }
 
 impl Cgroups {
-    /// `None` where none can be made. They have the name of the stand-in's folder: a process that ends without dropping it leaves both behind.
+    /// Creates the subtree, or returns `None` if that is not possible. It is named after the fake's directory, because
+    /// a process that exits without dropping the fake leaves both behind.
     pub(super) fn create(directory: &Path) -> Option<Cgroups> {
         let mount = MOUNTS.iter().map(PathBuf::from).find(|mount| mount.join("cgroup.controllers").exists())?;
         let own = fs::read_to_string("/proc/self/cgroup").ok()?;
@@ -33,15 +34,15 @@ impl Cgroups {
         Some(groups)
     }
 
-    /// Of `/system.slice/web.service` below the root.
+    /// Returns the file system path of a cgroup such as `/system.slice/web.service`.
     pub(super) fn path(&self, relative: &str) -> PathBuf {
         self.mount.join(format!("{}{relative}", self.root).trim_start_matches('/'))
     }
 
-    /// What is left of a service is killed with it, and its control group goes.
+    /// Kills a service's remaining processes and removes its cgroup.
     pub(super) fn kill(&self, relative: &str) {
         let path = self.path(relative);
-        // There may be nothing.
+        // The cgroup may not exist.
         let _ = fs::write(path.join("cgroup.kill"), "1");
         while fs::remove_dir(&path).is_err() && path.exists() {
             std::thread::yield_now();
@@ -56,7 +57,7 @@ impl Drop for Cgroups {
     }
 }
 
-/// Starts a command of the shell, in a control group if there is one, with these variables.
+/// Starts a shell command with these variables, in the cgroup if one is given.
 pub(super) fn start(command: &str, group: Option<&Path>, variables: &[(String, String)]) -> tokio::process::Child {
     let mut start = thread_bound_command("sh");
     if let Some(group) = group {

@@ -101,7 +101,7 @@ fn number_of_entries_is_limited() {
 
 #[test]
 fn acl_size_is_limited() {
-    // Of a type that is not looked into: 65,516 bytes, so that 12 are left of 65,535.
+    // Fill the ACL with entries of a type that is not inspected, so that no further entry fits into its 65,535 bytes.
     let opaque_entry = |bytes: u16| [&[9, 0][..], &bytes.to_le_bytes(), &vec![0; usize::from(bytes) - 4]].concat();
     let full = Descriptor {
         control: control::SELF_RELATIVE | control::DACL_PRESENT,

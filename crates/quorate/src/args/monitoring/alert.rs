@@ -1,4 +1,4 @@
-//! `quorate alert`.
+//! Arguments of `quorate alert`.
 
 use clap::{Args, Subcommand};
 use client::Choice;
@@ -7,11 +7,11 @@ use client::Choice;
 pub(crate) enum AlertCommand {
     /// List the alerts
     List,
-    /// Show one alert
+    /// Show an alert
     Show { alert: String },
-    /// Create an alert: on events, run a command, call a webhook or send mail
+    /// Create an alert that runs a command, calls a webhook or sends mail when events occur
     ///
-    /// Reports what happens from now on. The node that leads does it for the whole cluster; a delivery that fails is tried again.
+    /// Only future events are reported. The leader delivers alerts for the whole cluster and retries failed deliveries.
     #[command(after_long_help = event_keywords())]
     Create {
         alert: String,
@@ -20,7 +20,7 @@ pub(crate) enum AlertCommand {
         #[command(flatten)]
         way: DeliveryOptions,
     },
-    /// Change an alert, or switch it off and on
+    /// Change, enable or disable an alert
     #[command(after_long_help = event_keywords())]
     Set {
         alert: String,
@@ -28,20 +28,20 @@ pub(crate) enum AlertCommand {
         events: AlertFilter,
         #[command(flatten)]
         way: DeliveryOptions,
-        /// Enable it
+        /// Enable the alert
         #[arg(long, conflicts_with = "disable")]
         enable: bool,
-        /// Disable it
+        /// Disable the alert
         #[arg(long)]
         disable: bool,
     },
     /// Delete an alert
     Delete { alert: String },
-    /// Deliver a test event by an alert, and show the result
+    /// Send a test event through an alert and show the result
     Test { alert: String },
-    /// Show the deliveries of alerts, also those that failed
+    /// Show alert deliveries, including failed ones
     Log {
-        /// Only of this one
+        /// Show only the deliveries of this alert
         alert: Option<String>,
     },
 }
@@ -49,13 +49,13 @@ pub(crate) enum AlertCommand {
 #[derive(Args, Debug)]
 #[group(skip)]
 pub(crate) struct AlertFilter {
-    /// Which events: words of the list below, or numbers of events [default: warning]
+    /// Events to report: keywords from the list below, or event numbers [default: warning]
     #[arg(long, value_name = "EVENTS", value_delimiter = ',', value_parser = parse_choice)]
     pub(crate) on: Vec<Choice>,
-    /// Only events of this object, by name, ID or KIND:NAME; a group includes its resources; '' for all objects
+    /// Report only events of this object (name, ID or KIND:NAME); a group includes its resources; '' means all objects
     #[arg(long = "for", value_name = "OBJECT")]
     pub(crate) about: Vec<String>,
-    /// At most this many deliveries in 10 minutes; of further events only the last is reported [default: 10]
+    /// Maximum number of deliveries in 10 minutes; beyond that, only the latest event is reported [default: 10]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=50))]
     pub(crate) at_most: Option<u32>,
 }
@@ -63,27 +63,28 @@ pub(crate) struct AlertFilter {
 #[derive(Args, Debug)]
 #[group(skip)]
 pub(crate) struct DeliveryOptions {
-    /// A line for /bin/sh, on the node that leads; it has the event in variables, and as JSON on standard input
+    /// Run this command with /bin/sh on the leader; it gets the event in environment variables and as JSON on standard
+    /// input
     #[arg(long, value_name = "COMMAND", allow_hyphen_values = true, conflicts_with_all = ["webhook", "mail"])]
     pub(crate) command: Option<String>,
-    /// The user who runs the command [default: the user of the service]
+    /// Run the command as this user [default: the service's user]
     #[arg(long, value_name = "USER")]
     pub(crate) user: Option<String>,
-    /// Send the event as JSON to http://... or https://...; the cluster keeps the URL encrypted
+    /// Send the event as JSON to http://... or https://...; the cluster stores the URL encrypted
     #[arg(long, value_name = "URL", conflicts_with = "mail")]
     pub(crate) webhook: Option<String>,
-    /// Sign what the webhook gets; QUORATE_ALERT_SECRET in the environment does the same
+    /// Sign webhook requests with this secret; can also be set in the environment as QUORATE_ALERT_SECRET
     #[arg(long, value_name = "TEXT")]
     pub(crate) secret: Option<String>,
-    /// Send the webhook only {"text": "..."}, as chats want it
+    /// Send only {"text": "..."} to the webhook, as chat services expect
     #[arg(long)]
     pub(crate) text: bool,
-    /// Send mail, with the program sendmail of the node that leads
+    /// Send mail to this address, using sendmail on the leader
     #[arg(long, value_name = "ADDRESS", value_delimiter = ',', value_parser = trimmed)]
     pub(crate) mail: Vec<String>,
 }
 
-/// An alert for an unknown number would never report anything.
+/// Rejects unknown event numbers, for which an alert would never fire.
 fn parse_choice(text: &str) -> Result<Choice, String> {
     match text.parse::<Choice>()? {
         Choice::Sentence(number) if model::message::event_kind(number).is_none() => {
@@ -93,7 +94,7 @@ fn parse_choice(text: &str) -> Result<Choice, String> {
     }
 }
 
-/// People put a blank behind a comma.
+/// Trims a list item, since users often type a space after the comma.
 fn trimmed(text: &str) -> Result<String, String> {
     Ok(text.trim().to_owned())
 }

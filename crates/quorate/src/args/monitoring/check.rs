@@ -1,4 +1,4 @@
-//! `quorate check`.
+//! Arguments of `quorate check`.
 
 use crate::input::nagios_range::Range;
 use clap::Args;
@@ -18,13 +18,13 @@ pub(crate) struct Check {
     /// Check one group
     #[arg(long, value_name = "GROUP", conflicts_with = "this_node")]
     pub(crate) group: Option<String>,
-    /// Check only the node that is asked
+    /// Check only the node that this command connects to
     #[arg(long)]
     pub(crate) this_node: bool,
-    /// WARNING while a measure is outside of the range
+    /// Report WARNING if a measure is outside the range
     #[arg(long, value_name = "MEASURE=RANGE", value_parser = parse_threshold)]
     pub(crate) warning: Vec<(String, Range)>,
-    /// CRITICAL while a measure is outside of the range
+    /// Report CRITICAL if a measure is outside the range
     #[arg(long, value_name = "MEASURE=RANGE", value_parser = parse_threshold)]
     pub(crate) critical: Vec<(String, Range)>,
 }

@@ -1,4 +1,4 @@
-//! `quorate events`.
+//! Arguments of `quorate events`.
 
 use crate::input::timestamp;
 use clap::Args;
@@ -6,25 +6,25 @@ use jiff::Timestamp;
 
 #[derive(Args, Debug)]
 pub(crate) struct Events {
-    /// Only events of this object, by name, ID or KIND:NAME (resource:Web); a group includes its resources
+    /// Show only events of this object: name, ID or KIND:NAME (resource:Web); a group includes its resources
     #[arg(value_name = "OBJECT")]
     pub(crate) object: Option<String>,
-    /// Go on with new events as they happen
+    /// Keep printing new events as they occur
     #[arg(short, long)]
     pub(crate) follow: bool,
-    /// The same
+    /// Same as the OBJECT argument
     #[arg(long = "for", value_name = "OBJECT", conflicts_with = "object")]
     pub(crate) subject: Option<String>,
-    /// Only events since this time: 2h, yesterday, 14:00, "2026-01-31 14:00" (UTC)
+    /// Show only events since this time: 2h, yesterday, 14:00, "2026-01-31 14:00" (UTC)
     #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true)]
     pub(crate) since: Option<Timestamp>,
-    /// Only events until this time
+    /// Show only events up to this time
     #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true, conflicts_with = "follow")]
     pub(crate) until: Option<Timestamp>,
-    /// Say what the events with this number mean, and what to do; `-o json` has the number of each event
+    /// Explain what events with this number mean and what to do; `-o json` shows the number of each event
     #[arg(long, value_name = "NUMBER")]
     pub(crate) explain: Option<u32>,
-    /// Number of events, the newest; 0 for all [default: 50; all with --since or --until]
+    /// Number of recent events to show; 0 for all [default: 50; all with --since or --until]
     #[arg(long, value_name = "N")]
     pub(crate) limit: Option<u32>,
 }

@@ -1,4 +1,4 @@
-//! `quorate explain`.
+//! Arguments of `quorate explain`.
 
 use crate::input::timestamp;
 use clap::{Args, ValueEnum};
@@ -10,15 +10,15 @@ pub(crate) struct Explain {
     /// A group, resource, node or network, by name or ID [default: the cluster]
     #[arg(value_name = "OBJECT")]
     pub(crate) name: Option<String>,
-    /// What the name is of, if several objects have it
+    /// Kind of object, if several objects have this name
     #[arg(long, value_enum, value_name = "KIND")]
     pub(crate) kind: Option<Kind>,
-    /// What the events know of this time: 2h, yesterday, 14:00, "2026-01-31 14:00" (UTC)
+    /// Explain the state at a past time, from the recorded events: 2h, yesterday, 14:00, "2026-01-31 14:00" (UTC)
     #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true)]
     pub(crate) at: Option<Timestamp>,
 }
 
-/// In the order in which a name is looked for.
+/// Kinds of object, in the order in which a name is looked up.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Kind {
     Group,

@@ -1,29 +1,29 @@
-//! `quorate drbd`.
+//! Arguments of `quorate drbd`.
 
 use clap::Subcommand;
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum DrbdCommand {
-    /// Have this node's copy of a disk count, although another node has newer data
+    /// Make this node's replica of a disk authoritative, although another node has newer data
     ///
-    /// For when that node is lost: what only its copy has is given up.
+    /// Use this when the other node is lost for good. Writes that exist only in its replica are discarded.
     Force {
         /// Name of the resource in /etc/drbd.d
         resource: String,
     },
-    /// Answer DRBD whether this node may go on without the other copy; the handler `fence-peer` of DRBD
+    /// DRBD's `fence-peer` handler: decide whether this node may continue without the other replica
     FencePeer {
         /// Name of the resource in /etc/drbd.d
         #[arg(env = "DRBD_RESOURCE", hide_env_values = true)]
         resource: String,
     },
-    /// Have all copies count again when they are equal; the handler `unfence-peer` of DRBD
+    /// DRBD's `unfence-peer` handler: make all replicas usable again once they are in sync
     UnfencePeer {
         /// Name of the resource in /etc/drbd.d
         #[arg(env = "DRBD_RESOURCE", hide_env_values = true)]
         resource: String,
     },
-    /// Make this node's copy primary if it has every write, for a resource that comes online
+    /// Make this node's replica primary if it has every write; called when the resource comes online
     #[command(hide = true)]
     Promote { resource: String },
 }

@@ -1,4 +1,4 @@
-//! `quorate volume`.
+//! Arguments of `quorate volume`.
 
 use super::super::parse_duration;
 use crate::args::workloads::resource::MaintenanceMode;
@@ -7,46 +7,46 @@ use std::time::Duration;
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum VolumeCommand {
-    /// List the shared volumes, who serves them, and how each node has them
+    /// List the shared volumes, the node that serves each, and their state on every node
     List,
-    /// Make a shared volume of a disk: every node has it at /ClusterStorage
+    /// Turn a disk into a shared volume, which every node mounts under /ClusterStorage
     ///
-    /// The disk has to be in Available Storage. One that is no resource yet becomes one.
+    /// The disk must be in Available Storage. A disk that is not yet a resource is added as one.
     Add {
-        /// Name of its resource, or its ID from `quorate disk list`
+        /// Name of the disk's resource, or its ID from `quorate disk list`
         disk: String,
-        /// Name of the volume and its folder [default: Volume1 and so on]
+        /// Name of the volume and its directory [default: Volume1 and so on]
         #[arg(long)]
         name: Option<String>,
     },
-    /// Make an ordinary disk of a shared volume again, in Available Storage
+    /// Turn a shared volume back into an ordinary disk in Available Storage
     Remove {
-        /// Name, as Volume1
+        /// Volume name, such as Volume1
         volume: String,
     },
-    /// Have another node serve a volume, while programs go on
+    /// Make another node serve a volume; programs that use it keep running
     Move {
-        /// Name, as Volume1
+        /// Volume name, such as Volume1
         volume: String,
-        /// Name or ID [default: the cluster chooses]
+        /// Name or ID of the target node [default: chosen by the cluster]
         node: Option<String>,
     },
-    /// Take a volume from all nodes but the one that serves it, or give it back
+    /// Unmount a volume on all nodes except the one that serves it, or mount it again
     ///
-    /// Programs that have files open there get errors: stop them first.
+    /// Programs with open files on the volume get errors, so stop them first.
     Maintenance {
-        /// Name, as Volume1
+        /// Volume name, such as Volume1
         volume: String,
         mode: MaintenanceMode,
     },
-    /// Have programs that write to a volume wait, so that a snapshot of its disk is whole
+    /// Freeze writes to a volume so that a snapshot of its disk is consistent
     ///
-    /// Everything that was written until then is on the disk. Turn it off when the snapshot has been taken.
+    /// All earlier writes are flushed to the disk. Turn backup mode off once the snapshot has been taken.
     Backup {
-        /// Name, as Volume1
+        /// Volume name, such as Volume1
         volume: String,
         mode: MaintenanceMode,
-        /// After which programs go on in any case; an hour at most
+        /// Resume writes automatically after this time; at most one hour
         #[arg(long = "for", value_name = "TIME", default_value = "1m", value_parser = parse_duration)]
         limit: Duration,
     },

@@ -1,4 +1,4 @@
-//! `quorate cluster`.
+//! Arguments of `quorate cluster`.
 
 use crate::args::properties::{Properties, Set};
 use crate::args::property_help;
@@ -7,20 +7,20 @@ use model::ObjectKind;
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum ClusterCommand {
-    /// Create a cluster with this machine as its only node; `quorate node add` adds others
+    /// Create a cluster with this machine as its only node; `quorate node add` adds more
     ///
-    /// Works as root, on a machine whose service is not a node yet.
+    /// Run this as root on a machine that is not yet a node.
     Create {
-        /// A DNS label: letters, digits and hyphens, at most 63
+        /// Cluster name, a DNS label: up to 63 letters, digits and hyphens
         name: String,
-        /// Where other nodes reach this machine [default: its only address]
+        /// Address at which other nodes reach this machine [default: its only address]
         #[arg(long, value_name = "IP[:PORT]")]
         address: Option<String>,
         /// Name of the node [default: the host name]
         #[arg(long, value_name = "NODE")]
         node_name: Option<String>,
     },
-    /// Name, nodes, leader and quorum
+    /// Show the cluster's name, nodes, leader and quorum
     Show,
     /// Set properties of the cluster
     #[command(after_long_help = property_help::common(ObjectKind::Cluster))]
@@ -30,67 +30,70 @@ pub(crate) enum ClusterCommand {
     },
     /// Rename the cluster
     Rename {
-        /// A DNS label: letters, digits and hyphens, at most 63
+        /// New name, a DNS label: up to 63 letters, digits and hyphens
         name: String,
     },
-    /// Make another node the leader; no group moves
+    /// Make another node the leader; no groups move
     ///
-    /// The leader orders the changes of the cluster database and grants the leases. Use this before work on its machine: a planned change takes
-    /// milliseconds, an unplanned one an election.
+    /// The leader orders changes to the cluster database and grants leases. Use this command before maintenance on the
+    /// leader's machine: a planned transfer takes milliseconds, while an unplanned one needs an election.
     TransferLeader {
-        /// Name or ID of the node that is to lead
+        /// Name or ID of the new leader
         node: String,
     },
-    /// Save the cluster database to a file
+    /// Back up the cluster database to a file
     ///
-    /// The configuration of one moment, with a checksum. Encrypted values stay encrypted: the keys of the nodes are not in the file.
+    /// The file holds a point-in-time copy of the configuration, with a checksum. Encrypted values stay encrypted, and
+    /// the nodes' keys are not included.
     Backup {
-        /// The file; an existing one is replaced
+        /// File to write; an existing file is overwritten
         file: std::path::PathBuf,
     },
     /// Restore the cluster database from a backup
     ///
-    /// Restores the names, owners, members, dependencies and properties of the cluster's objects, and all keys outside of objects. It starts, stops
-    /// and deletes nothing; the nodes, and the name, keys and level of the cluster stay as they are.
+    /// Restores the names, owners, members, dependencies and properties of the cluster's objects, and all database keys
+    /// that do not belong to an object. Nothing is started, stopped or deleted. The nodes and the cluster's name,
+    /// encryption keys and functional level are left unchanged.
     Restore {
-        /// A file that `quorate cluster backup` wrote
+        /// A file written by `quorate cluster backup`
         file: std::path::PathBuf,
-        /// Even if objects were created or deleted since: deleted ones are created again, offline, with new IDs; new ones are kept
+        /// Restore even if objects were created or deleted since the backup; deleted ones are recreated offline with
+        /// new IDs, and new ones are kept
         #[arg(long)]
         force: bool,
     },
-    /// Use a new key for encryption from now on
+    /// Switch to a new encryption key
     ///
-    /// Older data can still be decrypted. Use it after the eviction of a node whose disk others may have: that node cannot decrypt what is
-    /// encrypted later.
+    /// Existing data can still be decrypted. Use this after evicting a node whose disk may have fallen into other
+    /// hands: that node cannot decrypt anything that is encrypted later.
     RotateKey,
-    /// Raise the functional level to what all nodes can run
+    /// Raise the functional level once all nodes support it
     ///
-    /// After an upgrade of all nodes the cluster still runs at its old level, so that a node can go back to the old program. This raises the level by
-    /// one, for good: nodes with the old program can no longer join.
+    /// After all nodes are upgraded, the cluster keeps running at its old level so that a node can still be downgraded.
+    /// This command permanently raises the level by one; nodes that run the old version can then no longer join.
     Upgrade {
-        /// Only check whether it is possible
+        /// Only check whether the upgrade is possible
         #[arg(long)]
         check: bool,
         /// Mark an interrupted upgrade as complete
         #[arg(long, conflicts_with = "check")]
         clear: bool,
     },
-    /// Stop the whole cluster: all groups go offline, and the services stop
+    /// Stop the whole cluster: take all groups offline and stop the services
     ///
-    /// To start it again, run `systemctl start quorate` on each node; with a majority of the nodes, everything that was online is started. A node that
-    /// is down does not hear of it.
+    /// To start it again, run `systemctl start quorate` on each node. Once a majority of the nodes is up, everything
+    /// that was online is started. Nodes that are down are not notified of the shutdown.
     Shutdown {
-        /// Confirm it
+        /// Confirm the shutdown
         #[arg(long)]
         force: bool,
     },
-    /// Delete the cluster: its groups, and the settings and data of every node
+    /// Delete the cluster, including its groups and the settings and data of every node
     ///
-    /// Needs a majority of the nodes. Afterwards each machine can become a node again. A node that is down does not hear of it: reset it on its own
-    /// machine with `quorate node reset --force`.
+    /// Requires a majority of the nodes. Afterwards, each machine can become a node again. Nodes that are down are not
+    /// notified; run `quorate node reset --force` on each of them.
     Destroy {
-        /// Confirm it
+        /// Confirm the deletion
         #[arg(long)]
         force: bool,
     },

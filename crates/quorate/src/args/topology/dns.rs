@@ -1,4 +1,4 @@
-//! `quorate network dns`.
+//! Arguments of `quorate network dns`.
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Subcommand};
@@ -6,40 +6,41 @@ use std::path::PathBuf;
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum DnsCommand {
-    /// Show where the names of the cluster are registered, and each name
+    /// Show where the cluster registers its names, and the status of each name
     Show,
-    /// Choose the name server on which the cluster registers its Network Names
+    /// Set the name server on which the cluster registers its Network Names
     ///
-    /// It is the primary server of the zone, and takes dynamic updates (RFC 2136) with the key, or from the addresses of the nodes. The cluster makes
-    /// a test name there first, and removes it again. It stores the secret of the key encrypted.
+    /// This must be the zone's primary server, and it must accept dynamic updates (RFC 2136) that are signed with the
+    /// key or come from the nodes' addresses. The cluster first registers and removes a test name. It stores the key's
+    /// secret encrypted.
     Set(NameServer),
-    /// Make a test name on the name server, and remove it again
+    /// Register a test name on the name server and remove it again
     Test,
-    /// Register a Network Name again now, not only when something changes
+    /// Register a Network Name again now, without waiting for a change
     Register {
         /// Name or ID
         resource: String,
     },
-    /// Stop registering names; those on the name server stay there
+    /// Stop registering names; existing records stay on the name server
     Clear,
 }
 
 #[derive(Args, Debug)]
 #[group(skip)]
 pub(crate) struct NameServer {
-    /// HOST or HOST:PORT
+    /// The name server, as HOST or HOST:PORT
     #[arg(long, value_name = "ADDRESS", required_unless_present = "hosts_file", requires = "zone")]
     pub(crate) server: Option<String>,
-    /// The domain in which the names are
+    /// DNS zone in which to register the names
     #[arg(long, value_name = "ZONE", requires = "server", value_parser = NonEmptyStringValueParser::new())]
     pub(crate) zone: Option<String>,
-    /// File of the key for updates, as tsig-keygen, ddns-confgen and keymgr write it; - for standard input
+    /// TSIG key file, as written by tsig-keygen, ddns-confgen or keymgr; - for standard input
     #[arg(long, value_name = "FILE", requires = "server")]
     pub(crate) key: Option<PathBuf>,
-    /// Store it without a test
+    /// Save the settings without testing them
     #[arg(long, requires = "server")]
     pub(crate) no_test: bool,
-    /// Without a name server: each node keeps the names in its /etc/hosts
+    /// Use no name server; each node lists the names in its /etc/hosts
     #[arg(long, conflicts_with = "server")]
     pub(crate) hosts_file: bool,
 }

@@ -1,4 +1,4 @@
-//! `quorate fault-domain`.
+//! Arguments of `quorate fault-domain`.
 
 use crate::args::properties::Properties;
 use clap::{Subcommand, ValueEnum};
@@ -8,7 +8,7 @@ use model::FaultDomainType;
 pub(crate) enum FaultDomainCommand {
     /// List the fault domains and the nodes in them
     List,
-    /// Show one fault domain with what is in it
+    /// Show a fault domain and its contents
     Show {
         /// Name or ID
         #[arg(value_name = "DOMAIN")]
@@ -17,10 +17,10 @@ pub(crate) enum FaultDomainCommand {
     /// Create a site, a rack or a chassis
     Create {
         name: String,
-        /// What it is
+        /// Type of the fault domain
         #[arg(long = "type", value_enum, value_name = "TYPE")]
         kind: DomainType,
-        /// The fault domain above it, by name or ID
+        /// Name or ID of the parent fault domain
         #[arg(long, value_name = "DOMAIN")]
         parent: Option<String>,
     },
@@ -30,26 +30,26 @@ pub(crate) enum FaultDomainCommand {
         #[arg(value_name = "DOMAIN")]
         domain: String,
     },
-    /// Move a fault domain or a node; rename or describe a fault domain
+    /// Move a fault domain or node, or rename or describe a fault domain
     #[command(override_usage = "quorate fault-domain set [OPTIONS] <DOMAIN>")]
     #[group(required = true, multiple = true, id = "change")]
     Set {
-        /// Name or ID; or the name of a node
+        /// Name or ID of a fault domain, or name of a node
         #[arg(value_name = "DOMAIN")]
         domain: String,
         /// New name
         #[arg(long, group = "change")]
         name: Option<String>,
-        /// The new fault domain above it, by name or ID
+        /// Name or ID of the new parent fault domain
         #[arg(long, value_name = "DOMAIN", group = "change", conflicts_with = "no_parent")]
         parent: Option<String>,
-        /// Remove it from the fault domain above it
+        /// Remove it from its parent fault domain
         #[arg(long, group = "change")]
         no_parent: bool,
-        /// Where it is, as text
+        /// Physical location, as free text
         #[arg(long, value_name = "TEXT", group = "change")]
         location: Option<String>,
-        /// A comment
+        /// Description, as free text
         #[arg(long, value_name = "TEXT", group = "change")]
         description: Option<String>,
     },
@@ -65,11 +65,11 @@ pub(crate) enum FaultDomainCommand {
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum DomainType {
-    /// Holds racks, chassis and nodes
+    /// Contains racks, chassis and nodes
     Site,
-    /// Holds chassis and nodes
+    /// Contains chassis and nodes
     Rack,
-    /// Holds nodes
+    /// Contains nodes
     Chassis,
 }
 

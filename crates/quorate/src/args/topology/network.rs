@@ -1,4 +1,4 @@
-//! `quorate network`.
+//! Arguments of `quorate network`.
 
 use super::dns::DnsCommand;
 use crate::args::properties::{Properties, Set};
@@ -10,12 +10,12 @@ use model::ObjectKind;
 pub(crate) enum NetworkCommand {
     /// List the networks
     List,
-    /// Show one network
+    /// Show a network
     Show {
         /// Name or ID
         network: String,
     },
-    /// Rename a network; resources that name it follow
+    /// Rename a network; resources that refer to it are updated
     Rename {
         /// Name or ID
         network: String,
@@ -36,10 +36,10 @@ pub(crate) enum NetworkCommand {
         #[command(flatten)]
         which: Properties,
     },
-    /// Network interfaces: the connections of the nodes to the networks
+    /// Manage network interfaces, which connect nodes to networks
     #[command(subcommand)]
     Interface(NetworkInterfaceCommand),
-    /// Names in the DNS: where Network Names are registered
+    /// Manage the DNS registration of Network Names
     #[command(subcommand)]
     Dns(DnsCommand),
 }
@@ -48,7 +48,7 @@ pub(crate) enum NetworkCommand {
 pub(crate) enum NetworkInterfaceCommand {
     /// List the network interfaces
     List,
-    /// Show one network interface
+    /// Show a network interface
     Show {
         /// Name or ID
         interface: String,

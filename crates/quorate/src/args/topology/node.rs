@@ -1,4 +1,4 @@
-//! `quorate node`.
+//! Arguments of `quorate node`.
 
 use crate::args::properties::{Properties, Set};
 use crate::args::property_help;
@@ -15,138 +15,143 @@ Examples:
 pub(crate) enum NodeCommand {
     /// List the nodes
     List,
-    /// Show what one service knows about itself; works without quorum
+    /// Show the local status of the connected node's service; works without quorum
     Status,
-    /// Show one node
+    /// Show a node
     Show {
         /// Name or ID
         node: String,
     },
     /// Add a machine to the cluster
     ///
-    /// Install the package there, and get the code with `quorate node join-code`. The command configures the machine over the network, from the machine
-    /// on which you type it, and waits until the node is Up.
+    /// First install the package on that machine and get its code with `quorate node join-code`. This command then
+    /// configures the machine over the network, connecting from where you run it, and waits until the node is Up.
     #[command(after_long_help = ADD_EXAMPLES)]
     Add {
-        /// A DNS label: letters, digits and hyphens, at most 63
+        /// Node name, a DNS label: up to 63 letters, digits and hyphens
         name: String,
-        /// Where the other nodes reach it [default port: 3343]
+        /// Address at which the other nodes reach it [default port: 3343]
         #[arg(long, value_name = "IP[:PORT]")]
         address: String,
-        /// The join code of the machine
+        /// The machine's join code
         #[arg(long, value_name = "CODE", conflicts_with = "settings")]
         code: Option<String>,
-        /// Number of its storage, a new one for each disk of the node [default: the cluster chooses]
+        /// Storage generation of the node; each new data disk needs a new number [default: chosen by the cluster]
         #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
         storage: Option<u32>,
-        /// Do not put the unused disks that all nodes see into Available Storage
+        /// Do not add the unused disks that all nodes see to Available Storage
         #[arg(long)]
         no_storage: bool,
-        /// Instead of configuring it over the network, write its settings to this file; `-` is standard output
+        /// Write the node's settings to this file instead of configuring it over the network; `-` for standard output
         #[arg(long, value_name = "FILE")]
         settings: Option<PathBuf>,
-        /// With --settings: where its service keeps its data
+        /// With --settings: data directory of the new node
         #[arg(long, value_name = "DIR", default_value = "/var/lib/quorate")]
         state_dir: PathBuf,
-        /// With --settings: where its service listens for clients
+        /// With --settings: client socket of the new node
         #[arg(long, value_name = "PATH", default_value = "/run/quorate/quorate.sock")]
         socket: PathBuf,
     },
-    /// Replace a node that is down for good with another machine
+    /// Replace a permanently failed node with another machine
     ///
-    /// Adds the machine like `quorate node add`, gives it the votes, properties and places in owner lists of the old node, and evicts that one. The new
-    /// node has an ID of its own.
+    /// Adds the machine as `quorate node add` does, gives it the old node's votes, properties and positions in owner
+    /// lists, and evicts the old node. The new node gets a new ID.
     Replace {
-        /// Name or ID of the node that is down
+        /// Name or ID of the failed node
         node: String,
-        /// Name of the new node: a DNS label
+        /// Name of the new node, a DNS label
         #[arg(long, value_name = "NAME")]
         with: String,
-        /// Where the other nodes reach it [default port: 3343]
+        /// Address at which the other nodes reach it [default port: 3343]
         #[arg(long, value_name = "IP[:PORT]")]
         address: String,
-        /// The join code of the machine
+        /// The machine's join code
         #[arg(long, value_name = "CODE")]
         code: String,
     },
-    /// Show the code that is needed to add this machine to a cluster
+    /// Show the code needed to add this machine to a cluster
     ///
-    /// Works as root, on a machine whose service is not a node yet. The code changes when the service starts, and after five wrong tries.
+    /// Run this as root on a machine that is not yet a node. The code changes whenever the service starts, and after
+    /// five failed attempts.
     JoinCode,
-    /// Make this machine forget that it was a node
+    /// Remove all cluster state from this machine
     ///
-    /// Removes the settings and data of the node, and ends what it left running, so that the machine can become a node again. Evict the node and stop its
-    /// service first.
+    /// Deletes the node's settings and data and stops anything it left running, so that the machine can become a node
+    /// again. Evict the node and stop its service first.
     Reset {
-        /// Confirm it
+        /// Confirm the reset
         #[arg(long)]
         force: bool,
-        /// The settings of the node
+        /// Settings file of the node
         #[arg(long, value_name = "FILE", default_value = "/etc/quorate/node.toml")]
         settings: PathBuf,
-        /// Where its data is, if there are no settings
+        /// Data directory to use if there is no settings file
         #[arg(long, value_name = "DIR", default_value = "/var/lib/quorate")]
         state_dir: PathBuf,
     },
-    /// Upgrade the running service to the installed program; everything on the node keeps running
+    /// Upgrade the running service to the installed version; everything on the node keeps running
     ///
-    /// An upgrade of the package does this, and so does `systemctl reload quorate`. Works as root, for the service of this machine, and waits until the new
-    /// program has taken over. If it does not, the groups of the node move to other nodes.
+    /// Package upgrades do this automatically, as does `systemctl reload quorate`. Run it as root; it acts on this
+    /// machine's service and waits until the new version has taken over. If the new version fails to take over, the
+    /// node's groups move to other nodes.
     HandOver,
-    /// Start nothing new on a node; its groups keep running, or move away with --drain
+    /// Start no new groups on a node; its groups keep running unless you use --drain
     ///
-    /// A paused node keeps its vote, and stays paused when its service restarts. With --drain the command waits until the groups have moved.
+    /// A paused node keeps its vote and stays paused when its service restarts. With --drain, the command waits until
+    /// the groups have moved.
     Pause {
         /// Name or ID
         node: String,
         #[command(flatten)]
         options: PauseOptions,
     },
-    /// Move the groups of a node away and pause it
+    /// Pause a node and move its groups to other nodes
     Drain {
         /// Name or ID
         node: String,
         #[command(flatten)]
         options: DrainOptions,
     },
-    /// Use a paused node again
+    /// Resume a paused node
     ///
-    /// Also ends a drain in progress.
+    /// Also cancels a drain in progress.
     Resume {
         /// Name or ID
         node: String,
-        /// Which of the drained groups come back
+        /// Which of the drained groups to move back
         #[arg(long, value_enum, default_value_t = Failback::None, value_name = "KIND")]
         failback: Failback,
     },
-    /// Let a quarantined node join again
+    /// Allow a quarantined node to join again
     ///
-    /// A node whose service ended several times within an hour without being stopped may not join for a while
-    /// (QuarantineThreshold, QuarantineDuration).
+    /// A node whose service exits unexpectedly several times within an hour is not allowed to join for a while (see
+    /// QuarantineThreshold and QuarantineDuration).
     ClearQuarantine {
         /// Name or ID
         node: String,
     },
-    /// Confirm that the machine of a node is off
+    /// Confirm that a node's machine is powered off
     ///
-    /// If `terminate` of a resource failed on a node whose service has ended, something of the resource may still run there, so its group starts nowhere
-    /// until the node has joined again. This command starts it now. Nothing checks that the machine is off: switch it off first.
+    /// If a resource's `terminate` failed on a node whose service has since exited, part of the resource may still be
+    /// running there, so its group does not start anywhere until that node rejoins. This command starts the group now.
+    /// It does not verify that the machine is off: power it off first.
     ConfirmOff {
         /// Name or ID
         node: String,
     },
-    /// Switch the machine of a silent node off automatically
+    /// Set the fence agent that powers off an unresponsive node
     ///
-    /// Not required: a silent node stops what it runs by itself. Where the others would have to wait for long, as after a failed `terminate`, the leader
-    /// switches the machine off with this program of the package fence-agents, checks that it is off, and starts its groups elsewhere. Install the
-    /// package on every node. The options are stored encrypted.
+    /// This is optional, because an isolated node stops its own resources. When the other nodes would otherwise have to
+    /// wait a long time, such as after a failed `terminate`, the leader powers the machine off with this program from
+    /// the fence-agents package, verifies that it is off, and starts its groups elsewhere. Install the package on every
+    /// node. The options are stored encrypted.
     PowerAgent {
         /// Name or ID
         node: String,
-        /// fence_ipmilan, fence_redfish, fence_vmware_rest ...
+        /// The fence agent, such as fence_ipmilan, fence_redfish or fence_vmware_rest
         #[arg(required_unless_present = "none", conflicts_with = "none")]
         agent: Option<String>,
-        /// Its options: ip=10.0.0.9 username=admin password=...
+        /// Options for the agent: ip=10.0.0.9 username=admin password=...
         #[arg(value_name = "NAME=VALUE", value_parser = parse_agent_option)]
         options: Vec<String>,
         /// Remove the power agent
@@ -155,7 +160,8 @@ pub(crate) enum NodeCommand {
     },
     /// Remove a node from the cluster
     ///
-    /// It is also removed from the lists of owners, which the command names first. A node that is added under the same name gets its places back.
+    /// The node is also removed from all owner lists; the command prints the affected lists first. A node added later
+    /// under the same name gets these positions back.
     Evict {
         /// Name or ID
         node: String,
@@ -188,25 +194,25 @@ pub(crate) struct PauseOptions {
 
 #[derive(Args, Debug)]
 pub(crate) struct DrainOptions {
-    /// Move them to this node, name or ID [default: the cluster chooses]
+    /// Name or ID of the node to move the groups to [default: chosen by the cluster]
     #[arg(long, value_name = "NODE")]
     pub(crate) target: Option<String>,
-    /// Keep a group running that can run nowhere else, instead of stopping it
+    /// Keep a group running on the node if it cannot run anywhere else, instead of stopping it
     #[arg(long)]
     pub(crate) remain_on_error: bool,
-    /// Afterwards, place groups on the node only if there is no other, until the next pause or drain
+    /// Afterwards, place groups on this node only as a last resort, until the next pause or drain
     #[arg(long)]
     pub(crate) avoid_placement: bool,
-    /// Try again, when another node comes up, to move what could not be moved
+    /// When another node comes up, retry the groups that could not be moved
     #[arg(long)]
     pub(crate) retry: bool,
-    /// Stop a group that can run nowhere else without asking
+    /// Do not ask before stopping a group that cannot run anywhere else
     #[arg(long)]
     pub(crate) force: bool,
 }
 
 impl DrainOptions {
-    /// They mean nothing to a node that is only paused.
+    /// Returns true if any drain option is set. These options make no sense for a plain pause.
     pub(crate) fn any_set(&self) -> bool {
         self.target.is_some() || self.remain_on_error || self.avoid_placement || self.retry || self.force
     }
@@ -214,15 +220,15 @@ impl DrainOptions {
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Failback {
-    /// Nothing
+    /// No groups
     None,
-    /// All, at once
+    /// All groups, immediately
     Immediate,
-    /// Those whose AutoFailbackType is 1 and that prefer the node, at any hour
+    /// Groups that have AutoFailbackType=1 and prefer this node, at any time of day
     Policy,
 }
 
-/// What a program reads on a line of its own.
+/// Validates a fence agent option. The agent reads one `NAME=VALUE` per line.
 fn parse_agent_option(text: &str) -> Result<String, String> {
     let is_valid = text.split_once('=').is_some_and(|(name, _)| !name.is_empty()) && !text.contains(['\n', '\r']);
     if is_valid { Ok(text.to_owned()) } else { Err("an option is NAME=VALUE, on one line".into()) }

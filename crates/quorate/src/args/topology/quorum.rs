@@ -1,30 +1,31 @@
-//! `quorate quorum`.
+//! Arguments of `quorate quorum`.
 
 use clap::{Args, Subcommand};
 use std::path::PathBuf;
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum QuorumCommand {
-    /// Show who votes, how many votes are needed, and which loss would end the quorum
+    /// Show the voters, the number of votes needed, and which failures would lose quorum
     Show,
-    /// Choose a witness: a vote besides those of the nodes
+    /// Set the witness, which adds a vote to those of the nodes
     ///
-    /// A cluster of two nodes with a witness survives the loss of any one of the three. The witness is a directory on a share that none of the nodes
-    /// serves, mounted under the same path on every node, a bucket in a cloud, or an empty disk that every node is connected to. A few small records
-    /// are written there when a node is lost.
+    /// A two-node cluster with a witness survives the loss of any one of the three. The witness can be a cloud bucket,
+    /// an empty disk connected to every node, or a directory on a file share that no node serves and every node mounts
+    /// at the same path. The cluster writes a few small records there when a node is lost.
     ///
-    /// For a bucket, set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION; for a container, AZURE_STORAGE_KEY or
-    /// AZURE_STORAGE_SAS_TOKEN. The cluster stores them encrypted.
+    /// For an S3 bucket, set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION. For an Azure container, set
+    /// AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN. The cluster stores the credentials encrypted.
     Set(Witness),
-    /// Continue with this node alone after the majority is lost for good
+    /// Continue with this node alone after the majority is permanently lost
     ///
-    /// Works as root, on the machine of the node, with its service stopped. The node continues with its own data, as a new cluster with the same name; what
-    /// only the other nodes had is lost. Switch them off first, because what they still run would run twice, and add them again afterwards.
+    /// Run this as root on the node, with its service stopped. The node continues from its own data as a new cluster
+    /// with the same name; changes that only the other nodes had are lost. Power those nodes off first, or whatever
+    /// they are still running will run twice. Add them again afterwards.
     Force {
-        /// Confirm that every other node is off, or reset
+        /// Confirm that all other nodes are powered off or reset
         #[arg(long)]
         others_are_off: bool,
-        /// The settings of the node
+        /// Settings file of the node
         #[arg(long, value_name = "FILE", default_value = "/etc/quorate/node.toml")]
         settings: PathBuf,
     },
@@ -33,19 +34,19 @@ pub(crate) enum QuorumCommand {
 #[derive(Args, Debug)]
 #[group(skip)]
 pub(crate) struct Witness {
-    /// A directory that every node has under this path
+    /// A shared directory that every node mounts at this path
     #[arg(long, value_name = "DIRECTORY", required_unless_present_any = ["cloud", "disk", "none"])]
     pub(crate) file_share: Option<String>,
-    /// A bucket of S3, s3://BUCKET, or a container of Azure, az://ACCOUNT/CONTAINER
+    /// An S3 bucket (s3://BUCKET) or an Azure container (az://ACCOUNT/CONTAINER)
     #[arg(long, value_name = "URL", conflicts_with = "file_share")]
     pub(crate) cloud: Option<String>,
-    /// Another provider with the interface of S3 or Azure: https://HOST:PORT
+    /// Endpoint of another S3- or Azure-compatible provider: https://HOST:PORT
     #[arg(long, value_name = "URL", requires = "cloud")]
     pub(crate) endpoint: Option<String>,
-    /// An empty disk: name of its resource in Available Storage, or its ID from `quorate disk list`
+    /// An empty disk: its resource name in Available Storage, or its ID from `quorate disk list`
     #[arg(long, value_name = "DISK", conflicts_with_all = ["file_share", "cloud"])]
     pub(crate) disk: Option<String>,
-    /// No witness: only the nodes vote
+    /// Remove the witness, so that only the nodes vote
     #[arg(long, conflicts_with_all = ["file_share", "cloud", "disk"])]
     pub(crate) none: bool,
 }

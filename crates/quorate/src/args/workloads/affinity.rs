@@ -1,4 +1,4 @@
-//! `quorate affinity`.
+//! Arguments of `quorate affinity`.
 
 use crate::args::properties::{Properties, Set};
 use crate::args::property_help;
@@ -10,25 +10,25 @@ use model::ObjectKind;
 pub(crate) enum AffinityCommand {
     /// List the affinity rules
     List,
-    /// Show one affinity rule with its groups
+    /// Show an affinity rule and its groups
     Show {
         #[arg(value_name = "RULE")]
         rule: String,
     },
-    /// Create an affinity rule; it has no effect before it is enabled
+    /// Create an affinity rule; it has no effect until it is enabled
     Create {
         #[arg(value_name = "RULE")]
         rule: String,
-        /// Where the groups of the rule run
+        /// How to place the groups of the rule
         #[arg(long = "type", value_enum, value_name = "TYPE")]
         kind: RuleType,
-        /// Groups, names or IDs; more can be added later
+        /// Names or IDs of groups; more can be added later
         groups: Vec<String>,
-        /// Enable it at once
+        /// Enable the rule immediately
         #[arg(long)]
         enabled: bool,
     },
-    /// Delete an affinity rule; its groups stay as they are
+    /// Delete an affinity rule; its groups are not affected
     Delete {
         #[arg(value_name = "RULE")]
         rule: String,
@@ -48,7 +48,7 @@ pub(crate) enum AffinityCommand {
         /// Name or ID
         group: String,
     },
-    /// Set properties of an affinity rule: Enabled=1 enables it
+    /// Set properties of an affinity rule; Enabled=1 enables it
     #[command(after_long_help = property_help::common(ObjectKind::AffinityRule))]
     Set {
         #[arg(value_name = "RULE")]
@@ -67,13 +67,13 @@ pub(crate) enum AffinityCommand {
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum RuleType {
-    /// All on one node
+    /// All groups on the same node
     SameNode,
-    /// Each on a node of its own
+    /// Each group on a different node
     DifferentNode,
-    /// All in one site
+    /// All groups in the same site
     SameFaultDomain,
-    /// Each in a site of its own
+    /// Each group in a different site
     DifferentFaultDomain,
 }
 

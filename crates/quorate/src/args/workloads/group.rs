@@ -1,4 +1,4 @@
-//! `quorate group`.
+//! Arguments of `quorate group`.
 
 use super::group_set::GroupDependencyChange;
 use super::resource::MaintenanceMode;
@@ -11,7 +11,7 @@ use model::ObjectKind;
 pub(crate) enum GroupCommand {
     /// List the groups
     List,
-    /// Show one group with its resources
+    /// Show a group and its resources
     Show {
         /// Name or ID
         group: String,
@@ -19,7 +19,7 @@ pub(crate) enum GroupCommand {
     /// Create an empty group
     Create {
         name: String,
-        /// CLUSGROUP_TYPE number: 107 Generic Application, 109 Generic Script, 9999 none in particular
+        /// CLUSGROUP_TYPE number: 107 Generic Application, 109 Generic Script, 9999 unspecified
         #[arg(long = "type", value_name = "NUMBER", default_value_t = 9999)]
         group_type: u32,
         /// Initial owner, by name or ID [default: the node that handles the request]
@@ -30,7 +30,7 @@ pub(crate) enum GroupCommand {
     Delete {
         /// Name or ID
         group: String,
-        /// Take its resources offline and delete them too
+        /// Also take its resources offline and delete them
         #[arg(long)]
         force: bool,
     },
@@ -59,7 +59,7 @@ pub(crate) enum GroupCommand {
     Online {
         /// Name or ID
         group: String,
-        /// On this node, by name or ID [default: its owner]
+        /// Name or ID of the node to run it on [default: its current owner]
         #[arg(long, value_name = "NODE")]
         node: Option<String>,
         #[command(flatten)]
@@ -69,7 +69,7 @@ pub(crate) enum GroupCommand {
     Offline {
         /// Name or ID
         group: String,
-        /// Even if one of its resources is locked by its type
+        /// Proceed even if one of its resources is locked by its resource type
         #[arg(long)]
         ignore_locked: bool,
     },
@@ -77,41 +77,41 @@ pub(crate) enum GroupCommand {
     Move {
         /// Name or ID
         group: String,
-        /// Name or ID [default: the cluster chooses]
+        /// Name or ID of the target node [default: chosen by the cluster]
         node: Option<String>,
         #[command(flatten)]
         options: MoveOptions,
     },
-    /// Cancel a move that is under way or queued
+    /// Cancel a move that is in progress or queued
     ///
-    /// The group stays where it was, or goes back there.
+    /// The group stays on its original node, or returns to it.
     Cancel {
         /// Name or ID
         group: String,
     },
-    /// Set or clear maintenance mode of all resources of a group
+    /// Turn maintenance mode on or off for all resources of a group
     ///
-    /// While it is on, failed health checks have no effect.
+    /// In maintenance mode, failed health checks are ignored.
     Maintenance {
         /// Name or ID
         group: String,
         mode: MaintenanceMode,
     },
-    /// Keep a group where it is: requests to move it are refused
+    /// Pin a group to its node: requests to move it are refused
     ///
-    /// It still moves when its node dies or is drained. Sets LockedFromMoving.
+    /// The group still moves if its node fails or is drained. Sets the property LockedFromMoving.
     Pin {
         /// Name or ID
         group: String,
     },
-    /// Let a pinned group move again
+    /// Allow a pinned group to move again
     Unpin {
         /// Name or ID
         group: String,
     },
-    /// Never run a group on these nodes
+    /// Prevent a group from running on these nodes
     ///
-    /// Takes them from the possible owners of all its resources.
+    /// Removes the nodes from the possible owners of all its resources.
     Forbid {
         /// Name or ID
         group: String,
@@ -119,7 +119,7 @@ pub(crate) enum GroupCommand {
         #[arg(required = true)]
         nodes: Vec<String>,
     },
-    /// Let a group run on these nodes again
+    /// Allow a group to run on these nodes again
     Allow {
         /// Name or ID
         group: String,
@@ -127,10 +127,10 @@ pub(crate) enum GroupCommand {
         #[arg(required = true)]
         nodes: Vec<String>,
     },
-    /// Show or change which groups, and which group set, a group starts after
+    /// Show or change the groups and the group set that a group starts after
     ///
-    /// It waits until they are ready, or until GroupDependencyTimeout is over. This is an order of starts only: stopping a group does not stop its
-    /// dependents.
+    /// The group waits until they are ready or GroupDependencyTimeout expires. This only affects the start order:
+    /// stopping a group does not stop its dependents.
     Depend {
         /// Name or ID
         group: String,
@@ -141,9 +141,9 @@ pub(crate) enum GroupCommand {
     Owners {
         /// Name or ID
         group: String,
-        /// Names or IDs of nodes, the most preferred first; without any, shows the list
+        /// Names or IDs of nodes, most preferred first; omit them to show the list
         nodes: Vec<String>,
-        /// Empty the list
+        /// Clear the list
         #[arg(long, conflicts_with = "nodes")]
         clear: bool,
     },
@@ -151,10 +151,10 @@ pub(crate) enum GroupCommand {
 
 #[derive(Args, Debug)]
 pub(crate) struct OnlineOptions {
-    /// On the node that the cluster prefers
+    /// Use the node that the cluster prefers
     #[arg(long, conflicts_with = "node")]
     pub(crate) best_node: bool,
-    /// Even if one of its resources is locked by its type
+    /// Proceed even if one of its resources is locked by its resource type
     #[arg(long)]
     pub(crate) ignore_locked: bool,
     /// Ignore affinity rules
@@ -164,25 +164,25 @@ pub(crate) struct OnlineOptions {
 
 #[derive(Args, Default, Debug)]
 pub(crate) struct MoveOptions {
-    /// If the move is not possible now, try again until it succeeds or is cancelled
+    /// If the move is not possible now, keep retrying until it succeeds or is cancelled
     #[arg(long, conflicts_with = "ignore_locked")]
     pub(crate) queue: bool,
-    /// Go back if the group does not start there
+    /// Return to the original node if the group fails to start on the target
     #[arg(long)]
     pub(crate) return_on_error: bool,
-    /// Go to the most preferred node if the group does not start there
+    /// Move to the most preferred node if the group fails to start on the target
     #[arg(long)]
     pub(crate) failback: bool,
-    /// Start before all other groups there
+    /// Start the group before all others on the target
     #[arg(long)]
     pub(crate) high_priority: bool,
-    /// Even if the group is locked
+    /// Move the group even if it is locked
     #[arg(long)]
     pub(crate) ignore_locked: bool,
     /// Ignore affinity rules
     #[arg(long)]
     pub(crate) ignore_affinity: bool,
-    /// A parameter of the move for the resources of a type: a number, or text
+    /// Pass a move parameter (a number or text) to the resources of this type
     #[arg(long, value_name = "TYPE=VALUE")]
     pub(crate) parameter: Vec<String>,
 }

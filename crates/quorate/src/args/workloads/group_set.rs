@@ -1,4 +1,4 @@
-//! `quorate group-set`.
+//! Arguments of `quorate group-set` and `quorate group depend`.
 
 use crate::args::properties::{Properties, Set};
 use crate::args::property_help;
@@ -9,7 +9,7 @@ use model::ObjectKind;
 pub(crate) enum GroupSetCommand {
     /// List the group sets
     List,
-    /// Show one group set
+    /// Show a group set
     Show {
         /// Name or ID
         set: String,
@@ -17,11 +17,11 @@ pub(crate) enum GroupSetCommand {
     /// Create a group set
     Create {
         name: String,
-        /// Its first groups, by name or ID
+        /// Name or ID of a group to add to the new set
         #[arg(long = "group", value_name = "GROUP")]
         groups: Vec<String>,
     },
-    /// Delete a group set; its groups stay
+    /// Delete a group set; its groups are kept
     Delete {
         /// Name or ID
         set: String,
@@ -32,7 +32,7 @@ pub(crate) enum GroupSetCommand {
         set: String,
         name: String,
     },
-    /// Add groups to a set; a group can be in one set only
+    /// Add groups to a set; a group can belong to only one set
     Add {
         /// Name or ID of the set
         set: String,
@@ -63,10 +63,10 @@ pub(crate) enum GroupSetCommand {
         #[command(flatten)]
         which: Properties,
     },
-    /// Show or change which sets the groups of a set start after
+    /// Show or change the sets that the groups of a set start after
     ///
-    /// A group waits until they are ready, or until GroupDependencyTimeout is over. This is an order of starts only: stopping a set does not stop
-    /// its dependents.
+    /// Each group waits until those sets are ready or GroupDependencyTimeout expires. This only affects the start
+    /// order: stopping a set does not stop its dependents.
     Depend {
         /// Name or ID
         set: String,
@@ -78,40 +78,40 @@ pub(crate) enum GroupSetCommand {
 #[derive(Args, Debug)]
 #[group(multiple = false)]
 pub(crate) struct SetDependencyChange {
-    /// Start after this set too, name or ID
+    /// Also start after this set (name or ID)
     #[arg(value_name = "SET")]
     pub(crate) other: Option<String>,
-    /// The whole expression, such as "[Storage] and [Names]"; empty for none
+    /// Replace the dependencies with this expression, such as "[Storage] and [Names]"; empty for none
     #[arg(long, visible_alias = "expression", value_name = "EXPRESSION")]
     pub(crate) on: Option<String>,
-    /// The same
+    /// Same as the second SET argument
     #[arg(long, value_name = "SET")]
     pub(crate) add: Option<String>,
-    /// Do not start after this set any more, name or ID
+    /// No longer start after this set (name or ID)
     #[arg(long, value_name = "SET")]
     pub(crate) remove: Option<String>,
 }
 
-/// Of `quorate group depend`.
+/// Arguments of `quorate group depend`.
 #[derive(Args, Debug)]
 #[group(multiple = false)]
 pub(crate) struct GroupDependencyChange {
-    /// Start after this group too, name or ID
+    /// Also start after this group (name or ID)
     #[arg(value_name = "GROUP")]
     pub(crate) other: Option<String>,
-    /// All groups, such as "[Database] and [Names]"; empty for none
+    /// Replace the group dependencies with this expression, such as "[Database] and [Names]"; empty for none
     #[arg(long, visible_alias = "expression", value_name = "EXPRESSION")]
     pub(crate) on: Option<String>,
-    /// The same
+    /// Same as the second GROUP argument
     #[arg(long, value_name = "GROUP")]
     pub(crate) add: Option<String>,
-    /// Do not start after this group any more, name or ID
+    /// No longer start after this group (name or ID)
     #[arg(long, value_name = "GROUP")]
     pub(crate) remove: Option<String>,
-    /// Start after this group set, name or ID; a group depends on one set at most
+    /// Start after this group set (name or ID); a group can depend on only one set
     #[arg(long, value_name = "SET")]
     pub(crate) add_set: Option<String>,
-    /// Do not start after this group set any more, name or ID
+    /// No longer start after this group set (name or ID)
     #[arg(long, value_name = "SET")]
     pub(crate) remove_set: Option<String>,
 }

@@ -1,4 +1,4 @@
-//! `quorate resource`.
+//! Arguments of `quorate resource`.
 
 use crate::args::properties::{Assignment, Properties, Set, parse_assignment};
 use crate::args::property_help;
@@ -8,32 +8,32 @@ use clap::{Args, Subcommand, ValueEnum};
 pub(crate) enum ResourceCommand {
     /// List the resources
     List {
-        /// Only those of this group, by name or ID
+        /// List only the resources of this group (name or ID)
         #[arg(long, value_name = "GROUP")]
         group: Option<String>,
     },
-    /// Show one resource
+    /// Show a resource
     Show {
         /// Name or ID
         resource: String,
     },
-    /// Create a resource in a group; it is offline
+    /// Create a resource in a group; the new resource is offline
     Create {
         name: String,
         /// Name or ID of the group
         #[arg(long, value_name = "GROUP")]
         group: String,
-        /// Name of the resource type, such as "Generic Application", or an OCF agent of this machine, as ocf:heartbeat:pgsql
+        /// A resource type such as "Generic Application", or an installed OCF agent such as ocf:heartbeat:pgsql
         #[arg(long = "type", value_name = "TYPE")]
         type_name: String,
-        /// Run it in a resource host of its own
+        /// Run it in a separate resource host
         #[arg(long)]
         separate_monitor: bool,
-        /// Its properties, as `quorate resource set` takes them
+        /// Initial properties, as for `quorate resource set`
         #[arg(value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
         properties: Vec<Assignment>,
     },
-    /// Delete a resource that is offline
+    /// Delete an offline resource
     Delete {
         /// Name or ID
         resource: String,
@@ -59,29 +59,29 @@ pub(crate) enum ResourceCommand {
         #[command(flatten)]
         which: Properties,
     },
-    /// Bring a resource online, and first those it depends on
+    /// Bring a resource online, after the resources it depends on
     Online {
         /// Name or ID
         resource: String,
         #[command(flatten)]
         options: OnlineOptions,
     },
-    /// Take a resource offline, and first those that depend on it; also ends a start that hangs
+    /// Take a resource offline, after the resources that depend on it; also aborts a hung start
     Offline {
         /// Name or ID
         resource: String,
         #[command(flatten)]
         options: OfflineOptions,
     },
-    /// Show what a resource printed, on all nodes
+    /// Show a resource's output from all nodes
     #[command(visible_alias = "logs")]
     Log {
         /// Name or ID
         resource: String,
-        /// Wait for new lines
+        /// Keep printing new lines as they arrive
         #[arg(short, long)]
         follow: bool,
-        /// Number of lines, the newest
+        /// Number of recent lines to show
         #[arg(short = 'n', long, default_value_t = 100, value_name = "N")]
         lines: u32,
     },
@@ -90,15 +90,15 @@ pub(crate) enum ResourceCommand {
         /// Name or ID
         resource: String,
     },
-    /// Declare a resource failed: recovery runs as after a real failure
+    /// Mark a resource as failed; recovery runs as it would after a real failure
     Fail {
         /// Name or ID
         resource: String,
     },
-    /// Set or clear maintenance mode: while it is on, failed health checks have no effect
+    /// Turn maintenance mode on or off; in maintenance mode, failed health checks are ignored
     ///
-    /// If the resource ends by itself it is Failed, and is restarted when the mode is cleared. The mode survives restarts and failovers. Requests work
-    /// as always.
+    /// If the resource exits on its own, it becomes Failed and is restarted when maintenance mode is turned off. The
+    /// mode persists across restarts and failovers. Commands work as usual.
     Maintenance {
         /// Name or ID
         resource: String,
@@ -111,28 +111,29 @@ pub(crate) enum ResourceCommand {
         #[command(flatten)]
         change: DependencyChange,
     },
-    /// Show or change the nodes that may own a resource
+    /// Show or change the possible owners of a resource
     Owners {
         /// Name or ID
         resource: String,
-        /// Allow this node, by name or ID
+        /// Allow this node (name or ID)
         #[arg(long, value_name = "NODE")]
         add: Vec<String>,
-        /// Forbid this node, by name or ID
+        /// Forbid this node (name or ID)
         #[arg(long, value_name = "NODE")]
         remove: Vec<String>,
     },
     /// Show or change the files that move with a resource
     ///
-    /// A file is saved into the cluster database when it changes while the resource is online, and written on the next node before the resource
-    /// starts there. Every user who may read the cluster can read it. Keys of the database can be listed too; every node has them anyway.
+    /// While the resource is online, each file is saved to the cluster database whenever it changes. It is written on
+    /// the next node before the resource starts there. Anyone with read access to the cluster can read it. Database
+    /// keys can be listed too, although every node already has them.
     Checkpoint {
         /// Name or ID
         resource: String,
         #[command(flatten)]
         change: CheckpointChange,
     },
-    /// Move a resource to another group, with all resources that dependencies connect to it
+    /// Move a resource to another group, together with all resources linked to it by dependencies
     MoveToGroup {
         /// Name or ID
         resource: String,
@@ -150,19 +151,19 @@ pub(crate) enum MaintenanceMode {
 #[derive(Args, Debug)]
 #[group(multiple = false)]
 pub(crate) struct DependencyChange {
-    /// Also depend on this resource, by name or ID
+    /// Also depend on this resource (name or ID)
     #[arg(value_name = "RESOURCE")]
     pub(crate) other: Option<String>,
-    /// The whole expression, such as "[Disk] and ([Address 1] or [Address 2])"; empty for none
+    /// Replace the dependencies with this expression, such as "[Disk] and ([Address 1] or [Address 2])"; empty for none
     #[arg(long, value_name = "EXPRESSION")]
     pub(crate) on: Option<String>,
-    /// The same
+    /// Same as the second RESOURCE argument
     #[arg(long, value_name = "RESOURCE")]
     pub(crate) add: Option<String>,
-    /// No longer depend on this resource, by name or ID
+    /// No longer depend on this resource (name or ID)
     #[arg(long, value_name = "RESOURCE")]
     pub(crate) remove: Option<String>,
-    /// Only check whether it could depend on this resource, by name or ID
+    /// Only check whether it could depend on this resource (name or ID)
     #[arg(long, value_name = "RESOURCE")]
     pub(crate) check: Option<String>,
 }
@@ -170,45 +171,45 @@ pub(crate) struct DependencyChange {
 #[derive(Args, Debug)]
 #[group(multiple = false)]
 pub(crate) struct CheckpointChange {
-    /// Add this file, by its absolute path, or this key of the cluster database
+    /// Add this file (absolute path) or this key of the cluster database
     #[arg(long, value_name = "PATH")]
     pub(crate) add: Vec<String>,
-    /// Remove this file or key from the list; the file itself stays where it is
+    /// Remove this file or key from the list; the file itself is not deleted
     #[arg(long, value_name = "PATH")]
     pub(crate) remove: Vec<String>,
-    /// Only show them
+    /// Only show the list
     #[arg(long)]
     pub(crate) list: bool,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct OnlineOptions {
-    /// Only for now: after a failover it is online or offline as before
+    /// Do not change the persistent state; after a failover, the previous state applies
     #[arg(long)]
     pub(crate) keep_persistent_state: bool,
     /// First move its group to the node that the cluster prefers
     #[arg(long)]
     pub(crate) best_node: bool,
-    /// Even if the resource, or one that it depends on, is locked by its type
+    /// Proceed even if the resource or one of its dependencies is locked by its resource type
     #[arg(long)]
     pub(crate) ignore_locked: bool,
     /// Ignore affinity rules
     #[arg(long)]
     pub(crate) ignore_affinity: bool,
-    /// It is needed to keep quorum
+    /// Mark the request as needed for quorum (a WSFC flag that has no effect)
     #[arg(long)]
     pub(crate) needed_for_quorum: bool,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct OfflineOptions {
-    /// Kill it instead of stopping it
+    /// Kill the resource instead of stopping it gracefully
     #[arg(long)]
     pub(crate) force: bool,
-    /// Only for now: after a failover it is online or offline as before
+    /// Do not change the persistent state; after a failover, the previous state applies
     #[arg(long)]
     pub(crate) keep_persistent_state: bool,
-    /// Even if the resource, or one that depends on it, is locked by its type
+    /// Proceed even if the resource or one of its dependents is locked by its resource type
     #[arg(long)]
     pub(crate) ignore_locked: bool,
 }

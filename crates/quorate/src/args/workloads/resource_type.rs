@@ -1,4 +1,4 @@
-//! `quorate resource-type`.
+//! Arguments of `quorate resource-type`.
 
 use crate::args::properties::{Assignment, Properties, Set, parse_assignment};
 use crate::args::property_help;
@@ -9,26 +9,27 @@ use model::ObjectKind;
 pub(crate) enum ResourceTypeCommand {
     /// List the resource types
     List {
-        /// The OCF agents that are installed on this machine; each is a type as soon as a resource is created of it
+        /// List the OCF agents installed on this machine; each becomes a resource type when it is first used
         #[arg(long)]
         agents: bool,
     },
-    /// Try a library, a script or an OCF agent on this machine: is it started, checked, stopped and killed as a cluster needs it?
+    /// Test on this machine whether a library, script or OCF agent handles start, health checks, stop and kill
+    /// correctly
     ///
-    /// Starts and stops the service several times. No cluster is needed, and none is touched: a library gets a temporary one of its own.
-    /// Exit status 0 only if every step succeeds.
+    /// Starts and stops the service several times. No cluster is needed or affected; a library is tested in a temporary
+    /// cluster. Exits with status 0 only if every step passes.
     Test {
-        /// The path of a resource library (.so) or of a Generic Script, or ocf:PROVIDER:NAME
+        /// Path of a resource library (.so) or a Generic Script, or ocf:PROVIDER:NAME
         #[arg(value_name = "LIBRARY|SCRIPT|AGENT")]
         subject: String,
-        /// The type that a library is asked for [default: the name of its file, without lib and .so]
+        /// Type name to request from the library [default: its file name without lib and .so]
         #[arg(long, value_name = "TYPE")]
         name: Option<String>,
-        /// The properties of the resource
+        /// Properties of the test resource
         #[arg(value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
         properties: Vec<Assignment>,
     },
-    /// Show one resource type
+    /// Show a resource type
     Show {
         #[arg(value_name = "TYPE")]
         type_name: String,
@@ -37,10 +38,10 @@ pub(crate) enum ResourceTypeCommand {
     Create {
         #[arg(value_name = "TYPE")]
         type_name: String,
-        /// What runs resources of the type (its DllName property)
+        /// Implementation that runs resources of this type (the DllName property)
         #[arg(long = "dll-name", value_name = "IMPLEMENTATION")]
         dll_name: String,
-        /// Name to display [default: the name of the type]
+        /// Display name [default: the name of the type]
         #[arg(long, value_name = "NAME")]
         display_name: Option<String>,
         /// LooksAlivePollInterval in milliseconds
@@ -50,7 +51,7 @@ pub(crate) enum ResourceTypeCommand {
         #[arg(long, value_name = "MS", default_value_t = 60_000)]
         is_alive_ms: u32,
     },
-    /// Delete a resource type without resources
+    /// Delete a resource type that has no resources
     Delete {
         #[arg(value_name = "TYPE")]
         type_name: String,

@@ -1,4 +1,4 @@
-//! `quorate role`.
+//! Arguments of `quorate role`.
 
 use crate::args::properties::{Assignment, parse_assignment};
 use clap::{Args, Subcommand, ValueEnum};
@@ -6,26 +6,27 @@ use std::net::IpAddr;
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum RoleCommand {
-    /// Create a group with all that a role needs, and bring it online
+    /// Create a group with everything a role needs, and bring it online
     ///
-    /// The group, its address, name and disk, what runs in it, and their dependencies. Nothing is left of it when a step is refused.
+    /// Creates the group, its address, name and disk, its workload, and the dependencies between them. If any step is
+    /// refused, everything is rolled back.
     #[command(subcommand)]
     Create(RoleKind),
 }
 
 #[derive(Subcommand, Clone, Debug)]
 pub(crate) enum RoleKind {
-    /// Create a role for a program that stays in the foreground
+    /// Create a role for a program that runs in the foreground
     Application(Application),
     /// Create a role for a systemd service
     Service(Service),
-    /// Create a role for a script that starts, checks and stops something
+    /// Create a role for a script that starts, checks and stops a service
     Script(Script),
-    /// Create a role for a container of podman or docker
+    /// Create a role for a Podman or Docker container
     Container(Container),
     /// Create a role for a PostgreSQL server
     Database(Database),
-    /// Create a role for folders that clients use by SMB or NFS
+    /// Create a role for directories shared over SMB or NFS
     FileServer(FileServer),
     /// Create a role for a QEMU virtual machine
     VirtualMachine(VirtualMachine),
@@ -40,7 +41,7 @@ pub(crate) struct Application {
     /// The program and its arguments
     #[arg(long, value_name = "LINE", value_parser = parse_non_empty)]
     pub(crate) command: String,
-    /// The folder in which it starts [default: that of --mount, or one of its own]
+    /// Working directory [default: the --mount directory, or one of its own]
     #[arg(long, value_name = "DIR", value_parser = parse_absolute_path)]
     pub(crate) directory: Option<String>,
 }
@@ -51,7 +52,7 @@ pub(crate) struct Service {
     pub(crate) role: Role,
     #[command(flatten)]
     pub(crate) clients: ClientAccess,
-    /// The service, such as nginx [default: the name of the role]
+    /// The systemd unit, such as nginx [default: the name of the role]
     #[arg(long, value_name = "UNIT")]
     pub(crate) service: Option<String>,
 }
@@ -62,7 +63,7 @@ pub(crate) struct Script {
     pub(crate) role: Role,
     #[command(flatten)]
     pub(crate) clients: ClientAccess,
-    /// The script, by the same path on every node
+    /// Path of the script, which must be the same on every node
     #[arg(long, value_name = "FILE", value_parser = parse_absolute_path)]
     pub(crate) script: String,
 }
@@ -76,7 +77,7 @@ pub(crate) struct Container {
     /// The image, such as docker.io/library/redis:7
     #[arg(long, value_name = "IMAGE", value_parser = parse_non_empty)]
     pub(crate) image: String,
-    /// The command and its arguments [default: that of the image]
+    /// The command and its arguments [default: the image's command]
     #[arg(long, value_name = "LINE")]
     pub(crate) command: Option<String>,
 }
@@ -87,10 +88,10 @@ pub(crate) struct Database {
     pub(crate) role: Role,
     #[command(flatten)]
     pub(crate) clients: ClientAccess,
-    /// Its data directory, on storage that moves with the role [default: that of --mount]
+    /// Data directory, on storage that moves with the role [default: the --mount directory]
     #[arg(long, value_name = "DIR", value_parser = parse_absolute_path, required_unless_present = "mount")]
     pub(crate) data: Option<String>,
-    /// Its postgresql.conf [default: the one in the data directory, or else Debian's]
+    /// Path of postgresql.conf [default: the one in the data directory, or else Debian's]
     #[arg(long, value_name = "FILE", value_parser = parse_absolute_path)]
     pub(crate) config: Option<String>,
 }
@@ -101,21 +102,21 @@ pub(crate) struct FileServer {
     pub(crate) role: Role,
     #[command(flatten)]
     pub(crate) clients: ClientAccess,
-    /// A folder, and the name by which clients know it [default: that of the folder]
+    /// A directory to share, and its share name [default: the name of the directory]
     #[arg(long, required = true, value_name = "[NAME=]DIR")]
     pub(crate) share: Vec<String>,
     #[arg(long, value_enum, default_value_t = Protocol::Smb, value_name = "PROTOCOL")]
     pub(crate) protocol: Protocol,
-    /// Who may use them: a network such as 10.0.0.0/24, or a machine; NFS needs it
+    /// A client that may use the shares: a network such as 10.0.0.0/24, or a host; required for NFS
     #[arg(long, value_name = "CLIENT", required_if_eq("protocol", "nfs"))]
     pub(crate) client: Vec<String>,
 }
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Protocol {
-    /// For Windows and others; users have passwords
+    /// For Windows and other clients; users log in with passwords
     Smb,
-    /// For Linux; clients are known by their addresses
+    /// For Linux clients, which are identified by address
     Nfs,
 }
 
@@ -123,39 +124,39 @@ pub(crate) enum Protocol {
 pub(crate) struct VirtualMachine {
     #[command(flatten)]
     pub(crate) role: Role,
-    /// Its disk: a file or a device, by the same path on every node
+    /// Disk image or device, at the same path on every node
     #[arg(long, value_name = "FILE", value_parser = parse_absolute_path)]
     pub(crate) image: String,
-    /// Its memory in MB
+    /// Memory in MB
     #[arg(long, value_name = "MB", default_value_t = 1024)]
     pub(crate) memory: u32,
-    /// How many processors it has
+    /// Number of virtual processors
     #[arg(long, value_name = "N", default_value_t = 1)]
     pub(crate) processors: u32,
-    /// The bridge of the nodes to which its network card is connected [default: it can only connect to others, through the node]
+    /// Bridge on the nodes to attach its network card to [default: outgoing connections only, through the node]
     #[arg(long, value_name = "BRIDGE")]
     pub(crate) bridge: Option<String>,
 }
 
-/// What every kind of role has.
+/// Arguments common to all kinds of role.
 #[derive(Args, Clone, Debug)]
 #[group(skip)]
 pub(crate) struct Role {
-    /// Name of the role: of its group, and the first name of its resources
+    /// Name of the role, used for its group and as the prefix of its resource names
     pub(crate) name: String,
-    /// Further properties of what runs in it, as `quorate resource set` takes them
+    /// Additional properties of the workload, as for `quorate resource set`
     #[arg(value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
     pub(crate) properties: Vec<Assignment>,
-    /// A disk that moves with it, by its stable ID
+    /// Stable ID of a disk that moves with the role
     #[arg(long, value_name = "ID", requires = "mount", help_heading = "Role")]
     pub(crate) disk: Option<String>,
-    /// Where the disk is mounted
+    /// Mount point of the disk
     #[arg(long, value_name = "DIR", value_parser = parse_absolute_path, requires = "disk", help_heading = "Role")]
     pub(crate) mount: Option<String>,
-    /// Where it starts, by name or ID [default: the node that handles the request]
+    /// Name or ID of the node to start on [default: the node that handles the request]
     #[arg(long, value_name = "NODE", help_heading = "Role")]
     pub(crate) owner: Option<String>,
-    /// Leave it offline
+    /// Leave the role offline
     #[arg(long, help_heading = "Role")]
     pub(crate) offline: bool,
     /// Only show what would be created
@@ -163,14 +164,14 @@ pub(crate) struct Role {
     pub(crate) dry_run: bool,
 }
 
-/// How clients find it.
+/// The addresses and network name by which clients reach a role.
 #[derive(Args, Clone, Debug)]
 #[group(skip)]
 pub(crate) struct ClientAccess {
-    /// An address that moves with it, such as 10.0.0.80 or 10.0.0.80/24
+    /// An address that moves with the role, such as 10.0.0.80 or 10.0.0.80/24
     #[arg(long, value_name = "ADDRESS", value_parser = parse_address, help_heading = "Role")]
     pub(crate) address: Vec<Address>,
-    /// A network name for it
+    /// A network name for the role
     #[arg(long, value_name = "NAME", requires = "address", help_heading = "Role")]
     pub(crate) network_name: Option<String>,
 }
@@ -185,7 +186,7 @@ fn parse_non_empty(text: &str) -> Result<String, String> {
     if text.trim().is_empty() { Err("it is empty".to_owned()) } else { Ok(text.to_owned()) }
 }
 
-/// Every node looks for it, and none of them in the folder in which this was typed.
+/// Requires an absolute path, because the nodes do not resolve it against the user's working directory.
 fn parse_absolute_path(text: &str) -> Result<String, String> {
     if text.starts_with('/') { Ok(text.to_owned()) } else { Err("a whole path is needed, from / on".to_owned()) }
 }

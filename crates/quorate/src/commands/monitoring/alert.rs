@@ -1,4 +1,4 @@
-//! `quorate alert`.
+//! Implements `quorate alert`.
 
 use super::super::Session;
 use super::events::{find_subject, subject_of_kind};
@@ -11,11 +11,11 @@ use client::{About, Alert, Choice, Reply, Way};
 use model::Win32Code;
 use std::time::Duration;
 
-/// Instead of `--secret`, which others on this machine can read while the command runs.
+/// Environment variable to use instead of `--secret`, which other local users can see while the command runs.
 const SECRET_VARIABLE: &str = "QUORATE_ALERT_SECRET";
-/// Deliveries within ten minutes.
+/// Default limit on deliveries per ten minutes.
 const DEFAULT_DELIVERIES_MAX: u32 = 10;
-/// A delivery takes at most half of it.
+/// Timeout for `alert test`. A delivery takes at most half of this.
 const TEST_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
@@ -62,7 +62,7 @@ async fn show(session: &Session<'_>, name: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-/// With the present names of its objects.
+/// Builds the view of an alert, with the current names of its objects.
 async fn view(session: &Session<'_>, alert: Alert) -> AlertView {
     let mut objects = Vec::new();
     for About { kind, id } in &alert.about {
@@ -92,7 +92,8 @@ async fn apply_filter(session: &Session<'_>, mut alert: Alert, events: AlertFilt
     Ok(alert)
 }
 
-/// The way in the arguments, or else the earlier one. The client finds the host of a URL.
+/// Returns the delivery method from the options, falling back to the previous one. The client fills in the host of a
+/// webhook URL.
 fn delivery_method(options: DeliveryOptions, before: Option<Way>) -> Result<Way, &'static str> {
     let DeliveryOptions { command, user, webhook, secret, text, mail } = options;
     let method = match (command, webhook, before) {

@@ -1,4 +1,5 @@
-//! `quorate check`: one line and an exit status, for monitoring systems. Whatever goes wrong is such a line, too.
+//! Implements `quorate check`: one line and an exit status, for monitoring systems. Errors are reported in the same
+//! format.
 
 use super::status::fetch_status;
 use crate::args::Global;
@@ -12,9 +13,9 @@ use client::{Client, GroupView, Refusal};
 use model::{GroupState, NodeState, Win32Code};
 use std::time::Duration;
 
-/// Monitoring systems wait no longer.
+/// Timeout for the whole check. Monitoring systems wait no longer than this.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
-/// In the line.
+/// Maximum number of problems listed in the output line.
 const PROBLEMS_SHOWN_MAX: usize = 5;
 
 pub(crate) fn run(args: &Check, global: &Global, output: &Output) -> Result<(), Failure> {
@@ -31,7 +32,7 @@ pub(crate) fn run(args: &Check, global: &Global, output: &Output) -> Result<(), 
     report(&result.unwrap_or_else(|failure| view_of_failure(&failure)), output)
 }
 
-/// The command line cannot be understood, and nothing was checked.
+/// Reports a usage error as a check result. Nothing was checked.
 pub(crate) fn report_usage_error(failure: &Failure, output: &Output) -> Exit {
     report(&view_of_failure(failure), output).map_or_else(|found| found.exit, |()| Exit::Success)
 }
@@ -46,7 +47,8 @@ fn report(view: &CheckView, output: &Output) -> Result<(), Failure> {
     }
 }
 
-/// A cluster that does not answer is as bad as one without quorum; after any other failure its state is not known.
+/// Maps an error to a check result. An unresponsive cluster is CRITICAL, like one without quorum; any other error is
+/// UNKNOWN.
 fn view_of_failure(failure: &Failure) -> CheckView {
     let unavailable = [
         Win32Code::RPC_S_SERVER_UNAVAILABLE,
@@ -79,7 +81,7 @@ fn evaluate_cluster(service: StatusView, overview: Overview) -> CheckView {
     let online = overview.groups.iter().filter(|group| group.state() == GroupState::Online).count();
     let view = OverviewView::new(service, overview);
     let of_kind = |kind| view.problems.iter().filter(move |problem| problem.kind == kind);
-    // On their way, or with a part of what they are to run.
+    // Groups that are changing state or only partly online.
     let is_partial = |state: &str| [GroupState::Pending, GroupState::PartialOnline].iter().any(|it| it.name() == state);
     let pending = of_kind("group").filter(|group| is_partial(&group.state)).count();
     let measures = vec![
@@ -122,7 +124,7 @@ fn check_group(group: &GroupView) -> CheckView {
     let cause = match cause.trim_end_matches('.') {
         "" => String::new(),
         _ if status == CheckStatus::Ok => String::new(),
-        // That is said already.
+        // The line already says this.
         cause if cause == format!("Group \"{}\" is {}", group.name, group.state) => String::new(),
         cause => format!(": {cause}"),
     };

@@ -1,4 +1,4 @@
-//! `quorate events`.
+//! Implements `quorate events`.
 
 use super::super::Session;
 use crate::args::monitoring::events::Events;
@@ -19,7 +19,7 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<(), Fai
         events.includes_time(&event.time)
             && subjects.as_ref().is_none_or(|subjects| subjects.iter().any(|subject| subject.matches(event)))
     };
-    // What is chosen among all that are kept is chosen here.
+    // Filtering happens here, so fetch all retained events if there is a filter.
     let is_filtered = subjects.is_some() || events.since.is_some() || events.until.is_some();
     let limit = if is_filtered { 0 } else { u32::try_from(events.limit()).unwrap_or(0) };
     let query = EventsQuery { after_sequence: 0, limit, subject: None };
@@ -36,7 +36,7 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<(), Fai
     for view in &views {
         session.output.stream_item(view, |page| render::event_page(page, view));
     }
-    // Goes on until the reader goes away or no service answers any more.
+    // Runs until the reader goes away or no service responds.
     let mut watch = session.client.watch_events(newest).await?;
     loop {
         let event = watch.next().await?;
@@ -47,7 +47,7 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<(), Fai
     }
 }
 
-/// The object that events are asked for.
+/// The object whose events are requested.
 #[derive(Clone, Debug)]
 pub(crate) struct Subject {
     pub(crate) kind: ObjectKind,
@@ -62,7 +62,7 @@ impl Subject {
     }
 }
 
-/// What happened to a group happened to its resources.
+/// Adds a group's resources, since their events count as the group's.
 async fn with_resources(session: &Session<'_>, subject: Subject) -> Result<Vec<Subject>, Failure> {
     let resources = match subject.kind {
         ObjectKind::Group => session.client.resources_of(&subject.id).await?,
@@ -72,8 +72,8 @@ async fn with_resources(session: &Session<'_>, subject: Subject) -> Result<Vec<S
     Ok(std::iter::once(subject).chain(resources).collect())
 }
 
-/// `KIND:NAME`, or a name or id that is looked for among groups, resources, nodes, group sets, resource types, affinity
-/// rules, fault domains, networks and network interfaces, in this order.
+/// Resolves `KIND:NAME`, or looks up a name or ID among groups, resources, nodes, group sets, resource types, affinity
+/// rules, fault domains, networks and network interfaces, in that order.
 pub(crate) async fn find_subject(session: &Session<'_>, text: &str) -> Result<Subject, Failure> {
     use client::ObjectKind::{
         AffinityRule, FaultDomain, Group, GroupSet, Network, NetworkInterface, Node, Resource, ResourceType,

@@ -1,4 +1,4 @@
-//! `quorate explain`, and `quorate events --explain`.
+//! Implements `quorate explain` and `quorate events --explain`.
 
 use super::super::Session;
 use crate::args::monitoring::explain::Explain;
@@ -21,7 +21,7 @@ pub(crate) async fn run(session: &Session<'_>, args: Explain) -> Result<(), Fail
     Ok(())
 }
 
-/// Needs no cluster.
+/// Explains an event number. Needs no cluster.
 pub(crate) fn explain_event_number(output: &Output, number: u32) -> Result<(), Failure> {
     let Some(kind) = model::message::event_kind(number) else {
         let message = format!("No event has the number {number}; `quorate events -o json` shows that of each event");

@@ -1,4 +1,4 @@
-//! `quorate health`.
+//! Implements `quorate health`.
 
 use super::super::Session;
 use crate::args::monitoring::health::HealthCommand as Arguments;

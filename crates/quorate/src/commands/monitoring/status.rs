@@ -1,4 +1,4 @@
-//! `quorate status` and `quorate node status`.
+//! Implements `quorate status`, `quorate node status` and `quorate validate`.
 
 use super::super::Session;
 use crate::exit_status::{Exit, Failure};
@@ -8,10 +8,10 @@ use client::{Client, Consistency};
 use model::{Refusal, Win32Code};
 use std::time::Duration;
 
-/// A machine that hangs does not keep the rest from being shown.
+/// Timeout for the validation findings, so that a hung machine does not block the rest of the status.
 const VALIDATION_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// What the service that is asked knows of itself.
+/// Prints the connected service's local status.
 pub(crate) async fn node_status(session: &Session<'_>) -> Result<(), Failure> {
     let view = StatusView::from(session.client.status().await?);
     session.output.print_result(&view, |page| render::status_page(page, &view));
@@ -28,7 +28,8 @@ pub(crate) async fn cluster_status(session: &Session<'_>, check: bool) -> Result
     check_result(check, view.as_wanted)
 }
 
-/// The service that is asked, and the cluster. Without quorum it tells what it knew last.
+/// Fetches the status of the connected service and the cluster overview. Without quorum, returns the node's last known
+/// state.
 pub(crate) async fn fetch_status(client: &Client) -> Result<(StatusView, Overview), Refusal> {
     let service = StatusView::from(client.status().await?);
     let overview = match service.leader {
@@ -45,14 +46,14 @@ pub(crate) async fn fetch_status(client: &Client) -> Result<(StatusView, Overvie
     Ok((service, overview))
 }
 
-/// What may go wrong soon.
+/// Prints the problems that may soon cause an outage.
 pub(crate) async fn validate(session: &Session<'_>, check: bool) -> Result<(), Failure> {
     let views: Vec<FindingView> = session.client.validate().await?.into_iter().map(FindingView::from).collect();
     session.output.print_result(&views, |page| render::findings_page(page, &views));
     check_result(check, views.iter().all(|finding| finding.severity == "Passed"))
 }
 
-/// What `--check` is answered by the exit status; what is wrong has been said.
+/// Converts the result of `--check` to an exit status. The problems have already been printed.
 fn check_result(check: bool, is_healthy: bool) -> Result<(), Failure> {
     if is_healthy || !check {
         return Ok(());

@@ -1,4 +1,4 @@
-//! `quorate disk`.
+//! Implements `quorate disk`, and the disk handling that `volume`, `quorum`, `role` and `node add` share.
 
 use super::super::Session;
 use crate::args::storage::disk::{DiskCommand as Arguments, NewDisk};
@@ -31,8 +31,9 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     }
 }
 
-/// Has `work` make a shared volume or the witness of the disk that `text` names. It gets the name of the disk's resource, which is online if no group
-/// uses it. When it is refused, the disk is as it was before.
+/// Runs `work` to turn the disk named by `text` into a shared volume or the witness. `work` gets the name of the disk's
+/// resource, which is brought online if no group uses it. If `work` is refused, the disk is restored to its previous
+/// state.
 pub(crate) async fn with_online_disk<T>(
     session: &Session<'_>,
     text: &str,
@@ -53,7 +54,7 @@ pub(crate) async fn with_online_disk<T>(
             (create(session, &disk, NewDisk::default()).await?, true)
         }
     };
-    // Also with --no-wait, because `work` needs it online.
+    // Wait even with --no-wait, because `work` needs the disk online.
     let result = async { Ok(work(&bring_online(session, &id, true).await?.name).await?) }.await;
     if result.is_err() && restore(session, &id, is_new).await.is_err() {
         session.output.warn("the disk could not be put back as it was: quorate disk list");
@@ -63,11 +64,11 @@ pub(crate) async fn with_online_disk<T>(
 
 enum ResolvedDisk {
     Resource(Box<client::ResourceView>),
-    /// It has no resource. With all that the nodes see.
+    /// A disk without a resource, together with all disks that the nodes see.
     Disk(Box<Disk>, DisksReply),
 }
 
-/// `text` names a resource, or a disk.
+/// Resolves `text` as a resource, or else as a disk.
 async fn resolve(session: &Session<'_>, text: &str) -> Result<ResolvedDisk, Failure> {
     let resource = match session.client.resource(text).await {
         Err(Refusal { code: Win32Code::ERROR_RESOURCE_NOT_FOUND, .. }) => {
@@ -83,7 +84,8 @@ async fn resolve(session: &Session<'_>, text: &str) -> Result<ResolvedDisk, Fail
     Ok(ResolvedDisk::Resource(resource.into()))
 }
 
-/// Offline and unreserved again, and without a resource if that `is_new`. A disk that has left Available Storage stays where it is.
+/// Takes the disk offline and releases its reservation, and deletes its resource if `is_new`. Leaves the disk alone if
+/// it is no longer in Available Storage.
 async fn restore(session: &Session<'_>, id: &str, is_new: bool) -> Result<(), Failure> {
     let resource = session.client.resource(id).await?;
     if is_spare(session, &resource).await? {
@@ -95,7 +97,7 @@ async fn restore(session: &Session<'_>, id: &str, is_new: bool) -> Result<(), Fa
     Ok(())
 }
 
-/// Whether it is a disk that waits in Available Storage.
+/// Returns true if the resource is a spare disk in Available Storage.
 async fn is_spare(session: &Session<'_>, resource: &client::ResourceView) -> Result<bool, Failure> {
     let group = session.client.group(&resource.group_id).await?;
     Ok(resource.type_name == PHYSICAL_DISK
@@ -103,7 +105,7 @@ async fn is_spare(session: &Session<'_>, resource: &client::ResourceView) -> Res
         && !resource.maintenance)
 }
 
-/// The resource that the disk has in Available Storage, if any. Refused when another group has it.
+/// Returns the disk's resource in Available Storage, if any. Refuses a disk that belongs to another group.
 pub(crate) async fn spare_resource(
     session: &Session<'_>,
     disk: &Disk,
@@ -120,7 +122,7 @@ pub(crate) async fn spare_resource(
     Err(Failure::refused(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(next))
 }
 
-/// What would only fail when it comes online.
+/// Rejects problems that would otherwise surface only when the disk comes online.
 fn check_usable(disk: &Disk, new: &NewDisk) -> Result<(), Failure> {
     let view = DiskView::from(disk.clone());
     let refuse = |code, why: String| Failure::refused(code, why).next("quorate disk list");
@@ -141,7 +143,8 @@ fn check_usable(disk: &Disk, new: &NewDisk) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Those that every node sees and nobody uses: without a resource, or with one that is offline in Available Storage.
+/// Returns the unused disks that every node sees: those without a resource, or with an offline one in Available
+/// Storage.
 async fn available_disks(session: &Session<'_>, disks: Vec<Disk>) -> Result<Vec<Disk>, Failure> {
     let nodes = session.client.nodes().await?;
     let mut available_disks = Vec::new();
@@ -160,9 +163,10 @@ async fn is_idle(session: &Session<'_>, resource: &str) -> Result<bool, Failure>
     Ok(resource.state() == ResourceState::Offline && is_spare(session, &resource).await?)
 }
 
-/// Puts the available disks into Available Storage. They stay offline, and so unreserved: a machine outside the cluster may use one.
+/// Adds the available disks to Available Storage. They stay offline and thus unreserved, since a machine outside the
+/// cluster may be using one.
 pub(crate) async fn fill_available_storage(session: &Session<'_>) -> Result<(), Failure> {
-    // Before functional level 2.
+    // The type does not exist below functional level 2.
     if session.client.resource_type(PHYSICAL_DISK).await.is_err() {
         return Ok(());
     }
@@ -195,7 +199,7 @@ async fn add(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<Resourc
     bring_online(session, &create(session, disk, new).await?, !session.global.no_wait).await
 }
 
-/// Answers the id of its resource, which it may have had in Available Storage.
+/// Returns the ID of the disk's resource, reusing the one in Available Storage if there is one.
 async fn create(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<String, Failure> {
     let spare = spare_resource(session, disk).await?;
     check_usable(disk, &new)?;

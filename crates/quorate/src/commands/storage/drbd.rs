@@ -1,6 +1,7 @@
-//! `quorate drbd`: which copy of a replicated disk may be used (docs/replication.md).
+//! Implements `quorate drbd`, which decides which replica of a DRBD disk may be used (docs/replication.md).
 //!
-//! DRBD calls a part of it, and the resource type another. Those get an exit status, and one line on stderr.
+//! DRBD calls `fence-peer` and `unfence-peer`, and the resource type calls `promote`. These callers get an exit status
+//! and one line on stderr.
 
 mod replicas;
 
@@ -15,45 +16,47 @@ use model::{Win32Code, fold};
 use replicas::{drbdadm, replica_states};
 use std::time::{Duration, Instant};
 
-/// DRBD waits for its handler for 10 minutes.
+/// How long `fence-peer` retries. DRBD waits 10 minutes for its handler.
 const FENCE_TIMEOUT: Duration = Duration::from_secs(9 * 60);
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Who is outdated, as an exit status of `fence-peer`. With 3, 5 and 7 DRBD goes on as well; with any other, writes wait.
+/// The outdated side, as the exit status of `fence-peer`. DRBD also continues after 3, 5 and 7; any other status blocks
+/// writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Outdated {
     Peer = 4,
     ThisNode = 6,
 }
 
-/// How a copy becomes primary.
+/// How a replica is promoted to primary.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Promotion {
     Normal,
-    /// DRBD itself takes the copy for outdated, and the cluster knows better.
+    /// DRBD considers the replica outdated, but the cluster knows that it is current.
     Forced,
 }
 
-/// Why a copy does not.
+/// Reason why a replica cannot be promoted.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum PromotionError<'a> {
-    /// Writes that this node has.
+    /// The replica lacks writes that the named node has.
     BehindNode(&'a str),
-    /// Writes that another node has, and the cluster does not know which.
+    /// The replica lacks writes that another node has, and the cluster does not know which node.
     BehindUnknownNode,
-    /// A part that is still being copied.
+    /// The replica is still being synchronized.
     Incomplete,
     NoData,
 }
 
-/// When the link between the copies is lost. `current`: the node whose copy alone counts already.
+/// Decides which side is outdated after the replication link is lost. `current` is the node whose replica is already
+/// the only authoritative one.
 fn outdated(me: &str, owner: &str, current: Option<&str>) -> Outdated {
     let is_me = |node: &str| fold::equals(node, me);
     if is_me(owner) && current.is_none_or(is_me) { Outdated::Peer } else { Outdated::ThisNode }
 }
 
-/// `own`: the state of this node's copy, as DRBD calls it. What DRBD says here of the other copy does not count: it may not have noticed yet that the
-/// link is lost.
+/// Decides whether this node's replica may be promoted. `own` is its DRBD disk state. DRBD's view of the peer's replica
+/// is ignored, because DRBD may not have noticed yet that the link is lost.
 fn promotion<'a>(me: &str, current: Option<&'a str>, own: &str) -> Result<Promotion, PromotionError<'a>> {
     let newer = current.filter(|node| !fold::equals(node, me));
     match (own, newer) {
@@ -66,7 +69,7 @@ fn promotion<'a>(me: &str, current: Option<&'a str>, own: &str) -> Result<Promot
     }
 }
 
-/// What programs call; `None` for the rest.
+/// Runs the subcommands that programs call. Returns `None` for the others.
 pub(crate) fn run_handler(args: &Arguments, global: &Global, output: &Output) -> Option<Result<(), Failure>> {
     if matches!(args, Arguments::Force { .. }) {
         return None;
@@ -97,7 +100,7 @@ async fn dispatch_handler(args: &Arguments, global: &Global, output: &Output) ->
     }
 }
 
-/// Writes wait meanwhile, so it asks until the cluster has a quorum.
+/// Retries until the cluster has quorum. Writes are blocked in the meantime.
 async fn fence_peer(resource: &str, global: &Global, output: &Output) -> Result<Outdated, Failure> {
     let started_at = Instant::now();
     loop {
@@ -116,7 +119,8 @@ async fn fence_peer(resource: &str, global: &Global, output: &Output) -> Result<
 
 async fn fence(client: &Client, resource: &str) -> Result<Outdated, Failure> {
     let me = client.status().await?.node_name;
-    // In this order: another owner that is fencing this node changes what was read, and then it is not replaced.
+    // The order matters: if another owner is fencing this node, it changes the value read first, and the update below
+    // fails.
     let current = client.current_copy(resource).await?;
     let owner = client.replicated_disk(resource).await?.owner;
     let outdated = outdated(&me, &owner, current.as_ref().map(|copy| copy.node.as_str()));
@@ -126,10 +130,12 @@ async fn fence(client: &Client, resource: &str) -> Result<Outdated, Failure> {
     Ok(outdated)
 }
 
-/// Only the node that goes on alone knows when the copies are equal again: another one may not have noticed yet that the link is lost.
+/// Only the node that continued alone knows when the replicas are in sync again. Another node may not have noticed yet
+/// that the link is lost.
 async fn unfence_peer(client: &Client, resource: &str) -> Result<(), Failure> {
     let me = client.status().await?.node_name;
-    // In this order: when the link is lost after the look at DRBD, something else is stored than what was read.
+    // The order matters: if the link is lost after DRBD is queried, the stored value no longer matches the one read
+    // here.
     let current = client.current_copy(resource).await?;
     let Some(current) = current.filter(|copy| fold::equals(&copy.node, &me)) else { return Ok(()) };
     if replica_states(resource)?.in_sync {
@@ -236,7 +242,7 @@ mod tests {
             (Some("n2"), "Outdated", Err(PromotionError::BehindNode("n2"))),
             (Some("n1"), "Outdated", forced),
             (None, "Outdated", Err(PromotionError::BehindUnknownNode)),
-            // Never forced: a new disk is empty.
+            // Never forced, because a new disk is empty.
             (Some("n1"), "Inconsistent", Err(PromotionError::Incomplete)),
             (None, "Inconsistent", Err(PromotionError::Incomplete)),
             (Some("n1"), "Diskless", Err(PromotionError::NoData)),

@@ -1,4 +1,4 @@
-//! `quorate volume`.
+//! Implements `quorate volume`.
 
 use super::super::Session;
 use super::disk;

@@ -1,4 +1,4 @@
-//! `quorate cluster`.
+//! Implements `quorate cluster`.
 
 use super::super::Session;
 use crate::args::topology::cluster::ClusterCommand as Arguments;
@@ -61,7 +61,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     Ok(())
 }
 
-/// Under another name first, so that one that is interrupted leaves the earlier file.
+/// Writes to a temporary name and renames it, so that an interrupted write leaves the previous file intact.
 pub(crate) fn write_atomically(file: &Path, bytes: &[u8]) -> std::io::Result<()> {
     let mut name = file.file_name().unwrap_or_default().to_owned();
     name.push(".new");
@@ -95,7 +95,7 @@ async fn create(
     Ok(())
 }
 
-/// In the words of a warning.
+/// Describes the number of groups for a warning: "its group" or "its 3 groups".
 async fn describe_groups(session: &Session<'_>) -> Result<String, Failure> {
     let groups = session.client.groups().await?;
     Ok(match groups.iter().filter(|group| !group.core).count() {
@@ -153,7 +153,7 @@ async fn upgrade(session: &Session<'_>, check: bool, clear: bool) -> Result<(), 
     }
     let mut view = ClusterView::from(session.client.cluster().await?);
     if view.upgrade_in_progress && !check {
-        // The state has been read back at the new level: nothing is left to do.
+        // The state has been read back at the new level, so the upgrade is complete.
         session.client.clear_upgrade().await?;
         view = ClusterView::from(session.client.cluster().await?);
     }

@@ -1,4 +1,4 @@
-//! `quorate network dns`.
+//! Implements `quorate network dns`.
 
 use super::super::Session;
 use super::quorum;
@@ -13,7 +13,7 @@ use model::Win32Code;
 use resource_types::REGISTER_DNS_RECORDS;
 use std::path::Path;
 
-/// As `quorate validate` calls it.
+/// Name of the name server check in `quorate validate`.
 const VALIDATION_CHECK: &str = "name server";
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {

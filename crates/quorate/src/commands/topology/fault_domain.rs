@@ -1,4 +1,4 @@
-//! `quorate fault-domain`.
+//! Implements `quorate fault-domain`.
 
 use super::super::Session;
 use crate::args::topology::fault_domain::FaultDomainCommand as Arguments;

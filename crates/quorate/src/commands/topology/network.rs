@@ -1,4 +1,4 @@
-//! `quorate network`.
+//! Implements `quorate network`.
 
 use super::super::Session;
 use super::dns;

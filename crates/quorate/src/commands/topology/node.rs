@@ -1,4 +1,4 @@
-//! `quorate node`.
+//! Implements `quorate node`.
 
 use super::super::Session;
 use super::node_add::{self, NodePaths, NodeSpec};
@@ -129,7 +129,7 @@ async fn hand_over(session: &Session<'_>) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Needs no cluster, and no service.
+/// Runs `node reset`, which needs neither a cluster nor a service.
 pub(crate) fn reset(output: &Output, force: bool, settings: &Path, state_dir: &Path) -> Result<(), Failure> {
     if !force {
         let message = format!(
@@ -158,7 +158,7 @@ async fn show(session: &Session<'_>, node: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Waits until the drain is over, unless it is told not to.
+/// Drains a node and, unless `--no-wait` is given, waits for the drain to finish.
 async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Result<(), Failure> {
     let stopped = if options.remain_on_error { Vec::new() } else { stopped_by_drain(session, &node).await? };
     if !stopped.is_empty() && !options.force {
@@ -187,7 +187,7 @@ async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Re
     Ok(())
 }
 
-/// The groups that run on the node and could run nowhere else.
+/// Returns the groups that run on the node and cannot run anywhere else.
 async fn stopped_by_drain(session: &Session<'_>, node: &str) -> Result<Vec<String>, Failure> {
     let client = &session.client;
     let mut stopped = Vec::new();
@@ -217,7 +217,7 @@ async fn evict(session: &Session<'_>, node: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The lists from which an eviction takes the node, before it does.
+/// Prints the owner lists that an eviction will remove the node from.
 async fn print_owner_lists(session: &Session<'_>, node: &str) -> Result<(), Failure> {
     let client = &session.client;
     let (nodes, groups, resources) = (client.nodes().await?, client.groups().await?, client.resources().await?);
@@ -226,7 +226,7 @@ async fn print_owner_lists(session: &Session<'_>, node: &str) -> Result<(), Fail
     };
     let name = &name.name;
     let groups = groups.iter().filter(|group| group.preferred_owners.contains(name));
-    // Where all nodes are possible owners there is no list.
+    // If all nodes are possible owners, there is no explicit list.
     let listed = |owners: &[String]| owners.len() < nodes.len() && owners.contains(name);
     let resources = resources.iter().filter(|resource| listed(&resource.possible_owners));
     let groups = groups.map(|group| format!("group \"{}\"", group.name));

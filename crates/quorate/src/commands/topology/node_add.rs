@@ -1,4 +1,4 @@
-//! `quorate node add`, over the network or by a file, and `quorate node replace`.
+//! Implements `quorate node add` (over the network or through a settings file) and `quorate node replace`.
 
 use super::super::Session;
 use crate::commands::storage::disk;
@@ -14,7 +14,7 @@ use service::settings::{ClusterSettings, NodeAddress, Settings};
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 
-/// The port between nodes.
+/// Default port for traffic between nodes.
 const DEFAULT_PEER_PORT: u16 = 3343;
 
 /// The node to be added.
@@ -24,7 +24,7 @@ pub(crate) struct NodeSpec {
     pub(crate) storage: Option<u32>,
 }
 
-/// Where its service keeps what it needs, when it is not told over the network.
+/// Paths for a node that is configured through a settings file instead of over the network.
 pub(crate) struct NodePaths {
     pub(crate) file: PathBuf,
     pub(crate) state_dir: PathBuf,
@@ -40,7 +40,7 @@ pub(crate) fn parse_address(text: &str) -> Result<SocketAddr, Failure> {
     })
 }
 
-/// The cluster wants the port too.
+/// Appends the default port to an `Address` property without one, since the cluster requires a port.
 pub(crate) fn add_default_port(change: &mut PropertyChange) {
     if let Some(Value::Sz(address)) = &mut change.value
         && fold::equals(&change.name, "Address")
@@ -55,7 +55,7 @@ pub(crate) fn missing_code_error() -> Failure {
     Failure::usage(message).next("quorate node join-code")
 }
 
-/// Has the machine at the address become a node.
+/// Configures the machine at the given address as a node.
 pub(crate) async fn add_over_network(
     session: &Session<'_>,
     new: NodeSpec,
@@ -80,7 +80,7 @@ pub(crate) async fn add_over_network(
     Ok(())
 }
 
-/// Has the machine at the address take the place of a node, and waits until it is Up.
+/// Replaces a node with the machine at the given address, and waits until it is Up.
 pub(crate) async fn replace_node(session: &Session<'_>, node: &str, new: NodeSpec, code: &str) -> Result<(), Failure> {
     let (new, timeout) = (new.with_code(code)?, session.global.timeout);
     let wait = AddWait { to_add: Some(timeout), to_be_up: Some(timeout) };
@@ -103,7 +103,7 @@ impl NodeSpec {
     }
 }
 
-/// What is worth a line while it goes on.
+/// Returns a progress listener that prints warnings.
 pub(crate) fn warning_listener(session: &Session<'_>) -> impl FnMut(&Step) -> bool {
     |step| {
         if step.severity == Severity::Warning && !session.output.is_json() {
@@ -113,17 +113,17 @@ pub(crate) fn warning_listener(session: &Session<'_>) -> impl FnMut(&Step) -> bo
     }
 }
 
-/// `node add -o json`.
+/// Output of `node add -o json`.
 #[derive(Serialize)]
 struct AddedView {
     id: u32,
     name: String,
-    /// The settings of its service.
+    /// Settings for the node's service.
     settings: Settings,
     settings_file: Option<PathBuf>,
 }
 
-/// Adds the node, and writes what its service is to be started with.
+/// Adds the node and writes the settings file for its service.
 pub(crate) async fn add_with_settings_file(
     session: &Session<'_>,
     new: NodeSpec,

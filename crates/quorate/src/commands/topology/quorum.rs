@@ -1,4 +1,4 @@
-//! `quorate quorum`.
+//! Implements `quorate quorum`.
 
 use super::super::Session;
 use crate::args::topology::quorum::{QuorumCommand as Arguments, Witness};
@@ -15,7 +15,8 @@ use std::path::Path;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// A node that has just joined is given the key that opens the secret of a cloud a moment later.
+/// How long to wait for warnings to clear. A node that has just joined gets the key for the cloud credentials a moment
+/// later.
 const SECRET_TIMEOUT: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -60,7 +61,8 @@ async fn report_witness(session: &Session<'_>, location: &str) {
     print_validation_warnings(session, "witness").await;
 }
 
-/// Something is set: what some node does not reach is said, and no failure.
+/// Prints warnings from the validation check `check` after a setting has changed. A node that cannot reach the new
+/// target is not an error.
 pub(crate) async fn print_validation_warnings(session: &Session<'_>, check: &str) {
     let deadline = Instant::now() + SECRET_TIMEOUT;
     loop {

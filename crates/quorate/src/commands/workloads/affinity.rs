@@ -1,4 +1,4 @@
-//! `quorate affinity`.
+//! Implements `quorate affinity`.
 
 use super::super::Session;
 use crate::args::workloads::affinity::AffinityCommand as Arguments;
@@ -28,7 +28,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Add { rule, groups } => {
             for group in &groups {
-                // Before the first is added: a name may be mistyped.
+                // Check all names before adding the first group, in case one is mistyped.
                 client.group(group).await?;
             }
             for group in &groups {

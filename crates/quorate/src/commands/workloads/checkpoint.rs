@@ -1,4 +1,4 @@
-//! `quorate resource checkpoint`.
+//! Implements `quorate resource checkpoint`.
 
 use super::super::Session;
 use crate::args::workloads::resource::CheckpointChange;

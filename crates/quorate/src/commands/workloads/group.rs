@@ -1,4 +1,4 @@
-//! `quorate group`.
+//! Implements `quorate group`.
 
 use super::super::Session;
 use super::group_set;
@@ -117,7 +117,7 @@ fn move_flags(options: &MoveOptions) -> MoveFlags {
     flags.into_iter().filter(|(given, _)| *given).fold(MoveFlags::NONE, |all, (_, flag)| all | flag)
 }
 
-/// A number is a DWORD, everything else text.
+/// Parses `TYPE=VALUE`. A numeric value becomes a DWORD, anything else a string.
 fn parse_move_parameter(text: &str) -> Result<(String, Value), Failure> {
     let Some((name, value)) = text.split_once('=') else {
         let message = format!("\"{text}\" is no parameter: TYPE=VALUE is expected");
@@ -138,7 +138,7 @@ async fn move_group(
     run_operation(session, &group, moving, GroupGoal::Moved(node.clone())).await
 }
 
-/// A long operation: accepted, and then followed to its end.
+/// Starts a long operation and waits for it to finish.
 pub(crate) async fn run_operation(
     session: &Session<'_>,
     name: &str,
@@ -166,7 +166,7 @@ pub(crate) async fn run_operation(
     Ok(())
 }
 
-/// What is still starting is ended, so that the group can go offline; the start may hang.
+/// Aborts resources that are still starting, so that a hung start cannot keep the group from going offline.
 async fn cancel_starts(session: &Session<'_>, group: &str) -> Result<(), Failure> {
     let starting = |resource: &client::ResourceView| resource.state() == ResourceState::OnlinePending;
     let resources = session.client.resources_of(group).await?;
@@ -206,8 +206,8 @@ async fn set_allowed(session: &Session<'_>, group: &str, nodes: &[String], allow
     Ok(())
 }
 
-/// Has a command done for each resource of a group and each of `with`. What is so already is passed over, and nothing is begun when one
-/// of them would be refused.
+/// Executes a command for each combination of a group's resource and an item of `items`. Skips those that would change
+/// nothing, and executes none if any would be refused.
 async fn for_each_resource<T>(
     session: &Session<'_>,
     group: &str,
@@ -228,7 +228,7 @@ async fn for_each_resource<T>(
         match client.check(&command).await {
             Ok(_) => commands.push(command),
             Err(refusal) if refusal.code == Win32Code::ERROR_OBJECT_ALREADY_EXISTS => {}
-            // Of a node that is there: it is no possible owner any more.
+            // If the node exists, this code means that it is already not a possible owner.
             Err(refusal) if refusal.code == Win32Code::ERROR_CLUSTER_NODE_NOT_FOUND => match &command {
                 Command::Resource(ResourceCommand::RemovePossibleOwner { node, .. }) => drop(client.node(node).await?),
                 _ => return Err(refusal.into()),
@@ -245,7 +245,7 @@ async fn for_each_resource<T>(
 async fn owners(session: &Session<'_>, group: String, nodes: Vec<String>, clear: bool) -> Result<(), Failure> {
     if !nodes.is_empty() || clear {
         for node in &nodes {
-            // The function for the list has a code of its own for a node that is not there.
+            // Look up each node first, because setting the list reports an unknown node with a different code.
             session.client.node(node).await?;
         }
         session.client.set_preferred_owners(&group, &nodes).await?;

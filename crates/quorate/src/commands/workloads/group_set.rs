@@ -1,4 +1,4 @@
-//! `quorate group-set`, and `quorate group depend`.
+//! Implements `quorate group-set` and `quorate group depend`.
 
 use super::super::Session;
 use crate::args::workloads::group_set::{GroupDependencyChange, GroupSetCommand as Arguments, SetDependencyChange};
@@ -66,7 +66,7 @@ async fn create(session: &Session<'_>, name: &str, groups: Vec<String>) -> Resul
     show(session, &id.to_string()).await
 }
 
-/// `group-set depend -o json`.
+/// Output of `group-set depend -o json`.
 #[derive(Serialize)]
 struct SetDependenciesView {
     group_set: String,
@@ -95,7 +95,7 @@ async fn depend(session: &Session<'_>, set: &str, change: SetDependencyChange) -
     Ok(())
 }
 
-/// `group depend -o json`.
+/// Output of `group depend -o json`.
 #[derive(Serialize)]
 struct GroupDependenciesView {
     group: String,

@@ -1,4 +1,4 @@
-//! `quorate resource`.
+//! Implements `quorate resource`.
 
 use super::super::Session;
 use super::checkpoint;
@@ -18,7 +18,7 @@ use resource_types::LEFTOVER;
 use resource_types::ocf::AgentName;
 use serde::Serialize;
 
-/// Lines of its log that are shown with a resource that has failed.
+/// Number of log lines shown for a failed resource.
 const LOG_TAIL_LINES: u32 = 5;
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
@@ -29,7 +29,8 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::Create { name, group, type_name, separate_monitor, properties } => {
             let id = client.create_resource(&group, &name, &type_name, separate_monitor).await?.to_string();
             if let Err(failure) = set_initial_properties(session, &id, properties).await {
-                // A command that is refused changes nothing. What cannot be deleted is shown by `resource list`.
+                // Roll back, so that a refused command changes nothing. If the deletion fails, `resource list` shows
+                // the resource.
                 let _ = client.delete_resource(&id).await;
                 return Err(
                     failure.next(format!("quorate resource-type properties {} --private", shell_word(&type_name)))
@@ -58,7 +59,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Log { resource, follow, lines } => log(session, &resource, lines, follow).await,
         Arguments::Offline { resource, mut options } => {
-            // A start that hangs is only ended, never stopped in order.
+            // A hung start can only be killed, not stopped gracefully.
             options.force |= client.resource(&resource).await?.state() == ResourceState::OnlinePending;
             let offline = client.offline_resource_with(&resource, offline_flags(&options));
             run_operation(session, &resource, offline, ResourceGoal::Offline).await
@@ -88,7 +89,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     }
 }
 
-/// What a new resource is given with its name.
+/// Sets the initial properties of a new resource.
 pub(crate) async fn set_initial_properties(
     session: &Session<'_>,
     resource: &str,
@@ -155,7 +156,7 @@ async fn show(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
     let resource = ResourceView::from(session.client.resource(resource).await?);
     let mut last_words = Vec::new();
     if resource.state == ResourceState::Failed.name() {
-        // A user who may not read the log sees the rest all the same.
+        // A user who may not read the log still sees the rest.
         if let Ok(mut log) = session.client.resource_log(&resource.id, LOG_TAIL_LINES, false).await {
             while let Ok(Some(line)) = log.next().await {
                 last_words.extend((!line.missing).then(|| LogLineView::from(line)));
@@ -180,7 +181,7 @@ async fn log(session: &Session<'_>, resource: &str, lines: u32, follow: bool) ->
     Ok(())
 }
 
-/// A long operation: accepted, and then followed to its end.
+/// Starts a long operation and waits for it to finish.
 async fn run_operation(
     session: &Session<'_>,
     name: &str,
@@ -203,11 +204,11 @@ async fn run_operation(
     Ok(())
 }
 
-/// `resource depend -o json`.
+/// Output of `resource depend -o json`.
 #[derive(Serialize)]
 struct DependenciesView {
     resource: String,
-    /// Expression with names; empty when it depends on nothing.
+    /// Dependency expression with resource names; empty if there are no dependencies.
     dependencies: String,
 }
 

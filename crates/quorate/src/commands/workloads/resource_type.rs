@@ -1,4 +1,4 @@
-//! `quorate resource-type`.
+//! Implements `quorate resource-type`.
 
 use super::super::Session;
 use crate::args::Command;
@@ -11,7 +11,7 @@ use crate::{render, type_test};
 use client::Object;
 use std::path::Path;
 
-/// What needs no cluster; `None` for all other commands.
+/// Runs the subcommands that need no cluster. Returns `None` for all other commands.
 pub(crate) fn run_locally(command: &Command, output: &Output) -> Option<Result<(), Failure>> {
     match command {
         Command::ResourceType(Arguments::List { agents: true }) => {
@@ -57,7 +57,8 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     }
 }
 
-/// The services look for a library elsewhere than in the user's folder. What is no file here is passed on as it is: other nodes may have it.
+/// Makes a library path absolute, because the services do not search the user's working directory. A path that is not a
+/// local file is passed on unchanged, since other nodes may have it.
 fn absolute_library_path(given: String) -> String {
     let is_library = (given.contains('/') || given.ends_with(".so")) && Path::new(&given).is_file();
     let absolute = std::path::absolute(&given).ok().filter(|_| is_library);

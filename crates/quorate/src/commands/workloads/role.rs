@@ -1,4 +1,4 @@
-//! `quorate role`: makes the objects of a plan one after the other, and takes all of them away when one is refused.
+//! Implements `quorate role`: creates the planned objects one by one, and deletes them all if one is refused.
 
 use super::super::Session;
 use super::{group, resource};
@@ -32,7 +32,7 @@ pub(crate) async fn run(session: &Session<'_>, command: RoleCommand) -> Result<(
         return group::show(session, &group).await;
     }
     match session.client.online_group(&group, None).await {
-        // One that does not come online stays: its log says why, and a property may be all that is wrong.
+        // A role that fails to come online is kept: its log shows why, and fixing a property may be enough.
         Ok(reply) => group::run_operation(session, &group, async { Ok(reply) }, GroupGoal::Online(None)).await,
         Err(refusal) => Err(roll_back(session, &plan, &group, refusal.into()).await),
     }
@@ -44,7 +44,8 @@ struct SpareDisk {
     desired: NewDisk,
 }
 
-/// Has the plan name its disk as the nodes do. A role may be prepared for a disk that is not connected yet.
+/// Replaces the disk in the plan with the ID that the nodes use. A role can be prepared for a disk that is not
+/// connected yet.
 async fn resolve_disk(session: &Session<'_>, plan: &mut RolePlan, role: &Role) -> Result<Option<SpareDisk>, Failure> {
     let planned = plan.resources.iter_mut().find(|resource| resource.type_name == PHYSICAL_DISK);
     let (Some(planned), Some(disk_arg)) = (planned, &role.disk) else { return Ok(None) };
@@ -68,7 +69,7 @@ async fn resolve_disk(session: &Session<'_>, plan: &mut RolePlan, role: &Role) -
     Ok(disk::spare_resource(session, disk).await?.map(|resource| SpareDisk { resource, desired }))
 }
 
-/// Whatever can be known to be refused before anything is made.
+/// Checks for every refusal that can be predicted before anything is created.
 async fn check(session: &Session<'_>, plan: &RolePlan) -> Result<(), Failure> {
     let client = &session.client;
     let status = client.status().await?;
@@ -96,7 +97,8 @@ fn check_property(resource: &PlannedResource, assignment: &Assignment, level: u3
     let name = &assignment.name;
     let private = || resource_types::find(resource.type_name).into_iter().flat_map(BuiltInType::properties);
     let common = property::find(property::table(ObjectKind::Resource), name);
-    // As `resource set` chooses: the common name of a resource is read-only, and that of a Network Name is set by its user.
+    // Same choice as in `resource set`: a resource's common `Name` is read-only, but a Network Name's private `Name` is
+    // writable.
     let private_row = private().find(|row| fold::equals(row.name, name));
     let Some(row): Option<&'static Property> =
         common.filter(|row| row.access != Access::ReadOnly).or(private_row).or(common)
@@ -121,7 +123,7 @@ fn level_too_low(what: &str, level: u32) -> Failure {
     Failure::refused(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade --check")
 }
 
-/// Answers the id of the group.
+/// Creates the group and its resources, and returns the group's ID.
 async fn create(
     session: &Session<'_>,
     plan: &RolePlan,
@@ -157,7 +159,7 @@ async fn create_resources(
         resource::set_initial_properties(session, &id, resource.properties.clone()).await?;
         ids.push(id);
     }
-    // After all that may be refused, because undoing the role would delete its resource.
+    // Assign the disk after everything that may be refused, because a rollback would delete its resource.
     if let Some(SpareDisk { resource, desired }) = spare {
         client.assign_disk(&resource, NewDisk { group: Some(group.to_owned()), ..desired }).await?;
     }
@@ -167,7 +169,7 @@ async fn create_resources(
     Ok(())
 }
 
-/// Gives back why it is undone.
+/// Deletes the partly created role, and returns the error that caused the rollback.
 async fn roll_back(session: &Session<'_>, plan: &RolePlan, group: &str, cause: Failure) -> Failure {
     let deleted = match session.client.delete_group(group, true).await {
         Ok(Reply::Pending) => wait::group_deleted(session, &plan.group, group).await,

@@ -1,4 +1,4 @@
-//! Alerts, and what became of them.
+//! Renders alerts and their deliveries.
 
 use super::super::{Cell, Column, Page, key_values, or_dash};
 use super::event::short_time;

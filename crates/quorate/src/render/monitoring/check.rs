@@ -1,10 +1,10 @@
-//! `check`: the line that the plugins of Nagios write.
+//! Renders the result of `check` in the Nagios plugin format.
 
 use crate::render::text::printable;
 use crate::view::{CheckView, Measure};
 
 pub(crate) fn check_line(view: &CheckView) -> String {
-    // What is behind a bar is read as measures.
+    // Anything after a `|` would be parsed as performance data.
     let text = printable(&view.text).replace('|', "/");
     let measures: Vec<String> = view.measures.iter().map(measure).collect();
     let performance_data = if measures.is_empty() { String::new() } else { format!(" | {}", measures.join(" ")) };

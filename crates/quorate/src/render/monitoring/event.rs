@@ -1,10 +1,10 @@
-//! Events. Their text is why they exist: it is wrapped, never cut.
+//! Renders events. Their text is wrapped but never truncated.
 
 use super::super::{Cell, Column, Page};
 use crate::render::table;
 use crate::view::EventView;
 
-/// `2026-01-31 12:00:00.123Z`.
+/// Width of a timestamp such as `2026-01-31 12:00:00.123Z`.
 const TIME_COLUMNS: usize = 24;
 
 pub(crate) fn events_page(page: &Page, events: &[EventView]) -> String {
@@ -15,11 +15,11 @@ pub(crate) fn events_page(page: &Page, events: &[EventView]) -> String {
     table(page, &columns, &events.iter().map(row).collect::<Vec<_>>())
 }
 
-/// One event, on its own lines: rows of a stream cannot know how wide the next one is.
+/// Renders a single event of a stream, where the widths of later rows are unknown.
 pub(crate) fn event_page(page: &Page, event: &EventView) -> String {
     let columns = [Column::fixed(""), Column::name(""), Column::name("")];
     let table = table(page, &columns, &[row(event)]);
-    // The line of empty titles.
+    // Drop the empty header line.
     table.split_once('\n').map_or(String::new(), |(_, rows)| rows.to_owned())
 }
 
@@ -39,7 +39,8 @@ fn row(event: &EventView) -> Vec<Cell> {
     vec![Cell::new(short_time(&event.time)), object, Cell::coloured_as(&event.level, &text)]
 }
 
-/// `; 1512 ms after the last contact (lease end 1000, decided 1451, committed 1455, started 1455)`.
+/// Formats the failover phases: `; 1512 ms after the last contact (lease end 1000, decided 1451, committed 1455,
+/// started 1455)`.
 fn format_phases(event: &EventView) -> String {
     let phases: Vec<(String, u32)> = event.phases.iter().map(|(phase, ms)| (phase.replace('_', " "), *ms)).collect();
     let [(first, _), between @ .., (_, total)] = phases.as_slice() else { return String::new() };
@@ -52,7 +53,7 @@ fn format_phases(event: &EventView) -> String {
     format!("; {total} ms after {origin} ({})", between.join(", "))
 }
 
-/// RFC 3339 as people read it: no T, milliseconds.
+/// Formats an RFC 3339 time for display, without the `T` and with milliseconds.
 pub(crate) fn short_time(time: &str) -> String {
     match time.parse::<jiff::Timestamp>() {
         Ok(time) => time.strftime("%Y-%m-%d %H:%M:%S%.3f").to_string(),

@@ -1,4 +1,4 @@
-//! `explain`: what matters most comes first, and a command that helps last.
+//! Renders `explain`, with the most important facts first and the suggested commands last.
 
 use super::super::{Cell, Column, Page};
 use super::event::short_time;
@@ -9,7 +9,7 @@ use crate::view::{EventKindView, EventView, ExplanationView, StatementView};
 pub(crate) fn explanation_page(page: &Page, view: &ExplanationView) -> String {
     let mut text = format!("{}\n", printable(&view.summary));
     let nodes = if view.kind == Some("network") { "Its interfaces" } else { "Other nodes" };
-    // Something is always missing of an earlier time, and nothing of now.
+    // Explanations of the past always have gaps, and those of the present never do.
     let is_past = !view.not_recorded.is_empty();
     let [obstacles, placement, ahead] = match is_past {
         true => ["What stood in the way", "Why it was there", "What came next"],
@@ -21,7 +21,7 @@ pub(crate) fn explanation_page(page: &Page, view: &ExplanationView) -> String {
     add_section(&mut text, nodes, view.nodes.iter().map(sentence));
     add_section(&mut text, ahead, view.ahead.iter().map(sentence));
     if !view.chain.is_empty() {
-        // A cluster may be well again.
+        // The cluster may have recovered since.
         let title = if view.kind == Some("cluster") { "The latest trouble" } else { "How it came to this" };
         text.push_str(&format!("\n{title}:\n"));
         text.push_str(&chain(page, &view.chain));
@@ -36,7 +36,8 @@ pub(crate) fn explanation_page(page: &Page, view: &ExplanationView) -> String {
     text
 }
 
-/// `in 5 s: Resource "app" is started again. [policies 5.2]`, or `5 s later: `.
+/// Formats a statement: `in 5 s: Resource "app" is started again. [policies 5.2]`. For the past, the prefix is `5 s
+/// later: `.
 fn sentence(statement: &StatementView, is_past: bool) -> String {
     let when = match statement.in_ms {
         None => String::new(),
@@ -56,7 +57,7 @@ fn add_section(text: &mut String, title: &str, lines: impl Iterator<Item = Strin
     }
 }
 
-/// With their numbers, for `quorate events --explain`.
+/// Renders the events with their numbers, for use with `quorate events --explain`.
 fn chain(page: &Page, events: &[EventView]) -> String {
     let columns =
         [Column::fixed("TIME (UTC)"), Column::name("OBJECT"), Column::fixed("EVENT"), Column::name("WHAT HAPPENED")];

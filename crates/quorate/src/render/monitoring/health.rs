@@ -1,4 +1,4 @@
-//! Health faults, and what `validate` finds.
+//! Renders health faults and the findings of `validate`.
 
 use super::super::{Cell, Column, Page, or_dash};
 use crate::render::table;
@@ -24,7 +24,7 @@ pub(crate) fn health_list(page: &Page, faults: &[HealthFaultView]) -> String {
     table(page, &columns, &faults.iter().map(row).collect::<Vec<_>>())
 }
 
-/// What was found, the serious things first; what passed is counted.
+/// Renders the findings, most severe first. Passed checks are only counted.
 pub(crate) fn findings_page(page: &Page, findings: &[FindingView]) -> String {
     let passed = findings.iter().filter(|finding| finding.severity == "Passed").count();
     let mut found: Vec<&FindingView> = findings.iter().filter(|finding| finding.severity != "Passed").collect();

@@ -1,4 +1,4 @@
-//! `status`: one screen that begins with what matters most.
+//! Renders `status` on one screen, with the most important facts first.
 
 use super::super::{Cell, Column, Page};
 use super::event::short_time;
@@ -9,13 +9,13 @@ use jiff::Timestamp;
 use model::NodeState;
 use std::collections::BTreeMap;
 
-/// Of one list: all of them together fit a screen.
+/// Maximum number of lines per list, so that all lists fit on one screen.
 const LINES_MAX: usize = 16;
 
 pub(crate) fn overview_page(page: &Page, view: &OverviewView) -> String {
     let mut text = format!("{}\n\n", quorum_sentence(view));
     let columns = [Column::name("NODE"), Column::fixed("STATE"), Column::fixed("GROUPS")];
-    // Of many, those that are like the others are only counted.
+    // In a large cluster, nodes that are Up are only counted.
     let (shown, omitted): (Vec<_>, Vec<_>) =
         view.nodes.iter().partition(|node| view.nodes.len() <= LINES_MAX || node.state != NodeState::Up.name());
     let row = |node: &&NodeView| vec![Cell::new(&node.name), Cell::state(&node.state), Cell::number(node.groups.len())];
@@ -35,7 +35,7 @@ pub(crate) fn overview_page(page: &Page, view: &OverviewView) -> String {
     text
 }
 
-/// The same finding of several nodes is one line.
+/// Merges identical findings from several nodes into one line.
 fn finding_lines(findings: &[FindingView]) -> Vec<String> {
     let mut nodes: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for finding in findings {
@@ -60,7 +60,7 @@ fn add_list(text: &mut String, title: &str, lines: impl Iterator<Item = String>)
     }
 }
 
-/// Says which loss would end the quorum, which an administrator has to know before work on a node.
+/// Describes the quorum and which failure would lose it, which an administrator must know before working on a node.
 fn quorum_sentence(view: &OverviewView) -> String {
     let (cluster, up, voters) = (&view.service.cluster_name, view.voters_up.len(), view.voters);
     if !view.quorum {
@@ -91,7 +91,7 @@ fn held_sentence(held: &Held) -> String {
     format!("{} {} is {}{since}", held.kind, held.name, held.how)
 }
 
-/// What stands above an answer that may be old.
+/// Returns the warning printed above output that may be stale.
 pub(crate) fn no_quorum_line(time: &str) -> String {
     let Ok(time) = time.parse::<Timestamp>() else { return "no quorum, and nothing is known".to_owned() };
     let today = Timestamp::now().strftime("%Y-%m-%d").to_string() == time.strftime("%Y-%m-%d").to_string();

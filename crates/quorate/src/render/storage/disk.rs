@@ -1,4 +1,4 @@
-//! Disks.
+//! Renders the disk list.
 
 use super::super::{Cell, Column, Page, or_dash};
 use crate::render::table;
@@ -31,7 +31,7 @@ pub(crate) fn disk_list(page: &Page, disks: &[DiskView]) -> String {
     table(page, &columns, &disks.iter().map(row).collect::<Vec<_>>())
 }
 
-/// `2 xfs data`: partition, type and label.
+/// Formats partition, type and label: `2 xfs data`.
 fn file_system(found: &FileSystemView) -> String {
     let partition = if found.partition == 0 { String::new() } else { format!("{} ", found.partition) };
     let label = found.label.as_deref().map_or(String::new(), |label| format!(" {label}"));
@@ -50,7 +50,7 @@ fn status(disk: &DiskView) -> Cell {
     }
 }
 
-/// In the units of those who sell disks.
+/// Formats a size in decimal units, as disk vendors do.
 fn size(bytes: u64) -> String {
     let units = [(1_000_000_000_000, "TB"), (1_000_000_000, "GB"), (1_000_000, "MB"), (1_000, "kB")];
     let (unit, name) = units.into_iter().find(|(unit, _)| bytes >= *unit).unwrap_or((1, "B"));

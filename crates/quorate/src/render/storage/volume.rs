@@ -1,4 +1,4 @@
-//! Shared volumes.
+//! Renders shared volumes.
 
 use super::super::{Cell, Column, Page, or_dash};
 use crate::render::table;

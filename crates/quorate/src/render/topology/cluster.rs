@@ -1,4 +1,4 @@
-//! The cluster, and one service.
+//! Renders `cluster show` and `node status`.
 
 use super::super::{Cell, Column, Page, key_values, names, or_dash};
 use crate::render::table;
@@ -24,7 +24,7 @@ pub(crate) fn cluster_page(page: &Page, cluster: &ClusterView) -> String {
     key_values(page, &list)
 }
 
-/// `1`, `1.2, mixed mode`, `2, upgrade in progress`.
+/// Formats the functional level: `1`, `1.2, mixed mode` or `2, upgrade in progress`.
 fn functional_level(cluster: &ClusterView) -> String {
     let mut text = cluster.functional_level.to_string();
     if cluster.upgrade_version != 0 {

@@ -1,4 +1,4 @@
-//! `network dns show`.
+//! Renders `network dns show`.
 
 use super::super::{Cell, Column, Page, key_values};
 use crate::render::table;

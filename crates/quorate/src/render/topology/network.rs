@@ -1,4 +1,4 @@
-//! Networks and network interfaces.
+//! Renders networks and network interfaces.
 
 use super::super::{Cell, Column, Page, key_values, names, or_dash};
 use crate::render::table;

@@ -1,4 +1,4 @@
-//! Nodes.
+//! Renders nodes.
 
 use super::super::{Cell, Column, Page, key_values, names, or_dash};
 use crate::render::{status_flags, table};
@@ -39,7 +39,7 @@ fn role(node: &NodeView) -> &'static str {
     }
 }
 
-/// `1`, `1 to 2.1`.
+/// Formats the supported functional levels: `1` or `1 to 2.1`.
 fn levels(node: &NodeView) -> String {
     match (&node.lowest_version, &node.highest_version) {
         (Some(lowest), Some(highest)) if lowest == highest => lowest.clone(),

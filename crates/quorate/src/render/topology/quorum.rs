@@ -1,4 +1,4 @@
-//! `quorum show`.
+//! Renders `quorum show`.
 
 use super::super::{Cell, Page, key_values, names};
 use crate::view::QuorumView;
@@ -8,7 +8,7 @@ pub(crate) fn quorum_page(page: &Page, quorum: &QuorumView) -> String {
         None => "none".to_owned(),
         Some(witness) => {
             let location = &witness.place;
-            // A disk is known by its name, and the others by where they are.
+            // A disk is shown by its resource name, and other witnesses by their location.
             let location =
                 if location.contains('/') { location.clone() } else { format!("{} ({location})", witness.resource) };
             location

@@ -1,4 +1,4 @@
-//! What moves with a resource.
+//! Renders the checkpoints of a resource.
 
 use super::super::{Cell, Column, Page, or_dash};
 use crate::render::table;

@@ -1,4 +1,4 @@
-//! Groups.
+//! Renders groups.
 
 use super::super::{Cell, Column, Page, key_values, names, or_dash};
 use crate::render::{status_flags, table};
@@ -70,7 +70,7 @@ pub(crate) fn group_page(page: &Page, detail: &GroupDetailView) -> String {
     text
 }
 
-/// The group stands above; each resource says what it needs instead.
+/// Renders a group's resources, with their dependencies in place of the group column.
 fn resources_of_group(page: &Page, detail: &GroupDetailView) -> String {
     let columns = [
         Column::name("RESOURCE"),

@@ -1,4 +1,4 @@
-//! Group sets.
+//! Renders group sets.
 
 use super::super::{Cell, Column, Page, key_values, names, or_dash};
 use crate::render::table;

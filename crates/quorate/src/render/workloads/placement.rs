@@ -1,4 +1,4 @@
-//! Affinity rules and fault domains.
+//! Renders affinity rules and fault domains.
 
 use super::super::{Cell, Column, Page, key_values, names, or_dash};
 use crate::render::table;

@@ -1,4 +1,4 @@
-//! Resources and resource types.
+//! Renders resources and resource types.
 
 use super::super::{Cell, Column, Page, key_values, names, or_dash};
 use crate::render::monitoring::event::short_time;
@@ -31,7 +31,7 @@ pub(crate) fn resource_list(page: &Page, resources: &[ResourceView]) -> String {
     table(page, &columns, &rows)
 }
 
-/// `2026-01-31 12:00:00.123  n1  listening on 8080`.
+/// Formats a log line: `2026-01-31 12:00:00.123  n1  listening on 8080`.
 pub(crate) fn log_line(line: &LogLineView) -> String {
     let source = if line.stream == "host" { " (quorate)" } else { "" };
     format!("{}  {}{source}  {}", short_time(&line.time), line.node, printable(&line.text))

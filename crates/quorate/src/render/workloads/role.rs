@@ -1,4 +1,4 @@
-//! What a role would consist of.
+//! Renders the plan of a role, for `role create --dry-run`.
 
 use super::super::{Cell, Column, Page};
 use crate::render::table;

@@ -1,4 +1,4 @@
-//! `alert list`, `alert show` and `alert log`.
+//! JSON output of `alert list`, `alert show` and `alert log`.
 
 use super::super::text_or_none;
 use client::{Alert, Delivery, Way};
@@ -9,22 +9,22 @@ use serde::Serialize;
 pub(crate) struct AlertView {
     pub(crate) name: String,
     pub(crate) enabled: bool,
-    /// Words of `alert create`, and numbers of events.
+    /// Event keywords, as in `alert create`, and event numbers.
     pub(crate) events: Vec<String>,
-    /// KIND:NAME; empty for all.
+    /// Objects as KIND:NAME; empty for all objects.
     pub(crate) objects: Vec<String>,
-    /// Deliveries within ten minutes.
+    /// Maximum number of deliveries per ten minutes.
     pub(crate) at_most: u32,
-    /// command, webhook, mail.
+    /// Delivery method: `command`, `webhook` or `mail`.
     pub(crate) way: &'static str,
     pub(crate) command: Option<String>,
-    /// Who runs it; null for the user of the service.
+    /// User who runs the command; null for the service's user.
     pub(crate) user: Option<String>,
-    /// Without the part that may be a secret.
+    /// The webhook's URL without the part that may be secret.
     pub(crate) webhook: Option<String>,
-    /// What the webhook gets is signed.
+    /// True if webhook requests are signed.
     pub(crate) signed: bool,
-    /// The webhook gets nothing but the text.
+    /// True if the webhook receives only the text.
     pub(crate) text_only: bool,
     pub(crate) mail: Vec<String>,
 }
@@ -56,15 +56,15 @@ pub(crate) struct DeliveryView {
     pub(crate) alert: String,
     /// RFC 3339, UTC.
     pub(crate) time: String,
-    /// told, given_up.
+    /// `told` (delivered) or `given_up`.
     pub(crate) outcome: &'static str,
-    /// Sequence number; null for a test.
+    /// Sequence number of the event; null for a test.
     pub(crate) event: Option<u64>,
     pub(crate) text: String,
     pub(crate) tries: u32,
-    /// Events before it that were too many to be told.
+    /// Number of earlier events that the rate limit skipped.
     pub(crate) left_out: u64,
-    /// Why the delivery failed.
+    /// Error of a failed delivery.
     pub(crate) failure: Option<String>,
 }
 

@@ -1,10 +1,10 @@
-//! `check`: what a monitoring system makes an alarm of.
+//! Result of `check`: the status and measures from which a monitoring system raises alarms.
 
 use crate::input::nagios_range::Range;
 use model::near_name;
 use serde::Serialize;
 
-/// The number is the exit status.
+/// The discriminant is the exit status.
 #[derive(Serialize, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[serde(rename_all = "UPPERCASE")]
 pub(crate) enum CheckStatus {
@@ -26,9 +26,9 @@ pub(crate) struct CheckView {
 pub(crate) struct Measure {
     pub(crate) name: &'static str,
     pub(crate) value: f64,
-    /// `s` for seconds; empty for a number of things.
+    /// `s` for seconds; empty for a count.
     pub(crate) unit: &'static str,
-    /// Where it is well.
+    /// Range of values that raise no warning.
     pub(crate) warning: Option<Range>,
     pub(crate) critical: Option<Range>,
 }
@@ -42,7 +42,7 @@ impl Measure {
         Measure { name, value: ms as f64 / 1_000.0, unit: "s", warning: None, critical: None }
     }
 
-    /// Unless the user sets another range.
+    /// Sets the default threshold, which the user can override.
     pub(crate) fn warning_above_zero(self) -> Measure {
         Measure { warning: Some(Range::ZERO), ..self }
     }
@@ -62,12 +62,13 @@ impl Measure {
 }
 
 impl CheckView {
-    /// `status`: what is known besides the measures.
+    /// `status` is the status before the measures are evaluated.
     pub(crate) fn new(status: CheckStatus, text: String, measures: Vec<Measure>) -> CheckView {
         CheckView { status, text, measures }
     }
 
-    /// With the limits that were asked for, which take the places of the usual ones. Refuses a name that is no measure.
+    /// Applies the user's thresholds in place of the defaults, and evaluates the measures. Refuses an unknown measure
+    /// name.
     pub(crate) fn with_thresholds(
         mut self,
         warning: &[(String, Range)],

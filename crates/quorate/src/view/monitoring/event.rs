@@ -1,4 +1,4 @@
-//! `events`.
+//! JSON output of `events`.
 
 use super::super::text_or_none;
 use client::AccountNames;
@@ -16,26 +16,26 @@ pub(crate) struct EventView {
     pub(crate) subject_kind: Option<&'static str>,
     pub(crate) subject_id: Option<String>,
     pub(crate) subject_name: Option<String>,
-    /// The rule that decided.
+    /// The rule behind the decision.
     pub(crate) rule: Option<String>,
     pub(crate) text: String,
-    /// Nodes that were not taken.
+    /// Nodes that were not chosen.
     pub(crate) refused: Vec<CandidateView>,
-    /// How a group came to be online: milliseconds after the first phase, by phase; empty in other events.
+    /// Phases of bringing a group online, in milliseconds since the first phase; empty for other events.
     #[serde(serialize_with = "as_object")]
     pub(crate) phases: Vec<(String, u32)>,
-    /// Why the request was made that led to it at once, in the requester's words.
+    /// Reason that the requester gave, if a request directly caused the event.
     pub(crate) reason: Option<String>,
-    /// Who made that request: a name of this machine, or the SID of an account that it does not know.
+    /// Requester's account: its name on this machine, or its SID if it is unknown here.
     pub(crate) account: Option<String>,
-    /// The node on which it was made, or the address from which it was.
+    /// Node or remote address from which the request came.
     pub(crate) machine: Option<String>,
-    /// What kind of event it is: `quorate events --explain NUMBER`. Null for those of functional level 1.
+    /// Kind of event, for `quorate events --explain NUMBER`. Null for events recorded at functional level 1.
     pub(crate) number: Option<u32>,
 }
 
 impl EventView {
-    /// `root on n1`, as far as it is known.
+    /// Describes the requester as far as known, such as `root on n1`.
     pub(crate) fn requester(&self) -> Option<String> {
         match (&self.account, &self.machine) {
             (Some(account), Some(machine)) => Some(format!("{account} on {machine}")),
@@ -46,14 +46,14 @@ impl EventView {
     }
 }
 
-/// A node that was not taken, and why.
+/// A node that was not chosen, and why.
 #[derive(Serialize, Clone, Debug)]
 pub(crate) struct CandidateView {
     pub(crate) node: String,
     pub(crate) reason: String,
 }
 
-/// In their own order.
+/// Serializes the phases as an object, preserving their order.
 fn as_object<S: Serializer>(phases: &[(String, u32)], serializer: S) -> Result<S::Ok, S::Error> {
     serializer.collect_map(phases.iter().map(|(phase, ms)| (phase, ms)))
 }

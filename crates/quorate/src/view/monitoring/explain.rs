@@ -1,4 +1,4 @@
-//! `explain`, and what the numbers of events mean.
+//! JSON output of `explain` and `events --explain`.
 
 use super::super::text_or_none;
 use super::event::{EventView, kind_name};
@@ -13,25 +13,25 @@ pub(crate) struct ExplanationView {
     pub(crate) kind: Option<&'static str>,
     pub(crate) id: Option<String>,
     pub(crate) name: String,
-    /// Null when it is not known.
+    /// Null if unknown.
     pub(crate) state: Option<String>,
     pub(crate) owner: Option<String>,
-    /// RFC 3339, UTC: of which moment it speaks.
+    /// The time that is explained: RFC 3339, UTC.
     pub(crate) time: Option<String>,
     pub(crate) summary: String,
-    /// Why it is on its node.
+    /// Reason why the object is on its node.
     pub(crate) placed: Option<StatementView>,
-    /// One for each other node: could it run it, and why not?
+    /// One statement per other node: whether it could run the object, and if not, why.
     pub(crate) nodes: Vec<StatementView>,
-    /// What keeps it from running as wanted, what matters most first.
+    /// Obstacles to reaching the desired state, most important first.
     pub(crate) obstacles: Vec<StatementView>,
-    /// What comes next by itself.
+    /// Actions that the cluster will take on its own.
     pub(crate) ahead: Vec<StatementView>,
-    /// How it came to this: from the first sign to the last effect.
+    /// Events that led to this state, from the first symptom to the last effect.
     pub(crate) chain: Vec<EventView>,
-    /// Commands to try, the best first.
+    /// Commands to try, best first.
     pub(crate) next: Vec<String>,
-    /// What cannot be said of that moment.
+    /// Facts that are not recorded for that time.
     pub(crate) not_recorded: Vec<String>,
     /// Other kinds of objects with this name.
     pub(crate) others: Vec<&'static str>,
@@ -43,13 +43,13 @@ pub(crate) struct StatementView {
     pub(crate) rule: Option<String>,
     pub(crate) next: Option<String>,
     pub(crate) node: Option<String>,
-    /// Of a node: whether it could run it.
+    /// For a statement about a node: true if it could run the object.
     pub(crate) possible: Option<bool>,
-    /// Milliseconds until then; null when that depends on something else.
+    /// Milliseconds until it happens; null if that depends on something else.
     pub(crate) in_ms: Option<u64>,
 }
 
-/// What an event with this number means.
+/// Description of an event number.
 #[derive(Serialize, Clone, Debug)]
 pub(crate) struct EventKindView {
     pub(crate) number: u32,

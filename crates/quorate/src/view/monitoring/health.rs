@@ -1,4 +1,4 @@
-//! `health list` and `validate`.
+//! JSON output of `health list` and `validate`.
 
 use super::super::text_or_none;
 use client::Severity;
@@ -30,9 +30,9 @@ impl From<HealthFault> for HealthFaultView {
 
 #[derive(Serialize, Debug)]
 pub(crate) struct FindingView {
-    /// Name; null for the cluster.
+    /// Name of the node; null for a cluster-wide finding.
     pub(crate) node: Option<String>,
-    /// What was looked at; the same word every time.
+    /// Stable name of the check.
     pub(crate) check: String,
     /// Passed, Warning, Error.
     pub(crate) severity: &'static str,

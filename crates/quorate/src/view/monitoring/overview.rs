@@ -1,4 +1,4 @@
-//! `status`: what is wrong in the cluster, worked out of what the lists have.
+//! JSON output of `status`: the cluster's problems, derived from the lists of its objects.
 
 use super::super::{FindingView, NodeView, QuorumView, StatusView};
 use client as wire;
@@ -7,21 +7,21 @@ use model::{GroupState, NodeState, shell_word};
 use serde::Serialize;
 use std::collections::BTreeSet;
 
-/// What the cluster says of itself at one moment.
+/// Snapshot of the cluster from which the status is derived.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Overview {
     pub(crate) nodes: Vec<wire::NodeView>,
     pub(crate) groups: Vec<wire::GroupView>,
     pub(crate) resources: Vec<wire::ResourceView>,
     pub(crate) rules: Vec<wire::AffinityRuleView>,
-    /// Description, or ID where there is none.
+    /// Description of each health fault, or its ID if it has none.
     pub(crate) faults: Vec<String>,
     pub(crate) cluster: wire::ClusterView,
-    /// There is a leader with a majority behind it.
+    /// True if there is a leader backed by a majority.
     pub(crate) quorum: bool,
-    /// RFC 3339, UTC: of the latest change that the asked node knows.
+    /// Time of the latest change that the connected node knows: RFC 3339, UTC.
     pub(crate) time: String,
-    /// Of `validate`.
+    /// Findings of `validate`.
     pub(crate) findings: Vec<wire::Finding>,
 }
 
@@ -30,18 +30,18 @@ pub(crate) struct OverviewView {
     #[serde(flatten)]
     pub(crate) service: StatusView,
     pub(crate) quorum: bool,
-    /// How many more of its voting nodes the cluster can lose.
+    /// Number of further voting nodes that the cluster can lose.
     pub(crate) losses_left: usize,
-    /// Voting nodes that are up; without quorum, those that the asked node hears.
+    /// Voting nodes that are up. Without quorum, those that the connected node can reach.
     pub(crate) voters_up: Vec<String>,
     pub(crate) voters: usize,
-    /// Everything runs that is to run.
+    /// True if the cluster has quorum and no problems.
     pub(crate) as_wanted: bool,
     pub(crate) problems: Vec<Problem>,
-    /// Says more about the first problem; null when nothing does.
+    /// Command that explains the first problem that can be explained; null if there is none.
     pub(crate) next: Option<String>,
     pub(crate) held: Vec<Held>,
-    /// What `validate` has found, but for what stands in the other members.
+    /// Findings of `validate`, except those that other fields already cover.
     pub(crate) findings: Vec<FindingView>,
     #[serde(skip)]
     pub(crate) nodes: Vec<NodeView>,
@@ -51,7 +51,7 @@ pub(crate) struct OverviewView {
     pub(crate) votes: QuorumView,
 }
 
-/// Something that is not as wanted.
+/// An object that is not in its desired state.
 #[derive(Serialize, PartialEq, Eq, Clone, Debug)]
 pub(crate) struct Problem {
     /// node, group, resource, affinity, health.
@@ -61,14 +61,14 @@ pub(crate) struct Problem {
     pub(crate) cause: Option<String>,
 }
 
-/// Something that an administrator keeps from its usual course.
+/// An object that an administrator has paused, locked or put in maintenance mode.
 #[derive(Serialize, PartialEq, Eq, Clone, Debug)]
 pub(crate) struct Held {
     pub(crate) kind: &'static str,
     pub(crate) name: String,
     /// paused, in maintenance mode, locked.
     pub(crate) how: &'static str,
-    /// RFC 3339, UTC; null when the events do not go back so far.
+    /// RFC 3339, UTC; null if the events do not go back that far.
     pub(crate) since: Option<String>,
 }
 
@@ -89,7 +89,7 @@ impl OverviewView {
             findings: overview
                 .findings
                 .into_iter()
-                // What has become a health fault stands among the problems.
+                // Findings that became health faults are already listed as problems.
                 .filter(|finding| is_additional_finding(finding) && !overview.faults.contains(&finding.text))
                 .map(FindingView::from)
                 .collect(),
@@ -100,7 +100,8 @@ impl OverviewView {
     }
 }
 
-/// Nodes that are away, the votes, and how the service listens are told of anyway.
+/// Returns true for findings that `status` does not already show elsewhere, as it does unreachable nodes, votes and
+/// listen addresses.
 pub(crate) fn is_additional_finding(finding: &wire::Finding) -> bool {
     finding.severity() != wire::Severity::Passed
         && !["reachable", "votes", "listening"].contains(&finding.check.as_str())
@@ -137,11 +138,11 @@ impl Problem {
         }
     }
 
-    /// `has_unwell`: one of its resources is.
+    /// `has_unhealthy` is true if one of the group's resources is unhealthy.
     pub(crate) fn of_group(group: &wire::GroupView, has_unhealthy: bool) -> Option<Problem> {
         let cause = if group.waiting.is_empty() { &group.reason } else { &group.waiting };
         if has_unhealthy || group.state() == GroupState::Failed {
-            // What programs notice of it.
+            // Report a shared volume's state as programs experience it.
             let state = if group.group_type == SHARED_VOLUME { "paused" } else { &group.state };
             return Some(Problem::new("group", &group.name, state, cause));
         }
@@ -152,7 +153,7 @@ impl Problem {
         (!nodes.is_empty()).then(|| Problem::new("group", &group.name, &state, &reasons))
     }
 
-    /// A command that says more.
+    /// Returns a command that explains the problem.
     fn next(&self) -> Option<String> {
         let is_explained = ["node", "group"].contains(&self.kind);
         is_explained.then(|| format!("quorate explain {}", shell_word(&self.name)))

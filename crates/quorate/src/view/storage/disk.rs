@@ -1,23 +1,23 @@
-//! `disk list`.
+//! JSON output of `disk list`.
 
 use super::super::text_or_none;
 use serde::Serialize;
 
 #[derive(Serialize, Debug)]
 pub(crate) struct DiskView {
-    /// The same on every node; null for a disk that has none.
+    /// Stable ID, the same on every node; null if the disk has none.
     pub(crate) id: Option<String>,
     pub(crate) model: Option<String>,
     pub(crate) size_bytes: u64,
     pub(crate) file_systems: Vec<FileSystemView>,
     pub(crate) paths: Vec<DiskPathView>,
-    /// Null when it was not found out.
+    /// True if the disk supports reservations; null if unknown.
     pub(crate) takes_reservations: Option<bool>,
     /// Name of a node, or a description of another holder.
     pub(crate) reserved_by: Option<String>,
-    /// Name of the resource that has it.
+    /// Name of the disk's resource.
     pub(crate) resource: Option<String>,
-    /// It can become a resource.
+    /// True if the disk can be added as a resource.
     pub(crate) available: bool,
 }
 
@@ -35,7 +35,7 @@ pub(crate) struct FileSystemView {
 pub(crate) struct DiskPathView {
     pub(crate) node: String,
     pub(crate) device: String,
-    /// Why the cluster cannot have the disk as this node uses it.
+    /// Reason why this node's use of the disk prevents clustering it.
     pub(crate) obstacle: Option<String>,
 }
 
@@ -70,7 +70,7 @@ impl From<client::Disk> for DiskView {
 }
 
 impl DiskView {
-    /// What stands against a cluster having it, apart from reservations.
+    /// Returns what prevents clustering the disk, apart from reservations.
     pub(crate) fn obstacle(&self) -> Option<String> {
         let obstacles: Vec<(&str, &str)> =
             self.paths.iter().filter_map(|path| Some((path.node.as_str(), path.obstacle.as_deref()?))).collect();
@@ -82,7 +82,7 @@ impl DiskView {
         Some(each.collect::<Vec<_>>().join("; "))
     }
 
-    /// The names of the nodes that see it.
+    /// Returns the names of the nodes that see the disk.
     pub(crate) fn nodes(&self) -> Vec<&str> {
         let mut nodes: Vec<&str> = self.paths.iter().map(|path| path.node.as_str()).collect();
         nodes.dedup();

@@ -1,4 +1,4 @@
-//! `volume list`.
+//! JSON output of `volume list`.
 
 use super::super::text_or_none;
 use model::VolumeState;
@@ -10,7 +10,7 @@ pub(crate) struct VolumeView {
     pub(crate) folder: String,
     /// Name of the resource.
     pub(crate) disk: String,
-    /// The node that serves it; null while none does.
+    /// The node that serves the volume; null while none does.
     pub(crate) coordinator: Option<String>,
     pub(crate) maintenance: bool,
     pub(crate) nodes: Vec<VolumeOnNodeView>,
@@ -21,9 +21,9 @@ pub(crate) struct VolumeOnNodeView {
     pub(crate) node: String,
     /// direct, redirected, paused, unavailable.
     pub(crate) state: &'static str,
-    /// Why it is unavailable.
+    /// Reason why the volume is unavailable on the node.
     pub(crate) reason: Option<String>,
-    /// Programs that have something open there.
+    /// Programs on the node that have files open on the volume.
     pub(crate) users: Option<String>,
 }
 

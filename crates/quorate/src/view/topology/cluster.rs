@@ -1,4 +1,4 @@
-//! `cluster show` and `status`.
+//! JSON output of `cluster show`, `cluster restore`, `cluster rotate-key` and `node status`.
 
 use super::super::text_or_none;
 use proto::client as wire;
@@ -9,7 +9,7 @@ pub(crate) struct ClusterView {
     pub(crate) name: String,
     /// GUID.
     pub(crate) instance: String,
-    /// Name of the leader's node.
+    /// Name of the leader.
     pub(crate) leader: Option<String>,
     pub(crate) nodes: u32,
     pub(crate) nodes_up: u32,
@@ -20,10 +20,10 @@ pub(crate) struct ClusterView {
     pub(crate) functional_level: u32,
     /// Revision within the level.
     pub(crate) upgrade_version: u32,
-    /// Nodes differ in the levels they can run.
+    /// True if the nodes support different functional levels.
     pub(crate) mixed_mode: bool,
     pub(crate) upgrade_in_progress: bool,
-    /// Where an upgrade would take the level; null while some nodes can go higher and others cannot.
+    /// Level that an upgrade would reach; null while only some nodes support a higher one.
     pub(crate) upgrade_target: Option<u32>,
     pub(crate) term: u64,
     pub(crate) applied_index: u64,
@@ -57,18 +57,18 @@ impl From<wire::ClusterView> for ClusterView {
     }
 }
 
-/// `cluster restore`.
+/// Output of `cluster restore`.
 #[derive(Serialize, Debug)]
 pub(crate) struct RestoredView {
-    /// Values that were set or deleted.
+    /// Number of values that were set or deleted.
     pub(crate) values: usize,
-    /// Keys outside of objects that were made or deleted.
+    /// Number of keys outside objects that were created or deleted.
     pub(crate) keys: usize,
-    /// Commands that changed names, owners, members, dependencies.
+    /// Number of commands that changed names, owners, members or dependencies.
     pub(crate) changes: usize,
-    /// Objects that the cluster no longer had; they are offline.
+    /// Objects that had been deleted and were recreated; they are offline.
     pub(crate) made_again: Vec<String>,
-    /// Objects that were made since; they stay as they are.
+    /// Objects created since the backup; they are left unchanged.
     pub(crate) made_since: Vec<String>,
 }
 
@@ -91,13 +91,13 @@ impl RestoredView {
     }
 }
 
-/// `cluster rotate-key`.
+/// Output of `cluster rotate-key`.
 #[derive(Serialize, Debug)]
 pub(crate) struct RotatedKeyView {
     pub(crate) generation: u32,
-    /// Names of the nodes that can open it.
+    /// Names of the nodes that have the key.
     pub(crate) holders: Vec<String>,
-    /// Names of those that are given it when they are there.
+    /// Names of the nodes that get the key when they rejoin.
     pub(crate) missing: Vec<String>,
 }
 
@@ -124,7 +124,7 @@ pub(crate) struct StatusView {
     pub(crate) node_name: String,
     pub(crate) cluster_name: String,
     pub(crate) cluster_instance: String,
-    /// Of the service.
+    /// Process ID of the service.
     pub(crate) pid: u32,
     pub(crate) incarnation: String,
     pub(crate) member: bool,
@@ -140,7 +140,7 @@ pub(crate) struct StatusView {
     pub(crate) warnings: Vec<String>,
     pub(crate) version: String,
     pub(crate) uptime_ms: u64,
-    /// How many times this life of the service has become another program.
+    /// Number of hand-overs in this incarnation of the service.
     pub(crate) hand_overs: u32,
 }
 

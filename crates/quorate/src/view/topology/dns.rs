@@ -1,4 +1,4 @@
-//! `network dns show`.
+//! JSON output of `network dns show`.
 
 use super::super::text_or_none;
 use client as wire;
@@ -11,17 +11,17 @@ pub(crate) struct NameServerView {
     pub(crate) registered_in: &'static str,
     pub(crate) server: Option<String>,
     pub(crate) zone: Option<String>,
-    /// The name of the key for updates.
+    /// Name of the TSIG key.
     pub(crate) key: Option<String>,
     pub(crate) names: Vec<RegisteredNameView>,
 }
 
 #[derive(Serialize, Debug)]
 pub(crate) struct RegisteredNameView {
-    /// Name.
+    /// Name of the Network Name resource.
     pub(crate) resource: String,
     pub(crate) state: String,
-    /// Where it is registered, or why it is not.
+    /// Where the name is registered, or why it is not.
     pub(crate) status_text: Option<String>,
     pub(crate) status_code: u32,
 }

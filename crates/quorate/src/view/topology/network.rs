@@ -1,4 +1,4 @@
-//! `network list` and `show`, `network interface list` and `show`.
+//! JSON output of `network list` and `show`, and of `network interface list` and `show`.
 
 use super::super::text_or_none;
 use proto::client as wire;
@@ -15,7 +15,7 @@ pub(crate) struct NetworkView {
     pub(crate) metric: u32,
     pub(crate) auto_metric: bool,
     pub(crate) subnets: Vec<String>,
-    /// Names.
+    /// Names of its interfaces.
     pub(crate) interfaces: Vec<String>,
     pub(crate) description: Option<String>,
 }
@@ -42,9 +42,9 @@ pub(crate) struct NetworkInterfaceView {
     pub(crate) id: String,
     /// Up, Failed, Unreachable, Unavailable.
     pub(crate) state: String,
-    /// Name.
+    /// Name of the node.
     pub(crate) node: String,
-    /// Name.
+    /// Name of the network.
     pub(crate) network: String,
     pub(crate) adapter: String,
     /// Hardware address.

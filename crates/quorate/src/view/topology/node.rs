@@ -1,4 +1,4 @@
-//! `node list` and `node show`.
+//! JSON output of `node list`, `node show` and `node join-code`.
 
 use super::super::text_or_none;
 use proto::client as wire;
@@ -10,14 +10,14 @@ pub(crate) struct NodeView {
     pub(crate) name: String,
     /// Up, Down, Paused, Joining, Unknown.
     pub(crate) state: String,
-    /// Of its service; null while it is Down.
+    /// Process ID of its service; null while the node is Down.
     pub(crate) pid: Option<u32>,
     pub(crate) incarnation: Option<String>,
     pub(crate) address: String,
     pub(crate) version: Option<String>,
     pub(crate) is_leader: bool,
     pub(crate) is_voter: bool,
-    /// The node that answered.
+    /// True for the node that responded.
     pub(crate) is_local: bool,
     pub(crate) lease_remaining_ms: Option<u64>,
     pub(crate) last_contact_ms: Option<u64>,
@@ -25,14 +25,14 @@ pub(crate) struct NodeView {
     pub(crate) groups: Vec<String>,
     /// Generation of its storage.
     pub(crate) storage: u32,
-    /// Functional levels that its program can run; null before its first join.
+    /// Lowest functional level that its software supports; null until it first joins.
     pub(crate) lowest_version: Option<String>,
     pub(crate) highest_version: Option<String>,
     /// CLUSTER_NODE_STATUS.
     pub(crate) status_information: u32,
     /// NodeDrainStatus: 0 not initiated, 1 in progress, 2 completed, 3 failed.
     pub(crate) drain_status: u32,
-    /// Name of the node to which it is drained.
+    /// Name of the node that it is drained to.
     pub(crate) drain_target: Option<String>,
     /// Win32 code.
     pub(crate) drain_error_code: u32,
@@ -40,14 +40,14 @@ pub(crate) struct NodeView {
     pub(crate) paused_since: Option<String>,
 }
 
-/// `node join-code`.
+/// Output of `node join-code`.
 #[derive(Serialize, Debug)]
 pub(crate) struct JoinCodeView {
     pub(crate) code: String,
     pub(crate) host_name: String,
-    /// Where its service waits to be configured.
+    /// Address on which the service waits to be configured.
     pub(crate) listen_address: String,
-    /// Of the machine, without loopback and link-local ones.
+    /// The machine's addresses, excluding loopback and link-local ones.
     pub(crate) addresses: Vec<String>,
 }
 

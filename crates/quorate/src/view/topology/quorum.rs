@@ -1,10 +1,10 @@
-//! The votes: `quorum show`, and what `status` says of them.
+//! The votes of the cluster, for `quorum show` and `status`.
 
 use client as wire;
 use model::NodeState;
 use serde::Serialize;
 
-/// A node that said nothing for so long is shown as away.
+/// Without quorum, a node that has not been heard from for this long is shown as unreachable.
 const UNREACHABLE_AFTER_MS: u64 = 2_000;
 
 #[derive(Serialize, Clone, PartialEq, Eq, Default, Debug)]
@@ -12,14 +12,14 @@ pub(crate) struct QuorumView {
     pub(crate) quorum: bool,
     /// Nodes with a vote.
     pub(crate) voters: Vec<String>,
-    /// Of them, those that are up; without quorum, those that the asked node hears.
+    /// Voters that are up. Without quorum, those that the connected node can reach.
     pub(crate) voters_up: Vec<String>,
-    /// All votes, and how many are needed.
+    /// Total number of votes.
     pub(crate) votes: usize,
     pub(crate) votes_needed: usize,
-    /// How many more of the voting nodes can be lost, whichever they are.
+    /// Number of further voting nodes that can be lost, in the worst case.
     pub(crate) losses_left: usize,
-    /// Nodes whose loss alone would end the quorum.
+    /// Nodes whose loss alone would break quorum.
     pub(crate) decisive: Vec<String>,
     /// The node that has a second vote, because the number of voting nodes is even.
     pub(crate) second_vote: Option<String>,
@@ -28,11 +28,11 @@ pub(crate) struct QuorumView {
 
 #[derive(Serialize, Clone, PartialEq, Eq, Debug)]
 pub(crate) struct WitnessView {
-    /// Name.
+    /// Name of the witness resource.
     pub(crate) resource: String,
     /// A directory, the provider and name of a bucket, or the ID of a disk.
     pub(crate) place: String,
-    /// It votes while the number of voting nodes is even.
+    /// True if the witness currently votes, which it does while the number of voting nodes is even.
     pub(crate) votes: bool,
 }
 
@@ -52,7 +52,7 @@ impl QuorumView {
         let weight = |name: &String| 1 + usize::from(second_vote.as_ref() == Some(name));
         let present = witness_votes + voters_up.iter().map(weight).sum::<usize>();
         let spare = present.saturating_sub(votes_needed);
-        // The worst comes first.
+        // Assume the worst case: the node with two votes is lost first.
         let second_vote_up = usize::from(second_vote.as_ref().is_some_and(|name| voters_up.contains(name)));
         QuorumView {
             quorum,

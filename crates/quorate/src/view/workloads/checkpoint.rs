@@ -1,4 +1,4 @@
-//! `resource checkpoint`.
+//! JSON output of `resource checkpoint`.
 
 use super::super::text_or_none;
 use client::{Checkpoint, SavedFile};
@@ -7,16 +7,16 @@ use serde::Serialize;
 #[derive(Serialize, Clone, Debug)]
 pub(crate) struct CheckpointView {
     pub(crate) path: String,
-    /// file, key.
+    /// `file` or `key`.
     pub(crate) kind: &'static str,
-    /// null: never saved, or a key.
+    /// Null for a key, or for a file that was never saved.
     pub(crate) bytes: Option<u64>,
-    /// In octal: 0640.
+    /// File mode in octal, such as 0640.
     pub(crate) mode: Option<String>,
     pub(crate) owner: Option<String>,
     pub(crate) group: Option<String>,
     pub(crate) saved: Option<String>,
-    /// Why what is there now is not saved.
+    /// Reason why the current content is not saved.
     pub(crate) problem: Option<String>,
 }
 

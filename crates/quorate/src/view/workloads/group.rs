@@ -1,4 +1,4 @@
-//! `group list` and `group show`.
+//! JSON output of `group list` and `group show`.
 
 use super::super::ResourceView;
 use super::super::text_or_none;
@@ -11,26 +11,26 @@ pub(crate) struct GroupView {
     pub(crate) name: String,
     /// Online, Offline, Failed, PartialOnline, Pending, Unknown.
     pub(crate) state: String,
-    /// Name of the node.
+    /// Name of the owner node.
     pub(crate) owner: Option<String>,
     pub(crate) owner_id: Option<u32>,
-    /// Counts its owners; the fencing token of its applications.
+    /// Increases with each new owner; applications can use it as a fencing token.
     pub(crate) epoch: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) url: Option<String>,
-    /// Why it is in its state.
+    /// Reason for the current state.
     pub(crate) reason: Option<String>,
-    /// Why what is wanted online of it is not being started.
+    /// Reason why resources that should be online are not being started.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) waiting: Option<String>,
-    /// When it goes back to a node that it prefers.
+    /// When the group will fail back to a preferred node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) failback: Option<String>,
-    /// Names.
+    /// Names of its resources.
     pub(crate) resources: Vec<String>,
     /// Names of nodes, in order.
     pub(crate) preferred_owners: Vec<String>,
-    /// 1: online, 0: offline, as last asked for.
+    /// Last requested state: 1 online, 0 offline.
     pub(crate) persistent_state: u32,
     pub(crate) priority: u32,
     pub(crate) failover_count: u32,
@@ -38,15 +38,15 @@ pub(crate) struct GroupView {
     pub(crate) type_name: String,
     pub(crate) status_information: u64,
     pub(crate) core: bool,
-    /// Names of the groups after which it starts.
+    /// Names of the groups that it starts after.
     pub(crate) depends_on: Vec<String>,
-    /// Name of the group set after which it starts.
+    /// Name of the group set that it starts after.
     pub(crate) depends_on_set: Option<String>,
-    /// Name of the group set that it is in.
+    /// Name of the group set that it belongs to.
     pub(crate) group_set: Option<String>,
     /// Name of the paused node from which it was drained.
     pub(crate) drained_from: Option<String>,
-    /// Since when it is in locked mode: RFC 3339, UTC.
+    /// Time when it entered locked mode: RFC 3339, UTC.
     pub(crate) locked_since: Option<String>,
 }
 
@@ -81,7 +81,7 @@ impl From<wire::GroupView> for GroupView {
     }
 }
 
-/// `group show`: the group, and beside the names of its resources the resources themselves.
+/// Output of `group show`: the group, with the details of its resources.
 #[derive(Serialize, Debug)]
 pub(crate) struct GroupDetailView {
     #[serde(flatten)]

@@ -1,4 +1,4 @@
-//! `group-set list` and `group-set show`.
+//! JSON output of `group-set list` and `group-set show`.
 
 use super::super::text_or_none;
 use proto::client as wire;
@@ -8,22 +8,22 @@ use serde::Serialize;
 pub(crate) struct GroupSetView {
     pub(crate) id: String,
     pub(crate) name: String,
-    /// Names, in the order in which they were added.
+    /// Names of its groups, in the order in which they were added.
     pub(crate) groups: Vec<String>,
-    /// Those that depend on it may start.
+    /// True if its dependents may start.
     pub(crate) ready: bool,
-    /// Until its StartupDelay is over; null unless it counts.
+    /// Time left of its StartupDelay; null unless the delay is running.
     pub(crate) ready_in_ms: Option<u64>,
-    /// Names of sets after which its groups start.
+    /// Names of the sets that its groups start after.
     pub(crate) depends_on: Vec<String>,
-    /// Sets of other clusters that it was told to start after, as CLUSTER\SET; the order of starts does not follow them.
+    /// Dependencies on sets of other clusters, as CLUSTER\SET. They are recorded but do not affect the start order.
     pub(crate) depends_on_remote: Vec<String>,
-    /// Names of those that were told to start after it.
+    /// Names of the sets that explicitly depend on it.
     pub(crate) dependent_sets: Vec<String>,
     pub(crate) dependent_groups: Vec<String>,
-    /// Every other set and group starts after it.
+    /// True if every other set and group starts after it.
     pub(crate) is_global: bool,
-    /// null: all groups.
+    /// Number of groups that must meet the startup setting; null for all.
     pub(crate) startup_count: Option<u32>,
     pub(crate) startup_delay_s: u32,
     /// Delay, Online, OSHeartbeat, ApplicationReady.

@@ -1,4 +1,4 @@
-//! `affinity list` and `show`, `fault-domain list` and `show`.
+//! JSON output of `affinity list` and `show`, and of `fault-domain list` and `show`.
 
 use super::super::text_or_none;
 use proto::client as wire;
@@ -14,9 +14,9 @@ pub(crate) struct AffinityRuleView {
     #[serde(rename = "type")]
     pub(crate) kind: Option<String>,
     pub(crate) enabled: bool,
-    /// Names.
+    /// Names of its groups.
     pub(crate) groups: Vec<String>,
-    /// How its groups run against it.
+    /// Describes how the current placement violates the rule.
     pub(crate) violation: Option<String>,
 }
 
@@ -37,16 +37,16 @@ impl From<wire::AffinityRuleView> for AffinityRuleView {
 #[derive(Serialize, Debug)]
 pub(crate) struct FaultDomainView {
     pub(crate) name: String,
-    /// Of a node its number.
+    /// For a node, its number.
     pub(crate) id: String,
     /// CLUSTER_FAULT_DOMAIN.
     pub(crate) fault_domain_type: u32,
     /// Site, Rack, Chassis, Node.
     #[serde(rename = "type")]
     pub(crate) kind: String,
-    /// Name.
+    /// Name of the parent.
     pub(crate) parent: Option<String>,
-    /// Names of what is directly in it.
+    /// Names of its direct children.
     pub(crate) children: Vec<String>,
     pub(crate) location: Option<String>,
     pub(crate) description: Option<String>,

@@ -1,4 +1,4 @@
-//! `resource list|show` and `resource-type list|show`.
+//! JSON output of `resource list|show` and `resource-type list|show`.
 
 use super::super::text_or_none;
 use proto::client as wire;
@@ -12,27 +12,27 @@ pub(crate) struct ResourceView {
     pub(crate) type_name: String,
     /// Online, Offline, Failed, OnlinePending, OfflinePending, Initializing, Inherited, Unknown.
     pub(crate) state: String,
-    /// Name.
+    /// Name of the group.
     pub(crate) group: String,
     pub(crate) group_id: String,
-    /// Name of the node.
+    /// Name of the owner node.
     pub(crate) owner: Option<String>,
     pub(crate) owner_id: Option<u32>,
-    /// Counts the starts of the resource.
+    /// Increases with each start of the resource.
     pub(crate) attempt: u64,
     pub(crate) epoch: u64,
-    /// Expression with names.
+    /// Dependency expression with resource names.
     pub(crate) dependencies: Option<String>,
     /// Names of nodes.
     pub(crate) possible_owners: Vec<String>,
-    /// What the type said last.
+    /// Last status text that the resource type reported.
     pub(crate) status_text: Option<String>,
     pub(crate) status_code: u32,
     pub(crate) restart_count: u32,
-    /// 1: online, 0: offline, as last asked for.
+    /// Last requested state: 1 online, 0 offline.
     pub(crate) persistent_state: u32,
     pub(crate) separate_monitor: bool,
-    /// Its health does not count.
+    /// True in maintenance mode, where failed health checks are ignored.
     pub(crate) maintenance: bool,
     pub(crate) core: bool,
     /// CLUSRES_STATUS.
@@ -69,12 +69,12 @@ impl From<wire::ResourceView> for ResourceView {
     }
 }
 
-/// `resource show`.
+/// Output of `resource show`.
 #[derive(Serialize, Debug)]
 pub(crate) struct ResourceDetailView {
     #[serde(flatten)]
     pub(crate) resource: ResourceView,
-    /// What it printed last, when it has failed.
+    /// Last lines of its log, if the resource has failed.
     pub(crate) last_words: Vec<LogLineView>,
 }
 
@@ -83,9 +83,9 @@ pub(crate) struct ResourceDetailView {
 pub(crate) struct LogLineView {
     /// RFC 3339, UTC.
     pub(crate) time: String,
-    /// Name.
+    /// Name of the node.
     pub(crate) node: String,
-    /// stdout, stderr; `host` for what is said about the resource.
+    /// `stdout`, `stderr`, or `host` for the resource host's messages about the resource.
     pub(crate) stream: String,
     pub(crate) text: String,
 }
@@ -105,7 +105,7 @@ pub(crate) struct ResourceTypeView {
     pub(crate) is_alive_ms: u32,
     /// Names of nodes.
     pub(crate) possible_owners: Vec<String>,
-    /// Names.
+    /// Names of the resources of this type.
     pub(crate) resources: Vec<String>,
     pub(crate) resource_class: u32,
     pub(crate) built_in: bool,
@@ -127,13 +127,13 @@ impl From<wire::ResourceTypeView> for ResourceTypeView {
     }
 }
 
-/// `resource-type list --agents`.
+/// Output of `resource-type list --agents`.
 #[derive(Serialize, Debug)]
 pub(crate) struct AgentView {
     /// The name of its resource type.
     pub(crate) name: String,
     pub(crate) meaning: String,
-    /// Why no cluster can run it.
+    /// Reason why a cluster cannot run the agent.
     pub(crate) refused: Option<String>,
 }
 

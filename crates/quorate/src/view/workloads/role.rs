@@ -1,4 +1,4 @@
-//! `role create --dry-run`.
+//! JSON output of `role create --dry-run`.
 
 use crate::role::RolePlan;
 use serde::Serialize;
@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 #[derive(Serialize, Debug)]
 pub(crate) struct RolePlanView {
     pub(crate) group: String,
-    /// As `group show` names it.
+    /// Name of the group type, as in `group show`.
     pub(crate) group_type: &'static str,
-    /// In the order in which they would be made.
+    /// Resources in creation order.
     pub(crate) resources: Vec<PlannedResourceView>,
 }
 
@@ -18,9 +18,9 @@ pub(crate) struct PlannedResourceView {
     pub(crate) name: String,
     #[serde(rename = "type")]
     pub(crate) type_name: &'static str,
-    /// As `resource set` takes them.
+    /// Properties in the syntax of `resource set`.
     pub(crate) properties: BTreeMap<String, String>,
-    /// Expression with names; empty when it depends on nothing.
+    /// Dependency expression with resource names; empty if there are no dependencies.
     pub(crate) dependencies: String,
 }
 

@@ -1,4 +1,4 @@
-//! Administration of a running cluster from the command line.
+//! Tests the administrative commands against a running `quorate dev` cluster.
 
 use crate::support::{DEADLINE, DevCluster, kill, stderr, stdout, wait_until};
 use rustix::process::Signal;
@@ -17,7 +17,7 @@ fn code(error: &Json) -> u64 {
     error["code"].as_u64().unwrap()
 }
 
-/// A group with one resource that sleeps.
+/// Creates a group with one resource that sleeps.
 fn create_sleeper(dev: &DevCluster, group: &str, resource: &str) {
     dev.json(&["group", "create", group]);
     dev.json(&["resource", "create", resource, "--group", group, "--type", "Generic Application"]);
@@ -84,7 +84,7 @@ fn invalid_commands_are_refused_with_wsfc_codes() {
     for (command, expected) in refusals {
         assert_eq!(code(&dev.refused(command)), *expected, "{command:?}");
     }
-    // 10 MB fit on no command line.
+    // A 10 MB value does not fit on a command line.
     let batch = dir.path().join("batch.json");
     let value = "v".repeat(10 * 1024 * 1024);
     std::fs::write(
@@ -282,7 +282,7 @@ fn resource_types_and_owners_are_managed() {
     assert_eq!(dev.json(&["resource", "depend", "R"])["dependencies"], "");
 }
 
-/// A service that a test has started beside those of `quorate dev`.
+/// A service that the test started in addition to those of `quorate dev`. Killed on drop.
 struct ExtraService(std::process::Child);
 
 impl Drop for ExtraService {
@@ -363,7 +363,7 @@ fn affinity_rules_and_fault_domains_are_managed() {
     dev.json(&["cluster", "set", "PreferredSite=East"]);
 }
 
-/// The first node of the folder is asked first.
+/// The client tries the first node in the directory first, so that is the one to freeze.
 #[test]
 fn frozen_node_does_not_block_commands() {
     let dir = tempfile::tempdir().unwrap();

@@ -1,10 +1,10 @@
-//! The configuration as a file, from the command line.
+//! Tests configuration files from the command line: `diff`, `apply`, `export`, `history` and `revert`.
 
 use crate::support::{DevCluster, stderr, stdout};
 use serde_json::{Value as Json, json};
 use std::path::Path;
 
-/// As an editor on another system saves it.
+/// A configuration with a BOM and CRLF line endings, as a Windows editor saves it.
 const FILE: &str = "\u{feff}apiVersion: quorate/v1\r\ngroups:\r\n  Web:\r\n    properties: {Priority: \"3000\", LockedFromMoving: no}\r\n    \
                     resources:\r\n      web:\r\n        type: generic application\r\n        properties:\r\n          \
                     commandline: sleep 1000\r\n          CurrentDirectory: /\r\n";
@@ -40,7 +40,7 @@ fn file_is_diffed_applied_and_reverted() {
     assert!(message(&dev.json(&["apply", &file])).starts_with("No change"));
     assert_eq!(dev.run(&["diff", &file]).status.code(), Some(0));
 
-    // What runs goes on with what it had.
+    // A running resource keeps its old settings until it is restarted.
     let changed = write(dir.path(), "changed.yaml", &FILE.replace("1000", "2000"));
     let applied = dev.json(&["apply", &changed]);
     assert_eq!((&applied["code"], &applied["to_restart"]), (&json!(5024), &json!(["web"])));
@@ -55,7 +55,7 @@ fn file_is_diffed_applied_and_reverted() {
     dev.json(&["revert", "last"]);
     assert_eq!(dev.run(&["diff", &file]).status.code(), Some(0));
 
-    // The whole configuration is another cluster's as well.
+    // The exported configuration can be applied to another cluster.
     let exported = stdout(&dev.run(&["export"]));
     let elsewhere = tempfile::tempdir().unwrap();
     let other = cluster(elsewhere.path());
@@ -76,7 +76,7 @@ fn invalid_file_is_refused_with_line_number() {
         (format!("{groups}  Web:\n    properties: {{Prioritty: 1}}\n"), "did you mean Priority?"),
         (format!("{groups}  Web:\n    properties: {{Priority: much}}\n"), "line 4, column 28"),
         (format!("{groups}  Web: {{}}\n  web: {{}}\n"), "line 4"),
-        // Only the cluster knows that this cannot be.
+        // Only the cluster can detect this dependency cycle.
         (format!("{groups}  New: {{}}\n  A: {{dependsOn: B}}\n  B: {{dependsOn: A}}\n"), "line "),
     ] {
         let file = write(dir.path(), "bad.yaml", &text);

@@ -1,4 +1,4 @@
-//! `quorate dev` itself: started, stopped, killed, started again.
+//! Tests `quorate dev` itself: start, stop, kill and restart.
 
 use crate::support::{DEADLINE, DevCluster, kill, page_node, run, stderr, stdout, wait_until};
 use rustix::process::Signal;
@@ -33,7 +33,7 @@ fn killing_all_processes_loses_no_data() {
     let epoch = dev.json(&["group", "show", "Web"])["epoch"].as_u64().unwrap();
     let pids = dev.processes();
     assert!(pids.len() >= 6, "services, hosts, guards and the page: {pids:?}");
-    // `dev` first, so that it starts nothing again.
+    // Kill `dev` first, so that it restarts nothing.
     dev.kill();
     for pid in pids {
         kill(pid, Signal::KILL);
@@ -60,7 +60,7 @@ fn services_stop_when_dev_is_killed() {
 fn orphans_of_killed_dev_are_killed_on_next_start() {
     let dir = tempfile::tempdir().unwrap();
     let mut first = DevCluster::start_with_short_lease(dir.path(), &[]);
-    // Stopped services cannot stop by themselves.
+    // Frozen services cannot exit on their own.
     let orphans: Vec<u32> = ["n1", "n2", "n3"].iter().map(|node| first.service_pid(node)).collect();
     for pid in &orphans {
         kill(*pid, Signal::STOP);
@@ -80,7 +80,7 @@ fn second_dev_in_same_directory_is_refused() {
     assert_eq!(output.status.code(), Some(1));
     let text = stderr(&output);
     assert!(text.contains(&format!("with the pid {}", dev.pid())), "{text}");
-    // The first is none the worse.
+    // The first instance is unaffected.
     assert_eq!(dev.json(&["node", "list"]).as_array().unwrap().len(), 1);
 }
 
@@ -145,7 +145,7 @@ fn printed_commands_work_verbatim() {
         let output = std::process::Command::new("sh").args(["-c", command]).output().unwrap();
         assert!(output.status.success(), "{command}: {}", stderr(&output));
     }
-    // One of them was the move.
+    // One of the commands moved the group.
     let moved = wait_until("Web is online elsewhere", DEADLINE, || dev.owner("Web").filter(|node| *node != owner));
     assert_ne!(moved, owner);
 }

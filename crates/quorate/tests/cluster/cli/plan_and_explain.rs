@@ -1,4 +1,4 @@
-//! Explaining, planning, and doing only what was planned, in a cluster of three nodes.
+//! Tests `plan`, `--if-unchanged` and `explain` on a cluster of three nodes.
 
 use crate::support::{DEADLINE, Services, bootstrap, run, stdout, wait_until};
 use serde_json::Value as Json;
@@ -8,7 +8,7 @@ fn owner(services: &Services, via: u32) -> Option<String> {
     (group["state"] == "Online").then(|| group["owner"].as_str().map(str::to_owned))?
 }
 
-/// Where the plan says that the group runs afterwards.
+/// Returns the node to which the plan moves the group.
 fn planned_owner(plan: &Json) -> String {
     let groups = plan["groups"].as_array().expect("a list");
     let web = groups.iter().find(|group| group["name"] == "Web").unwrap_or_else(|| panic!("Web stays: {plan}"));
@@ -23,7 +23,7 @@ fn plan_predicts_outcome_and_explain_gives_cause() {
     services.bring_sleeper_online("Web");
     let before = owner(&services, 1).expect("it is online");
 
-    // A plan changes nothing, and is done as long as it would do the same.
+    // Planning changes nothing. The plan's token is accepted only while the result would be the same.
     let plan = services.json(1, &["group", "move", "Web", "--plan"]);
     let target = planned_owner(&plan);
     assert_eq!(owner(&services, 1), Some(before.clone()));
@@ -33,7 +33,7 @@ fn plan_predicts_outcome_and_explain_gives_cause() {
     let refused = services.refused(1, &["group", "move", "Web", &target, "--if-unchanged", token]);
     assert_eq!(refused["code"], 1306, "{refused}");
 
-    // The loss of its node, foretold and then brought about.
+    // Plan the loss of the owner, then kill it and compare.
     let plan = services.json(1, &["plan", "node-loss", &target]);
     let next = planned_owner(&plan);
     let losses = services.json(1, &["plan", "node-loss"]);

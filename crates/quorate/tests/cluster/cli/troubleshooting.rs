@@ -1,10 +1,12 @@
-//! What an administrator meets every day: refusals and the commands that they name, drains, logs, changes.
+//! Tests everyday troubleshooting: commands suggested by refusals, drain warnings, resource logs, validation and the
+//! audit trail.
 
 use crate::support::terminal::{Terminal, add_sleeper};
 use crate::support::{DEADLINE, Services, bootstrap, stderr, stdout, wait_until};
 use std::process::Command;
 
-/// What leads to a state, what is refused in it, and whether the command that the refusal names is of use there: it has to succeed.
+/// Pairs of setup commands and a command that is then refused. The `next:` command of each refusal must succeed in that
+/// state.
 const REFUSALS: &[(&[&str], &str)] = &[
     (&[], "quorate group show Wab"),
     (&[], "quorate node show n9"),

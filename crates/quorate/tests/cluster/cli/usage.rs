@@ -1,4 +1,4 @@
-//! The command line where no cluster is needed.
+//! Tests of the command line that need no cluster: exit statuses, help, completions and man pages.
 
 use crate::support::{quorate, run, stderr, stdout};
 use serde_json::Value as Json;
@@ -68,7 +68,7 @@ fn missing_cluster_suggests_quorate_dev() {
     assert!(stderr(&output).contains("\nnext:  quorate dev"), "{}", stderr(&output));
 }
 
-/// Every command with its subcommands, from the completions of the definition itself.
+/// Returns every command and subcommand, discovered by walking the `--help` output.
 fn commands() -> Vec<Vec<String>> {
     let mut found: Vec<Vec<String>> = vec![Vec::new()];
     let mut next = 0;
@@ -78,7 +78,7 @@ fn commands() -> Vec<Vec<String>> {
         let args: Vec<&str> = command.iter().map(String::as_str).collect();
         let help = stdout(&run(&[&args[..], &["--help"]].concat()));
         let below = help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
-        // A long description goes on further to the right.
+        // Continuation lines of a long description are indented further.
         let names = below.filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
         for name in names.filter(|name| !["", "help"].contains(name)) {
             found.push([&command[..], &[name.to_owned()]].concat());
@@ -126,7 +126,7 @@ fn completions_offer_commands_and_properties() {
         assert!(output.status.success());
         assert!(stdout(&output).contains("QUORATE_COMPLETE"), "{shell}");
     }
-    // As the script of bash asks, without a cluster that would know names.
+    // Request completions as the bash script does, without a cluster to supply object names.
     let complete = |args: &[&str]| {
         let mut command = quorate();
         command.env("QUORATE_COMPLETE", "bash").env("QUORATE_CLUSTER", "/nowhere").args(["--", "quorate"]).args(args);

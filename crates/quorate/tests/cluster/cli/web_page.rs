@@ -1,4 +1,4 @@
-//! The web page of a real cluster, in Chromium: who is let in, what is shown, and what can be done by keyboard.
+//! Tests the web page of a real cluster: login over HTTP, and content and keyboard operation in Chromium.
 
 use crate::support::{DEADLINE, DevCluster, program, wait_until};
 use lab::browser;
@@ -13,7 +13,7 @@ fn address_and_ticket(dev: &DevCluster) -> (String, String) {
     (address.to_owned(), ticket.to_owned())
 }
 
-/// Status and text.
+/// Sends an HTTP request, and returns the status and body.
 fn http_request(address: &str, method: &str, path: &str, headers: &str, body: &str) -> (u16, String) {
     let mut stream = TcpStream::connect(address).unwrap();
     let length = body.len();

@@ -1,4 +1,5 @@
-//! What was acknowledged survives the death of everything; what is damaged is said, and never guessed.
+//! Tests that acknowledged writes survive a crash of all nodes, and that a damaged log is reported and never guessed
+//! at.
 
 use crate::support::{DEADLINE, DevCluster, bootstrap_with_short_lease, kill, page_node, program, wait_until};
 use lab::Service;
@@ -31,21 +32,21 @@ fn cluster_recovers_after_all_processes_are_killed() {
     let instance = dev.json(&["cluster", "show"])["instance"].clone();
     let start = epoch_and_attempt(&dev.json(&["group", "show", "Web"]));
     let pids = dev.processes();
-    // `dev` first, so that it starts nothing again; the rest in no order at all.
+    // Kill `dev` first, so that it restarts nothing, then the rest in any order.
     dev.kill();
     for pid in pids {
         kill(pid, Signal::KILL);
     }
     drop(dev);
 
-    // As if the power had failed in the middle of a write: the beginning of a record behind the last whole one.
+    // Simulate a power failure during a write: a partial record after the last complete one.
     for node in 1..=3 {
         append_torn_record(&last_segment(&dir.path().join(format!("node{node}/state"))));
     }
     let dev = DevCluster::start(dir.path(), &[]);
     assert_eq!(dev.json(&["cluster", "show"])["instance"], instance);
     assert_eq!(dev.json(&["db", "tree", "Kept"]), expected);
-    // Until the cluster has noticed that the old lives are over, it tells of them.
+    // The cluster reports the old incarnations until it has noticed that they are gone.
     for node in 1..=3 {
         let socket = dir.path().join(format!("node{node}/quorate.sock"));
         wait_until("the node is up in its new life", DEADLINE, || is_member(program(), &socket).then_some(()));
@@ -60,7 +61,7 @@ fn cluster_recovers_after_all_processes_are_killed() {
         let log = std::fs::read_to_string(dir.path().join(format!("node{node}/service.log"))).unwrap();
         assert!(log.contains("cut off a torn end"), "node {node}:\n{log}");
     }
-    // All three, and each of its own disk.
+    // Each of the three nodes has the data locally.
     for node in 1..=3 {
         let socket = dir.path().join(format!("node{node}/quorate.sock"));
         wait_until("the node has applied all", DEADLINE, || {
@@ -103,7 +104,7 @@ fn damaged_journal_stops_only_its_node() {
     assert_eq!(services.json(3, &["db", "tree", "Kept"]), expected);
     services.json(1, &["db", "set", "Kept", "After", "written by two of three"]);
 
-    // What the sentence advises works.
+    // The recovery that the error message suggests works.
     services.json(1, &["cluster", "set", "AddEvictDelay=0"]);
     services.json(1, &["node", "evict", "n2"]);
     let files = services.files(2);
@@ -157,7 +158,7 @@ fn single_node_recovers_after_crash() {
     }
 }
 
-/// Starts the service, which has to end by itself for this reason.
+/// Starts the service and asserts that it exits with an error that contains `reason`.
 fn expect_refusal(service: &mut Service, log: &Path, reason: &str) {
     service.start();
     let exit_status = wait_until("the service refuses to run", DEADLINE, || service.exit_status());
@@ -175,7 +176,7 @@ fn leftovers_are_killed_even_if_service_cannot_start() {
     let files = services.files(1);
     let (state, log, service_log) = (files.join("state"), files.join("state/log"), files.join("service.log"));
 
-    // Beside a service that lives nothing is ended, whether its log is there or not.
+    // A second service kills nothing while the first is running, whether or not the log exists.
     let start = epoch_and_attempt(&services.json(1, &["group", "show", "Sleeper"]));
     let mut second = Service::new(program(), &files);
     expect_refusal(&mut second, &service_log, "is in use by another process");
@@ -215,13 +216,13 @@ fn leftovers_are_killed_even_if_service_cannot_start() {
     }
 }
 
-/// Epoch of a group and attempt of its resource: greater for each start.
+/// Returns the group's epoch and its resource's attempt. The pair increases with every start.
 fn epoch_and_attempt(group: &Json) -> (u64, u64) {
     let attempt = group["resource_details"][0]["attempt"].as_u64();
     (group["epoch"].as_u64().expect("an epoch"), attempt.expect("an attempt"))
 }
 
-/// The file of the journal that was written last.
+/// Returns the newest segment file of the journal.
 fn last_segment(state_dir: &Path) -> PathBuf {
     let entries = std::fs::read_dir(state_dir.join("log")).expect("the log is there");
     let segments = entries.map(|entry| entry.unwrap().path());
@@ -229,19 +230,20 @@ fn last_segment(state_dir: &Path) -> PathBuf {
     segments.filter(is_segment).max().expect("there is a segment")
 }
 
-/// Behind the last record, and zeros up to the segment's length.
+/// Returns the offset just past the last record. The rest of the segment is zeros.
 fn end_of_records(content: &[u8]) -> usize {
     let last = content.iter().rposition(|byte| *byte != 0).expect("something was written");
-    // Records are filled up to 8 bytes.
+    // Records are padded to 8 bytes.
     (last + 1).next_multiple_of(8)
 }
 
-/// A record whose second half never reached the disk.
+/// Appends a torn record, whose second half never reached the disk.
 fn append_torn_record(segment: &Path) {
     let content = std::fs::read(segment).unwrap();
     let end = end_of_records(&content);
     let file = std::fs::OpenOptions::new().write(true).open(segment).unwrap();
-    // The first record of the file is a whole one; the end of a record may be zeros of its own.
+    // Copy the start of the first record, which is complete. Leave a gap, because the last record may itself end in
+    // zeros.
     file.write_all_at(&content[..44], end as u64 + 64).unwrap();
 }
 

@@ -1,12 +1,12 @@
-//! Disks that are emptied, not mounted, or restored from an old copy: the node says so and takes part no more, nothing that was acknowledged
-//! is missing, and the way back that it prints works.
+//! Tests state directories that are wiped, unmounted or restored from an old copy. The node reports the problem and
+//! refuses to run, no acknowledged write is lost, and the recovery steps that it prints work.
 
 use crate::support::{DEADLINE, Services, kill, processes_mentioning, run, stderr, stdout, unconfigured, wait_until};
 use rustix::process::Signal;
 use std::path::{Path, PathBuf};
 use std::process::Output;
 
-/// A command as it was printed, to the service of one node.
+/// Runs a command line, exactly as it was printed, against one node, and asserts that it succeeds.
 fn run_printed(services: &Services, id: u32, line: &str) -> Output {
     let args: Vec<&str> = line.split_whitespace().collect();
     assert_eq!(args[0], "quorate", "{line}");
@@ -20,7 +20,7 @@ fn create(services: &Services) {
     let address = &services.nodes[0].arguments[1];
     services.json(1, &["cluster", "create", "lasting", "--node-name", "n1", "--address", address]);
     lab::Lease::Short.set_with_output(|arguments| services.run(1, arguments));
-    // No test waits a minute between an eviction and the next node.
+    // Avoid the one-minute delay between an eviction and the next `node add`.
     services.json(1, &["cluster", "set", "AddEvictDelay=0"]);
 }
 
@@ -52,7 +52,7 @@ fn copy(from: &Path, to: &Path) {
     assert!(copied.success());
 }
 
-/// Starts the service, which has to end by itself; the last line of its log.
+/// Starts the service, expects it to refuse to run, and returns the last line of its log.
 fn expect_start_refusal(services: &mut Services, id: u32) -> String {
     services.node(id).kill();
     services.node(id).start();
@@ -87,7 +87,7 @@ fn wiped_node_refuses_to_run_and_recovers_by_printed_steps() {
     services.node(3).start();
     services.wait_all_up();
 
-    // It is lost for good: only the log of all that is there.
+    // Now the log is lost for good, while all other files remain.
     services.node(3).kill_all();
     std::fs::remove_dir_all(state_dir(&services, 3).join("log")).unwrap();
     let line = expect_start_refusal(&mut services, 3);
@@ -105,14 +105,14 @@ fn wiped_node_refuses_to_run_and_recovers_by_printed_steps() {
     assert_eq!(services.json(3, &["db", "get", "Kept", "Value"]), services.json(1, &["db", "get", "Kept", "Value"]));
 }
 
-/// The first node was a majority of one when the copy was made.
+/// The first node was a majority on its own when the copy was made.
 #[test]
 fn first_node_restored_from_old_copy_does_not_lead() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = unconfigured(dir.path(), 3);
     create(&services);
     services.bring_sleeper_online("Sleeper");
-    // While it runs.
+    // Copy the state while the node is running.
     let image = services.dir.join("image");
     copy(&state_dir(&services, 1), &image);
     (2..=3).for_each(|id| add(&services, id));
@@ -123,7 +123,7 @@ fn first_node_restored_from_old_copy_does_not_lead() {
     let line = expect_start_refusal(&mut services, 1);
     assert!(line.contains("an older copy") && recovery_steps(&line).len() == 4, "{line}");
 
-    // The whole machine goes back to that day, so that nothing on it tells more: then the others do.
+    // Roll back the whole machine, so that it has no local evidence. Then the other nodes have to notice.
     for wiped in [false, true] {
         std::fs::remove_dir_all(state_dir(&services, 1)).unwrap();
         if !wiped {
@@ -143,19 +143,21 @@ fn first_node_restored_from_old_copy_does_not_lead() {
     assert_ne!(group["owner"], "n1");
 }
 
-/// Nothing on the machine says that there was a log; the others say it, and from then on the machine knows.
+/// Nothing on the machine shows that it once had a log. The other nodes report that, and the machine remembers it from
+/// then on.
 #[test]
 fn voter_without_log_or_mark_is_detected_by_peers() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = three_node_cluster(dir.path());
-    // What comes after it has on disk that three vote.
+    // Write a few more entries, so that every node has the three-voter configuration on disk.
     (0..3).for_each(|i| drop(services.json(1, &["db", "set", "Kept", "Before", &i.to_string()])));
     let value = |id| services.try_json(id, &["--local", "db", "get", "Kept", "Before"]);
     let all_have = || value(1).is_some() && value(1) == value(2) && value(1) == value(3);
     wait_until("all have it", DEADLINE, || all_have().then_some(()));
     services.node(2).kill_all();
     services.json(1, &["db", "set", "Kept", "Value", "acknowledged by 1 and 3"]);
-    // 1 and 3 lose power; 3 comes back with its settings only, together with 2, which has missed the change.
+    // Nodes 1 and 3 lose power. Node 3 comes back with only its settings, together with node 2, which missed the
+    // change.
     for id in [1, 3] {
         services.node(id).kill_all();
     }

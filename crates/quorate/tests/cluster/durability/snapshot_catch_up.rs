@@ -1,16 +1,17 @@
-//! A node that missed more than the log keeps gets a snapshot, and is the same as the others afterwards.
+//! Tests that a node that missed more than the log retains receives a snapshot and converges with the others.
 
 use crate::support::{DEADLINE, bootstrap, wait_until};
 use client::Client;
 use model::Value;
 use std::time::{Duration, Instant};
 
-/// What is promised holds for QUORATE_TEST_COMMANDS=100000; fewer and larger ones are as much for the log.
+/// Default number of commands. The guarantee is for QUORATE_TEST_COMMANDS=100000; fewer, larger commands fill the log
+/// just as much.
 const COMMANDS: u64 = 4_000;
-/// Enough for the others to have dropped what the node missed.
+/// Total size written: enough for the other nodes to discard the entries that the node missed.
 const BYTES: u64 = 24 << 20;
 const CLIENTS: u64 = 256;
-/// Values are overwritten, so that the snapshot is smaller than the log that it replaces.
+/// Number of distinct values. They are overwritten, so the snapshot is smaller than the log that it replaces.
 const VALUES: u64 = 500;
 
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(300);
@@ -19,7 +20,7 @@ fn runtime() -> tokio::runtime::Runtime {
     tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().expect("a runtime")
 }
 
-/// Sets values from many clients at once, each waiting for its answer.
+/// Sets values from many concurrent clients, each with one request in flight.
 async fn write(endpoint: &client::Endpoint, commands: u64) {
     let client = Client::connect(endpoint).await.expect("the service answers").with_request_timeout(CATCH_UP_TIMEOUT);
     let bytes = (BYTES / commands).max(64) as usize;
@@ -71,7 +72,7 @@ fn lagging_node_catches_up_by_snapshot() {
     assert_eq!(expected.as_array().unwrap().len() as u64, VALUES.min(commands));
     assert_eq!(values(3), expected);
 
-    // It does so also from its own disk, and it takes part again.
+    // It also recovers this state from its own disk, and votes again.
     services.node(3).kill_all();
     services.node(3).start();
     services.wait_all_up();

@@ -1,4 +1,4 @@
-//! A change is done, or refused and certainly not done, or the command says that it does not know.
+//! Tests that a write is reported as done, as refused and certainly not applied, or as having an unknown outcome.
 
 use crate::support::{DEADLINE, Services, bootstrap_with_short_lease, kill, quorate, stderr, wait_until};
 use rustix::process::Signal;
@@ -7,7 +7,7 @@ use std::process::{Command, Output, Stdio};
 
 const EXIT_OUTCOME_UNKNOWN: i32 = 4;
 
-/// The node that leads, and the processes of the two others.
+/// Returns the leader's node id and the pids of the other two services.
 fn leader_and_others(services: &mut Services) -> (u32, Vec<u32>) {
     let leader = wait_until("there is a leader", DEADLINE, || {
         let status = services.try_json(1, &["status"])?;
@@ -39,14 +39,14 @@ fn write_outcome_is_unknown_when_leader_loses_quorum() {
     let (leader, others) = leader_and_others(&mut services);
     let leader_pid = services.node(leader).pid();
     others.iter().for_each(|pid| kill(*pid, Signal::STOP));
-    // It is in the leader's log, and the others take it when they go on, or not.
+    // The entry is in the leader's log. The others may or may not accept it when they resume.
     let output = set(&services, leader, "Open", "6s").output().expect("the binary runs");
     assert_eq!(output.status.code(), Some(EXIT_OUTCOME_UNKNOWN), "{}", stderr(&output));
     let error = error(&output);
     assert_eq!((&error["outcome"], &error["code"]), (&"unknown".into(), &1460.into()), "{error}");
     assert_eq!(error["next"], "quorate db get Test");
 
-    // Its lease ends and its service starts again. From then on there is no leader, and no node takes what comes.
+    // The leader's lease expires and its service restarts. From then on there is no leader, so no node accepts writes.
     wait_until("its next service answers", DEADLINE, || {
         (services.node(leader).pid() != leader_pid).then(|| services.try_json(leader, &["node", "status"]))?
     });
@@ -71,7 +71,7 @@ fn write_waits_for_frozen_leader_and_succeeds() {
     let leader_pid = services.node(leader).pid();
     kill(leader_pid, Signal::STOP);
     others.iter().for_each(|pid| kill(*pid, Signal::CONT));
-    // The others elect another leader, whatever they have of it.
+    // The others elect a new leader, whether or not they have the entry.
     let follower = (1..=3).find(|id| *id != leader).expect("there are three");
     wait_until("another node leads", DEADLINE, || {
         let now = services.try_json(follower, &["status"])?;

@@ -1,4 +1,4 @@
-//! Nodes that are emptied in order, and one that is kept out.
+//! Tests draining a node, on request and at service stop, and node quarantine.
 
 use crate::support::{DEADLINE, Services, bootstrap, wait_until};
 
@@ -63,7 +63,7 @@ fn quarantined_node_stays_down_until_cleared() {
         node(&services).filter(|node| node["state"] == "Down" && node["status_information"] == 2)
     });
     services.node(3).start();
-    // The service is there, and has applied the state that keeps it out.
+    // The service is running and has applied the state that quarantines it.
     wait_until("its service answers", DEADLINE, || services.try_json(3, &["--local", "node", "list"]));
     assert_eq!(node(&services).unwrap()["state"], "Down");
     services.json(1, &["node", "clear-quarantine", "n3"]);

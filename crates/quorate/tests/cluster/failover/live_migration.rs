@@ -1,5 +1,5 @@
-//! Virtual machines that move while they run. In the place of QEMU is `lab qemu`, which counts and speaks its protocol; `system-tests/migration` has the
-//! real one.
+//! Tests live migration of virtual machines with `lab qemu`, a fake that counts and speaks QMP.
+//! `system-tests/migration` covers the real QEMU.
 
 use crate::support::{DEADLINE, DevCluster, Lease, kill, run, stderr, wait_until};
 use rustix::process::Signal;
@@ -7,7 +7,7 @@ use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-/// What a machine has counted.
+/// One line of the guest's output: its counter, its QEMU process and the time.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Tick {
     count: u64,
@@ -50,20 +50,21 @@ impl Vm {
         complete.lines().map(tick).collect()
     }
 
-    /// Waits until it has counted further.
+    /// Waits until the guest has counted further, and returns a recent tick.
     fn wait_for_progress(&self) -> Tick {
         let before = self.ticks().len();
         wait_until("the machine runs", DEADLINE, || self.ticks().get(before + 10).copied())
     }
 
-    /// Waits until so many copies have begun, and answers with the process on the target that takes the last one.
+    /// Waits until `copies` memory copies have reached a target, and returns the pid of the process that receives the
+    /// last one.
     fn wait_for_receiver(&self, copies: usize) -> u32 {
         wait_until("its memory reaches the target", DEADLINE, || {
             std::fs::read_to_string(self.file("receivers")).ok()?.lines().nth(copies - 1)?.parse().ok()
         })
     }
 
-    /// Lets the copy end, and expects the machine to go on running on n2.
+    /// Lets the memory copy finish, and asserts that the guest continues on n2.
     fn finish_migration(&self) {
         std::fs::remove_file(self.file("slow")).unwrap();
         assert_eq!(self.wait_until_online()["owner"], "n2");
@@ -71,7 +72,7 @@ impl Vm {
         assert_eq!(gaps_ms(&self.ticks()).len(), 1);
     }
 
-    /// Its group, when the move has ended.
+    /// Waits until the move has finished, and returns the group.
     fn wait_until_online(&self) -> Value {
         wait_until("the move has ended", DEADLINE, || {
             self.dev.try_json(&["group", "show", "Mail"]).filter(|group| group["state"] == "Online")
@@ -87,7 +88,7 @@ impl Vm {
     }
 }
 
-/// How long it stood still when it went from one process to another; it never counted in two, and left nothing out.
+/// Returns the guest's downtime for each change of process. Asserts that the counter never repeated or skipped a value.
 fn gaps_ms(ticks: &[Tick]) -> Vec<u64> {
     let mut gaps = Vec::new();
     for pair in ticks.windows(2) {
@@ -113,7 +114,7 @@ fn vm_keeps_running_during_move_and_drain() {
     let gaps = gaps_ms(&vm.ticks());
     println!("it stood still for {gaps:?} ms");
     assert_eq!(gaps.len(), 2, "{gaps:?}");
-    // A crash is no move: nothing of an earlier copy comes back.
+    // After a crash the guest boots afresh; no state from an earlier migration comes back.
     let before = vm.wait_for_progress();
     kill(before.pid, Signal::KILL);
     let first = wait_until("it runs in another process", DEADLINE, || {
@@ -133,14 +134,14 @@ fn vm_survives_cancelled_or_refused_migration() {
     assert_eq!(vm.wait_for_progress().pid, initial.pid, "it runs while it is copied");
     vm.dev.json(&["group", "cancel", "Mail"]);
     assert_eq!(vm.wait_for_progress().pid, initial.pid);
-    // Its target takes nothing any more.
+    // Pause the target during the migration.
     vm.dev.json(&["--no-wait", "group", "move", "Mail", "n2"]);
     vm.dev.json(&["node", "pause", "n2"]);
     std::fs::remove_file(vm.file("slow")).unwrap();
     wait_until("the move is given up", DEADLINE, || vm.events().contains("was given up").then_some(()));
     assert_eq!(vm.wait_for_progress().pid, initial.pid);
     assert!(gaps_ms(&vm.ticks()).is_empty());
-    // A node that cannot take it as it runs starts it afresh.
+    // If the target cannot accept a live migration, the guest is restarted there.
     std::fs::write(vm.file("refuse"), "").unwrap();
     assert_eq!(vm.dev.json(&["group", "move", "Mail", "n3"])["owner"], "n3");
     wait_until("it starts afresh", DEADLINE, || vm.ticks().last().filter(|now| now.pid != initial.pid).copied());
@@ -148,7 +149,8 @@ fn vm_survives_cancelled_or_refused_migration() {
     assert!(events.contains("cannot go to n3 while it runs") && events.contains("it has no place here"), "{events}");
 }
 
-/// A machine on n1 whose memory is being copied to n2, and what it said before.
+/// Starts a guest on n1 and stalls its migration to n2 during the memory copy. Also returns a tick from before the
+/// migration.
 fn start_stalled_migration(dir: &Path, lease: Lease) -> (Vm, Tick) {
     let vm = Vm::start(dir, lease);
     let initial = vm.wait_for_progress();
@@ -198,7 +200,7 @@ fn vm_keeps_running_when_target_is_lost_during_migration() {
     }
 }
 
-/// As an upgrade does it.
+/// Both nodes hand over during the migration, as in an upgrade.
 #[test]
 fn migration_survives_hand_over_of_both_nodes() {
     let dir = tempfile::tempdir().unwrap();

@@ -1,7 +1,7 @@
-//! Never two copies: an application records each moment that it lives, with a child of its own, while every process that
-//! keeps it in its place is killed or stopped in turn.
+//! Tests that an application never runs twice. The application and its child record timestamps continuously, while each
+//! process that supervises them is killed or frozen in turn.
 //!
-//! What is asserted strictly is order: one life after the other, and epochs that grow with the owners. Times are printed;
+//! Only order is asserted: incarnations do not overlap, and the epoch grows with each owner. Times are just printed;
 //! bench/failover measures them.
 
 use crate::support::recorder::{AppIncarnation, read_incarnations};
@@ -10,8 +10,8 @@ use rustix::process::Signal;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-/// Beats every 5 ms, and so does its child, which is in the same process group and does not end by itself.
-/// `$$` names the application in both, so that a child that outlives it makes its life longer.
+/// Records a timestamp every 5 ms. So does its child, which is in the same process group and never exits on its own.
+/// `$$` is the parent's pid in both, so a child that outlives the application extends its incarnation.
 const PROGRAM: &str = r#"#!/bin/bash
 exec 3<> <(:)
 beat() {
@@ -27,16 +27,16 @@ beat "$1"
 
 const GROUP: &str = "Record";
 
-/// What happens to the owner of the group.
+/// A fault injected on the group's owner.
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Fault {
     KillService,
     KillHost,
     KillServiceAndHost,
     KillServiceHostAndGuard,
-    /// For less than the lease.
+    /// Freeze the service for less than the lease.
     StopServiceBriefly,
-    /// Until another node has the group.
+    /// Freeze the service until another node owns the group.
     StopServiceUntilFailover,
     KillApplication,
     KillChild,
@@ -56,12 +56,12 @@ const FAULTS: [Fault; 9] = [
 ];
 
 impl Fault {
-    /// The group has to be another node's afterwards.
+    /// Returns whether the group must have another owner afterwards.
     fn moves_group(self) -> bool {
         !matches!(self, Fault::KillHost | Fault::StopServiceBriefly | Fault::KillApplication | Fault::KillChild)
     }
 
-    /// The same life goes on, unless the machine is so slow that the lease ends.
+    /// Returns whether the application should keep running, unless the machine is so slow that the lease expires.
     fn keeps_running(self) -> bool {
         matches!(self, Fault::StopServiceBriefly | Fault::KillChild)
     }
@@ -79,7 +79,7 @@ impl RecordingCluster {
         let (program, record) = (dir.join("recorder.sh"), dir.join("record"));
         std::fs::write(&program, PROGRAM).unwrap();
         dev.json(&["group", "create", GROUP]);
-        // Many faults in a row are what is tested, and not what the thresholds make of them.
+        // This test injects many faults in a row and is not about the failure thresholds.
         dev.json(&["group", "set", GROUP, "FailoverThreshold=1000"]);
         dev.json(&["resource", "create", "Recorder", "--group", GROUP, "--type", "Generic Application"]);
         let command_line = format!("CommandLine=/bin/bash '{}' '{}'", program.display(), record.display());
@@ -92,7 +92,8 @@ impl RecordingCluster {
         cluster
     }
 
-    /// The present life, which began after this many others, and beats together with its child.
+    /// Waits until there are more than `before` incarnations and the latest one's child is recording too. Returns that
+    /// incarnation.
     fn wait_for_incarnation(&self, before: usize) -> AppIncarnation {
         wait_until("the application lives with its child", DEADLINE, || {
             let all = read_incarnations(&self.record);
@@ -101,7 +102,7 @@ impl RecordingCluster {
         })
     }
 
-    /// All nodes are up, and the group is online.
+    /// Waits until all nodes are up and the group is online. Returns the owner.
     fn settle(&self) -> String {
         wait_until("all nodes are up", DEADLINE, || {
             let nodes = self.dev.try_json(&["node", "list"])?;
@@ -110,7 +111,7 @@ impl RecordingCluster {
         wait_until("the group is online", DEADLINE, || self.dev.owner(GROUP))
     }
 
-    /// Pids of the node's resource host and of its guard.
+    /// Returns the pids of the node's resource host and guard.
     fn host_and_guard(&self, node: &str) -> (u32, u32) {
         let socket = self.dev.dir.join(format!("node{}/quorate.sock", node.trim_start_matches('n')));
         wait_until("the node has a host with a guard", DEADLINE, || {
@@ -123,7 +124,7 @@ impl RecordingCluster {
         })
     }
 
-    /// Does it to the owner. Answers what is to be continued later.
+    /// Injects the fault on the owner. Returns the pid of a frozen process that needs SIGCONT later.
     fn inject(&self, fault: Fault, owner: &str, incarnation: &AppIncarnation) -> Option<u32> {
         let service = self.dev.service_pid(owner);
         let (host, guard) = self.host_and_guard(owner);
@@ -144,13 +145,14 @@ impl RecordingCluster {
     }
 }
 
-/// Parents first. They are stopped before any is killed, or one would replace its child while this thread waits for the processor.
+/// Kills processes, which must be listed parents first. All are frozen first, or a parent could respawn its child while
+/// this thread is descheduled.
 fn kill_together(pids: &[u32]) {
     pids.iter().for_each(|pid| kill(*pid, Signal::STOP));
     pids.iter().rev().for_each(|pid| kill(*pid, Signal::KILL));
 }
 
-/// The processes that this one started and that still run.
+/// Returns the pids of a process's children.
 fn children(pid: u32) -> Vec<u32> {
     let list = std::fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).unwrap_or_default();
     list.split_whitespace().filter_map(|pid| pid.parse().ok()).collect()
@@ -161,7 +163,7 @@ fn argument(pid: u32, index: usize) -> Option<String> {
     line.split(|byte| *byte == 0).nth(index).map(|word| String::from_utf8_lossy(word).into_owned())
 }
 
-/// One life after the other, no owner twice under one epoch, and an epoch for each owner.
+/// Asserts that incarnations do not overlap, that epochs never decrease, and that each new owner has a new epoch.
 fn assert_exclusive(incarnations: &[AppIncarnation]) {
     for pair in incarnations.windows(2) {
         let (old, new) = (&pair[0], &pair[1]);
@@ -171,7 +173,7 @@ fn assert_exclusive(incarnations: &[AppIncarnation]) {
     }
 }
 
-/// The lives of the application, each as long as its child's.
+/// Returns the application's incarnations, each extended to the last timestamp of its child.
 fn incarnations_with_children(record: &Path, child_record: &Path) -> Vec<AppIncarnation> {
     let children = read_incarnations(child_record);
     let mut all = read_incarnations(record);
@@ -209,7 +211,7 @@ fn incarnations_never_overlap_under_any_fault() {
     assert_exclusive(&read_incarnations(&cluster.record));
 }
 
-/// One fault, until the group has recovered from it and the old life is known to be gone.
+/// Injects one fault, and waits until the group has recovered and any replaced incarnation is gone.
 fn run_fault(cluster: &RecordingCluster, fault: Fault, owner: &str) {
     let before = read_incarnations(&cluster.record);
     let incarnation = before.last().expect("it lives").clone();
@@ -245,7 +247,7 @@ fn run_fault(cluster: &RecordingCluster, fault: Fault, owner: &str) {
             new.epoch,
             (new.first_us.saturating_sub(started_us)) / 1000
         );
-        // With host and guard gone nothing is left to end a child at once; the next life of the service does.
+        // With both host and guard dead, nothing kills the child immediately; the restarted service does that later.
         if fault != Fault::KillServiceHostAndGuard {
             assert_exclusive(&all);
         }
@@ -264,13 +266,13 @@ fn run_fault(cluster: &RecordingCluster, fault: Fault, owner: &str) {
     }
 }
 
-/// The clock of the record.
+/// Returns the wall-clock time in microseconds, as used in the record.
 fn now_us() -> u64 {
     let since = std::time::UNIX_EPOCH.elapsed().expect("the clock is after 1970");
     since.as_micros() as u64
 }
 
-/// No process of this process group is left, except ended ones that have not been reaped.
+/// Returns whether the process group has no members left, apart from zombies.
 fn group_is_empty(group: u32) -> bool {
     let entries = std::fs::read_dir("/proc").expect("/proc is there");
     let pids = entries.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse::<u32>().ok());

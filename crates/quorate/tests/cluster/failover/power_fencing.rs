@@ -1,10 +1,11 @@
-//! A power agent switches the machine of a silent node off, and its groups need not wait.
+//! Tests power fencing: an agent powers off an unresponsive node, so that its groups can fail over without waiting.
 
 use crate::support::{DEADLINE, Services, bootstrap_with_short_lease, wait_until};
 use lab::write_script;
 use std::path::Path;
 
-/// As the programs of fence-agents: options on its input, 2 for a machine that is off. Here a machine is what has its folder's name.
+/// A fake agent in the style of fence-agents: it reads options from stdin and exits with 2 if the machine is off. A
+/// "machine" is all processes whose command line contains the node's directory.
 const AGENT: &str = r#"#!/bin/sh
 while read -r line; do
     case $line in
@@ -20,7 +21,7 @@ pids=$(printf '%s\n' "$machine/" | grep -lsFf - /proc/[0-9]*/cmdline | cut -d/ -
 if [ -n "$pids" ]; then exit 0; else exit 2; fi
 "#;
 
-/// Three nodes that have the agent.
+/// Starts three nodes with the fake agent on their `PATH`.
 fn services(dir: &Path) -> Services {
     let programs = dir.join("programs");
     std::fs::create_dir(&programs).unwrap();
@@ -74,14 +75,14 @@ fn silent_node_is_fenced_and_group_fails_over() {
     assert!(!stored.contains("secret") && stored.contains("fence_test"), "{stored}");
 
     run_slow_script_on_n3(&services, dir.path());
-    // Without the agent its group would wait for ten minutes.
+    // Without fencing, the group would wait for ten minutes.
     services.node(3).kill_all();
     wait_until("the group runs elsewhere", DEADLINE, || {
         let web = services.try_json(1, &["group", "show", "Web"])?;
         (web["state"] == "Online" && web["owner"] != "n3").then_some(())
     });
     let actions = std::fs::read_to_string(machine.with_extension("actions")).unwrap();
-    // The leader tries again if the lease expires while the agent runs.
+    // The leader retries if the lease expires while the agent is running.
     assert!(!actions.is_empty() && actions.replace("off\nstatus\n", "").is_empty(), "{actions}");
     let events = services.json(1, &["events", "--for", "Web"]).to_string();
     assert!(events.contains("the machine of n3 was switched off"), "{events}");

@@ -1,4 +1,4 @@
-//! A role survives the death of its node: real services, real processes, no root.
+//! Tests that a role survives killed and frozen processes on its node, using `quorate dev` without root.
 
 use crate::support::recorder::{AppIncarnation, assert_no_overlap, read_incarnations, write_program};
 use crate::support::{DEADLINE, DevCluster, Lease, kill, page_node, wait_until};
@@ -9,8 +9,8 @@ fn demo_url(dev: &DevCluster) -> String {
     dev.json(&["group", "show", "Web"])["url"].as_str().expect("the demo has a url").to_owned()
 }
 
-/// Waits until the page comes from another node, and says how long that took. It gives up before the old owner's long lease expires, so
-/// only the end of that node's service can explain the failover.
+/// Waits until another node serves the page, and returns that node and the elapsed time. Times out before the old
+/// owner's long lease expires, so only the exit of its service can explain the failover.
 fn wait_for_page_failover(url: &str, old: &str) -> (String, Duration) {
     let started_at = Instant::now();
     let deadline = Duration::from_millis(Lease::Long.ms() - Lease::Short.ms());
@@ -42,7 +42,7 @@ fn page_fails_over_when_owner_service_is_killed() {
     });
     assert!(reported, "{events}");
 
-    // The service comes back by itself, under a new pid, and takes nothing away.
+    // The service is restarted under a new pid, and does not take the group back.
     let new_pid = wait_until("the killed service is back", DEADLINE, || {
         let node = dev.try_json(&["node", "show", &owner])?;
         node["pid"].as_u64().filter(|new| *new != u64::from(pid) && node["state"] == "Up")
@@ -66,7 +66,7 @@ fn page_survives_two_failovers_in_a_row() {
     }
 }
 
-/// A cluster without the demo and with a group that records its lives, online.
+/// Starts a cluster without the demo and brings the recorder application online.
 fn with_recorder(dir: &std::path::Path) -> (DevCluster, std::path::PathBuf) {
     let dev = DevCluster::start_with_short_lease(dir, &["--no-demo"]);
     let (command_line, record) = write_program(dir);
@@ -80,7 +80,7 @@ fn with_recorder(dir: &std::path::Path) -> (DevCluster, std::path::PathBuf) {
     (dev, record)
 }
 
-/// Waits until the application lives on another node, and says how long none lived.
+/// Waits until the application runs on another node. Returns the new incarnation and the downtime.
 fn wait_for_recorder_failover(record: &std::path::Path, old: &str) -> (AppIncarnation, Duration) {
     let new = wait_until("the application lives on another node", DEADLINE, || {
         read_incarnations(record).pop().filter(|incarnation| incarnation.node != old)

@@ -1,9 +1,9 @@
-//! Clusters of other sizes, and clusters that grow and shrink.
+//! Tests clusters of various sizes, adding and evicting nodes, leadership transfer and address changes.
 
 use crate::support::{DEADLINE, Services, bootstrap_with_short_lease, wait_until};
 use lab::services::free_address;
 
-/// Adds the node with the next number by `node add`, and starts its service.
+/// Adds the next node with `node add`, and starts its service.
 fn add_node(services: &mut Services, id: u32) {
     let files = services.create_files(id);
     let name = format!("n{id}");
@@ -45,14 +45,14 @@ fn cluster_grows_to_four_nodes_and_shrinks_to_three() {
     wait_until("four vote", DEADLINE, || (voters(&services)? == 4).then_some(()));
     assert_eq!(services.json(4, &["db", "get", "Kept", "Before"])["value"], "the fourth came");
 
-    // It takes groups, and it counts: with two of four there is no majority, with three there is.
+    // The new node can own groups, and its vote counts: a majority now takes three of four.
     assert_eq!(services.json(4, &["group", "move", "Sleeper", "n4"])["owner_id"], 4);
     services.node(2).kill_all();
     services.json(1, &["db", "set", "Kept", "With", "three of four"]);
     services.node(2).start();
     services.wait_all_up();
 
-    // Only a node that is down can be evicted; what it owns has moved by then.
+    // Only a node that is down can be evicted; its groups have moved by then.
     let refused = crate::support::run(&["--cluster", services.socket(1).to_str().unwrap(), "node", "evict", "n4"]);
     assert!(
         crate::support::stderr(&refused).contains("5009 ERROR_CANT_EVICT_ACTIVE_NODE"),
@@ -67,7 +67,7 @@ fn cluster_grows_to_four_nodes_and_shrinks_to_three() {
     wait_until("three vote", DEADLINE, || (voters(&services)? == 3).then_some(()));
     assert_eq!(services.json(2, &["node", "list"]).as_array().unwrap().len(), 3);
 
-    // It was off when it was evicted, and no leader sends it the log any more: the others tell it.
+    // It was off when it was evicted and no longer receives the log, so its peers have to notify it.
     services.node(4).start();
     let exit_status = wait_until("the evicted node ends", DEADLINE, || services.node(4).exit_status());
     assert_eq!(exit_status.code(), Some(77), "{exit_status}");
@@ -94,7 +94,7 @@ fn leadership_transfer_moves_no_group() {
         [group["owner"].clone(), group["epoch"].clone(), group["resource_details"][0]["attempt"].clone()]
     };
     let before = group(1);
-    // Asked of whichever node: of the leader, of the next one, and of a third one.
+    // Send the request to the leader, to the target, and to a third node.
     for (via, target) in [(1, "n2"), (1, "n3"), (1, "n1"), (2, "n3"), (3, "n3"), (2, "n1")] {
         services.json(via, &["cluster", "transfer-leader", target]);
         wait_until("it leads", DEADLINE, || {
@@ -115,7 +115,7 @@ fn single_node_grows_to_three() {
         services.wait_all_up();
         wait_until("it votes", DEADLINE, || (voters(&services)? == u64::from(id)).then_some(()));
     }
-    // The founder may go now.
+    // The cluster now survives the loss of its first node.
     services.node(1).kill_all();
     let owner =
         wait_until("another node has its group", DEADLINE, || owner_id(&services, 2, "Sleeper").filter(|id| *id != 1));

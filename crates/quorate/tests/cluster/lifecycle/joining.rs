@@ -1,10 +1,11 @@
-//! From installed services to a cluster, as an administrator does it: create, join codes, node add; and back again.
+//! Tests forming a cluster as an administrator does (`cluster create`, `node join-code`, `node add`), and undoing it
+//! with `cluster destroy` and `node reset`.
 
 use crate::support::{DEADLINE, Services, kill, run, stderr, unconfigured, wait_until};
 use rustix::process::Signal;
 use serde_json::Value as Json;
 
-/// Where its service waits to be configured, and then is reached by other nodes.
+/// Returns the address on which a service waits to be configured, and later listens for its peers.
 fn address(services: &Services, id: u32) -> String {
     services.nodes[id as usize - 1].arguments[1].clone()
 }
@@ -20,7 +21,7 @@ fn join_code(services: &Services, id: u32) -> String {
     services.json(id, &["node", "join-code"])["code"].as_str().expect("a code").to_owned()
 }
 
-/// Takes the machine in as node nID.
+/// Adds machine `id` to the cluster as node `n<id>`.
 fn add(services: &Services, id: u32) -> Json {
     let (name, code) = (format!("n{id}"), join_code(services, id));
     services.json(1, &["node", "add", &name, "--address", &address(services, id), "--code", &code])
@@ -68,7 +69,7 @@ fn wrong_join_code_is_refused() {
     assert!(!settings_file(&services, 2).exists());
     assert_eq!(join_code(&services, 2), code);
 
-    // Five wrong ones end the code.
+    // Five wrong attempts invalidate the code.
     for _ in 0..4 {
         try_wrong();
     }
@@ -77,14 +78,14 @@ fn wrong_join_code_is_refused() {
     assert_ne!(join_code(&services, 2), code);
     assert_eq!(node_names(&services, 1), ["n1"]);
 
-    // The old code is worth nothing, the new one is taken once the pause is over.
+    // After the lockout, the old code is rejected and the new one is accepted.
     wait_until("the machine takes codes again", DEADLINE, || {
         let refused = services.refused(1, &["node", "add", "n2", "--address", &address, "--code", &code]);
         refused["message"].as_str().unwrap().contains("not the join code").then_some(())
     });
     assert_eq!(add(&services, 2)["state"], "Up");
 
-    // What is no code at all is not even sent.
+    // A malformed code is rejected without being sent.
     let socket = services.socket(1);
     let usage =
         run(&["--cluster", socket.to_str().unwrap(), "node", "add", "n3", "--address", &address, "--code", "x"]);
@@ -138,7 +139,7 @@ fn unconfigured_service_refuses_cluster_requests() {
     let log = services.log(1);
     assert!(log.contains("not a node of a cluster yet") && log.contains("quorate node join-code"), "{log}");
 
-    // What cannot be a cluster is refused in the answer to the command.
+    // `cluster create` refuses invalid names and addresses directly.
     let address = address(&services, 1);
     for (arguments, code) in [
         (["a b", "n1", &address], 123),
@@ -155,7 +156,7 @@ fn unconfigured_service_refuses_cluster_requests() {
     assert!(!settings_file(&services, 1).exists());
     assert!(!services.files(1).join("state/log").exists());
 
-    // And it stops when it is asked to.
+    // An unconfigured service stops cleanly too.
     let mut services = services;
     assert!(services.node(1).stop().success());
 }
@@ -172,12 +173,12 @@ fn join_survives_kill_of_joining_service() {
         let adding = scope.spawn(|| {
             run(&["--cluster", socket.to_str().unwrap(), "node", "add", "n2", "--address", &address, "--code", &code])
         });
-        // As soon as the settings are there: mostly before the answer was sent, and always before the node has joined.
+        // Kill it as soon as the settings exist: usually before it has replied, and always before the node has joined.
         while !settings.exists() && !adding.is_finished() {
             std::hint::spin_loop();
         }
         kill(pid, Signal::KILL);
-        // The service manager starts it again.
+        // Restart it, as the service manager would.
         services.node(2).kill();
         services.node(2).start();
         adding.join().unwrap()
@@ -208,7 +209,7 @@ fn destroyed_cluster_leaves_machines_unconfigured() {
     add(&services, 2);
     services.wait_all_up();
     services.bring_sleeper_online("Sleeper");
-    // Not by mistake.
+    // Destroying requires `--force`.
     let socket = services.socket(1);
     let usage = run(&["--cluster", socket.to_str().unwrap(), "cluster", "destroy"]);
     assert_eq!(usage.status.code(), Some(2), "{}", stderr(&usage));
@@ -223,7 +224,7 @@ fn destroyed_cluster_leaves_machines_unconfigured() {
         assert_eq!(services.refused(id, &["node", "list"])["code"], 5932);
         assert!(services.log(id).contains("the cluster was destroyed"));
     }
-    // The same machines, another cluster.
+    // The same machines can form a new cluster.
     create(&services);
     assert_eq!(add(&services, 2)["state"], "Up");
     assert_eq!(services.refused(2, &["group", "show", "Sleeper"])["code"], 5013);
@@ -235,7 +236,7 @@ fn evicted_node_is_reset_and_rejoins() {
     let mut services = unconfigured(dir.path(), 3);
     create(&services);
     let first = add(&services, 2);
-    // Two of three are a majority without it.
+    // With a third node, there is still a majority without n2.
     add(&services, 3);
     wait_until("three vote", DEADLINE, || (services.try_json(1, &["cluster", "show"])?["voters"] == 3).then_some(()));
     let path = |name: &str| services.files(2).join(name).to_str().unwrap().to_owned();
@@ -244,7 +245,7 @@ fn evicted_node_is_reset_and_rejoins() {
         run(&[&["-o", "json", "node", "reset", "--settings", &settings, "--state-dir", &state][..], force].concat())
     };
 
-    // Not by mistake, and not while it runs.
+    // A reset requires `--force` and a stopped service.
     assert_eq!(reset(&[]).status.code(), Some(2));
     let refused = reset(&["--force"]);
     let refused: Json = serde_json::from_str(&stderr(&refused)).unwrap();
@@ -254,7 +255,7 @@ fn evicted_node_is_reset_and_rejoins() {
     assert!(services.node(2).stop().success());
     services.json(1, &["cluster", "set", "AddEvictDelay=0"]);
     services.json(1, &["node", "evict", "n2"]);
-    // Settings that are gone while the state is not: the machine must not be taken for a new one.
+    // If the settings are missing but the state remains, the machine must not be treated as new.
     std::fs::rename(&settings, format!("{settings}.away")).unwrap();
     services.node(2).start();
     wait_until("the service answers", DEADLINE, || {

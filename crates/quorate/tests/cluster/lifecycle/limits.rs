@@ -1,11 +1,11 @@
-//! What a service takes of its machine, and what it lets others take.
+//! Tests the service's limits: open files, the extended stop timeout, and idle connections.
 
 use crate::support::{DEADLINE, bootstrap_with_short_lease, wait_until};
 use std::io::{Read, Write};
 use std::os::unix::net::{UnixDatagram, UnixStream};
 use std::time::Duration;
 
-/// Soft and hard limit of open files.
+/// Returns the soft and hard limit on open files of a process.
 fn open_file_limits(pid: u32) -> (String, String) {
     let limits = std::fs::read_to_string(format!("/proc/{pid}/limits")).expect("it lives");
     let line = limits.lines().find(|line| line.starts_with("Max open files")).expect("the kernel has it");
@@ -33,7 +33,7 @@ fn service_raises_file_limit_and_extends_stop_timeout() {
         "what it runs has the limit that it was given"
     );
 
-    // Only who has something to move away leaves slowly.
+    // The service extends its stop timeout only if it has groups to drain.
     assert_eq!(services.json(1, &["group", "move", "Cluster Group", "n1"])["owner"], "n1");
     assert!(services.node(1).stop().success());
     let mut received = Vec::new();

@@ -1,11 +1,12 @@
-//! The word to the service manager (sd_notify(3)): ready when the service answers, stopping when it hands over.
+//! Tests notifications to the service manager (sd_notify(3)): `READY=1` once the service responds, `STOPPING=1` when it
+//! stops.
 
 use crate::support::{bootstrap_with_short_lease, wait_until};
 use std::os::unix::net::UnixDatagram;
 use std::path::Path;
 use std::time::Duration;
 
-/// The notifications that have come so far, line by line.
+/// Appends the lines of all pending notifications to `received`.
 fn receive_lines(socket: &UnixDatagram, received: &mut Vec<String>) {
     let mut buffer = [0; 4096];
     while let Ok(length) = socket.recv(&mut buffer) {
@@ -37,7 +38,7 @@ fn service_notifies_ready_and_stopping() {
     });
     assert!(received.iter().any(|line| line.starts_with("STATUS=") && line.contains("n1")), "{received:?}");
     assert!(!received.iter().any(|line| line == "STOPPING=1"), "{received:?}");
-    // Ready means that it answers.
+    // A service that is ready must respond to requests.
     services.json(1, &["status"]);
     services.wait_all_up();
 

@@ -1,8 +1,8 @@
-//! The whole cluster is shut down, and comes back.
+//! Tests shutting down the whole cluster and starting it again.
 
 use crate::support::{DEADLINE, DevCluster, bootstrap_with_short_lease, run, stderr, wait_until};
 
-/// EX_CONFIG: the service is not to be started again by itself.
+/// EX_CONFIG: the service must not be restarted automatically.
 const EXIT_SHUT_DOWN: i32 = 78;
 
 #[test]
@@ -17,7 +17,7 @@ fn shutdown_stops_all_services_and_restart_restores_groups() {
     }
     services.json(1, &["group", "create", "Idle"]);
 
-    // Not by mistake.
+    // A shutdown requires `--force`.
     let socket = services.socket(1);
     let usage = run(&["--cluster", socket.to_str().unwrap(), "cluster", "shutdown"]);
     assert_eq!(usage.status.code(), Some(2), "{}", stderr(&usage));
@@ -29,7 +29,7 @@ fn shutdown_stops_all_services_and_restart_restores_groups() {
         assert_eq!(status.code(), Some(EXIT_SHUT_DOWN), "n{id}");
         assert!(services.log(id).contains("the cluster was shut down"));
     }
-    // Nothing was left to a killer.
+    // No process had to be killed.
     for id in 1..=3 {
         assert!(!services.log(id).contains("is ended now"), "{}", services.log(id));
     }
@@ -45,7 +45,7 @@ fn shutdown_stops_all_services_and_restart_restores_groups() {
         });
     }
     assert_eq!(services.json(1, &["group", "show", "Idle"])["state"], "Offline");
-    // Nothing was passed around on the way down.
+    // No group moved during the shutdown.
     let events = services.json(1, &["events", "--limit", "0"]);
     let texts: Vec<&str> = events.as_array().unwrap().iter().filter_map(|event| event["text"].as_str()).collect();
     let shutdown_index =

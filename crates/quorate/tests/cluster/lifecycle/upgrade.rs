@@ -1,4 +1,5 @@
-//! A service becomes another program, and what its node runs does not notice.
+//! Tests in-place upgrades (`node hand-over`): the service replaces its program without disturbing the node's
+//! resources.
 
 use crate::support::recorder::{assert_no_overlap, read_incarnations, write_program};
 use crate::support::{DEADLINE, Lease, Services, bootstrap_with_short_lease, kill, wait_until};
@@ -7,10 +8,10 @@ use rustix::process::Signal;
 use serde_json::Value as Json;
 use std::path::{Path, PathBuf};
 
-/// Hand-overs of one node in a row.
+/// Number of consecutive hand-overs of one node.
 const HAND_OVERS: u64 = 10;
 
-/// A group of n1 with an application that writes down when it begins and ends.
+/// Brings a group with the recorder application online, and returns the path of its record.
 fn bring_recorder_online(services: &Services) -> PathBuf {
     let (command, record) = write_program(&services.dir);
     services.json(1, &["group", "create", "G"]);
@@ -30,7 +31,7 @@ fn number(value: &Json) -> u64 {
     value.as_u64().expect("a number")
 }
 
-/// One life, which has not ended.
+/// Asserts that the application has started and has never been restarted.
 fn assert_never_restarted(record: &Path) {
     wait_until("it has begun", DEADLINE, || (!read_incarnations(record).is_empty()).then_some(()));
     let incarnations = read_incarnations(record);
@@ -59,7 +60,7 @@ fn application_survives_repeated_hand_overs() {
     let now = services.json(node, &["resource", "show", "R"]);
     assert_eq!((&now["attempt"], &now["epoch"], &now["state"]), (&start["attempt"], &start["epoch"], &start["state"]));
     assert_never_restarted(&record);
-    // The successor has everything in hand: it stops and starts what its predecessors started.
+    // The successor is in full control: it can stop and start what its predecessors started.
     assert_eq!(services.json(node, &["group", "offline", "G"])["state"], "Offline");
     assert_eq!(services.json(node, &["group", "online", "G"])["state"], "Online");
     assert_eq!(read_incarnations(&record).len(), 2);
@@ -103,7 +104,7 @@ fn killed_successor_fails_over_without_delay() {
     assert_no_overlap(&read_incarnations(&record));
 }
 
-/// The long lease of the hand-over is over: the others wait no longer than for any node.
+/// Once the hand-over's extended lease is over, the other nodes wait no longer than usual.
 #[test]
 fn node_lost_after_hand_over_fails_over_without_delay() {
     let dir = tempfile::tempdir().unwrap();
@@ -115,7 +116,7 @@ fn node_lost_after_hand_over_fails_over_without_delay() {
     wait_until("the lease is of the usual length", DEADLINE, || {
         (lease_left(&services) <= Lease::Short.ms()).then_some(())
     });
-    // Each look is compared with the one before: a single look may catch the lease at its longest.
+    // Compare each sample with the previous one: a single baseline might catch the lease at its maximum.
     let mut last = lease_left(&services);
     for _ in 0..3 {
         wait_until("it is renewed", DEADLINE, || {
@@ -129,7 +130,7 @@ fn node_lost_after_hand_over_fails_over_without_delay() {
         let group = services.try_json(other, &["group", "show", "G"])?;
         (group["state"] == "Online" && group["owner_id"] != node).then_some(())
     });
-    // From the last contact. The leader computes it, and with the long lease it would be 10 s.
+    // The leader computes this from the last contact. With the extended lease it would be 10 s.
     let events = services.json(other, &["events", "--for", "group:G"]);
     let lease_end = events.as_array().unwrap().iter().find_map(|event| event["phases"]["lease_end"].as_u64());
     assert!(lease_end.is_some_and(|ms| ms < 2 * Lease::Short.ms()), "{events:#}");
@@ -139,7 +140,7 @@ fn node_lost_after_hand_over_fails_over_without_delay() {
 #[test]
 fn new_binary_takes_over_and_invalid_binary_is_refused() {
     let dir = tempfile::tempdir().unwrap();
-    // A program of its own for this cluster, as a package installs it.
+    // Give this cluster its own copy of the binary, as a package would install it.
     let program = dir.path().join("quorate");
     copy_program(Path::new(env!("CARGO_BIN_EXE_quorate")), &program);
     let mut services = Services::bootstrap(&program, dir.path(), 2).with_lease(Lease::Long);
@@ -149,7 +150,7 @@ fn new_binary_takes_over_and_invalid_binary_is_refused() {
     let replace = |with: &Path| copy_program(with, &program);
     let executable = |pid: u32| std::fs::read_link(format!("/proc/{pid}/exe")).unwrap();
 
-    // Something that is no version of this program.
+    // Replace it with an unrelated program.
     replace(Path::new("/bin/true"));
     let refusal = services.refused(node, &["node", "hand-over"]);
     assert_eq!(refusal["code"], 1306, "{refusal}");
@@ -164,7 +165,7 @@ fn new_binary_takes_over_and_invalid_binary_is_refused() {
     assert_eq!(services.node(node).pid(), pid);
     assert_never_restarted(&record);
 
-    // Nothing is there: refused, and everything goes on; then again, with the program in its place.
+    // With the binary missing, the hand-over is refused and nothing stops. It succeeds once the binary is back.
     std::fs::remove_file(&program).unwrap();
     assert_eq!(services.refused(node, &["node", "hand-over"])["code"], 1306);
     replace(Path::new(env!("CARGO_BIN_EXE_quorate")));
@@ -173,7 +174,7 @@ fn new_binary_takes_over_and_invalid_binary_is_refused() {
     assert!(services.node(node).stop().success());
 }
 
-/// An application that does not go by itself: the drain before its service's end takes as long as it may.
+/// Brings online an application that ignores SIGTERM, so that the drain at service stop runs until its timeout.
 fn bring_slow_stopper_online(services: &Services) {
     let ignores_sigterm = "/bin/bash -c 'trap \"\" TERM; while :; do read -r -t 1 < /dev/zero; done'";
     services.json(1, &["group", "create", "G"]);
@@ -193,7 +194,7 @@ fn wait_for_failover(services: &Services, node: u32) {
     });
 }
 
-/// The service is on its way out: a successor would know nothing of that and go on.
+/// A successor would not know about the pending stop and would keep running.
 #[test]
 fn stopping_service_refuses_hand_over() {
     let dir = tempfile::tempdir().unwrap();
@@ -216,16 +217,16 @@ fn sigterm_during_hand_over_stops_service() {
     let mut services = bootstrap_with_short_lease(dir.path(), 3);
     bring_slow_stopper_online(&services);
     let node = owner(&services);
-    // It takes a moment until another one leads.
+    // The hand-over then takes a moment, because leadership has to move first.
     services.json(node, &["cluster", "transfer-leader", &format!("n{node}")]);
     let pid = services.node(node).pid();
     std::thread::scope(|scope| {
-        // Refused, or the connection ends with the service.
+        // Either the request is refused, or the connection closes when the service exits.
         scope.spawn(|| services.try_json(node, &["node", "hand-over"]));
         wait_until("it hands over", DEADLINE, || services.log(node).contains("is to be replaced").then_some(()));
         kill(pid, Signal::TERM);
     });
-    // By itself, or by the signal if its successor had only just begun; in no case it goes on.
+    // It exits by itself, or from the signal if the successor had only just started. It never keeps running.
     wait_until("it has ended", DEADLINE, || services.node(node).exit_status());
     wait_for_failover(&services, node);
 }

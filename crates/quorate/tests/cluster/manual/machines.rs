@@ -1,5 +1,5 @@
-//! The machines of which the manual speaks: n1, n2 and n3, with its addresses, shared folders, and the programs that it needs. They are
-//! namespaces, so that its commands find what they name, and nothing of this machine.
+//! The machines that the manual refers to: n1, n2 and n3, with the addresses, shared directories and programs that it
+//! assumes. They are lab namespaces, so the manual's commands work unchanged and cannot touch the host.
 
 use crate::support::program;
 use lab::Lab;
@@ -8,22 +8,23 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
-/// Programs and agents that a machine of the tests lacks. Below /usr/local/bin, as everything that the manual puts there.
+/// Fake programs for those that a test machine lacks. Installed in /usr/local/bin, where the manual puts its own
+/// programs.
 const FAKE_PROGRAMS: &[(&str, &str)] = &[
     ("clock", "exit 0"),
     ("initdb", r#"mkdir "${1#--pgdata=}/base""#),
     ("networkctl", "[ $1 = reload ] || echo '   Network File: /etc/systemd/network/10-eth0.network'"),
     ("sendmail", "cat >/dev/null"),
 ];
-/// Made of the agent of the tests (`ocf/keeper`): what its parameters are called.
+/// Fake OCF agents, derived from the test agent (`ocf/keeper`) by renaming its parameters.
 const FAKE_AGENTS: &[(&str, [(&str, &str); 3])] = &[
     ("pgsql", [("folder", "pgdata"), ("greeting", "logfile"), ("port", "pgport")]),
     ("Filesystem", [("folder", "directory"), ("greeting", "device"), ("port", "fstype")]),
     ("docker", [("folder", "mount_points"), ("greeting", "image"), ("port", "name")]),
 ];
-/// On storage that all nodes have.
+/// Directories on the storage that all nodes share.
 const SHARED_DIRS: &[&str] = &["bin", "home", "ocf/resource.d/heartbeat", "srv/db/data", "srv/witness"];
-/// As systemd sets it.
+/// The `PATH` that systemd sets.
 const PATH: &str = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 pub struct Machines {
@@ -33,7 +34,7 @@ pub struct Machines {
 }
 
 impl Machines {
-    /// Nothing, with a line that says why, where there can be no namespaces.
+    /// Starts the cluster. Skips and returns `None` if namespaces are unavailable.
     pub fn start() -> Option<Machines> {
         let lab = Lab::new_or_skip()?;
         let shared = lab.dir().join("shared");
@@ -50,12 +51,12 @@ impl Machines {
         let environment = [PATH.to_owned(), format!("OCF_ROOT={}", path("ocf")), format!("HOME={}", path("home"))];
         let cluster = Cluster::bootstrap_with(&lab, program(), &environment).unwrap_or_else(|error| panic!("{error}"));
         let machines = Machines { cluster, environment, lab };
-        // Three debug builds share the processor with other tests.
+        // Three debug builds share the CPU with other tests.
         machines.run_ok("quorate cluster set SameSubnetDelay=1000 QuarantineThreshold=0");
         Some(machines)
     }
 
-    /// What a shell on n1 runs, in the home folder.
+    /// Returns a command that runs `line` in a shell on n1, in the home directory.
     fn command(&self, line: &str) -> Command {
         let home = self.lab.dir().join("shared/home");
         let mut command = self.lab.node("n1").command("env");
@@ -75,7 +76,7 @@ impl Machines {
         assert!(output.status.success(), "{line}\n{}{}", streams[0], streams[1]);
     }
 
-    /// For a command that goes on: whether it says anything. It ends with the machine.
+    /// Returns whether a command that never exits prints a first line. The command dies with the node.
     pub fn prints_output(&self, line: &str) -> bool {
         let mut child = self.command(line).stdout(Stdio::piped()).spawn().expect("there is a shell");
         let mut first = String::new();
@@ -85,7 +86,8 @@ impl Machines {
         read.is_ok_and(|bytes| bytes > 0)
     }
 
-    /// A group that starts is not deleted, and a drain does not wait for those that it has moved.
+    /// Waits until no group is pending. A starting group cannot be deleted, and a drain does not wait for the groups
+    /// that it has moved.
     pub fn wait_for_starts(&self) {
         lab::wait::until("no group is pending", crate::support::DEADLINE, || {
             let groups = self.cluster.json(&self.lab, "n1", &["group", "list"]).ok()?;
@@ -93,7 +95,7 @@ impl Machines {
         });
     }
 
-    /// For a page that makes its own.
+    /// Deletes all non-core groups, for a page that creates its own.
     pub fn delete_groups(&self) {
         self.wait_for_starts();
         let groups = self.cluster.json(&self.lab, "n1", &["group", "list"]).unwrap_or_else(|error| panic!("{error}"));
@@ -103,7 +105,7 @@ impl Machines {
         }
     }
 
-    /// After the services have ended.
+    /// Waits until all services have exited, then starts them again.
     pub fn start_services(&self) {
         lab::wait::until("all services have ended", crate::support::DEADLINE, || {
             let mut processes = self.lab.nodes().iter().flat_map(lab::Node::processes);

@@ -1,4 +1,5 @@
-//! Every command of the manual, typed: the examples of each page from top to bottom, and then what its text names between backticks.
+//! Runs every command in the manual: first the examples of each page from top to bottom, then the inline commands in
+//! backticks.
 
 mod machines;
 mod page;
@@ -7,10 +8,10 @@ use crate::support::stderr;
 use machines::Machines;
 use page::Page;
 
-/// Pages that need more than these machines have, and what covers them.
+/// Pages that need more than these machines offer, each with the test that covers it.
 const TESTED_ELSEWHERE: [(&str, &str); 7] = [
     ("README.md", "crates/quorate/tests/cluster/readme.rs"),
-    // Made of the definitions themselves.
+    // Generated from the definitions.
     ("docs/commands.md", "crates/quorate/src/args/tests.rs"),
     ("docs/properties.md", "crates/testing/tidy/tests/repository/properties.rs"),
     ("docs/disks.md", "system-tests/disks"),
@@ -19,7 +20,7 @@ const TESTED_ELSEWHERE: [(&str, &str); 7] = [
     ("docs/volumes.md", "system-tests/volumes"),
 ];
 
-/// What a page needs: before its examples, or before what its text names.
+/// Setup commands for a page, run before its examples or before its inline commands.
 const SETUP: &[(&str, Before, &str)] = &[
     (
         "CHANGELOG.md",
@@ -47,7 +48,7 @@ enum Before {
     Text,
 }
 
-/// The groups of which pages without examples speak.
+/// Creates the groups that pages without examples refer to.
 const SLEEPERS: &str = "for group in 'Web web n1' 'App app n2' 'DB db n3'; do
     set -- $group
     quorate group create $1
@@ -55,16 +56,16 @@ const SLEEPERS: &str = "for group in 'Web web n1' 'App app n2' 'DB db n3'; do
     quorate group online $1 --node $3
 done";
 
-/// What these machines call otherwise.
+/// Replacements that adapt the manual's commands to these machines.
 const REPLACEMENTS: &[(&str, &str)] = &[
     ("10.0.0.", "10.77.0."),
     ("/usr/lib/postgresql/15/bin/initdb", "initdb"),
-    // So short a lease is for idle machines.
+    // A lease that short works only on idle machines.
     ("SameSubnetDelay=50 ", "SameSubnetDelay=500 "),
     ("revert 12", "revert last"),
 ];
 
-/// Words that stand for an object.
+/// Values for the placeholders in inline commands.
 const PLACEHOLDERS: &[(&str, &str)] = &[
     ("ACCOUNT", "nobody"),
     ("FILE", "saved"),
@@ -75,7 +76,7 @@ const PLACEHOLDERS: &[(&str, &str)] = &[
     ("RESOURCE", "web"),
 ];
 
-/// Examples that start what these machines lack. They get an option with which nothing is started.
+/// Examples that would start something that these machines lack, each with an option that prevents the start.
 const NOT_STARTED: &[(&str, &str, &str)] = &[
     ("docs/applications.md", "group online DB", " --plan"),
     ("docs/applications.md", "group online Proxy", " --plan"),
@@ -91,7 +92,8 @@ const NOT_STARTED: &[(&str, &str, &str)] = &[
     ("docs/roles.md", "online Stock", " --plan"),
 ];
 
-/// How commands begin that are refused on a node that is up and well, and a part of the answer. Tests of their own type them where they are of use.
+/// Prefixes of commands that a healthy node refuses, each with part of the expected error. Other tests run them in the
+/// situations that they are meant for.
 const REFUSED: &[(&str, &str)] = &[
     ("quorate group cancel ", "No move of group"),
     ("quorate node confirm-off ", "so its machine is not off"),
@@ -106,10 +108,10 @@ const REFUSED: &[(&str, &str)] = &[
     ("quorate serve", "the service cannot run"),
 ];
 
-/// It runs until it is stopped, and `dev.rs` tests it.
+/// Skipped here, because it runs until it is stopped; `cli/dev.rs` tests it.
 const DEV: &str = "quorate dev";
 
-/// They come last, in this order.
+/// Commands that stop the cluster. They run last, in this order.
 const FINAL_COMMANDS: [&str; 2] = ["quorate cluster shutdown --force", "quorate cluster destroy --force"];
 
 #[test]
@@ -144,7 +146,7 @@ fn tested_pages() -> Vec<Page> {
     page::read_all(&TESTED_ELSEWHERE.map(|(page, _)| page))
 }
 
-/// What is wrong on the page.
+/// Runs all commands of a page and returns the errors.
 fn run_page(machines: &Machines, page: &Page) -> Vec<String> {
     let prepare = |now: Before| {
         let steps = SETUP.iter().filter(|(name, before, _)| *name == page.name && *before == now);
@@ -174,12 +176,12 @@ fn adapt_example(page: &Page, example: &str) -> String {
     adapt(example).replace("\\\n", " ").lines().map(|line| format!("{line}{}\n", option(line))).collect()
 }
 
-/// What a word stands for.
+/// Returns the value of a placeholder, or any other word unchanged.
 fn fill_placeholder(word: &str) -> &str {
     PLACEHOLDERS.iter().find(|(name, _)| *name == word).map_or(word, |(_, value)| *value)
 }
 
-/// What is wrong with a command that the text names.
+/// Runs an inline command and returns an error if it does not behave as expected.
 fn check_command(machines: &Machines, command: &str) -> Option<String> {
     let line = adapt(command).split(' ').map(fill_placeholder).collect::<Vec<_>>().join(" ");
     if line.contains("--follow") {
@@ -195,9 +197,9 @@ fn check_command(machines: &Machines, command: &str) -> Option<String> {
     let error = stderr(&output);
     let is_as_expected = match REFUSED.iter().find(|(refused, _)| command.starts_with(refused)) {
         Some((_, expected)) => error.contains(expected),
-        // What lacks something that it needs is only named.
+        // A usage error means that the text merely mentions the command, without its required arguments.
         None if output.status.code() == Some(2) => machines.run(&format!("{line} --help")).status.success(),
-        // `check` and the like answer with their exit status.
+        // `check` and similar commands report their result through the exit status.
         None => output.status.success() || error.is_empty() && !output.stdout.is_empty(),
     };
     (!is_as_expected).then(|| format!("{line}: {} {error}", output.status))

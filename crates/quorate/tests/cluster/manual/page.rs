@@ -1,22 +1,22 @@
-//! What a page has its readers type.
+//! Extracts the commands from the Markdown pages of the manual.
 
 use std::path::{Path, PathBuf};
 
 pub struct Page {
-    /// Its path in the repository.
+    /// Path of the page in the repository.
     pub name: String,
-    /// Indented lines in one piece.
+    /// The indented code blocks.
     pub examples: Vec<String>,
-    /// The commands that its text names between backticks, in their order.
+    /// The commands in backticks, in order of appearance.
     pub inline_commands: Vec<String>,
 }
 
-/// A file of the repository.
+/// Returns the path of a file in the repository.
 pub fn path(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(name)
 }
 
-/// The pages that people read, but for some, in the order of their names.
+/// Reads all documentation pages except `excluded`, sorted by name.
 pub fn read_all(excluded: &[&str]) -> Vec<Page> {
     let mut paths = ["ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "README.md"].map(path).to_vec();
     collect(&path("docs"), &mut paths);
@@ -39,7 +39,7 @@ fn collect(dir: &Path, pages: &mut Vec<PathBuf>) {
 
 fn parse(name: String, text: &str) -> Page {
     let (mut examples, mut inline_commands, mut example) = (Vec::new(), Vec::<String>::new(), String::new());
-    // The language of the code between fences: it is no example for a shell.
+    // `language` is set inside a fenced code block, which is not a shell example.
     let (mut language, mut after_blank) = (None, true);
     for line in text.lines().chain([""]) {
         if let Some(info) = line.strip_prefix("```") {
@@ -67,7 +67,7 @@ fn parse(name: String, text: &str) -> Page {
         }
         after_blank = line.is_empty();
     }
-    // `n1# ` says on which machine of a guide it is typed.
+    // A prompt such as `n1# ` marks an example in a multi-machine guide, which is not run here.
     examples.retain(|example| !example.split('#').next().is_some_and(|first| matches!(first, "n1" | "n2" | "n3")));
     Page { name, examples, inline_commands }
 }

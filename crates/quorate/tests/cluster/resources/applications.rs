@@ -1,4 +1,5 @@
-//! An application as its user meets it: the messages when it does not start, when it is online, and what becomes of one that does not end.
+//! Tests applications from the user's side: start errors, health checks, forced termination, role creation and
+//! checkpointed files.
 
 use crate::support::{DEADLINE, DevCluster, Services, bootstrap, quorate, stderr, wait_until};
 
@@ -20,7 +21,7 @@ fn application_reports_failure_readiness_and_forced_kill() {
     services.refused(1, &["group", "online", "Web"]);
     let (state, status) = state_and_status(&services);
     assert!(state == "Failed" && status.ends_with("exit status 3: port 80 is in use"), "{state}: {status}");
-    // What is out of range changes nothing.
+    // An out-of-range value is refused.
     let refused = services.refused(1, &["resource", "set", "web", "HealthCheckTimeout=0"]);
     assert_eq!(refused["code"], 5913, "{refused}");
 
@@ -71,7 +72,7 @@ fn role_creation_is_atomic() {
     assert_eq!(shown["resources"][0]["type"], "Generic Application", "{shown}");
     assert_eq!(dev.json(&["group", "list"]), before, "it was only shown");
     assert_eq!(dev.json(&application)["state"], "Online");
-    // What exists is left as it is.
+    // An existing role is left untouched.
     assert_eq!(dev.refused(&application)["code"], 5010);
     assert!(dev.owner("Web").is_some());
 
@@ -110,7 +111,7 @@ fn checkpointed_file_moves_with_its_resource() {
     std::fs::write(&file, "port=8080").unwrap();
     services.json(1, &["group", "offline", "Web"]);
     assert_eq!(listed()["bytes"], 9, "what has changed last is saved before it is offline");
-    // Both nodes are on this machine: as if the other one did not have it.
+    // Both nodes share this machine, so delete the file to simulate a node that lacks it.
     std::fs::remove_file(&file).unwrap();
     services.json(1, &["group", "move", "Web"]);
     services.json(1, &["group", "online", "Web"]);

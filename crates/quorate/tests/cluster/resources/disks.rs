@@ -1,4 +1,4 @@
-//! Disks as their user meets them, on a machine that has none to share. With real ones: system-tests/disks.
+//! Tests the disk commands on a machine without shared disks. system-tests/disks covers real ones.
 
 use crate::support::bootstrap;
 
@@ -8,7 +8,7 @@ fn disks_are_listed_and_missing_disk_is_reported() {
     let services = bootstrap(dir.path(), 2);
     let disks = services.json(2, &["disk", "list"]);
     for disk in disks.as_array().unwrap() {
-        // Both nodes are on this machine; a disk without an id belongs to no other.
+        // Both nodes share this machine, so both see every disk. A disk without an id cannot be matched across nodes.
         let paths = disk["paths"].as_array().unwrap();
         let sees = |node: &str| paths.iter().any(|path| path["node"] == node);
         assert!(disk["id"].is_null() || sees("n1") && sees("n2"), "{disk}");
@@ -33,7 +33,7 @@ fn disks_are_listed_and_missing_disk_is_reported() {
         services.json(1, &["resource", "set", "disk", setting]);
         services.refused(1, &["resource", "online", "disk"]);
         assert!(status().contains(expected), "{setting}: {}", status());
-        // Nothing is left of it: it can be taken offline at once.
+        // The failed start left nothing behind, so the resource goes offline immediately.
         services.json(1, &["resource", "offline", "disk"]);
     }
 }

@@ -1,4 +1,5 @@
-//! What DRBD and the resource type ask the cluster, on a machine without DRBD. With it: system-tests/drbd.
+//! Tests DRBD's `fence-peer` handler and the resource type on a machine without DRBD. system-tests/drbd covers the real
+//! thing.
 
 use crate::support::{bootstrap, stderr};
 
@@ -10,7 +11,7 @@ fn only_one_node_may_continue_without_peer_replica() {
     let exit_codes = || [1, 2].map(|node| fence(node).status.code());
     let current = || services.json(1, &["db", "get", "DRBD", "data"]).to_string();
 
-    // DRBD would take 3 to 7 for an answer.
+    // An error must exit with 1: DRBD treats exit statuses 3 to 7 as a decision.
     let unknown = fence(1);
     assert_eq!(unknown.status.code(), Some(1));
     assert!(stderr(&unknown).contains("No resource of the cluster has data of DRBD"), "{}", stderr(&unknown));

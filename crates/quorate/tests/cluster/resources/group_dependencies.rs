@@ -1,9 +1,9 @@
-//! Group sets, groups that start after others, and the functional level, from the command line.
+//! Tests group sets, group dependencies and the functional level from the command line.
 
 use crate::support::{DEADLINE, DevCluster, stdout, wait_until};
 use serde_json::json;
 
-/// A group with one resource that sleeps.
+/// Creates a group with one resource that sleeps.
 fn create_sleeper(dev: &DevCluster, group: &str) {
     dev.json(&["group", "create", group]);
     dev.json(&["resource", "create", group, "--group", group, "--type", "Generic Application"]);

@@ -1,4 +1,4 @@
-//! Maintenance mode, from the command line to the health checks of a script.
+//! Tests maintenance mode, from the command line down to a script's health checks.
 
 use crate::support::{DEADLINE, DevCluster, stdout, wait_until};
 use std::fs;
@@ -8,7 +8,7 @@ fn resource_in_maintenance_stays_online_despite_failed_checks() {
     let dir = tempfile::tempdir().unwrap();
     let dev = DevCluster::start(dir.path(), &["--nodes", "1", "--no-demo"]);
     let (script, unhealthy) = (dir.path().join("service.sh"), dir.path().join("sick"));
-    // Each bad check leaves a byte.
+    // Each failed check appends one byte to this file.
     let checks = dir.path().join("checks");
     let body = format!(
         "#!/bin/sh\ntest $1 = is-alive && test -e '{}' && printf x >>'{}' && echo 'no answer' >&2 && exit 1\nexit 0\n",
@@ -44,7 +44,7 @@ fn resource_in_maintenance_stays_online_despite_failed_checks() {
     );
     assert!(stdout(&dev.run(&["resource", "show", "R"])).contains("its health does not count"));
 
-    // Requests work as always, and the mode stays.
+    // Requests work as usual, and the resource stays in maintenance mode.
     assert_eq!(dev.json(&["resource", "restart", "R"])["state"], "Online");
     wait_until("the new attempt is kept, too", DEADLINE, || (reported() == 2).then_some(()));
     let shown = show();

@@ -1,4 +1,4 @@
-//! Network Names at a name server: a small one that runs in the test, and checks each signature.
+//! Tests Network Name resources against a fake in-process DNS server that verifies every signature.
 
 use crate::support::{DEADLINE, Services, bootstrap, wait_until};
 use dns::Key;
@@ -11,7 +11,8 @@ use std::sync::atomic::{AtomicU32, Ordering};
 const KEY_FILE: &str = "key \"quorate\" {\n\talgorithm hmac-sha256;\n\tsecret \"c2VjcmV0\";\n};\n";
 const ADDRESS: [u8; 4] = [192, 0, 2, 80];
 
-/// A group whose name is online. Its address cannot be put on here, so the name depends on an application too, and has all its addresses.
+/// Creates a group and brings its Network Name online. The address cannot be added on this machine, so the name depends
+/// on either it or an application, and registers the addresses of all its providers.
 fn bring_shop_online(services: &Services) {
     services.json(1, &["group", "create", "Shop"]);
     for (name, type_name, property) in [
@@ -25,7 +26,7 @@ fn bring_shop_online(services: &Services) {
     services.json(1, &["resource", "set", "address", "RestartAction=0"]);
     services.json(1, &["resource", "set", "name", "RegisterAllProvidersIP=1", "Aliases=www"]);
     services.json(1, &["resource", "depend", "name", "--on", "[app] or [address]"]);
-    // The address fails.
+    // The address resource is expected to fail.
     services.run(1, &["group", "online", "Shop", "--no-wait"]);
 }
 
@@ -33,7 +34,7 @@ fn dns_set_args<'a>(address: &'a str, key: &'a Path) -> [&'a str; 9] {
     ["network", "dns", "set", "--server", address, "--zone", "example.org", "--key", key.to_str().unwrap()]
 }
 
-/// A name server that hangs up: its address, and how often it was asked.
+/// Starts a DNS server that closes every connection. Returns its address and a connection counter.
 fn start_broken_server() -> (String, Arc<AtomicU32>) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let (address, connections) = (listener.local_addr().expect("it is bound").to_string(), Arc::<AtomicU32>::default());
@@ -62,7 +63,7 @@ fn network_name_is_registered_and_removed_with_resource() {
     assert_eq!(refused["name"], "DNS_ERROR_RCODE_BADSIG", "{refused}");
     assert_eq!(services.json(1, &["network", "dns", "show"])["registered_in"], "nowhere", "it was stored");
     services.json(1, &right);
-    // The other node is given the key that opens the secret.
+    // Wait until the other node has the key that decrypts the secret.
     wait_until("every node can use it", DEADLINE, || services.try_json(2, &["network", "dns", "test"]));
     let stored = services.json(1, &["cluster", "properties", "--private"]).to_string();
     assert!(stored.contains("example.org") && !stored.contains("736563726574"), "{stored}");

@@ -1,4 +1,4 @@
-//! OCF agents as resource types: with an agent of the tests' own, which needs no package (`ocf/keeper`).
+//! Tests OCF agents as resource types, mostly with the test agent `ocf/keeper`, which needs no package.
 
 use crate::support::{DEADLINE, DevCluster, kill, quorate, stderr, stdout, wait_until};
 use lab::write_script;
@@ -13,7 +13,7 @@ use tempfile::TempDir;
 
 const TEST_AGENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/ocf/keeper");
 
-/// A folder with agents, and one for what they write.
+/// A temporary OCF root with agents, and a directory for the files that they write.
 struct AgentFixture {
     dir: TempDir,
 }
@@ -47,7 +47,7 @@ impl AgentFixture {
         wait_until("it has started", DEADLINE, || self.text("pid").trim().parse().ok())
     }
 
-    /// An agent as the keeper is, but for one thing.
+    /// Writes a copy of the test agent with `from` replaced by `to`.
     fn write_agent(&self, name: &str, from: &str, to: &str) {
         let text = fs::read_to_string(TEST_AGENT).unwrap();
         assert!(text.contains(from), "{from}");
@@ -65,7 +65,7 @@ impl AgentFixture {
         dev
     }
 
-    /// Without a cluster.
+    /// Runs `quorate` without a cluster.
     fn run(&self, arguments: &[&str]) -> Output {
         quorate().args(arguments).env("OCF_ROOT", self.root()).output().expect("the binary runs")
     }
@@ -115,7 +115,7 @@ fn agent_becomes_resource_type_on_first_use() {
     });
     assert!(fixture.text("calls").contains("start kept 50000 0"), "{}", fixture.text("calls"));
 
-    // Its process dies: the agent sees it, and the cluster starts it again.
+    // Kill its process: the agent's monitor notices, and the cluster restarts it.
     let pid = fixture.pid();
     kill(pid, Signal::KILL);
     wait_until("it is started again", DEADLINE, || (fixture.text("pid").trim().parse() != Ok(pid)).then_some(()));
@@ -132,7 +132,7 @@ fn manually_restarted_service_is_replaced() {
     assert_ok(&create(&dev, "ocf:mine:keeper", &[&folder_parameter(&fixture.state_dir()), "TerminateTimeout=0"]));
     dev.json(&["resource", "online", "kept"]);
     let own = fixture.pid();
-    // The agent's `monitor` finds a service at every moment.
+    // Swap the pid file before the kill, so that the agent's `monitor` always finds a running service.
     let mut manual = std::process::Command::new("sleep").arg("1000").spawn().unwrap();
     let new_file = fixture.state_dir().join("pid.new");
     fs::write(&new_file, manual.id().to_string()).unwrap();
@@ -165,7 +165,7 @@ fn every_installed_agent_is_refused_or_classified() {
     let Ok(files) = fs::read_dir("/usr/lib/ocf/resource.d/heartbeat") else {
         return lab::skip("install resource-agents");
     };
-    // They are only read: some call their cloud whenever they run.
+    // Read the agents without running them: some contact their cloud on every invocation.
     for file in files.map(Result::unwrap).filter(|file| !file.file_name().to_string_lossy().starts_with('.')) {
         let agent = AgentName::parse(&format!("ocf:heartbeat:{}", file.file_name().display())).unwrap();
         let promotes = String::from_utf8_lossy(&fs::read(file.path()).unwrap()).contains(r#"name="promote""#);
@@ -236,7 +236,7 @@ fn reloadable_parameter_needs_no_restart() {
     assert!(!assert_ok(&dev.run(&["resource", "set", "kept", "greeting=good day"])).contains("restarted"));
     wait_until("it says so", DEADLINE, || (fixture.text("greeting") == "good day\n").then_some(()));
     assert_eq!(fixture.pid(), pid);
-    // This one it cannot take.
+    // The agent cannot reload this parameter.
     assert!(assert_ok(&dev.run(&["resource", "set", "kept", "port=81"])).contains("restarted"));
 }
 
@@ -274,7 +274,7 @@ fn invalid_agents_and_parameters_are_refused() {
         assert_ok(&tried);
         drop(dev.run(&["resource", "delete", "kept"]));
     }
-    // The agent says it when it is to start.
+    // The agent itself reports this error, at start.
     assert_ok(&create(&dev, "ocf:mine:keeper", &["folder=/no/such/folder"]));
     drop(dev.run(&["resource", "set", "kept", "RestartAction=0"]));
     let online = dev.run(&["resource", "online", "kept"]);
@@ -363,7 +363,7 @@ fn script_is_tested_against_its_contract() {
     assert!(stderr(&nothing).contains("cannot be run as a script"), "{}", stderr(&nothing));
 }
 
-/// Starts the test of a script whose service ignores SIGTERM, and whose health check does this first.
+/// Spawns `resource-type test` on a script whose service ignores SIGTERM and whose health check runs `check`.
 fn spawn_script_test(fixture: &AgentFixture, check: &str, stdout: impl Into<Stdio>) -> Child {
     let script = fixture.dir.path().join("script");
     let body = format!(
@@ -399,7 +399,7 @@ fn interrupted_script_test_cleans_up() {
     }
 }
 
-/// As with `| head`.
+/// Stdout is a closed pipe, as with `| head`.
 #[test]
 fn script_test_finishes_with_closed_stdout() {
     let fixture = AgentFixture::new();
@@ -409,17 +409,18 @@ fn script_test_finishes_with_closed_stdout() {
     assert_cleaned_up(&fixture);
 }
 
-/// Of Debian's package `resource-agents`, as it is installed. One machine is all the nodes here, so each service is one that moves.
+/// Uses the unmodified agents of Debian's `resource-agents`. All nodes share this machine, so it is enough to check
+/// that each service moves.
 #[test]
 #[ignore = "needs Debian's packages: ./check full ignored"]
 fn nginx_and_redis_run_under_their_agents() {
     let dir = tempfile::tempdir().unwrap();
-    // The accounts of the services have to get through.
+    // The service accounts need to traverse this directory.
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
     let (http, redis) = (lab::services::free_ports(1), lab::services::free_ports(1));
     let path = |name: &str| dir.path().join(name).display().to_string();
     let pages = format!("server {{ listen 127.0.0.1:{http}; location / {{ return 200 'it works'; }} }}");
-    // Debian's nginx logs errors to its standard error where nothing else is set, and the agent's `start` reads that until its end.
+    // Debian's nginx logs errors to stderr by default, and the agent's `start` would read that until EOF.
     let files = format!("pid {};\nerror_log {};\n", path("nginx.pid"), path("nginx.log"));
     let nginx = format!("{files}events {{}}\nhttp {{ access_log off; {pages} }}\n");
     fs::write(path("nginx.conf"), nginx).unwrap();

@@ -1,4 +1,4 @@
-//! Who may read and who may change the cluster: other users of the machine, on the socket of a real service.
+//! Tests the cluster's access list with other local users on the Unix socket of a real service.
 
 use crate::support::{DEADLINE, DevCluster, command, stderr, stdout, wait_until};
 use serde_json::Value as Json;
@@ -7,11 +7,11 @@ use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
-/// Of no account, so that no group of this machine is theirs.
+/// Ids without an account, so they belong to no group on this machine.
 const ADA: u32 = 61_234;
 const STAFF: u32 = 61_235;
 
-/// A cluster, and a copy of the program that every user may run.
+/// A cluster, and a copy of the binary that every user can run.
 struct Fixture {
     _dir: tempfile::TempDir,
     dev: DevCluster,
@@ -35,7 +35,7 @@ impl Fixture {
         self.dev.dir.join("node1/quorate.sock")
     }
 
-    /// As a user with one group.
+    /// Returns a command that runs as `uid`, with `gid` as its only group.
     fn command(&self, uid: u32, gid: u32, arguments: &[&str]) -> Command {
         let mut command = command(&self.program);
         command.uid(uid).gid(gid).current_dir("/").arg("--cluster").arg(self.socket()).args(arguments);
@@ -46,7 +46,7 @@ impl Fixture {
         self.command(uid, gid, arguments).stdin(Stdio::null()).output().unwrap()
     }
 
-    /// Refused for want of rights.
+    /// Asserts that the command fails with ERROR_ACCESS_DENIED and that the error contains `expected`.
     fn assert_denied(&self, uid: u32, gid: u32, arguments: &[&str], expected: &str) {
         let output = self.run(uid, gid, arguments);
         let error = stderr(&output);
@@ -90,13 +90,13 @@ fn access_list_controls_other_local_users() {
     fixture.assert_denied(ADA, ADA, &["access", "grant", &ada, "full"], "may not change");
     fixture.assert_denied(STAFF, ADA, &["node", "list"], "may not read");
 
-    // By a group.
+    // Access through a group.
     fixture.dev.json(&["access", "grant", &staff, "full"]);
     let created = fixture.run(ADA, STAFF, &["group", "create", "G"]);
     assert!(created.status.success(), "{}", stderr(&created));
     assert!(fixture.run(ADA + 1, STAFF, &["node", "list"]).status.success());
 
-    // A user who is blocked hears nothing more, also of what was followed before.
+    // A blocked user receives nothing more, not even on an event stream that is already open.
     let mut follower = follow(&fixture);
     fixture.dev.json(&["access", "block", &ada]);
     fixture.assert_denied(ADA, STAFF, &["node", "list"], "may not read");
@@ -120,7 +120,7 @@ fn access_list_controls_other_local_users() {
     assert_eq!(fixture.dev.json(&["access", "list"]), Json::Array(Vec::new()));
 }
 
-/// A user who listens to events, and has heard of one.
+/// Starts `events --follow` as Ada and waits for the first event.
 fn follow(fixture: &Fixture) -> (Child, std::fs::File, PathBuf) {
     let path = fixture.dev.dir.join("followed");
     let file = std::fs::File::create(&path).unwrap();
@@ -137,7 +137,7 @@ fn follow(fixture: &Fixture) -> (Child, std::fs::File, PathBuf) {
     (child, file, path)
 }
 
-/// What the follower heard, and how it ended.
+/// Waits for the follower to fail, and returns its stdout and stderr.
 fn wait_for_failure((child, _, path): &mut (Child, std::fs::File, PathBuf)) -> (String, String) {
     let status = wait_until("it ends", DEADLINE, || child.try_wait().unwrap());
     assert!(!status.success());

@@ -1,5 +1,5 @@
-//! What cannot be done is refused with the reference's code, what is no request is turned away, and neither changes anything:
-//! not the database, not an owner, not a life of a service.
+//! Tests that invalid requests are refused with WSFC's error codes and malformed input is rejected. Neither may change
+//! the database or an owner, or restart a service.
 
 use crate::support::{DEADLINE, Services, bootstrap, wait_until};
 use client::{Client, Command, Object, PropertyScope};
@@ -30,7 +30,7 @@ struct Fixture {
 }
 
 impl Fixture {
-    /// Three nodes with a group that is online, and one with a dependency that is not.
+    /// Starts three nodes with one online group, and one offline group that has a dependency.
     fn start() -> Fixture {
         let dir = tempfile::tempdir().unwrap();
         let services = bootstrap(dir.path(), 3);
@@ -41,7 +41,7 @@ impl Fixture {
         }
         services.json(1, &["resource", "depend", "Upper", "--add", "Lower"]);
         services.json(1, &["db", "set", "Kept", "Value", "as it was"]);
-        // What each service tells of itself by and by: its adapters, and its public key.
+        // Each service reports its adapters and its public key some time after it starts.
         let before = wait_until("every node has told of itself", DEADLINE, || {
             let before = capture_state(&services);
             let text = before["database"].to_string();
@@ -51,7 +51,7 @@ impl Fixture {
         Fixture { services, before, _dir: dir }
     }
 
-    /// Everything is as it was, and every service answers in the same life.
+    /// Asserts that the state is unchanged and that no service has restarted.
     fn assert_unchanged(&self, after_what: &str) {
         let now = capture_state(&self.services);
         if now != self.before {
@@ -68,18 +68,18 @@ impl Fixture {
     }
 }
 
-/// How many values a key of the cluster has.
+/// Counts the values in `key\subkey` of the cluster database.
 fn count_values(database: &Json, key: &str, subkey: &str) -> usize {
     let below = |of: &Json, name: &str| -> Json {
         let keys = of["keys"].as_array().cloned().unwrap_or_default();
         keys.into_iter().find(|key| key["name"] == name).unwrap_or_default()
     };
-    // Its root is the cluster itself, or has the cluster below it.
+    // The root is either the cluster key itself or its parent.
     let root = if below(database, "Cluster").is_null() { database.clone() } else { below(database, "Cluster") };
     below(&below(&root, key), subkey)["values"].as_array().map_or(0, Vec::len)
 }
 
-/// The whole database, the owners and since when, and which lives the services have.
+/// Captures the whole database, the state of groups and resources, and the incarnation of each service.
 fn capture_state(services: &Services) -> Json {
     let groups = services.json(1, &["group", "list"]);
     let resources = services.json(1, &["resource", "list"]);
@@ -106,7 +106,7 @@ fn block_on<T>(future: impl Future<Output = T>) -> T {
     runtime.block_on(future)
 }
 
-/// The code of the refusal that has to come. Every refusal is a sentence.
+/// Asserts that the request was refused with the `expected` code and a meaningful message.
 #[track_caller]
 fn assert_refused<T>(what: &str, expected: u32, response: Result<T, Refusal>) {
     match response {
@@ -218,7 +218,7 @@ async fn invalid_names(client: &Client) {
     );
 }
 
-/// Names that are unusual and allowed reach every node as they are, and are found in any case.
+/// Checks that unusual but valid names reach other nodes unchanged and are compared case-insensitively.
 async fn unusual_names(services: &Services) {
     let client = Client::connect(&client::Endpoint::unix(services.socket(1))).await.unwrap();
     let other = Client::connect(&client::Endpoint::unix(services.socket(3))).await.unwrap();
@@ -301,7 +301,7 @@ fn malformed_rpcs_are_rejected() {
             let status = grpc.unary(tonic::Request::new(QueryRequest::default()), path, codec).await.unwrap_err();
             assert_eq!(status.code(), Code::Unimplemented, "{status}");
         }
-        // A type that does not fit the method: the bytes of one message read as another.
+        // Send the wrong message type for the method, so that its bytes are decoded as another message.
         let mut grpc = tonic::client::Grpc::new(channel.clone());
         grpc.ready().await.unwrap();
         let codec = tonic_prost::ProstCodec::<heartbeat::Datagram, ExecuteReply>::default();
@@ -316,7 +316,7 @@ fn malformed_rpcs_are_rejected() {
     fixture.assert_unchanged("a message that is no request");
 }
 
-/// What a hostile or broken program may write to a socket.
+/// Returns byte sequences that a hostile or broken program might write to a socket.
 fn garbage() -> Vec<(&'static str, Vec<u8>)> {
     const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
     let mut random = fastrand::Rng::with_seed(1);
@@ -355,7 +355,8 @@ fn garbage() -> Vec<(&'static str, Vec<u8>)> {
     ]
 }
 
-/// Writes it, says no more, and waits for the end. The service may hang up before it has read everything.
+/// Writes `bytes`, calls `finish` to close the write side, and reads until EOF. The service may hang up before it has
+/// read everything.
 fn write_and_wait(mut stream: impl Read + Write, bytes: &[u8], finish: impl Fn()) {
     let _ = stream.write_all(bytes).and_then(|()| stream.flush());
     finish();
@@ -376,7 +377,7 @@ fn garbage_on_sockets_changes_nothing() {
         assert!(fixture.services.json(1, &["status"])["member"] == true, "{what}");
         assert!(fixture.services.json(2, &["status"])["member"] == true, "{what}");
     }
-    // Connections that stay open and say nothing keep no others out.
+    // Idle connections do not lock out other clients.
     let _idle: Vec<UnixStream> = (0..200).map(|_| UnixStream::connect(fixture.services.socket(1)).unwrap()).collect();
     fixture.assert_unchanged("garbage");
 }
@@ -399,7 +400,7 @@ fn unknown_peers_are_rejected() {
             asked_ms_ago: 0,
         };
         let voter = |node: u64| (node << 32 | 1).to_string();
-        // No cluster at all, another cluster's, and numbers that are no voters.
+        // A missing cluster id, another cluster's id, and missing or invalid voter ids.
         for (cluster, voter) in [
             (None, None),
             (Some(Guid([3; 16])), Some(voter(2))),
@@ -422,7 +423,7 @@ fn unknown_peers_are_rejected() {
     fixture.assert_unchanged("a stranger");
 }
 
-/// A datagram with every number as given.
+/// Returns one datagram of each kind, with the numeric fields set to `number`.
 fn datagrams(cluster: &[u8], from: u32, number: u64) -> Vec<Vec<u8>> {
     use heartbeat::datagram::Message as Kind;
     let kinds = [
@@ -447,7 +448,7 @@ fn datagrams(cluster: &[u8], from: u32, number: u64) -> Vec<Vec<u8>> {
     ];
     let encode = |kind| {
         let (cluster_instance, message) = (cluster.to_vec().into(), Some(kind));
-        // To the first life of node 1: a node that believed it would take its log for lost.
+        // Addressed to node 1's original voter id. A node that trusted this would consider its log lost.
         let (voter, to) = (u64::from(from) << 32 | 1, 1u64 << 32 | 1);
         let beat =
             Some(heartbeat::Beat { from: voter, to, term: number, commit: number, is_answer: false, sent_ns: number });
@@ -459,7 +460,7 @@ fn datagrams(cluster: &[u8], from: u32, number: u64) -> Vec<Vec<u8>> {
     kinds.into_iter().map(encode).chain([forged_release(from, number)]).collect()
 }
 
-/// Correctly made, by an unknown host.
+/// Returns a well-formed release message signed with an unknown key.
 fn forged_release(node: u32, incarnation: u64) -> Vec<u8> {
     let released = Released {
         node: NodeId(node),
@@ -480,19 +481,19 @@ fn foreign_and_malformed_datagrams_change_nothing() {
     let mut random = fastrand::Rng::with_seed(2);
     let send = |bytes: &[u8]| {
         for id in 1..=3 {
-            // A full queue of the receiver loses it, as any network may.
+            // The receiver's queue may be full and drop it, as any network might.
             let _ = socket.send_to(bytes, fixture.peer_address(id));
         }
     };
     let numbers = [0, 1, u64::from(u32::MAX), i64::MAX as u64, u64::MAX - 1, u64::MAX];
-    // Another cluster's node with the number of one of ours, and unknown nodes of this cluster.
+    // Nodes of another cluster that use our node ids, and unknown nodes of this cluster.
     for (cluster, from) in
         [(&[5; 16][..], 1), (&[5; 16], 2), (&[], 1), (&instance.0, 99), (&instance.0, u32::MAX), (&instance.0, 0)]
     {
         for number in numbers {
             for bytes in datagrams(cluster, from, number) {
                 send(&bytes);
-                // The same with its end cut off, and with one bit wrong.
+                // The same datagram, truncated at a random length.
                 send(&bytes[..random.usize(..bytes.len())]);
             }
         }
@@ -504,7 +505,7 @@ fn foreign_and_malformed_datagrams_change_nothing() {
             send(&bytes);
         }
     }
-    // Longer than the leases that would end if anything had been taken for an answer.
+    // Give the services 3 s to act on any datagram that they wrongly accepted.
     let uptime_ms = || {
         let uptime = fixture.services.json(1, &["status"])["uptime_ms"].as_u64()?;
         Some(uptime)
@@ -512,7 +513,7 @@ fn foreign_and_malformed_datagrams_change_nothing() {
     let started_at = uptime_ms().unwrap();
     wait_until("three leases are over", DEADLINE, || (uptime_ms()? > started_at + 3_000).then_some(()));
     fixture.assert_unchanged("a datagram");
-    // The cluster still notices a real death.
+    // The cluster still detects a real node failure.
     let owner = fixture.services.json(1, &["group", "show", "Running"])["owner_id"].as_u64().unwrap() as u32;
     let mut fixture = fixture;
     fixture.services.node(owner).kill_all();

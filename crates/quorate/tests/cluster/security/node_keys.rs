@@ -1,4 +1,4 @@
-//! A caller is taken for a node only when it has the node's key.
+//! Tests peer authentication: a caller is accepted as a node only if it has that node's key.
 
 use crate::support::{DEADLINE, Services, bootstrap_with_short_lease, wait_until};
 use bytes::Bytes;
@@ -33,7 +33,7 @@ async fn peer_without_node_key_is_rejected() {
     let cluster_instance: Guid = instance.parse().expect("a GUID");
     let two = VoterId { node: NodeId(2), storage: 1 };
 
-    // In the clear, with everything that a listener on the network could have learned.
+    // In plaintext, with everything that an eavesdropper could have learned.
     let channel = Endpoint::from_shared(format!("http://{address}")).expect("an address").connect().await;
     let mut client = PeerClient::new(channel.expect("it listens"));
     fn with_identity<T>(message: T, instance: Guid, voter: VoterId) -> Request<T> {
@@ -52,7 +52,7 @@ async fn peer_without_node_key_is_rejected() {
     let handed_over = client.hand_over(with_identity(HandOverRequest { node: 2 }, cluster_instance, two));
     assert_eq!(handed_over.await.map(drop).map_err(|status| status.code()), Err(Code::FailedPrecondition));
 
-    // In TLS, with another key.
+    // Over TLS, with the wrong key.
     let nodes = [(VoterId { node: NodeId(1), storage: 1 }, None)].into();
     let trust = Arc::new(Trust::new(
         Credentials::new(&[9; 32], "n2"),

@@ -1,4 +1,4 @@
-//! People and programs on other machines: let in with a token, over the port between nodes.
+//! Tests remote clients, which authenticate with a token or certificate on the peer port.
 
 use crate::support::{DEADLINE, DevCluster, bootstrap_with_short_lease, command, stderr, stdout, wait_until};
 use serde_json::Value as Json;
@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Output;
 
-/// The other machine: a folder with the user's files, and no socket of a service.
+/// A simulated remote machine: a home directory with the user's files, and no service socket.
 struct Laptop {
     home: tempfile::TempDir,
 }
@@ -58,13 +58,13 @@ fn token_grants_its_rights_until_revoked() {
     assert!(laptop.run_ok("lab", &["node", "list"]).contains("n2"));
     laptop.assert_refused("lab", &["group", "create", "G"], "ERROR_ACCESS_DENIED");
 
-    // The same as people save it elsewhere, and by its path.
+    // The same token saved with a BOM and CRLF line endings, and given by its path.
     let windows = laptop.save("windows", &format!("\u{feff}{}", read_token.replace('\n', "\r\n")), 0o600);
     assert!(laptop.run_ok(windows.to_str().unwrap(), &["node", "list"]).contains("n2"));
     laptop.save("open", &read_token, 0o644);
     laptop.assert_refused("open", &["node", "list"], "chmod 600");
 
-    // Changes are recorded with this name, and what is said is not readable on the way.
+    // Changes are recorded under the token's name.
     let full_token = token(&dev, "deploy", "full");
     laptop.save("full", &full_token, 0o600);
     laptop.run_ok("full", &["group", "create", "G"]);
@@ -75,7 +75,7 @@ fn token_grants_its_rights_until_revoked() {
     let rows: Vec<&Json> = list.as_array().unwrap().iter().map(|row| &row["account"]).collect();
     assert_eq!(rows, ["key:ada-laptop", "key:deploy"]);
 
-    // In the clear, and with a key without rights, nothing is allowed; also not what everyone may do.
+    // Plaintext connections and unknown keys get no access, not even the rights of Everyone.
     let node = read_token.lines().last().unwrap().split(' ').next().unwrap();
     dev.json(&["access", "grant", "Everyone", "read"]);
     laptop.assert_refused(node, &["node", "list"], "quorate access token");
@@ -85,7 +85,7 @@ fn token_grants_its_rights_until_revoked() {
     laptop.save("strange", &unknown_key.collect::<String>(), 0o600);
     laptop.assert_refused("strange", &["node", "list"], "ERROR_ACCESS_DENIED");
 
-    // A service with another key than the file says is not spoken to.
+    // The client refuses a service whose key differs from the one in the token file.
     let key = read_token.lines().last().unwrap().rsplit(' ').next().unwrap();
     let other = read_token.lines().filter(|line| !line.contains(':') || line.contains(node));
     let other = other.map(|line| line.replace(key, &"ab".repeat(32)) + "\n").collect::<String>();
@@ -110,7 +110,7 @@ fn node_that_missed_revocation_refuses_writes() {
     laptop.save("n3", &of_n3.map(|line| format!("{line}\n")).collect::<String>(), 0o600);
     let knows_token = || laptop.run("n3", &["--local", "node", "list"]).status.success().then_some(());
     wait_until("n3 knows the token", DEADLINE, knows_token);
-    // With a later entry, n3 also has on its disk that the token's entry is committed.
+    // After a later entry, n3 also has on disk that the token's entry is committed.
     laptop.run_ok("n3", &["db", "set", "Test", "Before", "1"]);
     services.node(3).kill_all();
     services.json(1, &["access", "remove", "key:ada"]);

@@ -1,4 +1,4 @@
-//! Running the binary: single commands, and whole clusters of `quorate dev`.
+//! Test support for running the binary: single commands, clusters of services, and `quorate dev`.
 
 pub mod recorder;
 pub mod terminal;
@@ -14,10 +14,10 @@ use std::process::{Child, Command, Output, Stdio};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// The longest that a test waits for something that has to happen.
+/// Timeout for anything that a test expects to happen.
 pub const DEADLINE: Duration = Duration::from_secs(60);
 
-/// The program of this build.
+/// Returns the path of the `quorate` binary of this build.
 pub fn program() -> &'static Path {
     Path::new(env!("CARGO_BIN_EXE_quorate"))
 }
@@ -26,22 +26,22 @@ pub fn quorate() -> Command {
     command(program())
 }
 
-/// A new cluster of nodes n1, n2, ..., all of them up, with long leases.
+/// Creates a cluster of nodes n1, n2, ... with long leases, and waits until all are up.
 pub fn bootstrap(dir: &Path, count: u32) -> Services {
     Services::bootstrap(program(), dir, count).with_lease(Lease::Long)
 }
 
-/// As [`found`], for a test that waits for a lease to expire.
+/// Like [`bootstrap`], for a test that waits for a lease to expire.
 pub fn bootstrap_with_short_lease(dir: &Path, count: u32) -> Services {
     Services::bootstrap(program(), dir, count).with_lease(Lease::Short)
 }
 
-/// Services of so many machines that are no nodes yet, without a cluster.
+/// Starts `count` services that do not belong to any cluster yet.
 pub fn unconfigured(dir: &Path, count: u32) -> Services {
     Services::unconfigured(program(), dir, count)
 }
 
-/// Runs a command to its end.
+/// Runs `quorate` to completion.
 pub fn run(arguments: &[&str]) -> Output {
     quorate().args(arguments).stdin(Stdio::null()).output().expect("the binary runs")
 }
@@ -54,29 +54,29 @@ pub fn stderr(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).expect("the output is text")
 }
 
-/// Two for each of five nodes, and the demo's.
+/// Number of ports that `quorate dev` needs: two for each of five nodes, and one for the demo.
 const DEV_PORTS: u16 = 11;
 
-/// A running `quorate dev`. Everything it started is gone when this is dropped.
+/// A running `quorate dev`. Dropping it stops every process that it started.
 pub struct DevCluster {
     pub dir: PathBuf,
     child: Child,
-    /// What it has printed so far.
+    /// Its stdout and stderr so far.
     printed: Arc<Mutex<String>>,
 }
 
 impl DevCluster {
-    /// Starts it in the folder and waits until it is ready. A new cluster gets long leases.
+    /// Starts `quorate dev` in `dir` and waits until it is ready. A new cluster gets long leases.
     pub fn start(dir: &Path, extra_args: &[&str]) -> DevCluster {
         DevCluster::start_with(dir, extra_args, &[])
     }
 
-    /// As [`DevCluster::start`], for a test that waits for a lease to expire.
+    /// Like [`DevCluster::start`], for a test that waits for a lease to expire.
     pub fn start_with_short_lease(dir: &Path, extra_args: &[&str]) -> DevCluster {
         DevCluster::launch(dir, extra_args, &[], Lease::Short)
     }
 
-    /// Its services, and what they run, have these variables too.
+    /// Like [`DevCluster::start`], with extra environment variables for the services and their resources.
     pub fn start_with(dir: &Path, extra_args: &[&str], variables: &[(&str, &Path)]) -> DevCluster {
         DevCluster::launch(dir, extra_args, variables, Lease::Long)
     }
@@ -123,7 +123,7 @@ impl DevCluster {
         self.child.id()
     }
 
-    /// A command to this cluster.
+    /// Runs a command against this cluster.
     pub fn run(&self, arguments: &[&str]) -> Output {
         self.command(arguments).output().expect("the binary runs")
     }
@@ -134,33 +134,33 @@ impl DevCluster {
         command
     }
 
-    /// A command that has to succeed; its JSON.
+    /// Runs a command, asserts that it succeeds, and returns its JSON output.
     pub fn json(&self, arguments: &[&str]) -> Json {
         let output = self.run(&[&["-o", "json"], arguments].concat());
         assert!(output.status.success(), "{arguments:?}: {}", stderr(&output));
         serde_json::from_str(&stdout(&output)).expect("it is JSON")
     }
 
-    /// A command that has to be refused; the error's JSON.
+    /// Runs a command, asserts that it is refused, and returns the error as JSON.
     pub fn refused(&self, arguments: &[&str]) -> Json {
         let output = self.run(&[&["-o", "json"], arguments].concat());
         assert_eq!(output.status.code(), Some(1), "{arguments:?}: {}{}", stdout(&output), stderr(&output));
         serde_json::from_str(&stderr(&output)).expect("it is JSON")
     }
 
-    /// As [`DevCluster::json`], `None` while it does not succeed.
+    /// Like [`DevCluster::json`], but returns `None` on failure.
     pub fn try_json(&self, arguments: &[&str]) -> Option<Json> {
         let output = self.run(&[&["-o", "json", "--timeout", "5s"], arguments].concat());
         serde_json::from_str(&stdout(&output)).ok()
     }
 
-    /// The name of the node that owns a group which is online.
+    /// Returns the name of a group's owner, or `None` unless the group is online.
     pub fn owner(&self, group: &str) -> Option<String> {
         let group = self.try_json(&["group", "show", group])?;
         (group["state"] == "Online").then(|| group["owner"].as_str().map(str::to_owned))?
     }
 
-    /// The pid of a node's service.
+    /// Waits until the node is up, and returns the pid of its service.
     pub fn service_pid(&self, node: &str) -> u32 {
         wait_until("the node is up", DEADLINE, || {
             let node = self.try_json(&["node", "show", node])?;
@@ -168,20 +168,20 @@ impl DevCluster {
         })
     }
 
-    /// Asks it to stop, and waits until it has.
+    /// Sends SIGINT and waits for a clean exit.
     pub fn stop(&mut self) {
         kill(self.child.id(), rustix::process::Signal::INT);
         let status = wait_until("quorate dev stops", DEADLINE, || self.child.try_wait().expect("it is our child"));
         assert!(status.success(), "{status}:\n{}", self.printed());
     }
 
-    /// Kills it without a chance to clean up, and waits until it is gone.
+    /// Sends SIGKILL, so that it cannot clean up, and waits for it to exit.
     pub fn kill(&mut self) {
         self.child.kill().expect("it is our child");
         self.child.wait().expect("it is our child");
     }
 
-    /// Processes that carry the folder in their environment or on their command line, without `dev` itself.
+    /// Returns the processes whose environment or command line mentions the cluster's directory, except `dev` itself.
     pub fn processes(&self) -> Vec<u32> {
         processes_mentioning(&self.dir).into_iter().filter(|pid| *pid != self.child.id()).collect()
     }
@@ -222,7 +222,7 @@ fn collect(from: impl std::io::Read + Send + 'static, to: &Arc<Mutex<String>>) {
     });
 }
 
-/// The page's text, `None` while there is no answer.
+/// Fetches the demo page. Returns `None` unless the response is 200.
 pub fn page(url: &str) -> Option<String> {
     use std::io::{Read, Write};
     let address = url.strip_prefix("http://")?.strip_suffix('/')?;
@@ -235,7 +235,7 @@ pub fn page(url: &str) -> Option<String> {
     response.starts_with("HTTP/1.1 200").then_some(response)
 }
 
-/// The node that the page names.
+/// Returns the node that serves the demo page.
 pub fn page_node(url: &str) -> Option<String> {
     let page = page(url)?;
     let (_, rest) = page.split_once("This page comes from node ")?;

@@ -1,20 +1,21 @@
-//! An application that records that it lives, so that two copies at one moment can be told afterwards.
+//! An application that continuously records timestamps, so that tests can detect afterwards whether two copies ever ran
+//! at once.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-/// One life of the application.
+/// One run of the application.
 #[derive(Clone, PartialEq, Debug)]
 pub struct AppIncarnation {
     pub node: String,
     pub epoch: u64,
     pub pid: u32,
-    /// Microseconds since 1970: first and last sign of life.
+    /// First and last recorded timestamp, in microseconds since 1970.
     pub first_us: u64,
     pub last_us: u64,
 }
 
-/// A sign of life about every 5 ms; nothing in the loop starts another process.
+/// Records a timestamp about every 5 ms. The loop never forks.
 const PROGRAM: &str = r#"#!/bin/bash
 exec 3<> <(:)
 while :; do
@@ -24,7 +25,7 @@ while :; do
 done
 "#;
 
-/// Writes the program into the folder. Answers its command line and the file it records in.
+/// Writes the program into `dir`. Returns its command line and the path of its record.
 pub fn write_program(dir: &Path) -> (String, PathBuf) {
     let program = dir.join("recorder.sh");
     let record = dir.join("record");
@@ -32,7 +33,7 @@ pub fn write_program(dir: &Path) -> (String, PathBuf) {
     (format!("/bin/bash '{}' '{}'", program.display(), record.display()), record)
 }
 
-/// The lives recorded so far, in the order of their beginning. A last line that is not whole is left out.
+/// Returns the incarnations recorded so far, ordered by start. Ignores an incomplete last line.
 pub fn read_incarnations(record: &Path) -> Vec<AppIncarnation> {
     let text = std::fs::read_to_string(record).unwrap_or_default();
     let complete = text.rfind('\n').map_or("", |end| &text[..end]);
@@ -57,7 +58,7 @@ pub fn read_incarnations(record: &Path) -> Vec<AppIncarnation> {
     incarnations
 }
 
-/// No life begins before the one before it has ended, and epochs only grow.
+/// Asserts that incarnations do not overlap and that epochs never decrease.
 pub fn assert_no_overlap(incarnations: &[AppIncarnation]) {
     for pair in incarnations.windows(2) {
         assert!(pair[0].last_us < pair[1].first_us, "two copies at one moment: {pair:?}");

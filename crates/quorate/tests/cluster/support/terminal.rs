@@ -1,4 +1,4 @@
-//! A shell in which `quorate` is this program, and the cluster is found.
+//! A shell in which `quorate` is the binary under test and connects to the test cluster.
 
 use super::{program, stderr, stdout};
 use lab::Services;
@@ -7,7 +7,7 @@ use std::process::{Command, Output, Stdio};
 
 pub struct Terminal {
     pub bin: PathBuf,
-    /// What QUORATE_CLUSTER says.
+    /// The value of QUORATE_CLUSTER.
     cluster: PathBuf,
 }
 
@@ -16,12 +16,12 @@ impl Terminal {
         Terminal::for_cluster(dir, services.socket(1))
     }
 
-    /// Of a cluster with this socket, or in this folder of a `quorate dev`.
+    /// Creates a shell for `cluster`, which is a service socket or a `quorate dev` directory.
     pub fn for_cluster(dir: &Path, cluster: PathBuf) -> Terminal {
         let bin = dir.join("bin");
         std::fs::create_dir_all(&bin).unwrap();
         std::os::unix::fs::symlink(program(), bin.join("quorate")).unwrap();
-        // Those who test are root, or the service's own user.
+        // Tests run as root or as the service's own user, so `sudo` has nothing to do.
         lab::write_script(&bin.join("sudo"), "#!/bin/sh\nexec \"$@\"\n");
         Terminal { bin, cluster }
     }

@@ -1,4 +1,4 @@
-//! The internal subcommands alone: the program that this crate's tests start. In the product they are in `quorate`.
+//! A binary with only the internal subcommands, for this crate's tests. In production they are part of `quorate`.
 
 use std::process::ExitCode;
 

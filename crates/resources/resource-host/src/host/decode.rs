@@ -1,4 +1,4 @@
-//! Reads the service's messages into the types of this crate. What does not fit is refused, never guessed.
+//! Converts fields of the service's messages to this crate's types. Invalid values are rejected, never guessed.
 
 use host_proto::host::Hello;
 use model::{Incarnation, NodeId, ResourceId};

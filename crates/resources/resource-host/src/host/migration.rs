@@ -1,5 +1,6 @@
-//! What another node hands over while it runs comes here before its group does. It is received without running any of it, and waits for the start of
-//! the attempt that goes on with it. If that attempt does not come, or starts afresh, nothing of it is left.
+//! The target side of a live migration. The state of a running resource arrives before its group does. It is received
+//! without being run, and waits for the start of the attempt that resumes it. It is discarded if that attempt never
+//! comes or starts afresh.
 
 use crate::host::Host;
 use crate::monitor::context_factory::AttemptContext;
@@ -21,15 +22,16 @@ pub(crate) struct IncomingMigration {
     attempt: Attempt,
     processes: Rc<AttemptProcesses>,
     claimed: oneshot::Sender<()>,
-    /// Ends when it is taken, with the type that has received it; or without one, because that has failed.
+    /// Yields the resource type that received the state once it is claimed, or `None` if receiving failed.
     receiving: JoinHandle<Option<Box<dyn ResourceType>>>,
 }
 
 impl IncomingMigration {
-    /// The type to go on with, if this start does. Otherwise nothing that was received is left when this ends.
+    /// Returns the resource type to resume, if this start continues the migration. Otherwise discards everything that
+    /// was received before returning.
     pub(crate) async fn claim(self, start: &Start, reporter: &AttemptReporter) -> Option<Box<dyn ResourceType>> {
         if start.continues && start.attempt == self.attempt {
-            // One that has failed does not hear it.
+            // If receiving has failed, nobody is listening.
             let _ = self.claimed.send(());
             if let Ok(Some(migrated)) = self.receiving.await {
                 return Some(migrated);
@@ -44,7 +46,8 @@ impl IncomingMigration {
 }
 
 impl Host {
-    /// Answers when it can come, or why it cannot.
+    /// Prepares for an incoming migration. Replies when this node is ready to receive, or with the reason why it
+    /// cannot.
     pub(crate) fn handle_receive(&mut self, request: Receive) -> Result<(), DecodeError> {
         let start = start_from_wire(required(request.start, "receive.start")?)?;
         let (resource, attempt) = (start.resource, start.attempt);
@@ -56,7 +59,7 @@ impl Host {
         let (outbox, (claimed, wait)) = (Rc::clone(&self.outbox), oneshot::channel());
         let receiving = spawn_local(async move {
             if let Some(earlier) = earlier {
-                // It is not the one that is to come: that was begun anew.
+                // The migration was restarted, so discard the earlier one.
                 earlier.claim(&Start { continues: false, ..context.start.clone() }, &reporter).await;
             }
             let prepared = prepare(&context).await;
@@ -72,7 +75,7 @@ impl Host {
         Ok(())
     }
 
-    /// Those of an attempt, which may have been received before its start.
+    /// Returns the processes of an attempt. They may already exist, if a migration arrived before its start.
     pub(crate) fn processes_of(&self, start: &Start) -> Rc<AttemptProcesses> {
         match self.migrations.get(&start.resource).filter(|migration| migration.attempt == start.attempt) {
             Some(migration) => Rc::clone(&migration.processes),
@@ -96,7 +99,7 @@ async fn prepare(context: &Context) -> Result<Box<dyn ResourceType>, Failure> {
     Ok(incoming)
 }
 
-/// Until it is taken, or fails.
+/// Holds the received resource until it is claimed or fails.
 async fn hold_until_claimed(
     mut incoming: Box<dyn ResourceType>,
     context: &Context,

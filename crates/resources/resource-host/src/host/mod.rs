@@ -1,7 +1,8 @@
-//! The host itself: takes the service's messages, starts and stops attempts, and decides when to let go (leases 8).
+//! The host's main loop: handles the service's messages, starts and stops attempts, and decides when to release (leases
+//! 8).
 //!
-//! Everything but the `keeper` runs on one thread. The kernel's promise to kill a process with its parent is about the thread
-//! that made it, and a host of one thread needs no locks.
+//! Everything except the keeper runs on one thread. The kernel's parent-death signal is tied to the thread that created
+//! the process, and a single thread needs no locks.
 
 pub(crate) mod decode;
 pub(crate) mod migration;
@@ -55,21 +56,21 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 use tokio::task::{JoinHandle, JoinSet, LocalSet, spawn_local};
 
-/// How long the last messages to the service may take.
+/// Timeout for sending the remaining messages to the service before exiting.
 const FINAL_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Runs a host on the connection that [`crate::launch::launch`] made. Returns when everything is let go.
+/// Runs a host on the connection created by [`crate::launch::launch`]. Returns when everything has been released.
 pub fn run() -> ExitCode {
     let outcome = tokio::runtime::Builder::new_current_thread().enable_all().build().and_then(|runtime| {
         let served = LocalSet::new().block_on(&runtime, serve());
-        // A thread may still wait for a mount that hangs.
+        // A blocking thread may still be waiting for a hung mount.
         runtime.shutdown_background();
         served
     });
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            // Standard error is the service's, which may be gone.
+            // Standard error is shared with the service, which may be gone.
             let _ = io::Write::write_fmt(&mut io::stderr(), format_args!("resource-host: {error}\n"));
             ExitCode::FAILURE
         }
@@ -79,12 +80,12 @@ pub fn run() -> ExitCode {
 pub(crate) type ServiceReader = FrameReader<OwnedReadHalf>;
 
 async fn serve() -> io::Result<()> {
-    // Handlers that do nothing: what ends a terminal's processes does not end the host. Its service does, by going.
+    // Install no-op handlers, so that terminal signals do not kill the host. It exits when its service goes away.
     for kind in [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()] {
         let _ = signal(kind)?;
     }
     realtime::lock_memory();
-    // Inherited by the subreapers, which would each take 4 MB, and the time to clear them.
+    // The subreapers inherit this. With huge pages each would use 4 MB, and spend time zeroing them.
     let _ = rustix::thread::disable_transparent_huge_pages(true);
     let (socket, lease) = take_connection()?;
     let renewals = Arc::new(Renewals::new(lease)?);
@@ -106,13 +107,13 @@ async fn serve() -> io::Result<()> {
     let cause = host.serve_until_release(&mut reader).await;
     release::release(host, cause, &mut reader).await;
     outbox.close();
-    // A service that does not read will see the end of the connection.
+    // If the service does not read in time, it only sees the connection close.
     let _ = tokio::time::timeout(FINAL_FLUSH_TIMEOUT, delivery).await;
     Ok(())
 }
 
-/// Standard input is the socket to the service and standard output the pipe of the lease: the two descriptors that a program
-/// can take over by name. Both then point to nothing, so that no child gets them.
+/// Takes over the socket to the service (standard input) and the lease pipe (standard output), the two descriptors that
+/// a program can claim by name. Both are then redirected to /dev/null, so that no child inherits them.
 fn take_connection() -> io::Result<(UnixStream, OwnedFd)> {
     let socket = std::os::unix::net::UnixStream::from(io::stdin().as_fd().try_clone_to_owned()?);
     socket.set_nonblocking(true)?;
@@ -122,7 +123,7 @@ fn take_connection() -> io::Result<(UnixStream, OwnedFd)> {
     Ok((UnixStream::from_std(socket)?, lease))
 }
 
-/// `None` when the service went away before it said anything.
+/// Reads the first message. Returns `None` if the service disconnected before sending it.
 async fn read_hello(reader: &mut ServiceReader) -> io::Result<Option<Hello>> {
     match reader.next::<ToHost>().await {
         Ok(Some(ToHost { message: Some(to_host::Message::Hello(hello)) })) => Ok(Some(hello)),
@@ -132,24 +133,25 @@ async fn read_hello(reader: &mut ServiceReader) -> io::Result<Option<Hello>> {
     }
 }
 
-/// Each ended child is a signal; several at once may be one.
+/// Reaps children on each SIGCHLD. Several exits may be coalesced into one signal.
 async fn reap_children(children: Rc<Children>, mut ended: tokio::signal::unix::Signal) {
     while ended.recv().await.is_some() {
         children.reap();
     }
 }
 
-/// Lets as many resources run as the system allows; what applications get is the limit there was.
+/// Raises the open file limit to the maximum, to run as many resources as possible. Returns the previous soft limit,
+/// which applications get.
 fn raise_file_limit() -> Option<u64> {
     let limit = getrlimit(Resource::Nofile);
-    // The old limit is enough for a few hundred resources.
+    // If this fails, the old limit is enough for a few hundred resources.
     let _ = setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, maximum: limit.maximum });
     limit.current
 }
 
-/// The latest attempt of a resource that the host was told of.
+/// The host's record of the latest attempt of a resource.
 struct AttemptRecord {
-    /// Counts the starts of this host: a dependent starts after what it depends on.
+    /// Position in this host's start order. A dependent starts after its dependencies.
     start_sequence: u64,
     group: GroupId,
     epoch: Epoch,
@@ -163,7 +165,7 @@ struct AttemptRecord {
     property_updates: Rc<PropertyUpdates>,
     controls: ControlSender,
     checkpoints: Rc<Checkpoints>,
-    /// A newer attempt that was refused because this one was not over.
+    /// A newer attempt that was refused because this one had not finished.
     refused: Option<Attempt>,
 }
 
@@ -173,25 +175,25 @@ pub(crate) struct Host {
     pub(crate) outbox: Rc<Outbox>,
     pub(crate) release_seed: Vec<u8>,
     pub(crate) peers: Vec<SocketAddr>,
-    /// Every group of which a start was ever asked, with the latest epoch.
+    /// Every group for which a start was ever requested, with its latest epoch.
     pub(crate) groups: BTreeMap<GroupId, Epoch>,
     pub(crate) monitors: JoinSet<()>,
     records: BTreeMap<ResourceId, AttemptRecord>,
     start_count: u64,
     pub(crate) terminations: Rc<Terminations>,
-    /// What may come from other nodes, with its next attempt.
+    /// Incoming live migrations, by resource.
     pub(crate) migrations: BTreeMap<ResourceId, IncomingMigration>,
-    /// Ends what an earlier host has left. Nothing starts before that.
+    /// Task that terminates the leftovers of an earlier host. Nothing starts until it has finished.
     preparing: Option<JoinHandle<()>>,
-    /// Takes everything offline in order.
+    /// Task that takes everything offline gracefully.
     finishing: Option<JoinHandle<()>>,
 }
 
-/// Why the service cannot be understood.
+/// A protocol violation by the service.
 enum ProtocolError {
     Wire(WireError),
     Message(DecodeError),
-    /// Only one Hello is said.
+    /// Hello may be sent only once.
     SecondHello,
 }
 
@@ -227,7 +229,7 @@ impl Host {
         keeper.set_guard(children.guard_pipe()?);
         let addresses =
             Rc::new(HostAddresses::new(keeper, Rc::clone(&lease), Rc::new(HostNames::new()), &node.state_dir));
-        // While there is no hurry. If it fails, the first address tries again.
+        // Load the gate programs now, while there is no hurry. If this fails, the first address retries.
         let loading = Rc::clone(&addresses);
         spawn_local(async move { loading.keeper().load_gates().await });
         let services = HostServices::new(Rc::clone(&lease), Rc::clone(&children), Rc::clone(&node), Rc::clone(&outbox));
@@ -258,7 +260,7 @@ impl Host {
         Ok(host)
     }
 
-    /// The service hears that the host is ready when nothing is left of an earlier one (leases 10).
+    /// Reports Ready to the service once nothing is left of an earlier host (leases 10).
     fn prepare(&mut self) {
         if self.terminations.is_empty() {
             return self.send_ready();
@@ -277,7 +279,8 @@ impl Host {
         self.outbox.send(from_host::Message::Ready(Ready { pid: std::process::id(), protocol: crate::PROTOCOL }));
     }
 
-    /// Serves until there is a reason to let go. What keeps the host from its work is one, too.
+    /// Serves until there is a reason to release, and returns that reason. An error that keeps the host from working
+    /// also counts.
     async fn serve_until_release(&mut self, reader: &mut ServiceReader) -> ReleaseCause {
         match self.serve_messages(reader).await {
             Ok(cause) => cause,
@@ -323,7 +326,7 @@ impl Host {
                     self.context_factory.addresses.keeper().set_guard(children.guard_pipe()?);
                 }
                 Some(ended) = self.monitors.join_next() => {
-                    // A broken invariant: the host dies, and its guard ends what it ran.
+                    // A panic is a broken invariant: the host dies, and its guard kills everything that it ran.
                     ended.expect("a monitor does not panic");
                 }
             }
@@ -366,13 +369,14 @@ impl Host {
             Some(to_host::Message::NameServer(server)) => self.context_factory.addresses.names.set_server(server),
             Some(to_host::Message::CutLease(cut)) => self.cut_lease(BootTime(cut.until_ns)),
             Some(to_host::Message::Finish(_)) => self.handle_finish(),
-            // From a later version; it does not concern this one.
+            // Ignore a message from a newer version.
             None => {}
         }
         Ok(())
     }
 
-    /// Asks the type of a resource that runs here, or the library of a resource or of a type; for any other everything is done by default.
+    /// Routes a control code to the built-in type of a running resource, or to the library of a resource or type. Any
+    /// other code gets the default handling.
     fn handle_control(&self, mut request: Control) -> Result<(), DecodeError> {
         let opening = request.opening.take().map(start_from_wire).transpose()?;
         let record = match request.resource.is_empty() {
@@ -395,7 +399,8 @@ impl Host {
         Ok(())
     }
 
-    /// The service hears of it when the guard and the gates keep to it too. Otherwise the later end stands.
+    /// Shortens the lease, and confirms that to the service once the guard and the gates have the new expiry too.
+    /// Without a confirmation the later expiry stands.
     fn cut_lease(&self, until: BootTime) {
         let ContextFactory { spawner, addresses, .. } = self.context_factory.clone();
         let outbox = Rc::clone(&self.outbox);
@@ -503,7 +508,7 @@ impl Host {
         self.monitors.spawn_local(monitor.run());
     }
 
-    /// Counts from the next result of a health check on.
+    /// Sets or clears maintenance mode. Takes effect with the next health check result.
     fn handle_maintain(&mut self, resource: ResourceId, attempt: Attempt, on: bool) {
         if let Some(record) = self.records.get(&resource).filter(|record| record.attempt == attempt) {
             record.maintenance.set(on);
@@ -521,10 +526,10 @@ impl Host {
             Some(record) if record.attempt == attempt && record.completion.is_done() => record.reporter.repeat_last(),
             Some(record) if record.attempt == attempt => {
                 record.all_nodes_are_members.set(all_nodes_are_members);
-                // It may be over by the time it would be read; then its last report is under way.
+                // The attempt may finish before it reads this. Its final report is then already on its way.
                 let _ = record.commands.send(command);
             }
-            // Never started here, or long over: nothing of it is left.
+            // The attempt never started here or finished long ago, so nothing of it is left.
             other => {
                 let epoch = other.map_or(Epoch(0), |record| record.epoch);
                 AttemptReporter::for_attempt(Rc::clone(&self.outbox), resource, epoch, attempt).report(Status::Gone);
@@ -532,7 +537,7 @@ impl Host {
         }
     }
 
-    /// Within a group in the opposite order of starting; the groups at the same time.
+    /// Stops all resources: groups in parallel, and each group's resources in reverse start order.
     fn handle_finish(&mut self) {
         if self.finishing.is_some() {
             return;
@@ -568,7 +573,7 @@ fn create_cgroup(node: &NodeIdentity, outbox: &Outbox) -> Option<Cgroup> {
     }
 }
 
-/// Waits for a task; without one it never returns.
+/// Waits for a task. Never returns if there is none.
 async fn join(task: &mut Option<JoinHandle<()>>) -> io::Result<()> {
     match task {
         Some(task) => task.await.map_err(io::Error::other),

@@ -1,5 +1,5 @@
-//! The end of a host: everything is killed, what runs elsewhere is terminated, nothing is ever started again, and then the peers are
-//! told (leases 8).
+//! The release, with which a host ends: it kills all processes, terminates what runs outside its process tree, refuses
+//! further starts, and then sends Released to the peers (leases 8).
 
 use crate::host::{Host, ServiceReader};
 use crate::monitor::context_factory::ContextFactory;
@@ -19,24 +19,24 @@ use std::rc::Rc;
 use std::time::Duration;
 use tokio::time::{Instant, MissedTickBehavior, interval};
 
-/// A peer's machine answered so many times in a row that the port is closed.
+/// Number of consecutive "connection refused" errors after which a peer is no longer notified.
 const REFUSALS_MAX: u32 = 20;
 
-/// Ends when nothing is left and the peers were told for long enough, or were heard to know it.
+/// Releases everything. Returns when nothing is left and the release has been acknowledged or repeated for long enough.
 pub(crate) async fn release(mut host: Host, cause: ReleaseCause, reader: &mut ServiceReader) {
     let ContextFactory { spawner, addresses, services } = host.context_factory.clone();
     let Spawner { children, lease, node, .. } = &*spawner;
     lease.give_up();
     children.notify_guard_releasing();
-    // Dropped before they run again.
+    // The monitors are dropped before they can run again.
     host.monitors.abort_all();
     host.stop_preparing();
-    // The gates shut first; nothing waits for the other.
+    // The gates close first. None of these steps waits for another.
     tokio::join!(addresses.remove_all(), services.stop_all(), volumes::abandon(&node.state_dir), children.kill_all());
     let mut unreleased = BTreeSet::new();
     if !host.terminations.is_empty() {
         children.notify_guard_terminating();
-        // The next owner of a disk that can be reserved keeps this node from it.
+        // A disk with reservations is safe even if this fails, because its next owner fences this node off.
         unreleased = host.terminations.terminate_recorded(Start::release_timeout, Start::is_fenced).await;
         children.kill_all().await;
     }
@@ -55,11 +55,12 @@ pub(crate) async fn release(mut host: Host, cause: ReleaseCause, reader: &mut Se
         () = notify_peers(&signed, &host.peers) => {}
         () = refuse_starts(&host, reader) => {}
     }
-    // It answers when the gates are gone from the kernel.
+    // The keeper replies once the gates are gone from the kernel.
     let _ = addresses.keeper().sync_lease().await;
 }
 
-/// Answers starts that come too late. Ends when the service says Finish (again): it needs no more.
+/// Refuses start requests that arrive too late. Returns when the service sends Finish (again), which means that it
+/// needs nothing more.
 async fn refuse_starts(host: &Host, reader: &mut ServiceReader) {
     while let Ok(Some(message)) = reader.next::<ToHost>().await {
         match message.message {
@@ -72,7 +73,7 @@ async fn refuse_starts(host: &Host, reader: &mut ServiceReader) {
             _ => {}
         }
     }
-    // The service is gone. That is no reason to be silent.
+    // The service is gone, but the peers must still be notified.
     std::future::pending().await
 }
 
@@ -81,11 +82,11 @@ struct Peer {
     refusals: u32,
 }
 
-/// Repeats the datagram until a peer acknowledges it, none listens, or time is up.
+/// Repeats the datagram until a peer acknowledges it, no peer is listening, or time runs out.
 async fn notify_peers(signed: &SignedReleased, peers: &[SocketAddr]) {
     let Some(datagram) = signed.to_datagram() else { return };
     let acknowledgement = signed.acknowledgement();
-    // A peer that cannot be reached waits for the end of the lease.
+    // A peer that cannot be reached waits for the lease to expire.
     let mut peers: Vec<Peer> = peers.iter().filter_map(|address| connect(*address).ok()).collect();
     let mut ticks = interval(Duration::from_millis(RELEASE_RESEND_INTERVAL_MS));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -102,7 +103,7 @@ async fn notify_peers(signed: &SignedReleased, peers: &[SocketAddr]) {
     }
 }
 
-/// A connected socket, because it reports when the other end's port is closed.
+/// Creates a connected socket, because only that reports a closed port at the other end.
 fn connect(address: SocketAddr) -> io::Result<Peer> {
     let socket = match address {
         SocketAddr::V4(_) => UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0))?,
@@ -117,7 +118,7 @@ impl Peer {
     fn send(&mut self, datagram: &[u8]) {
         match self.socket.send(datagram) {
             Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => self.refusals += 1,
-            // A network that is down now may be up at the next repetition.
+            // A network that is down now may be up for the next retry.
             Err(_) => {}
             Ok(_) => self.refusals = 0,
         }

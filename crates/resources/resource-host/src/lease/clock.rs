@@ -1,4 +1,4 @@
-//! The boot clock, on which leases run (leases, "Words").
+//! The boot clock, which leases are measured on (leases, "Words"), and timers for it.
 
 use model::BootTime;
 use rustix::time::{
@@ -11,24 +11,24 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 const FROM_1601_TO_1970_S: u64 = 11_644_473_600;
 
-/// Now, by `CLOCK_BOOTTIME`.
+/// Returns the current time of `CLOCK_BOOTTIME`.
 pub fn boot_now() -> BootTime {
     let now = clock_gettime(ClockId::Boottime);
     BootTime(now.tv_sec as u64 * 1_000_000_000 + now.tv_nsec as u64)
 }
 
-/// As Windows counts time of day: steps of 100 ns since 1601.
+/// Converts to a Windows FILETIME: 100 ns intervals since 1601.
 pub(crate) fn file_time(at: SystemTime) -> u64 {
     let since = at.duration_since(UNIX_EPOCH).unwrap_or_default() + Duration::from_secs(FROM_1601_TO_1970_S);
     u64::try_from(since.as_nanos() / 100).unwrap_or(u64::MAX)
 }
 
-/// A descriptor that becomes readable at an instant of the boot clock; unset at first.
+/// Creates a disarmed timerfd on the boot clock.
 pub(crate) fn create_boot_timer() -> io::Result<OwnedFd> {
     Ok(timerfd_create(TimerfdClockId::Boottime, TimerfdFlags::CLOEXEC | TimerfdFlags::NONBLOCK)?)
 }
 
-/// Sets the timer, also one that is set already. An instant that has passed makes it readable at once.
+/// Arms or rearms the timer. A time in the past makes it readable immediately.
 pub(crate) fn set_boot_timer(timer: impl AsFd, at: BootTime) -> io::Result<()> {
     // An all-zero value would disarm the timer.
     let ns = at.0.clamp(1, i64::MAX as u64);

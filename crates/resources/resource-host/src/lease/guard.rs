@@ -1,10 +1,14 @@
-//! `quorate resource-guard`: the second process, which ends everything when the host cannot (leases 8).
+//! `quorate resource-guard`: a second process that kills everything when the host cannot (leases 8).
 //!
-//! The host writes lines to its standard input: what runs, and until when it may. The guard acts in two cases:
-//! - the pipe closes without `done`: the host was killed. Everything it ran is killed, until nothing is left;
-//! - the lease has ended and the host does not say `done`: it is frozen. First what it ran, then the host itself.
+//! The host writes lines to the guard's standard input that say what is running and when the lease expires. The guard
+//! acts in two cases:
 //!
-//! It never starts anything and never says Released.
+//! - The pipe closes without `done`, so the host was killed. The guard kills everything that the host ran, until
+//!   nothing is left.
+//! - The lease expires and the host does not send `done`, so it is frozen. The guard kills what the host ran, then the
+//!   host itself.
+//!
+//! The guard never starts anything and never sends Released.
 
 use crate::async_fd::watch;
 use crate::lease::clock::{boot_now, create_boot_timer, set_boot_timer};
@@ -35,33 +39,33 @@ use tokio::time::interval;
 
 const KILL_INTERVAL_MIN: Duration = Duration::from_millis(5);
 const KILL_INTERVAL_MAX: Duration = Duration::from_secs(1);
-/// While a service might still be started.
+/// Maximum interval between kill rounds while systemd might still be starting a service.
 const KILL_INTERVAL_MAX_SERVICES: Duration = Duration::from_millis(20);
 
-/// A line from the host.
+/// A message from the host to the guard, encoded as one line.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum GuardMessage {
-    /// Everything in this cgroup is the host's.
+    /// Every process in this cgroup belongs to the host.
     Cgroup(PathBuf),
-    /// A subreaper that started then.
+    /// A new subreaper, identified by pid and start time.
     Add {
         subreaper: i32,
         start_time: u64,
     },
-    /// Nothing is left of it and its family.
+    /// The subreaper and its descendants are gone.
     Remove {
         subreaper: i32,
     },
-    /// systemd runs it for the host, or is about to.
+    /// systemd runs this service for the host, or is about to.
     Service(HeldService),
-    /// Nothing is left of it.
+    /// The service has no processes left.
     ServiceGone(HeldService),
     Lease(BootTime),
-    /// The host is awake and ends everything itself.
+    /// The host is responsive and is releasing everything itself.
     Releasing,
-    /// All that ran under the lease has ended; what runs now only ends the rest, and may do so after the lease.
+    /// Everything that ran under the lease is gone. New processes only terminate the rest, and may outlive the lease.
     Terminating,
-    /// Nothing is left at all.
+    /// Nothing is left, and the guard may exit.
     Done,
 }
 
@@ -100,7 +104,7 @@ impl GuardMessage {
     }
 }
 
-/// Runs until the host is done, or gone and nothing of it left.
+/// Runs the guard until the host is done, or is dead and has been cleaned up after.
 pub fn run() -> ExitCode {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     match runtime.and_then(|runtime| runtime.block_on(Guard::watch_host())) {
@@ -111,16 +115,16 @@ pub fn run() -> ExitCode {
 
 struct Guard {
     host: Option<(i32, OwnedFd)>,
-    /// With the start time of each.
+    /// Start time of each subreaper, by pid.
     subreapers: BTreeMap<i32, u64>,
     services: BTreeSet<HeldService>,
-    /// When everything was first to end.
+    /// Time of the first kill round.
     first_kill_at: Option<Instant>,
     cgroup: Option<Cgroup>,
     node_dir: PathBuf,
     incarnation: String,
     lease: Option<BootTime>,
-    /// The host has begun to let go; it lives on after the lease to say its last word.
+    /// Set once the host has started to release. It may then outlive the lease to send its release message.
     releasing: bool,
     terminating: bool,
     timer: AsyncFd<OwnedFd>,
@@ -147,9 +151,9 @@ impl Guard {
     }
 
     async fn watch_host() -> io::Result<()> {
-        // `pkill quorate` shall not kill the guard, which then ends the services of systemd.
+        // Change the process name so that `pkill quorate` spares the guard, which then stops the systemd services.
         rustix::thread::set_name(c"guard")?;
-        // A handler that does nothing: the signals that end a terminal's processes do not end the guard.
+        // Install no-op handlers, so that terminal signals do not kill the guard.
         for kind in [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()] {
             let _ = signal(kind)?;
         }
@@ -159,7 +163,7 @@ impl Guard {
         let mut feeding = interval(FEED_PERIOD);
         loop {
             tokio::select! {
-                // A renewal that waits in the pipe comes before the end of the lease that it renews.
+                // Read a renewal that is waiting in the pipe before handling the expiry of the lease.
                 biased;
                 line = lines.next_line() => match line? {
                     Some(line) => {
@@ -188,7 +192,7 @@ impl Guard {
         self.watchdog.iter_mut().filter(|_| may_run).for_each(Watchdog::feed);
     }
 
-    /// Whether the host is done.
+    /// Handles one line from the host. Returns whether the host is done.
     fn handle_line(&mut self, line: &str) -> io::Result<bool> {
         match GuardMessage::decode(line) {
             Some(GuardMessage::Cgroup(path)) => self.cgroup = Some(Cgroup::at(path)),
@@ -204,7 +208,7 @@ impl Guard {
             Some(GuardMessage::ServiceGone(service)) => {
                 self.services.remove(&service);
             }
-            // From two threads of the host: an older one may come later.
+            // Two threads of the host send renewals, so they can arrive out of order.
             Some(GuardMessage::Lease(until)) if self.lease.is_some_and(|known| !supersedes(until, known)) => {}
             Some(GuardMessage::Lease(until)) => {
                 self.lease = Some(until);
@@ -213,14 +217,14 @@ impl Guard {
             Some(GuardMessage::Releasing) => self.releasing = true,
             Some(GuardMessage::Terminating) => self.terminating = true,
             Some(GuardMessage::Done) => return Ok(true),
-            // Host and guard are one program; a line that is not understood was cut by the host's death.
+            // Host and guard are the same binary, so an invalid line was truncated by the host's death.
             None => {}
         }
         Ok(false)
     }
 
-    /// A host that says it is letting go may be frozen before it has: at the lease's end what it ran is killed all the same
-    /// (leases C6).
+    /// Handles the expiry of the lease. The host's processes are killed even if it has announced the release, because
+    /// it may have frozen since (leases C6).
     fn handle_timer(&mut self) -> io::Result<()> {
         let Some(until) = self.lease.filter(|_| !self.terminating) else { return Ok(()) };
         let now = boot_now();
@@ -230,7 +234,7 @@ impl Guard {
         } else if now >= until.plus_ms(HOST_GRACE_MS) {
             self.kill_round();
             if has_unread_lines() {
-                // The round may not have been whole.
+                // The round may have been cut short, so repeat it.
                 set_boot_timer(self.timer.get_ref(), now)?;
             } else if now < host_deadline {
                 set_boot_timer(self.timer.get_ref(), host_deadline)?;
@@ -241,16 +245,16 @@ impl Guard {
 
     fn kill_host(&self) {
         if let Some((_, handle)) = &self.host {
-            // It may be gone; then the pipe closes.
+            // If the host is already gone, the pipe closes anyway.
             let _ = pidfd_send_signal(handle, Signal::KILL);
         }
     }
 
     async fn kill_all(&mut self) -> io::Result<()> {
-        // What the host was about to start may still become an orphan.
+        // Kill the host first: a process that it is about to start could still become an orphan.
         self.kill_host();
         let mut delay = KILL_INTERVAL_MIN;
-        // A start that systemd had begun may still make a process.
+        // A start that systemd has already begun may still create a process.
         let (quiet, delay_max) = if self.services.is_empty() {
             (Duration::ZERO, KILL_INTERVAL_MAX)
         } else {
@@ -272,18 +276,19 @@ impl Guard {
         }
     }
 
-    /// Kills everything known and takes client addresses off; whether anything was there.
+    /// Kills all known processes and removes the client addresses. Returns whether it found anything.
     fn kill_round(&mut self) -> bool {
-        // Their gates are shut by now, or shut with the lease; what cannot be taken off is gone when its lifetime ends.
+        // The gates are already closed, or close when the lease expires. An address that cannot be removed disappears
+        // when its lifetime ends.
         let mut found = journal::remove_recorded(&self.node_dir).is_ok_and(|removed| !removed.is_empty());
         if let Some(cgroup) = &self.cgroup
             && cgroup.populated()
         {
             found = true;
-            // The next round tries again.
+            // The next round retries.
             let _ = cgroup.kill();
         }
-        // Each of them, also when one was found.
+        // Use `count` rather than `any`, so that every service is killed.
         found |= self.services.iter().filter(|service| service.kill()).count() > 0;
         let processes: Vec<ProcessStat> =
             procfs::all_pids().unwrap_or_default().into_iter().filter_map(procfs::stat).collect();
@@ -294,12 +299,13 @@ impl Guard {
         for process in procfs::descendants(&subreapers, &processes).iter().filter(alive) {
             kill_exact(process.pid, process.start_time);
         }
-        // They end with their families, and may find more of these than can be seen here.
+        // Subreapers get time to kill their own descendants, because they may find some that are not visible here.
         if self.first_kill_at.get_or_insert_with(Instant::now).elapsed() > SUBREAPER_EXIT_TIMEOUT {
             subreapers.iter().for_each(|subreaper| kill_exact(subreaper.pid, subreaper.start_time));
         }
         found |= !subreapers.is_empty();
-        // One of them may be `Terminating`, and some of these processes the calls that follow it.
+        // An unread line may be `Terminating`, in which case some of these processes are the `terminate` calls that
+        // follow it.
         if has_unread_lines() {
             return true;
         }

@@ -1,4 +1,4 @@
-//! The host's side of the guard: starts it, tells it what runs, and notices its death.
+//! The host's side of the guard: starts it, sends it updates and detects its death.
 
 use crate::async_fd::watch;
 use crate::lease::guard::GuardMessage;
@@ -16,17 +16,17 @@ use std::process::{Child, Command, Stdio};
 use std::rc::Rc;
 use tokio::io::unix::AsyncFd;
 
-/// A running guard. Nothing here ever waits: a guard that does not read makes [`GuardLink::tell`] fail.
+/// Handle to a running guard. It never blocks: if the guard does not read, [`GuardLink::send`] fails.
 pub(crate) struct GuardLink {
     child: Child,
     pidfd: Rc<AsyncFd<OwnedFd>>,
     pipe: OwnedFd,
-    /// Lines that had no room in the pipe; they only forget what is gone, so they may be late.
+    /// Messages that did not fit into the pipe. They only unregister things that are gone, so a delay is harmless.
     queued: VecDeque<GuardMessage>,
 }
 
 impl GuardLink {
-    /// Must be called within the runtime, on the main thread.
+    /// Starts a guard. Must be called inside the runtime, on the main thread.
     pub(crate) fn start(state_dir: &Path, incarnation: Incarnation) -> io::Result<GuardLink> {
         let mut child = Command::new(subcommands::own_program()?)
             .arg(subcommands::GUARD)
@@ -47,7 +47,7 @@ impl GuardLink {
         self.child.id() as i32
     }
 
-    /// Writes a line as a whole. Once written the guard gets it, even if the host dies now.
+    /// Writes a message atomically. Once it is written, the guard receives it even if the host dies.
     pub(crate) fn send(&mut self, message: &GuardMessage) -> io::Result<()> {
         while let Some(queued) = self.queued.front() {
             write_line(&self.pipe, queued)?;
@@ -56,31 +56,31 @@ impl GuardLink {
         write_line(&self.pipe, message)
     }
 
-    /// As [`GuardLink::tell`], later if need be.
+    /// Like [`GuardLink::send`], but queues the message if it cannot be written now.
     pub(crate) fn send_or_queue(&mut self, message: GuardMessage) {
         if self.send(&message).is_err() {
             self.queued.push_back(message);
         }
     }
 
-    /// Another end of the pipe, for renewals. Lines from several writers are not mixed.
+    /// Returns a duplicate of the pipe, for renewals. Lines from different writers do not interleave.
     pub(crate) fn pipe(&self) -> io::Result<OwnedFd> {
         self.pipe.try_clone()
     }
 
-    /// Becomes readable when the guard has ended.
+    /// Returns a pidfd that becomes readable when the guard exits.
     pub(crate) fn pidfd(&self) -> Rc<AsyncFd<OwnedFd>> {
         Rc::clone(&self.pidfd)
     }
 
-    /// Reaps a guard that has ended.
+    /// Reaps the guard if it has exited.
     pub(crate) fn reap(&mut self) {
         // An error means that there is nothing to reap.
         let _ = self.child.try_wait();
     }
 }
 
-/// The kernel writes up to PIPE_BUF (4096) bytes into a pipe as a whole or not at all (`pipe(7)`).
+/// Writes one message. The kernel writes up to PIPE_BUF (4096) bytes to a pipe atomically (`pipe(7)`).
 pub(crate) fn write_line(pipe: &OwnedFd, message: &GuardMessage) -> io::Result<()> {
     let text = message.encode();
     if text.len() > 4096 {

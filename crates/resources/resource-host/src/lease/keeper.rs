@@ -1,9 +1,9 @@
-//! The keeper: the host's second thread, which prolongs what the kernel holds for the lease, gates and the lifetimes of addresses,
-//! and is the only one that changes them.
+//! The keeper: the host's second thread. On each lease renewal it extends the gates and the address lifetimes in the
+//! kernel, and no other thread changes them.
 //!
-//! It takes renewals from the pipe itself and never waits for the main thread, the disk or an application, so that nothing of
-//! theirs costs a client its address while the lease is held. It never starts a process: the kernel ends an application with the
-//! thread that made it.
+//! It reads renewals from the pipe itself and never waits for the main thread, the disk or an application, so none of
+//! them can cost clients an address while the lease is held. It never starts a process, because the kernel kills an
+//! application when the thread that created it exits.
 
 use crate::lease::clock::boot_now;
 use crate::lease::guard::GuardMessage;
@@ -24,38 +24,39 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 use tokio::sync::{Mutex, oneshot};
 
-/// The kernel removes an address so long after the lease would have ended: it counts whole seconds, and its gate has shut by
-/// then.
+/// Time by which an address's lifetime exceeds the lease. The kernel counts lifetimes in whole seconds, and the gate
+/// has closed by then.
 const LIFETIME_AFTER_LEASE_S: u32 = 1;
-/// Lifetimes are renewed when so much of the lease was added since.
+/// Address lifetimes are renewed once the lease has been extended by this much.
 const LIFETIME_RENEWAL_STEP_MS: u64 = 500;
 
 type ReplySender<T> = oneshot::Sender<io::Result<T>>;
 
 enum KeeperRequest {
-    /// Answers whether it has neither gates nor the programs to make them.
+    /// Replies `true` if the keeper has neither gates nor the programs to create them.
     NeedsPrograms(ReplySender<bool>),
     Programs(Box<Prepared>, ReplySender<()>),
-    /// Answers with what shuts its gate.
+    /// Adds an address. Replies with the mechanism that implements its gate.
     Add(ClientAddress, ReplySender<gate::Form>),
-    /// Another program took it off: not prolonged before it is put back.
+    /// Marks an address that another program removed. It is not renewed until it is restored.
     MarkMissing(ClientAddress, ReplySender<()>),
     Restore(ClientAddress, ReplySender<()>),
     Remove(ClientAddress, ReplySender<()>),
-    /// Shuts every gate before anything else is done, then takes everything off.
+    /// Closes all gates first, then removes all addresses.
     RemoveAll(ReplySender<()>),
-    /// The lease was cut short: answers when nothing that the kernel holds goes on for longer.
+    /// Applies a shortened lease. Replies once the kernel state reflects the new expiry.
     SyncLease(ReplySender<()>),
-    /// The pipe to the guard, which watches the lease too, for a host that is frozen.
+    /// Sets the pipe to the guard, which also tracks the lease in case the host freezes.
     SetGuard(OwnedFd),
 }
 
-/// The main thread's handle. The thread ends when it is dropped; what it has put on stays behind shut gates.
+/// The main thread's handle to the keeper. Dropping it stops the thread; the addresses stay configured, behind gates
+/// that close with the lease.
 pub(crate) struct Keeper {
     requests: Sender<KeeperRequest>,
     renewals: Arc<Renewals>,
     name: GateName,
-    /// Held while the programs of the gates are loaded.
+    /// Held while the gate programs are being loaded.
     loading: Mutex<()>,
 }
 
@@ -82,15 +83,15 @@ impl Keeper {
         Ok(Keeper { requests, renewals, name, loading: Mutex::new(()) })
     }
 
-    /// Renewals are told to this guard from now on.
+    /// Forwards renewals to this guard from now on.
     pub(crate) fn set_guard(&self, pipe: OwnedFd) {
-        // A keeper that has ended does not take it.
+        // Sending fails only if the keeper has exited.
         let _ = self.requests.send(KeeperRequest::SetGuard(pipe));
         self.wake();
     }
 
-    /// Loads the programs of the gates, unless that is done. Another thread does the work: on a busy machine it can take longer than a lease, and the
-    /// keeper would take no renewal meanwhile.
+    /// Loads the gate programs unless they are loaded already. A separate thread does the work: on a busy machine it
+    /// can take longer than a lease, and the keeper would process no renewals in that time.
     pub(crate) async fn load_gates(&self) -> io::Result<()> {
         let _loading = self.loading.lock().await;
         if !self.call(KeeperRequest::NeedsPrograms).await? {
@@ -101,22 +102,23 @@ impl Keeper {
         self.call(|reply| KeeperRequest::Programs(Box::new(prepared), reply)).await
     }
 
-    /// Guards the address, puts it on and opens its gate until the end of the lease.
+    /// Puts a gate on the address, adds it to its interface and opens the gate until the lease expires.
     pub(crate) async fn add_address(&self, address: ClientAddress) -> io::Result<gate::Form> {
         self.call(|reply| KeeperRequest::Add(address, reply)).await
     }
 
-    /// Another program took it off. A renewal would put it on again before the neighbours were asked who has it now.
+    /// Marks an address as removed by another program. Otherwise a renewal would add it again before the duplicate
+    /// address check.
     pub(crate) async fn mark_missing(&self, address: ClientAddress) -> io::Result<()> {
         self.call(|reply| KeeperRequest::MarkMissing(address, reply)).await
     }
 
-    /// Puts on again what is missed; its gate is as it was.
+    /// Adds a missing address again. Its gate is unchanged.
     pub(crate) async fn restore_address(&self, address: ClientAddress) -> io::Result<()> {
         self.call(|reply| KeeperRequest::Restore(address, reply)).await
     }
 
-    /// Shuts its gate and takes it off. One that is not there is taken off already.
+    /// Closes the address's gate and removes the address. Succeeds if it is already gone.
     pub(crate) async fn remove_address(&self, address: ClientAddress) -> io::Result<()> {
         self.call(|reply| KeeperRequest::Remove(address, reply)).await
     }
@@ -125,7 +127,7 @@ impl Keeper {
         self.call(KeeperRequest::RemoveAll).await
     }
 
-    /// The lease was cut short (leases 17).
+    /// Applies a shortened lease to the guard, the gates and the address lifetimes (leases 17).
     pub(crate) async fn sync_lease(&self) -> io::Result<()> {
         self.call(KeeperRequest::SyncLease).await
     }
@@ -139,7 +141,7 @@ impl Keeper {
     }
 
     fn wake(&self) {
-        // Full: then it is awake already.
+        // If the eventfd is full, the keeper is already awake.
         let _ = rustix::io::write(self.renewals.wakeup_fd(LeaseThread::Keeper), &1u64.to_ne_bytes());
     }
 }
@@ -152,29 +154,29 @@ impl Drop for Keeper {
     }
 }
 
-/// What has become of an address that was put on.
+/// State of an address that the keeper has added.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum AddressState {
     Active,
-    /// Another program took it off; its gate is as before.
+    /// Another program removed the address. Its gate is unchanged.
     Missing,
-    /// Its gate was shut, and taking it off has failed.
+    /// The gate is closed, but removing the address failed.
     Closed,
 }
 
 struct KeeperThread {
     name: GateName,
-    /// From [`Keeper::load_gates`].
+    /// The programs loaded by [`Keeper::load_gates`].
     prepared: Option<Prepared>,
     renewals: Arc<Renewals>,
     guard: Option<OwnedFd>,
-    /// Made with the first address: a node that serves none needs no right to make gates.
+    /// Created for the first address, so that a node that serves none needs no privilege to create gates.
     gate: Option<Box<dyn Gate>>,
     kernel: Option<Addresses>,
     served: BTreeMap<ClientAddress, AddressState>,
-    /// Until when the gates were opened last.
+    /// The lease expiry that the gates were last extended to.
     gates_until: Option<BootTime>,
-    /// The end of the lease for which lifetimes were renewed last.
+    /// The lease expiry that the address lifetimes were last renewed for.
     lifetimes_until: Option<BootTime>,
 }
 
@@ -184,7 +186,7 @@ impl KeeperThread {
         loop {
             let lease = self.renewals.until();
             if lease != self.gates_until {
-                // Gates stay open until the end that was told before; the next renewal tries again.
+                // On failure the gates stay open until the previous expiry, and the next renewal retries.
                 let _ = self.extend(lease);
             }
             loop {
@@ -198,7 +200,7 @@ impl KeeperThread {
         }
     }
 
-    /// Ends when there is something to do; whether more renewals may come.
+    /// Blocks until there is work. Returns whether more renewals may arrive.
     fn wait(&self, pipe_open: bool) -> bool {
         let (wakeup, pipe) = (self.renewals.wakeup_fd(LeaseThread::Keeper), self.renewals.pipe());
         let mut waiting = vec![PollFd::new(wakeup, PollFlags::IN)];
@@ -207,15 +209,16 @@ impl KeeperThread {
         }
         match poll(&mut waiting, None) {
             Ok(_) | Err(Errno::INTR) => {}
-            // A broken invariant: the host dies, and its guard ends what it ran.
+            // This is a broken invariant: the host dies, and its guard kills everything that it ran.
             Err(error) => panic!("poll: {error}"),
         }
         let _ = rustix::io::read(wakeup, &mut [0; 8]);
-        // A pipe that cannot be read brings no renewals any more.
+        // A pipe that cannot be read delivers no more renewals.
         pipe_open && self.renewals.drain().unwrap_or(false)
     }
 
-    /// The gates first: they decide, lifetimes only clean up.
+    /// Applies a new lease expiry. Gates come before address lifetimes, because gates enforce the lease and lifetimes
+    /// only clean up.
     fn extend(&mut self, lease: Option<BootTime>) -> io::Result<()> {
         self.gates_until = lease;
         let Some(until) = lease else { return Ok(()) };
@@ -225,7 +228,7 @@ impl KeeperThread {
             && !self.served.is_empty()
         {
             opened = match gate.open_until(until) {
-                // Another program has removed the gates: what they guarded must not be served without them.
+                // Another program has removed the gates. The addresses must not be served without them.
                 Err(error) if error.kind() == io::ErrorKind::NotFound => self.tear_down(),
                 other => other,
             };
@@ -237,7 +240,7 @@ impl KeeperThread {
                 self.served.iter().filter(|(_, state)| **state == AddressState::Active).map(|(address, _)| address)
             {
                 if let (Some(kernel), Some(lifetime_s)) = (&mut self.kernel, lifetime_s) {
-                    // One that another program took off is seen by the watch.
+                    // The interface watch detects an address that another program removed.
                     let _ = kernel.renew(address, lifetime_s);
                 }
             }
@@ -245,13 +248,13 @@ impl KeeperThread {
         sent.and(opened)
     }
 
-    /// The next renewal replaces one that had no room.
+    /// Forwards the expiry to the guard. If the pipe is full, the next renewal makes up for it.
     fn notify_guard(&self, until: BootTime) -> io::Result<()> {
         self.guard.as_ref().map_or(Ok(()), |guard| write_line(guard, &GuardMessage::Lease(until)))
     }
 
     fn handle(&mut self, request: KeeperRequest) {
-        // The attempt that asked may be gone; then the address is taken off with it.
+        // The requesting attempt may be gone. Its cleanup then removes the address.
         match request {
             KeeperRequest::NeedsPrograms(reply) => drop(reply.send(Ok(self.gate.is_none() && self.prepared.is_none()))),
             KeeperRequest::Programs(prepared, reply) => {
@@ -265,7 +268,7 @@ impl KeeperThread {
             KeeperRequest::RemoveAll(reply) => {
                 let removed = self.remove_all_addresses();
                 let is_done = removed.is_ok();
-                // The kernel needs a while for the gates, and the answer does not wait for that.
+                // Reply first, because the kernel takes a while to destroy the gates.
                 drop(reply.send(removed));
                 if is_done {
                     self.destroy_gates();
@@ -295,7 +298,7 @@ impl KeeperThread {
             return Err(io::Error::other("it was taken off meanwhile"));
         };
         match kernel.add(&address, lifetime_s) {
-            // By a renewal that was faster than the news of the loss, or by the program that took it off.
+            // Added again by a renewal that ran before the loss was noticed, or by the program that removed it.
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => kernel.renew(&address, lifetime_s)?,
             other => other?,
         }
@@ -307,7 +310,8 @@ impl KeeperThread {
         let until = self.renewals.until().ok_or_else(no_lease)?;
         let lifetime_s = lifetime_s(until).ok_or_else(no_lease)?;
         if self.gate.is_none() {
-            // They are missing only if the gates were removed, or could not be made, since this address asked for them.
+            // The programs are missing only if the gates were removed, or could not be created, after this address
+            // loaded them.
             let prepared = self.prepared.take().unwrap_or_else(|| gate::prepare(&self.name));
             self.gate = Some(prepared.create(None)?);
         }
@@ -322,14 +326,15 @@ impl KeeperThread {
         match added {
             Ok(()) => Ok(form),
             Err(error) => {
-                // What is left is taken off with the attempt.
+                // If this fails, the attempt's cleanup removes what is left.
                 let _ = self.remove_address(address);
                 Err(error)
             }
         }
     }
 
-    /// An address that is not on the machine is not served, whatever has become of its gate.
+    /// Closes the gate and removes the address. Once the address is gone it is no longer served, whatever the state of
+    /// its gate.
     fn remove_address(&mut self, address: ClientAddress) -> io::Result<()> {
         let (Some(state), Some(gate), Some(kernel)) = (self.served.get_mut(&address), &mut self.gate, &mut self.kernel)
         else {
@@ -364,7 +369,8 @@ impl KeeperThread {
         all.into_iter().try_for_each(|address| self.remove_address(address))
     }
 
-    /// Nothing is served: the next address gets new gates. What cannot be removed is removed by the next life.
+    /// Destroys the gates when no address is served; the next address creates new ones. The next incarnation removes
+    /// whatever cannot be removed now.
     fn destroy_gates(&mut self) {
         if self.gate.take().is_some() {
             let _ = gate::remove_leftovers(&self.name);
@@ -372,8 +378,8 @@ impl KeeperThread {
     }
 }
 
-/// A host without its keeper would lose every address at the lease's end and not know it: it dies instead, and its guard ends what it
-/// ran.
+/// Aborts the process if the keeper panics. Without its keeper, a host would silently lose every address when the lease
+/// expires. After the abort, the guard kills everything that the host ran.
 struct AbortOnPanic;
 
 impl Drop for AbortOnPanic {
@@ -388,7 +394,7 @@ fn no_lease() -> io::Error {
     io::Error::new(io::ErrorKind::PermissionDenied, "the node holds no lease")
 }
 
-/// From now until the kernel is to remove an address by itself; `None` once the lease has ended.
+/// Returns the address lifetime in seconds from now, or `None` if the lease has expired.
 fn lifetime_s(until: BootTime) -> Option<u32> {
     let left_ns = until.0.checked_sub(boot_now().0).filter(|left| *left > 0)?;
     Some(u32::try_from(left_ns.div_ceil(1_000_000_000)).ok()? + LIFETIME_AFTER_LEASE_S)

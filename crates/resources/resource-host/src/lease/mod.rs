@@ -1,4 +1,6 @@
-//! The host's own copy of the lease, and its own timer (leases 7, 8).
+//! The host's own copy of the lease, with its own expiry timer (leases 7, 8).
+//!
+//! `keeper` extends gates and addresses on each renewal. `guard` and `watchdog` enforce the expiry if the host cannot.
 
 pub(crate) mod clock;
 pub mod guard;
@@ -19,32 +21,32 @@ use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 use tokio::io::unix::AsyncFd;
 
-/// The end of a lease counts in its lowest bits how often the lease was cut short. What was said before the last time is old news,
-/// however late it comes from another thread. It makes the end earlier by less than a microsecond.
+/// Mask for the low bits of an expiry, which count how often the lease was cut short. An expiry with an older count is
+/// stale, however late it arrives from another thread. The counter moves the expiry by less than a microsecond.
 const CUT_COUNT_MASK: u64 = 0xff;
-/// Between two looks whether the other thread has taken a renewal.
+/// Polling interval while the other thread finishes reading a renewal.
 const READER_POLL_INTERVAL: Duration = Duration::from_micros(50);
 
-/// Whether an end of the lease takes the place of the one that is known.
+/// Returns whether the expiry `until` replaces the expiry `known`.
 pub(crate) fn supersedes(until: BootTime, known: BootTime) -> bool {
     let cuts = (until.0 as u8).wrapping_sub(known.0 as u8).cast_signed();
     cuts > 0 || cuts == 0 && until > known
 }
 
-/// What comes through the pipe. Shared by the host's two threads: each takes what waits there when it needs to know, and tells the
-/// other.
+/// The renewals that arrive on the lease pipe. Shared by the host's two threads: either one drains the pipe when it
+/// needs the current expiry, and wakes the other.
 pub(crate) struct Renewals {
-    /// Each renewal is the 8 little-endian bytes of a new `until`.
+    /// Each renewal is a new `until`, as 8 little-endian bytes.
     pipe: OwnedFd,
-    /// The latest end of the lease that was told; 0 before the first renewal.
+    /// The latest expiry received, or 0 before the first renewal.
     until: AtomicU64,
-    /// Threads that may have read a renewal which is not in `until` yet.
+    /// Number of threads that may have read a renewal that is not stored in `until` yet.
     active_readers: AtomicUsize,
-    /// Becomes readable with each renewal: for the main thread, and for the keeper.
+    /// Eventfds that become readable on each renewal: one for the main thread, one for the keeper.
     wakeup_fd: [OwnedFd; 2],
 }
 
-/// What is told of renewals.
+/// A thread that is notified of renewals.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum LeaseThread {
     Main = 0,
@@ -52,7 +54,7 @@ pub(crate) enum LeaseThread {
 }
 
 impl Renewals {
-    /// Takes the reading end of the pipe.
+    /// Takes ownership of the read end of the pipe.
     pub(crate) fn new(pipe: OwnedFd) -> io::Result<Renewals> {
         rustix::io::ioctl_fionbio(&pipe, true)?;
         let event = || eventfd(0, EventfdFlags::CLOEXEC | EventfdFlags::NONBLOCK);
@@ -76,7 +78,7 @@ impl Renewals {
         &self.wakeup_fd[thread as usize]
     }
 
-    /// Takes what waits in the pipe; false when no process can write to it any more.
+    /// Applies all renewals that are waiting in the pipe. Returns `false` if the pipe has no writer left.
     pub(crate) fn drain(&self) -> io::Result<bool> {
         self.active_readers.fetch_add(1, Ordering::SeqCst);
         let is_open = self.read_pipe();
@@ -84,7 +86,8 @@ impl Renewals {
         is_open
     }
 
-    /// Until what the other thread has read counts. This is no lock, because the keeper must never wait for the main thread.
+    /// Waits until the other thread has stored what it has read. This is not a lock, because the keeper must never wait
+    /// for the main thread.
     fn wait_for_readers(&self) {
         while self.active_readers.load(Ordering::SeqCst) > 0 {
             std::thread::sleep(READER_POLL_INTERVAL);
@@ -94,11 +97,11 @@ impl Renewals {
     fn read_pipe(&self) -> io::Result<bool> {
         let mut buffer = [0; 512];
         loop {
-            // Before it reads: the other thread may cut the lease meanwhile.
+            // Load the counter before reading, because the other thread may cut the lease in between.
             let cuts = self.until.load(Ordering::Acquire) & CUT_COUNT_MASK;
             match rustix::io::read(&self.pipe, &mut buffer) {
                 Ok(0) => return Ok(false),
-                // Each renewal is written as a whole, and the buffer holds a whole number of them.
+                // Each renewal is written atomically, and the buffer size is a multiple of the renewal size.
                 Ok(length) => buffer[..length].as_chunks().0.iter().for_each(|renewal| self.renew(*renewal, cuts)),
                 Err(Errno::AGAIN) => return Ok(true),
                 Err(Errno::INTR) => {}
@@ -107,7 +110,7 @@ impl Renewals {
         }
     }
 
-    /// Takes the latest end that was ever told; a lease that has ended is not revived.
+    /// Applies a renewal if it extends the lease. An expired lease is never revived.
     fn renew(&self, renewal: [u8; 8], cuts: u64) {
         let until = u64::from_le_bytes(renewal) & !CUT_COUNT_MASK | cuts;
         let extends = |known| {
@@ -119,7 +122,7 @@ impl Renewals {
         }
     }
 
-    /// The lease ends then, and no later end that was told before counts any more.
+    /// Shortens the lease to `until`, and invalidates all later expiries received so far.
     pub(crate) fn cut(&self, until: BootTime) -> io::Result<()> {
         self.drain()?;
         let shortens = |known: u64| {
@@ -134,24 +137,24 @@ impl Renewals {
 
     fn wake_threads(&self) {
         for wakeup in &self.wakeup_fd {
-            // Full: then it is readable already.
+            // If the eventfd is full, it is already readable.
             let _ = rustix::io::write(wakeup, &1u64.to_ne_bytes());
         }
     }
 }
 
-/// Nothing starts unless the boot clock is before `until`. There is no lease before the first renewal, and none ever again
-/// once it has ended or was given up.
+/// The lease as seen by the main thread. Nothing may start unless the boot clock is before `until`. There is no lease
+/// before the first renewal, and never again once it has expired or been given up.
 pub(crate) struct Lease {
     renewals: Arc<Renewals>,
     wakeup: AsyncFd<OwnedFd>,
-    /// Nothing may start any more, whatever the clock says.
+    /// If set, nothing may start any more, regardless of the clock.
     given_up: Cell<bool>,
     timer: AsyncFd<OwnedFd>,
 }
 
 impl Lease {
-    /// Must be called within the runtime.
+    /// Must be called inside the runtime.
     pub(crate) fn new(renewals: Arc<Renewals>) -> io::Result<Lease> {
         let wakeup = watch(renewals.wakeup_fd(LeaseThread::Main).try_clone()?)?;
         Ok(Lease { renewals, wakeup, given_up: Cell::new(false), timer: watch(create_boot_timer()?)? })
@@ -161,10 +164,10 @@ impl Lease {
         self.renewals.until()
     }
 
-    /// Whether something may be started now. Looks into the pipe first: a renewal that was sent before the message that asks
-    /// for the start must count, though it came another way.
+    /// Returns whether something may be started now. Drains the pipe first: a renewal sent before the start request
+    /// must count, although it uses a different channel.
     pub(crate) fn is_held(&self) -> bool {
-        // What cannot be read does not prolong the lease.
+        // A read error simply does not extend the lease.
         let _ = self.renewals.drain();
         if self.until().is_none() {
             self.renewals.wait_for_readers();
@@ -172,7 +175,7 @@ impl Lease {
         !self.given_up.get() && self.until().is_some_and(|until| boot_now() < until)
     }
 
-    /// An earlier end than the one that was told (leases 17).
+    /// Shortens the lease to an earlier expiry (leases 17).
     pub(crate) fn cut(&self, until: BootTime) -> io::Result<()> {
         self.renewals.cut(until)
     }
@@ -181,18 +184,18 @@ impl Lease {
         self.given_up.set(true);
     }
 
-    /// Ends when a lease that was held has ended.
+    /// Waits until a lease that was held has expired.
     pub(crate) async fn expired(&self) -> io::Result<()> {
         loop {
             if self.until().is_some_and(|until| boot_now() >= until) && !self.is_held() {
                 return Ok(());
             }
-            // The timer was set for `until`; when it fired for an earlier one, it was set again by the renewal.
+            // The timer is armed for `until`. If it fired for an earlier expiry, the renewal has rearmed it.
             self.timer.readable().await?.clear_ready();
         }
     }
 
-    /// Follows the renewals for as long as it is polled.
+    /// Rearms the timer on each renewal, for as long as this future is polled.
     pub(crate) async fn track_renewals(&self) -> io::Result<()> {
         let mut armed_for = None;
         loop {
@@ -203,7 +206,7 @@ impl Lease {
                 }
             }
             let mut ready = self.wakeup.readable().await?;
-            // Emptied before the next look at what it told of.
+            // Reset the eventfd before reading the expiry again, so that no renewal is missed.
             let _ = rustix::io::read(self.wakeup.get_ref(), &mut [0; 8]);
             ready.clear_ready();
         }
@@ -261,7 +264,7 @@ mod tests {
         lease.cut(started_at.plus_ms(50)).unwrap();
         let short = lease.until().unwrap();
         assert!(short <= started_at.plus_ms(50) && supersedes(short, long) && !supersedes(long, short));
-        // Read by the other thread before the lease was cut, and taken after it.
+        // Simulate a renewal that the other thread read before the cut and applied after it.
         lease.renewals.renew(started_at.plus_ms(60_000).0.to_le_bytes(), 0);
         assert_eq!(lease.until(), Some(short));
         renew(&sender, started_at.plus_ms(100));

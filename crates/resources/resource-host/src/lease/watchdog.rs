@@ -1,41 +1,43 @@
-//! `/dev/watchdog`, where the administrator names one: the guard feeds it as long as what runs here may run. If nothing in user space goes on,
-//! or something cannot be killed after the lease, the machine is reset.
+//! Optional hardware watchdog (`/dev/watchdog`). The guard feeds it as long as this node's resources may run. The
+//! machine resets if user space hangs, or if something cannot be killed after the lease has expired.
 
 use model::BootTime;
 use std::fs::File;
 use std::io::Write;
 use std::time::Duration;
 
-/// The path of the device, for the service and so for the guard.
+/// Environment variable with the device path. It is set for the service and inherited by the guard.
 pub const VARIABLE: &str = "QUORATE_WATCHDOG";
-/// Drivers wait for 10 s at least before they reset, unless they are told otherwise.
+/// Interval for feeding the watchdog. By default, drivers wait at least 10 s before they reset.
 pub(crate) const FEED_PERIOD: Duration = Duration::from_secs(1);
-/// What has ended with the lease is gone by then.
+/// Time after the lease expires by which all its processes must be gone.
 const AFTER_LEASE_MS: u64 = 1_000;
-/// Written last, it has the driver stop counting (the kernel's watchdog API).
+/// Disarms the watchdog if it is the last write before closing (the kernel's watchdog API).
 const MAGIC_CLOSE: &[u8] = b"V";
 
 pub(crate) struct Watchdog(File);
 
 impl Watchdog {
-    /// It counts from now on. `None` without a device; `quorate validate` tells whether one that is named is used.
+    /// Opens and thereby arms the watchdog. Returns `None` if there is no device; `quorate validate` reports whether a
+    /// configured one is in use.
     pub(crate) fn open() -> Option<Watchdog> {
         let path = std::env::var_os(VARIABLE).filter(|path| !path.is_empty())?;
         File::options().write(true).open(path).ok().map(Watchdog)
     }
 
     pub(crate) fn feed(&mut self) {
-        // A machine that does not feed it is reset.
+        // If writes keep failing, the machine resets.
         let _ = self.0.write_all(b"\0");
     }
 
-    /// Nothing is left that would have to end.
+    /// Disarms the watchdog, once nothing is left to kill.
     pub(crate) fn disarm(mut self) {
         let _ = self.0.write_all(MAGIC_CLOSE);
     }
 }
 
-/// Whether what runs may run: under a lease, before the first one, and while only `terminate` is at work.
+/// Returns whether the watchdog may be fed: before the first lease, under a lease, and while only `terminate` calls are
+/// running.
 pub(crate) fn may_run(now: BootTime, lease: Option<BootTime>, terminating: bool) -> bool {
     terminating || lease.is_none_or(|until| now < until.plus_ms(AFTER_LEASE_MS))
 }

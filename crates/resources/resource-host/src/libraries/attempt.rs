@@ -1,4 +1,4 @@
-//! One attempt of a resource whose type is a library, as the contract of resource libraries has it (`resource-contract`).
+//! Runs one attempt of a library-based resource, following the resource library ABI (`resource-abi`).
 
 use super::link::{Channel, into_result};
 use super::{LibraryHost, LibraryHosts, open_request};
@@ -11,23 +11,24 @@ use std::rc::Rc;
 use std::time::Duration;
 use tokio::time::timeout;
 
-/// How long a process that only this resource has may take to return from a call that was cut off.
+/// Time allowed for `Cancel` to return, and for a dedicated process to finish an interrupted call and close the
+/// resource.
 const INTERRUPTED_CALL_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// What an attempt has of a library's process.
+/// An attempt's use of a library process.
 pub(crate) struct AttemptLibrary {
     hosts: Rc<LibraryHosts>,
     host: RefCell<Option<Rc<LibraryHost>>>,
-    /// Since the library was asked to open the resource.
+    /// Set from the moment `Open` is requested.
     channel: RefCell<Option<Rc<Channel>>>,
-    /// `Online` or `Offline` has returned, and a worker of the library goes on with it.
+    /// Set while a library worker continues an `Online` or `Offline` call that has already returned.
     is_pending: Cell<bool>,
-    /// The library has given an event for failures, and it is signalled.
+    /// Whether the library has provided a failure event. `event_signalled` is that event's state.
     has_event: Cell<bool>,
     event_signalled: Cell<bool>,
 }
 
-/// The type of the resource. Its means are those of the attempt.
+/// Implements `ResourceType` by calling into the attempt's library process.
 pub(crate) struct LibraryResource(pub(crate) Rc<AttemptLibrary>);
 
 impl AttemptLibrary {
@@ -58,7 +59,8 @@ impl AttemptLibrary {
         into_result(channel.call(open_request(&context.start, &context.node)).await?)
     }
 
-    /// Calls `Online` or `Offline`, and follows what the library reports until the resource is in the state that is wanted.
+    /// Calls `Online` or `Offline`, then follows the library's status reports until the resource reaches the desired
+    /// state.
     async fn transition(&self, context: &Context, entry: Entry, desired: i32) -> Result<(), Failure> {
         const PENDING: u32 = Win32Code::ERROR_IO_PENDING.0;
         let channel = self.channel()?;
@@ -67,7 +69,7 @@ impl AttemptLibrary {
         match channel.call_entry_point(entry).await? {
             0 => Ok(()),
             PENDING => {
-                // It stays so when this is cut off.
+                // Stays set if this future is dropped, so that `cancel` sees it.
                 self.is_pending.set(true);
                 let result = self.wait_for_state(context, &channel, desired).await;
                 self.is_pending.set(false);
@@ -87,7 +89,7 @@ impl AttemptLibrary {
                 match notification {
                     from_library::Message::Status(status) if status.state == desired => return Ok(()),
                     from_library::Message::Status(status) if is_pending(&status) => {
-                        // The same again is no progress.
+                        // A repeated checkpoint does not count as progress.
                         if std::mem::replace(&mut check_point, status.check_point) != status.check_point {
                             context.progress();
                         }
@@ -100,7 +102,7 @@ impl AttemptLibrary {
         }
     }
 
-    /// What a library may say at any time.
+    /// Handles the notifications that a library may send at any time.
     fn handle_notification(&self, context: &Context, notification: &from_library::Message) -> Result<(), Failure> {
         match notification {
             from_library::Message::Locked(locked) => context.lock(*locked),
@@ -114,7 +116,7 @@ impl AttemptLibrary {
         Ok(())
     }
 
-    /// Ends when the library or its process says that the resource has failed.
+    /// Waits until the library reports a failure or its process exits.
     async fn wait_for_failure(&self, context: &Context) -> Failure {
         let channel = match self.channel() {
             Ok(channel) => channel,
@@ -126,7 +128,7 @@ impl AttemptLibrary {
                     from_library::Message::Status(status) if status.state == state::FAILED => {
                         return failure_from_status(status);
                     }
-                    // Reports count only while the resource is pending.
+                    // Other status reports matter only while the resource is pending.
                     from_library::Message::Status(_) => {}
                     other => {
                         if let Err(failure) = self.handle_notification(context, other) {
@@ -139,7 +141,7 @@ impl AttemptLibrary {
                 if let Err(failure) = self.check_health(Entry::IsAlive).await {
                     return failure;
                 }
-                // Not before: this call may be dropped while it waits, and made again.
+                // Cleared only now, because this future may be dropped during the check and recreated.
                 self.event_signalled.set(false);
             } else if let Err(failure) = channel.changed().await {
                 return failure;
@@ -156,27 +158,28 @@ impl AttemptLibrary {
         Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("the library's {name} says that it has failed")))
     }
 
-    /// Calls `Cancel` for a worker that goes on with what is no longer wanted. `Terminate` ends what then is left.
+    /// Calls `Cancel` if a worker is still running a transition that is no longer needed. `Terminate` then stops
+    /// whatever remains.
     async fn cancel(&self) {
         if let Ok(channel) = self.channel()
             && self.is_pending.take()
         {
-            // One that does not return has no say.
+            // Carry on if the call does not return.
             let _ = timeout(INTERRUPTED_CALL_TIMEOUT, channel.call_entry_point(Entry::Cancel)).await;
         }
     }
 
-    /// A call that hangs is not waited for: the process ends when the attempt does.
+    /// Calls `Terminate`, unless an earlier call is hung. In that case the process is killed when the attempt ends.
     async fn terminate(&self, limit: Duration) {
         if let Ok(channel) = self.channel()
             && !channel.is_hung(limit)
         {
-            // A process that has ended has nothing left to terminate.
+            // If the process has exited, there is nothing to terminate.
             let _ = channel.call_entry_point(Entry::Terminate).await;
         }
     }
 
-    /// Has the library close the resource, and ends its process unless others share it.
+    /// Closes the resource, and kills the library process unless other resources share it.
     pub(crate) async fn cleanup(&self, limit: Duration) {
         let (host, channel) = (self.host.take(), self.channel.take());
         let Some(host) = host else { return };
@@ -249,7 +252,8 @@ impl ResourceType for LibraryResource {
         Box::pin(self.0.check_health(Entry::IsAlive))
     }
 
-    /// [`AttemptLibrary::end`] does it, because it has to be done whatever was cut off.
+    /// Does nothing. [`AttemptLibrary::cleanup`] closes the resource, because that must happen even if a call was
+    /// interrupted.
     fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
         Box::pin(async {})
     }
@@ -258,7 +262,7 @@ impl ResourceType for LibraryResource {
         Some(Box::pin(self.0.wait_for_failure(context)))
     }
 
-    /// Unless it has given an event, which tells more.
+    /// Keeps `LooksAlive` polling on, unless the library has provided a failure event, which is more informative.
     fn needs_looks_alive(&self) -> bool {
         !self.0.has_event.get()
     }

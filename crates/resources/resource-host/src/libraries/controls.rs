@@ -1,5 +1,6 @@
-//! Control codes on their way to a library. While its resource runs it is asked there. For a resource that does not run, and for a type, there is a
-//! process that does nothing else: it opens the resource, asks, and closes it again, so nothing of a group is left in it.
+//! Routes control codes to a library. A running resource is queried in its own process. Types and resources that are
+//! not running use a separate process, which opens the resource, makes the call and closes it again, so that it keeps
+//! no state of any group.
 
 use super::link::{Channel, into_result};
 use super::{AttemptLibrary, LibraryHost, LibraryHosts, NO_GROUP, open_request};
@@ -15,10 +16,11 @@ use std::time::Duration;
 use tokio::task::spawn_local;
 use tokio::time::{sleep, timeout};
 
-/// How long the process waits for the next question: one is often followed by more.
+/// Time that the separate process stays alive after a call, because control codes often come in bursts.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// `opening`: how the library is reached while the resource does not run. What it does not answer is done by default.
+/// Executes a control code. `opening` describes how to open the resource if it is not running. Codes that the library
+/// does not handle get the default handling.
 pub(crate) async fn control(
     hosts: &Rc<LibraryHosts>,
     running: Option<&AttemptLibrary>,
@@ -41,9 +43,10 @@ fn not_handled() -> Returned {
 }
 
 impl LibraryHosts {
-    /// `None` when the library cannot be used here, or its process has crashed.
+    /// Makes the call in the separate process. Returns `None` if the library cannot be used on this node or its process
+    /// has crashed.
     async fn call_detached(self: &Rc<Self>, start: &Start, message: to_library::Message) -> Option<Returned> {
-        // A type that was deleted and created again may have another library.
+        // The key includes the path, because a type that was deleted and recreated may use a different library.
         let host =
             self.acquire_shared((NO_GROUP, format!("{}\0{}", fold_text(&start.type_name), start.implementation)));
         match timeout(start.call_timeout(), host.call_control(self, start, message)).await {
@@ -70,7 +73,7 @@ impl LibraryHosts {
         }
     }
 
-    /// Into the log of the resource.
+    /// Returns a sink that writes to the resource's log.
     fn log_sink(&self, start: &Start) -> LineReceiver {
         let reporter = AttemptReporter::new(Rc::clone(&self.outbox), start);
         Rc::new(move |stream, line| reporter.log(stream, line))
@@ -94,14 +97,15 @@ impl LibraryHost {
         }
         let channel = link.open_next_channel(log);
         let reply = open_and_call(&channel, open_request(start, &hosts.starter.node), message).await;
-        // An answer counts, whatever comes of this.
+        // The reply is valid even if closing fails.
         let _ = channel.call_entry_point(Entry::Close).await;
         channel.close();
         reply
     }
 }
 
-/// For a resource that the library refuses to open there is no other to ask.
+/// Opens the resource and makes the call. If the library refuses to open it, the control code is reported as not
+/// handled.
 async fn open_and_call(
     channel: &Channel,
     open: to_library::Message,

@@ -1,4 +1,4 @@
-//! The connection to the process of a library: calls and their answers, and what the library says by itself.
+//! The connection to a library process: calls, their replies, and notifications from the library.
 
 use crate::wire::{FrameReader, write_message};
 use host_proto::library::{Entry, FromLibrary, Log, Returned, ToLibrary, from_library, to_library};
@@ -17,11 +17,11 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::task::{JoinHandle, spawn_local};
 use tokio::time::{Instant, timeout};
 
-/// How long what an ended process has said is read on.
+/// Time limit for reading the remaining messages of a process that has exited.
 const DRAIN_TIMEOUT: Duration = Duration::from_millis(200);
 const TIMER_PRECISION: Duration = Duration::from_millis(5);
 
-/// Ends the process when it is dropped.
+/// The connection to one library process. Dropping it kills the process.
 pub(crate) struct Link {
     shared: Rc<Shared>,
     requests: UnboundedSender<ToLibrary>,
@@ -30,19 +30,19 @@ pub(crate) struct Link {
 
 #[derive(Default)]
 struct Shared {
-    /// Why there will be no more answers.
+    /// Set once the process has exited. All further calls fail with this error.
     exit_failure: RefCell<Option<Failure>>,
     channels: RefCell<BTreeMap<u32, Rc<Channel>>>,
 }
 
-/// What is said about one resource.
+/// The calls and notifications of one resource, multiplexed over a [`Link`].
 pub(crate) struct Channel {
     number: u32,
     shared: Rc<Shared>,
     requests: UnboundedSender<ToLibrary>,
     log: LineReceiver,
     last_call: Cell<u64>,
-    /// Calls that have not returned, and since when.
+    /// Start time of each call that has not returned.
     in_flight: RefCell<BTreeMap<u64, Instant>>,
     returned: RefCell<BTreeMap<u64, Returned>>,
     notifications: RefCell<VecDeque<from_library::Message>>,
@@ -62,7 +62,7 @@ impl Link {
         self.shared.exit_failure.borrow().is_some()
     }
 
-    /// For a resource that is to be opened; 0 for the library itself.
+    /// Opens the channel for a resource. Number 0 stands for the library itself.
     pub(crate) fn open_channel(&self, number: u32, log: LineReceiver) -> Rc<Channel> {
         let channel = Rc::new(Channel {
             number,
@@ -80,12 +80,12 @@ impl Link {
         channel
     }
 
-    /// That of the library itself.
+    /// Returns channel 0, for calls to the library itself.
     pub(crate) fn library_channel(&self) -> Option<Rc<Channel>> {
         self.shared.channels.borrow().get(&0).cloned()
     }
 
-    /// As [`Link::line`], for one more resource.
+    /// Opens a channel with the next free number.
     pub(crate) fn open_next_channel(&self, log: LineReceiver) -> Rc<Channel> {
         let last = self.shared.channels.borrow().last_key_value().map_or(0, |(number, _)| *number);
         self.open_channel(last + 1, log)
@@ -112,7 +112,7 @@ async fn serve(
                 break;
             }
         }
-        // The other end of the connection says why.
+        // Writing failed. The reading side or the process's exit will show why.
         pending::<()>().await;
     };
     tokio::select! {
@@ -121,7 +121,7 @@ async fn serve(
         _ = process.exited() => {}
     }
     let _ = timeout(DRAIN_TIMEOUT, shared.read(&mut reader)).await;
-    // One that has only closed the connection cannot be told anything.
+    // A process that closed the connection but is still running can no longer be controlled.
     process.signal_group(Signal::KILL);
     let exit = process.exited().await;
     let message = format!("the process in which its library runs {exit}");
@@ -165,19 +165,19 @@ impl Channel {
         }
     }
 
-    /// What the library has said by itself, oldest first.
+    /// Takes the oldest queued notification from the library.
     pub(crate) fn next_notification(&self) -> Option<from_library::Message> {
         self.notifications.borrow_mut().pop_front()
     }
 
-    /// What was reported before does not count for what comes.
+    /// Discards queued status reports, which do not apply to the next call.
     pub(crate) fn discard_status_reports(&self) {
         self.notifications
             .borrow_mut()
             .retain(|notification| !matches!(notification, from_library::Message::Status(_)));
     }
 
-    /// Ends when something has come since the caller looked, or fails when nothing will.
+    /// Waits for the next message. Fails if the process has exited or the channel is closed.
     pub(crate) async fn changed(&self) -> Result<(), Failure> {
         let changed = self.changed.notified();
         let exit_failure = self.shared.exit_failure.borrow().clone();
@@ -190,12 +190,12 @@ impl Channel {
         }
     }
 
-    /// Fails only when the process ends first.
+    /// Makes a call and waits for its reply. Fails only if the process exits or the channel is closed first.
     pub(crate) async fn call(&self, message: to_library::Message) -> Result<Returned, Failure> {
         let call = self.last_call.get() + 1;
         self.last_call.set(call);
         self.in_flight.borrow_mut().insert(call, Instant::now());
-        // It is not taken when the process has ended.
+        // Sending fails if the process has exited, which the loop below reports.
         let _ = self.requests.send(ToLibrary { resource: self.number, call, message: Some(message) });
         loop {
             let returned = self.returned.borrow_mut().remove(&call);
@@ -214,13 +214,13 @@ impl Channel {
         self.in_flight.borrow().is_empty()
     }
 
-    /// Whether a call has not returned for this long.
+    /// Returns whether any call has been outstanding for `limit`.
     pub(crate) fn is_hung(&self, limit: Duration) -> bool {
-        // A timer that has fired may be some microseconds ahead.
+        // The caller's timer may have fired a few microseconds early.
         self.in_flight.borrow().values().any(|since| since.elapsed() + TIMER_PRECISION >= limit)
     }
 
-    /// Nothing more is reported of the resource. Calls that still wait for an answer get none.
+    /// Closes the channel. Later messages are dropped, and outstanding calls fail.
     pub(crate) fn close(&self) {
         self.shared.channels.borrow_mut().remove(&self.number);
         self.closed.set(true);
@@ -232,7 +232,7 @@ fn closed() -> Failure {
     Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the library has closed the resource")
 }
 
-/// What the library or its process has refused, as a failure.
+/// Converts a nonzero return code from the library or its process into a `Failure`.
 pub(crate) fn into_result(returned: Returned) -> Result<(), Failure> {
     match returned.code {
         0 => Ok(()),

@@ -1,4 +1,5 @@
-//! How a process that the host has started comes to it: by a socket in the node's directory, which is there until it has come.
+//! The Unix socket through which a new library process connects back to the host. It is created in the state directory
+//! and removed once the process has connected.
 
 use rustix::process::geteuid;
 use std::fs::{self, File};
@@ -15,18 +16,18 @@ pub(crate) struct LibraryListener {
 impl LibraryListener {
     pub(crate) fn bind(directory: &Path, name: &str) -> io::Result<LibraryListener> {
         let path = directory.join(name);
-        // An earlier host may have left one.
+        // An earlier host may have left a stale socket.
         match fs::remove_file(&path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}
         }
-        // The whole path may be longer than that of a socket can be (`unix(7)`).
+        // Bind through `/proc/self/fd`, because the full path may exceed the length limit for socket paths (`unix(7)`).
         let directory = File::open(directory)?;
         let listener = UnixListener::bind(format!("/proc/self/fd/{}/{name}", directory.as_raw_fd()))?;
         Ok(LibraryListener { listener, path })
     }
 
-    /// The first that comes and is of this user.
+    /// Accepts the first connection from a process of the same user.
     pub(crate) async fn accept(&self) -> io::Result<UnixStream> {
         loop {
             let (socket, _) = self.listener.accept().await?;
@@ -60,7 +61,7 @@ mod tests {
                 UnixStream::connect(format!("/proc/self/fd/{}/door", directory.as_raw_fd()))
             );
             assert!(accepted.is_ok());
-            // As an earlier host leaves it that was killed.
+            // Leave the socket behind, as a killed host would.
             std::mem::forget(listener);
         }
         drop(LibraryListener::bind(&long, "door").unwrap());

@@ -1,9 +1,12 @@
-//! Resource types that are libraries: the processes in which they run. Resources of a type share one within their group, so that nothing is
-//! left when the group leaves the node. What is to have its own has, and so has every resource of a type whose shared process has crashed or hung.
+//! Manages the processes that run resource libraries. Resources of the same type and group share a process, so nothing
+//! is left when the group leaves the node. A resource gets a dedicated process if it is configured for one, or if its
+//! type's shared process has crashed or hung.
 //!
-//! A library is never loaded into the resource host: what it breaks is its own process, in a cgroup of the lease like every application's.
+//! A library is never loaded into the resource host. It can only break its own process, which is bound to the lease by
+//! a cgroup like any application.
 //!
-//! Start reading at [`AttemptLibrary`], then `library-host`, which is at the other end. What is asked while nothing runs is in `questions`.
+//! Start reading at [`AttemptLibrary`], then `library-host`, the other end of the connection. `controls` handles
+//! control codes, also for resources that are not running.
 
 mod attempt;
 mod controls;
@@ -32,25 +35,25 @@ use std::io;
 use std::rc::{Rc, Weak};
 use tokio::sync::OnceCell;
 
-/// Whose resources share a process: those of a group that have the type of this folded name.
+/// Identifies a shared process by group and case-folded type name.
 type SharingKey = (GroupId, String);
 
-/// Of what does not run.
+/// Placeholder group for the processes that handle control codes of types and of resources that are not running.
 const NO_GROUP: GroupId = GroupId(Guid([0; 16]));
 
-/// All of one resource host.
+/// All library processes of this resource host.
 pub(crate) struct LibraryHosts {
     starter: Rc<Spawner>,
     outbox: Rc<Outbox>,
     shared: RefCell<BTreeMap<SharingKey, Weak<LibraryHost>>>,
-    /// Types whose resources share a process no more.
+    /// Types whose resources no longer share a process.
     isolated_types: RefCell<BTreeSet<String>>,
     started: Cell<u64>,
 }
 
-/// One process, which may be starting.
+/// One library process, which may still be starting.
 pub(crate) struct LibraryHost {
-    /// `None` for one that a resource has for itself.
+    /// `None` for a process dedicated to one resource.
     shared_by: Option<SharingKey>,
     number: u64,
     processes: AttemptProcesses,
@@ -63,7 +66,7 @@ impl LibraryHosts {
         LibraryHosts { starter, outbox, shared, isolated_types, started }
     }
 
-    /// The process for an attempt. It starts when the first one needs it.
+    /// Returns the process for an attempt. The process is launched on first use.
     fn acquire(&self, start: &Start) -> Rc<LibraryHost> {
         let type_name = fold_text(&start.type_name).into_owned();
         if start.separate_monitor || self.isolated_types.borrow().contains(&type_name) {
@@ -78,7 +81,8 @@ impl LibraryHosts {
         if let Some(host) = running.filter(|host| !host.has_exited()) {
             return host;
         }
-        // What several resources share is no attempt of any of them; ids of resources are drawn at random.
+        // A shared process belongs to no single attempt, so it gets a synthetic owner. Real resource ids are random and
+        // do not collide with it.
         let owner = |number: u64| Owner {
             resource: ResourceId(Guid(u128::from(number).to_be_bytes())),
             attempt: Attempt(number),
@@ -95,8 +99,8 @@ impl LibraryHosts {
         LibraryHost { shared_by, number, processes, link: OnceCell::new() }
     }
 
-    /// An attempt needs the process no more. Nothing is left of it when this returns, unless others need it; one that does not let go of
-    /// a resource in order ends all the same.
+    /// Releases an attempt's use of a process. The process is gone when this returns, unless others still use it. A
+    /// process that did not close a resource cleanly is killed even then.
     async fn release(&self, host: Rc<LibraryHost>, closed_cleanly: bool) {
         if let Some(key) = &host.shared_by {
             if closed_cleanly && Rc::strong_count(&host) > 1 {
@@ -119,7 +123,7 @@ impl LibraryHost {
         self.link.get().is_some_and(Link::has_exited)
     }
 
-    /// The connection to the process, with the library loaded.
+    /// Returns the connection to the process, first launching it and loading the library if necessary.
     async fn link(&self, hosts: &LibraryHosts, start: &Start, log: &LineReceiver) -> Result<&Link, Failure> {
         self.link.get_or_try_init(|| self.launch(hosts, start, log)).await
     }
@@ -156,7 +160,8 @@ impl LibraryHost {
         Ok(link)
     }
 
-    /// Where the process's own output goes: into the log of the one resource, or into that of the host.
+    /// Returns the sink for the process's own output: the resource's log for a dedicated process, the host's log for a
+    /// shared one.
     fn output_sink(&self, hosts: &LibraryHosts, type_name: &str, log: &LineReceiver) -> LineReceiver {
         if self.shared_by.is_none() {
             return Rc::clone(log);
@@ -165,7 +170,8 @@ impl LibraryHost {
         Rc::new(move |_, line| outbox.log_host(&format!("{type_name}: {line}")))
     }
 
-    /// Programs of the cluster find it by these. What concerns one resource is told when that is opened.
+    /// Returns the environment of the process, which cluster clients use to find the cluster. A shared process gets
+    /// resource-specific variables with each `Open` instead.
     fn environment(&self, start: &Start, node: &NodeIdentity) -> Vec<(String, String)> {
         const NODE_VARIABLES: &[&str] = &["QUORATE_CLUSTER", "QUORATE_SOCKET", "QUORATE_NODE", "QUORATE_NODE_ID"];
         let mut variables = variables(start, node);
@@ -174,7 +180,7 @@ impl LibraryHost {
     }
 }
 
-/// What a library is told that is to open a resource.
+/// Builds the `Open` request for a resource.
 fn open_request(start: &Start, node: &NodeIdentity) -> to_library::Message {
     let environment = variables(start, node).into_iter().map(|(name, value)| format!("{name}={value}")).collect();
     let key = join("Resources", &start.resource.to_string());

@@ -1,5 +1,5 @@
-//! When health checks are made, and when their results are read. Waking up for a check costs more than the check: so the host starts all that are due at
-//! about the same time together, and reads all their results together.
+//! Schedules health checks and the reading of their results. Waking up costs more than a check does, so the host starts
+//! checks that are due at about the same time in one batch, and reads their results in one batch too.
 
 use crate::lease::clock::boot_now;
 use model::BootTime;
@@ -7,29 +7,30 @@ use std::rc::Rc;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// A check comes early by at most this part of its interval, and by at most this time.
+/// A check runs early by at most its interval divided by this, and by at most `EARLY_MAX`.
 const EARLY_DIVISOR: u32 = 5;
 const EARLY_MAX: Duration = Duration::from_secs(1);
-/// Its result waits for at most this part of its interval or its limit, and for at most this time.
+/// Reading a result is delayed by at most the check's interval or timeout divided by this, and by at most
+/// `READ_DELAY_MAX`.
 const READ_DELAY_DIVISOR: u32 = 20;
 const READ_DELAY_MAX: Duration = Duration::from_millis(250);
-/// What the smallest check takes.
+/// Duration of the cheapest possible check.
 const READ_DELAY_PER_CHECK: Duration = Duration::from_millis(2);
 
-/// When the next check is due, no later than `interval` from now. `None` without an interval.
+/// Returns when the next check is due, at most `interval` from now, or `None` without an interval.
 pub(crate) fn next_check(interval: Option<Duration>) -> Option<Instant> {
     let now = boot_now();
     interval.map(|interval| Instant::now() + aligned_delay(now, interval))
 }
 
-/// It ends at a whole number of steps of the clock.
+/// Returns the delay until the next check, shortened so that it ends on a boot clock tick that other checks share.
 fn aligned_delay(now: BootTime, interval: Duration) -> Duration {
     let step = (interval / EARLY_DIVISOR).clamp(Duration::from_nanos(1), EARLY_MAX);
     let early = (Duration::from_nanos(now.0) + interval).as_nanos() % step.as_nanos();
     interval - Duration::from_nanos(early as u64)
 }
 
-/// How long nobody listens to a check.
+/// The delay before the host starts to read the result of a check.
 #[derive(Clone, Copy)]
 pub(crate) struct ReadDelay {
     due: Instant,
@@ -41,7 +42,7 @@ impl ReadDelay {
         ReadDelay { due, max_delay: READ_DELAY_MAX }
     }
 
-    /// It is not to miss a limit, or its next turn, because nobody listens.
+    /// Caps the delay at a small fraction of `limit`, so that it cannot make the check miss a timeout or its next run.
     pub(crate) fn capped_by(self, limit: Option<Duration>) -> ReadDelay {
         ReadDelay {
             max_delay: limit.map_or(self.max_delay, |limit| self.max_delay.min(limit / READ_DELAY_DIVISOR)),
@@ -49,18 +50,19 @@ impl ReadDelay {
         }
     }
 
-    /// Until so many checks that were started together can be over. A few are heard nearly at once.
+    /// Returns the earliest time at which a batch of this many checks can be finished. A small batch is read almost
+    /// immediately.
     pub(crate) fn until(self, checks: usize) -> Instant {
         self.due + READ_DELAY_PER_CHECK.saturating_mul(checks.try_into().unwrap_or(u32::MAX)).min(self.max_delay)
     }
 }
 
-/// Counts what is under way, however that ends.
+/// Counts operations in progress, including those that end by being dropped.
 #[derive(Default)]
 pub(crate) struct InFlightCounter(Rc<()>);
 
 impl InFlightCounter {
-    /// Until the answer is dropped.
+    /// Counts one operation until the returned guard is dropped.
     pub(crate) fn track(&self) -> impl Drop {
         Rc::clone(&self.0)
     }

@@ -1,4 +1,4 @@
-//! What an attempt works with.
+//! Builds the `Context` of an attempt from the host's shared services.
 
 use crate::monitor::reporter::AttemptReporter;
 use crate::network::addresses::{AttemptAddresses, HostAddresses};
@@ -17,7 +17,7 @@ pub(crate) struct AttemptContext {
     pub(crate) services: Rc<AttemptServices>,
 }
 
-/// The parts of a host of which every attempt gets a share.
+/// The host-wide services from which each attempt's context is built.
 #[derive(Clone)]
 pub(crate) struct ContextFactory {
     pub(crate) spawner: Rc<Spawner>,

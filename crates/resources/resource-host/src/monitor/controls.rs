@@ -1,4 +1,5 @@
-//! Control codes for a resource of a built-in type. Its monitor carries them out, one after the other, while the resource is online.
+//! Queues control codes for a resource of a built-in type. Its monitor executes them one at a time while the resource
+//! is online.
 
 use bytes::Bytes;
 use model::Win32Code;
@@ -10,7 +11,7 @@ pub(crate) struct ControlRequest {
     pub(crate) reply: oneshot::Sender<Win32Code>,
 }
 
-/// The way to the monitor of one attempt.
+/// Sends control codes to the monitor of one attempt.
 #[derive(Clone)]
 pub(crate) struct ControlSender {
     supported: &'static [u32],
@@ -18,7 +19,7 @@ pub(crate) struct ControlSender {
 }
 
 impl ControlSender {
-    /// With what the monitor listens to.
+    /// Returns the sender and the monitor's receiver.
     pub(crate) fn for_type(type_name: &str) -> (ControlSender, mpsc::UnboundedReceiver<ControlRequest>) {
         let supported = resource_types::implementation(type_name).map_or(&[][..], |supported| supported.controls);
         let (monitor, requests) = mpsc::unbounded_channel();
@@ -29,10 +30,10 @@ impl ControlSender {
         self.supported.contains(&code)
     }
 
-    /// Ends when it was carried out, or never will be.
+    /// Sends a control code and waits until it has been executed or the attempt has ended.
     pub(crate) async fn call(&self, code: u32, input: Bytes) -> Win32Code {
         let (reply, response) = oneshot::channel();
-        // An attempt that is over drops it.
+        // If the attempt has ended, the request is dropped.
         drop(self.monitor.send(ControlRequest { code, input, reply }));
         response.await.unwrap_or(Win32Code::ERROR_RESOURCE_NOT_ONLINE)
     }

@@ -1,4 +1,4 @@
-//! The maintenance mode of an attempt, in which health checks that fail do not end it.
+//! Maintenance mode of an attempt, in which failed health checks do not stop it.
 
 use std::cell::Cell;
 use tokio::sync::Notify;
@@ -20,7 +20,7 @@ impl Maintenance {
         }
     }
 
-    /// Ends once for each time that the mode was cleared.
+    /// Completes once each time that maintenance mode is cleared.
     pub(crate) async fn cleared(&self) {
         self.cleared.notified().await;
     }

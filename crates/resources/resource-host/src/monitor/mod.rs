@@ -1,5 +1,5 @@
-//! One attempt of one resource, from `open` to `close`: calls the type's entry points one at a time, within their
-//! timeouts, polls while online, and reports.
+//! The resource monitor: runs one attempt of a resource from `open` to `close`. It calls the type's entry points one at
+//! a time, enforces their timeouts, runs health checks while the resource is online, and reports its state.
 
 pub(crate) mod check_schedule;
 pub(crate) mod context_factory;
@@ -33,21 +33,22 @@ use terminations::{RETRY_DELAY_MAX, RETRY_DELAY_MIN, Terminations};
 use tokio::sync::{Notify, mpsc};
 use tokio::time::{Instant, sleep_until, timeout};
 
-/// A failure whose remains are gone within this time is told in one report instead of two.
+/// If the cleanup after a failure finishes within this time, the failure and the cleanup are sent as one report instead
+/// of two.
 const ONE_REPORT_GRACE: Duration = Duration::from_millis(50);
-/// Enough for a report to reach the cluster.
+/// Time allowed for a report to reach the cluster.
 const REPORT_MARGIN: Duration = Duration::from_secs(1);
-/// A process that is still there so long after SIGKILL is told of.
+/// Time after SIGKILL at which a surviving process is logged.
 const UNKILLABLE_WARNING_DELAY: Duration = Duration::from_secs(5);
 
-/// What the cluster wants of a running attempt.
+/// A command from the cluster for a running attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum StopCommand {
     Stop,
     Terminate,
 }
 
-/// Tells that an attempt is over: its last report is made and nothing of it is left.
+/// Signals that an attempt has finished: its final report is sent and nothing of it is left.
 #[derive(Default)]
 pub(crate) struct Completion {
     done: Cell<bool>,
@@ -85,32 +86,32 @@ pub(crate) struct Monitor {
     /// Files that move with the resource.
     pub(crate) checkpoints: Rc<Checkpoints>,
     pub(crate) terminations: Rc<Terminations>,
-    /// Counts the starts of this host.
+    /// Position in this host's start order.
     pub(crate) start_sequence: u64,
     pub(crate) completion: Rc<Completion>,
-    /// What another node may have handed over.
+    /// The incoming live migration for this resource, if any.
     pub(crate) migration: Option<IncomingMigration>,
 }
 
-/// How an attempt ends.
+/// The reason why an attempt ends.
 enum Outcome {
-    /// The type took it offline.
+    /// The resource type took it offline.
     Offline,
-    /// It was to stop before it was online.
+    /// It was stopped before it came online.
     Cancelled,
     Terminated,
     Failed(Failure),
-    /// A health check failed, and others may stand on what is left.
+    /// A health check failed. Dependents may still be using what is left of the resource.
     Unhealthy(Failure),
 }
 
-/// Why a call has no good result.
+/// The reason why an entry point call did not succeed.
 enum CallError {
     Command(StopCommand),
     Failed(Failure),
-    /// It took too long; it is not running any more.
+    /// The call timed out and has been dropped.
     TimedOut(Failure),
-    /// A health check that counts had no good result.
+    /// A health check failed outside maintenance mode.
     Unhealthy(Failure),
 }
 
@@ -155,7 +156,7 @@ impl<'a> EntryPoint<'a> {
         }
     }
 
-    /// Has to show progress, and is allowed as long as it does.
+    /// Returns whether the call must report progress. It may keep running while it does.
     fn is_pending(self) -> bool {
         matches!(self, EntryPoint::Online | EntryPoint::Offline)
     }
@@ -246,7 +247,7 @@ impl Monitor {
             }
             Outcome::Unhealthy(failure) => {
                 self.reporter.report_failed(&failure, false);
-                // It comes when every dependent has let go.
+                // The cluster sends the next command once all dependents have stopped.
                 next_command(&mut self.commands).await;
                 self.finish(resource_type, true).await;
                 self.reporter.report(Status::Gone);
@@ -254,7 +255,7 @@ impl Monitor {
         }
     }
 
-    /// From `online` until it is to end.
+    /// Brings the resource online and monitors it until the attempt has to end.
     async fn run_online(&mut self, resource_type: &mut dyn ResourceType) -> Outcome {
         if self.context.start.may_outlive_host()
             && let Err(error) = self.terminations.record(self.start_sequence, &self.context.start).await
@@ -262,7 +263,7 @@ impl Monitor {
             let message = format!("it cannot be noted that it has to be terminated: {error}");
             return Outcome::Failed(Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, message));
         }
-        // Leases 7, C6: what has arrived runs without a new process.
+        // Leases 7, C6: a migrated resource resumes without a new process, so check the lease here.
         if self.context.start.continues
             && let Err(failure) = self.processes.require_lease()
         {
@@ -306,7 +307,8 @@ impl Monitor {
                         return CallError::Command(command);
                     }
                 }
-                // An administrator may have left it in any state, and the next check may be a minute away.
+                // Check now: the administrator may have left the resource in any state, and the next check may be a
+                // minute away.
                 Wakeup::MaintenanceEnded => is_alive_at = is_alive_at.map(|_| Instant::now()),
                 Wakeup::LooksAlive => match self.check(resource_type, EntryPoint::LooksAlive, looks_alive_at).await {
                     Ok(()) => {}
@@ -336,7 +338,8 @@ impl Monitor {
         }
     }
 
-    /// The wait for its result counts from the time when it was due: the second opinion on a failed check is read at once.
+    /// Runs a health check. The delay for reading its result counts from `due`, so the result of the `is_alive` that
+    /// follows a failed `looks_alive` is read immediately.
     async fn check(
         &mut self,
         resource_type: &mut dyn ResourceType,
@@ -353,7 +356,7 @@ impl Monitor {
         result
     }
 
-    /// What cannot be taken now is taken at the next start: until then the type works with what it was started with.
+    /// Applies new properties. If the type cannot apply them while online, it keeps the old ones until the next start.
     async fn apply_properties(
         &mut self,
         resource_type: &mut dyn ResourceType,
@@ -399,7 +402,8 @@ impl Monitor {
         Ok(())
     }
 
-    /// In maintenance mode a health check that failed or hung is told once, and no more before a good one; otherwise it counts.
+    /// Decides whether a failed or hung health check ends the attempt. In maintenance mode it does not: it is reported
+    /// once, and not again until a check has passed.
     fn filter_check_failure(&self, error: CallError, reported: &mut bool) -> Option<CallError> {
         match error {
             CallError::Failed(failure) | CallError::TimedOut(failure) if self.maintenance.is_on() => {
@@ -421,7 +425,7 @@ impl Monitor {
     ) -> Wakeup {
         let looks_closer = resource_type.needs_looks_alive();
         let failure = resource_type.watch_failure(&self.context);
-        // A type that sees its failure itself needs no cheap check, unless that tells more.
+        // A type that detects failures itself skips the cheap check, unless that check detects more.
         let looks_alive_at = looks_alive_at.filter(|_| failure.is_none() || looks_closer);
         let failure = async {
             match failure {
@@ -441,20 +445,21 @@ impl Monitor {
         }
     }
 
-    /// One entry point, unless an order or a timeout cuts it off: then it is dropped.
+    /// Calls one entry point. A command or a timeout interrupts the call by dropping it.
     async fn call(&mut self, resource_type: &mut dyn ResourceType, entry: EntryPoint<'_>) -> Result<(), CallError> {
         let start = &self.context.start;
         let progress_timeout = if entry.is_pending() { duration(start.pending_timeout_ms) } else { None };
         let deadlock_deadline = deadline(duration(start.deadlock_timeout_ms));
         let interval = progress_interval(progress_timeout);
         let mut progress_deadline = deadline(progress_timeout);
-        // The cluster counts PendingTimeout too, from before `open`, and knows no reason. So a call that has one gives up a little earlier.
+        // The cluster enforces PendingTimeout too, counting from before `open`, but does not know the cause. A call
+        // with a known cause of delay therefore times out slightly earlier.
         let is_counted = entry.is_pending() || entry == EntryPoint::Open;
         let early_timeout =
             duration(start.pending_timeout_ms).filter(|_| is_counted).map(|all| all - REPORT_MARGIN.min(all / 5));
         let mut early_deadline = deadline(early_timeout);
         let mut reported_at: Option<Instant> = None;
-        // A progress report that waits for its time.
+        // A progress report that the rate limit is holding back.
         let mut report_due: Option<(Instant, u32)> = None;
         let mut call = entry.invoke(resource_type, &self.context);
         loop {
@@ -462,7 +467,7 @@ impl Monitor {
                 biased;
                 result = &mut call => return result.map_err(CallError::Failed),
                 command = next_command(&mut self.commands) => {
-                    // A stop of what is going offline changes nothing.
+                    // Stop has no effect on a resource that is already going offline.
                     if entry != EntryPoint::Offline || command != StopCommand::Stop {
                         return Err(CallError::Command(command));
                     }
@@ -490,7 +495,7 @@ impl Monitor {
         }
     }
 
-    /// Ends everything of the attempt, and closes what was opened.
+    /// Stops everything that belongs to the attempt, and closes the resource if it was opened.
     async fn finish(&self, resource_type: Option<&mut (dyn ResourceType + '_)>, terminate: bool) {
         let limit = self.context.start.call_timeout();
         let Some(resource_type) = resource_type else { return self.clean_up().await };
@@ -507,7 +512,8 @@ impl Monitor {
         self.clean_up().await;
     }
 
-    /// Until it succeeds, if only that ends what may run elsewhere.
+    /// Calls `terminate`. Retries until it succeeds if nothing else can stop what the resource runs outside the host's
+    /// process tree.
     async fn terminate(&self, resource_type: &mut dyn ResourceType) {
         let start = &self.context.start;
         let mut delay = RETRY_DELAY_MIN;
@@ -541,7 +547,7 @@ impl Monitor {
     }
 }
 
-/// With what the call was waiting for.
+/// Builds a timeout error, and appends what the call was waiting for.
 fn timed_out(mut failure: Failure, context: &Context) -> CallError {
     if let Some(reason) = context.wait_reason() {
         failure.message.extend([": ", &reason]);
@@ -559,7 +565,7 @@ fn deadlock_timeout_failure(entry: EntryPoint, deadlock_timeout_ms: u32) -> Fail
     Failure::new(Win32Code::ERROR_RESOURCE_CALL_TIMED_OUT, message)
 }
 
-/// Without a host there is nothing to keep it for.
+/// Waits for the next command. A closed channel means that the host is gone, and counts as `Terminate`.
 async fn next_command(commands: &mut mpsc::UnboundedReceiver<StopCommand>) -> StopCommand {
     commands.recv().await.unwrap_or(StopCommand::Terminate)
 }

@@ -1,4 +1,4 @@
-//! New private properties for an attempt that runs.
+//! Delivers updated private properties to a running attempt.
 
 use model::Value;
 use std::cell::RefCell;
@@ -6,7 +6,7 @@ use tokio::sync::Notify;
 
 pub(crate) type Properties = Vec<(String, Value)>;
 
-/// The latest that have not been looked at yet.
+/// Holds the latest update that the monitor has not consumed yet.
 #[derive(Default)]
 pub(crate) struct PropertyUpdates {
     properties: RefCell<Option<Properties>>,

@@ -1,4 +1,4 @@
-//! Speaks for one attempt: numbered reports, progress at a bounded rate, lines of output at a bounded rate.
+//! Reports on one attempt to the service: numbered status reports, and rate-limited progress and log lines.
 
 use crate::outbox::Outbox;
 use bytes::Bytes;
@@ -15,9 +15,9 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-/// A longer reason is cut.
+/// Maximum length of a report's message. Longer messages are truncated.
 const MESSAGE_BYTES_MAX: usize = 1024;
-/// Lines of one attempt: so many at once, then so many a second.
+/// Burst size of an attempt's log lines. `LINES_PER_SECOND` is the sustained rate.
 const LINES_BURST: u32 = 1_000;
 const LINES_PER_SECOND: u32 = 100;
 
@@ -58,7 +58,7 @@ pub(crate) struct AttemptReporter {
     progressed: Notify,
     last: RefCell<Option<ResourceReport>>,
     description: RefCell<String>,
-    /// What had to be killed while it was taken offline.
+    /// Describes what had to be killed while the resource was taken offline.
     forced: RefCell<String>,
     is_handed_over: Cell<bool>,
     locked: Cell<bool>,
@@ -93,7 +93,7 @@ impl AttemptReporter {
         }
     }
 
-    /// Nothing of the attempt is left, after an `offline`.
+    /// Reports that `offline` has finished and nothing of the attempt is left.
     pub(crate) fn report_offline(&self) {
         self.report(if self.is_handed_over.get() { Status::HandedOver } else { Status::Offline });
     }
@@ -107,7 +107,7 @@ impl AttemptReporter {
         self.send(status.to_wire(), 0, &message);
     }
 
-    /// A file that moves with the resource has changed.
+    /// Reports a change to a checkpointed file.
     pub(crate) fn report_file(&self, file: &SavedFile) {
         self.send(resource_report::Status::Saved(saved_to_wire(file)), 0, "");
     }
@@ -116,7 +116,7 @@ impl AttemptReporter {
         self.send(Status::Failed { gone }.to_wire(), failure.code.number(), &failure.message);
     }
 
-    /// It stays online all the same.
+    /// Reports a failed health check that leaves the resource online.
     pub(crate) fn report_unhealthy(&self, failure: &Failure) {
         self.send(Status::Health { good: false }.to_wire(), failure.code.number(), &failure.message);
     }
@@ -138,14 +138,14 @@ impl AttemptReporter {
         self.outbox.send(from_host::Message::Report(report));
     }
 
-    /// For a service that asks about what is over.
+    /// Resends the last report, for a service that asks about a finished attempt.
     pub(crate) fn repeat_last(&self) {
         if let Some(report) = self.last.borrow().clone() {
             self.outbox.send(from_host::Message::Report(report));
         }
     }
 
-    /// Ends when the type has told progress since the last time.
+    /// Waits until the resource type has reported progress since the last call, and returns the checkpoint.
     pub(crate) async fn progressed(&self) -> u32 {
         self.progressed.notified().await;
         self.checkpoint.get()
@@ -218,7 +218,7 @@ impl Reporter for AttemptReporter {
     }
 }
 
-/// How many lines may pass (a token bucket).
+/// Token bucket that limits the rate of log lines.
 struct LineRateLimiter {
     tokens: u32,
     refilled_at: Instant,
@@ -242,7 +242,8 @@ impl LineRateLimiter {
             self.tokens = LINES_BURST.min(self.tokens.saturating_add(u32::try_from(earned).unwrap_or(u32::MAX)));
             self.refilled_at = now;
         }
-        // Enough at once that the words about what was left out do not outnumber the lines.
+        // After dropping lines, resume only with a larger budget, so that the notices about dropped lines do not
+        // outnumber the lines.
         let required = if self.dropped > 0 { LINES_PER_SECOND } else { 1 };
         if self.tokens < required {
             self.dropped += 1;
@@ -253,7 +254,8 @@ impl LineRateLimiter {
     }
 }
 
-/// The least time between two progress reports of a pending call: a small part of what the cluster waits for.
+/// Returns the minimum interval between two progress reports of a pending call: a small fraction of the cluster's
+/// timeout.
 pub(crate) fn progress_interval(pending_timeout: Option<Duration>) -> Duration {
     pending_timeout.map_or(Duration::from_secs(1), |timeout| (timeout / 4).min(Duration::from_secs(1)))
 }

@@ -1,11 +1,11 @@
-//! Waits that have no limit, because it is not safe to give up. The resource's log says when one takes long.
+//! Waits that have no timeout, because giving up would be unsafe. A slow one is noted in the resource's log.
 
 use resource_types::{Context, Stream};
 use std::pin::pin;
 use std::time::Duration;
 use tokio::time::timeout;
 
-/// Waits for `work` to its end, and logs `why` if it has not ended within `usual`.
+/// Waits for `work` to finish, and logs `message` if it takes longer than `threshold`.
 pub(crate) async fn log_if_slow<T>(
     context: &Context,
     threshold: Duration,

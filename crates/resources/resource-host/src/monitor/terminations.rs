@@ -1,9 +1,10 @@
-//! What only a resource's own `terminate` ends. A Generic Script may have others run its service, as `systemctl start`, `docker start` and
-//! `mount` do: that goes on when every process of the host is killed.
+//! Tracks resources that only their own `terminate` can stop. A Generic Script may start something outside the host's
+//! process tree, as `systemctl start`, `docker start` and `mount` do, and that survives when all of the host's
+//! processes are killed.
 //!
-//! Each such resource is noted on disk before its `online` is called, with all that a call of `terminate` needs, and until nothing of it
-//! is left. When the host lets go it calls `terminate` for what is noted (leases 8); when it could not, the next host does, before its
-//! node joins (leases 10).
+//! Each such resource is recorded on disk, with everything that `terminate` needs, from before its `online` until
+//! nothing of it is left. The host calls `terminate` for all records when it releases (leases 8). If it could not, the
+//! next host does so before its node joins (leases 10).
 
 use crate::monitor::context_factory::ContextFactory;
 use crate::monitor::reporter::AttemptReporter;
@@ -23,16 +24,16 @@ use std::rc::Rc;
 use std::time::Duration;
 use tokio::task::JoinSet;
 
-/// In the node's directory: a file for each resource, named after its id.
+/// Subdirectory of the state directory with one record for each resource, named after its id.
 const DIRECTORY: &str = "resource-host.terminate";
-/// Between two calls of a `terminate` that fails.
+/// Initial delay before retrying a failed `terminate`.
 pub(crate) const RETRY_DELAY_MIN: Duration = Duration::from_secs(1);
 pub(crate) const RETRY_DELAY_MAX: Duration = Duration::from_secs(30);
 
-/// A resource of which something may run elsewhere.
+/// Record of a resource that may be running outside the host's process tree.
 #[derive(Clone)]
 struct TerminationRecord {
-    /// Counts the starts: what was started last is ended first.
+    /// Position in the start order. The resource that started last is terminated first.
     start_sequence: u64,
     start: Start,
 }
@@ -45,7 +46,7 @@ pub(crate) struct Terminations {
 }
 
 impl Terminations {
-    /// With what an earlier host has left.
+    /// Loads the records that an earlier host left behind.
     pub(crate) fn load(context_factory: ContextFactory, outbox: Rc<Outbox>) -> io::Result<Terminations> {
         let directory = context_factory.spawner.node.state_dir.join(DIRECTORY);
         let records = RefCell::new(read_records(&directory)?);
@@ -60,12 +61,12 @@ impl Terminations {
         self.records.borrow().contains_key(&resource)
     }
 
-    /// The note is on the disk when this returns.
+    /// Records a resource. The record is durable when this returns.
     pub(crate) async fn record(&self, start_sequence: u64, start: &Start) -> io::Result<()> {
         let path = self.path(start.resource);
         let mut bytes = start_sequence.to_be_bytes().to_vec();
         bytes.extend(start_to_wire(start).encode_to_vec());
-        // A disk that hangs must not keep the host from its work.
+        // A hung disk must not block the host.
         tokio::task::spawn_blocking(move || write_durably(&path, &bytes)).await.map_err(io::Error::other)??;
         self.records.borrow_mut().insert(start.resource, TerminationRecord { start_sequence, start: start.clone() });
         Ok(())
@@ -77,10 +78,10 @@ impl Terminations {
         }
     }
 
-    /// Nothing is left of the resource.
+    /// Deletes the record once nothing of the resource is left.
     pub(crate) fn delete_record(&self, resource: ResourceId) {
         if self.records.borrow_mut().remove(&resource).is_some() {
-            // One that stays leads to a `terminate` too many.
+            // A stale record only causes an extra `terminate`.
             let _ = fs::remove_file(self.path(resource));
         }
     }
@@ -89,9 +90,10 @@ impl Terminations {
         self.directory.join(resource.to_string())
     }
 
-    /// Ends what an earlier host has left, however long it takes.
+    /// Terminates the resources that an earlier host left behind, however long that takes.
     pub(crate) async fn terminate_leftovers(self: Rc<Self>) {
-        // Other nodes may be waiting only as long as the earlier host had. What needs longer gets that afterwards.
+        // Start with the limit that the earlier host had, because other nodes may wait only that long. Retries get the
+        // longer limit.
         let (mut limit, mut delay): (fn(&Start) -> Duration, _) = (Start::release_timeout, RETRY_DELAY_MIN);
         while !self.terminate_recorded(limit, |_| false).await.is_empty() {
             limit = Start::call_timeout;
@@ -100,8 +102,8 @@ impl Terminations {
         }
     }
 
-    /// Calls `terminate` once for all that is noted: for the groups at the same time, within a group in the opposite order of starting.
-    /// Gives back the groups of which something may be left that is not `harmless`.
+    /// Calls `terminate` once for each record: groups in parallel, and each group's resources in reverse start order.
+    /// Returns the groups in which a resource that is not `harmless` may still be running.
     pub(crate) async fn terminate_recorded(
         self: &Rc<Self>,
         limit: fn(&Start) -> Duration,
@@ -118,7 +120,7 @@ impl Terminations {
             calls.spawn_local(async move {
                 for TerminationRecord { start, .. } in records {
                     let (limit, is_harmless) = (limit(&start), harmless(&start));
-                    // What it stands on has to stay.
+                    // Stop here, because the resource's dependencies must stay up.
                     if !terminations.terminate(start, limit).await && !is_harmless {
                         return Some(group);
                     }
@@ -129,9 +131,9 @@ impl Terminations {
         calls.join_all().await.into_iter().flatten().collect()
     }
 
-    /// Whether nothing is left of it.
+    /// Terminates one resource. Returns whether that succeeded.
     async fn terminate(&self, mut start: Start, limit: Duration) -> bool {
-        // An OCF agent is told this time, and plans by it when it stops asking and kills.
+        // An OCF agent receives this timeout, and uses it to decide when to switch from a graceful stop to killing.
         if let Ok(ms) = u32::try_from(limit.as_millis()) {
             start.deadlock_timeout_ms = ms;
         }
@@ -163,7 +165,7 @@ impl Terminations {
     }
 }
 
-/// A crash leaves the whole file or none.
+/// Writes a file atomically and durably.
 fn write_durably(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let directory = path.parent().expect("a note lies in its directory");
     fs::create_dir_all(directory)?;
@@ -185,7 +187,7 @@ fn read_records(directory: &Path) -> io::Result<BTreeMap<ResourceId, Termination
     let mut records = BTreeMap::new();
     for entry in entries {
         let path = entry?.path();
-        // One that was never finished stands for an `online` that was never called.
+        // Skip temporary files: if a record was never completed, `online` was never called.
         if path.extension().is_none() {
             let record = decode_record(&fs::read(&path)?).ok_or_else(|| {
                 let message = format!("{} cannot be read: it says what has to be terminated first", path.display());

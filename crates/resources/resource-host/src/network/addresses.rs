@@ -1,4 +1,5 @@
-//! Client addresses of attempts: finds the network, asks whether the address is free, has the keeper put it on and announces it.
+//! Brings client addresses online: selects the interface, checks for duplicates, has the keeper add the address, and
+//! announces it.
 
 use crate::async_fd::watch;
 use crate::lease::Lease;
@@ -31,32 +32,32 @@ use tokio::sync::{broadcast, oneshot};
 use tokio::task::{JoinHandle, spawn_blocking, spawn_local};
 use tokio::time::{Instant, sleep, sleep_until};
 
-/// Changes of interfaces that are kept for one address; one that is further behind reads the interfaces again.
+/// Number of interface changes buffered for each address. A receiver that falls further behind rereads the interfaces.
 const CHANGE_BUFFER_LEN: usize = 256;
 const REMOVE_RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
-/// The name of a node's gates, by which a later life finds them: from the node's directory, so that nodes which share a machine do
-/// not share gates.
+/// Returns the name of a node's gates, by which a later incarnation finds them. It is a hash of the state directory, so
+/// that nodes on the same machine do not share gates.
 pub(crate) fn gate_name(state_dir: &Path) -> GateName {
     let hash = digest(&SHA256, state_dir.as_os_str().as_bytes());
     let digits: String = hash.as_ref()[..GateName::LENGTH / 2].iter().map(|byte| format!("{byte:02x}")).collect();
     GateName::new(&digits).expect("six bytes are twelve digits")
 }
 
-/// All addresses of this host.
+/// All client addresses of this host.
 pub(crate) struct HostAddresses {
     keeper: Keeper,
     lease: Rc<Lease>,
-    /// Is told which addresses are served.
+    /// Notified whenever an address is added or removed.
     pub(crate) names: Rc<HostNames>,
     state_dir: PathBuf,
-    /// Being put on, or on.
+    /// Addresses that are configured or being added.
     held: RefCell<BTreeSet<IpAddr>>,
-    /// By the interface's index. Kept: the kernel takes its time to close such a socket.
+    /// Announcement sockets by interface index. They are cached because the kernel is slow to close them.
     announcers: RefCell<BTreeMap<u32, Rc<RefCell<Announcer>>>>,
-    /// When no DHCP server answered last, by the interface's index.
+    /// Time of the last unanswered DHCP request, by interface index.
     pub(crate) dhcp_timeouts: RefCell<BTreeMap<u32, Instant>>,
-    /// Opened with the first address.
+    /// Broadcasts interface changes. Opened for the first address.
     changes: RefCell<Option<broadcast::Sender<Change>>>,
 }
 
@@ -74,7 +75,7 @@ impl HostAddresses {
         }
     }
 
-    /// Shuts all gates, and ends when no address is on any more.
+    /// Closes all gates and waits until every address is removed.
     pub(crate) async fn remove_all(&self) {
         while self.keeper.tear_down().await.is_err() {
             sleep(REMOVE_RETRY_INTERVAL).await;
@@ -85,12 +86,12 @@ impl HostAddresses {
         &self.keeper
     }
 
-    /// Client addresses, which come and go.
+    /// Returns the client addresses, as opposed to the machine's permanent ones.
     pub(crate) fn held(&self) -> Vec<IpAddr> {
         self.held.borrow().iter().copied().collect()
     }
 
-    /// Says that the address is here, now and again.
+    /// Announces the address to the neighbours now, and spawns a task that repeats the announcement.
     pub(crate) fn announce(&self, interface: &Interface, ip: IpAddr) -> io::Result<JoinHandle<()>> {
         let known = self.announcers.borrow().get(&interface.index).cloned();
         let announcer = match known {
@@ -98,7 +99,7 @@ impl HostAddresses {
             None => Rc::new(RefCell::new(Announcer::open(interface)?)),
         };
         self.announcers.borrow_mut().insert(interface.index, Rc::clone(&announcer));
-        // A neighbour that misses one of them hears the next.
+        // Errors are ignored: a neighbour that misses one announcement gets the next.
         let _ = announcer.borrow_mut().announce(ip);
         Ok(spawn_local(async move {
             let started_at = Instant::now();
@@ -122,7 +123,7 @@ impl HostAddresses {
                 let changes = source.read().unwrap_or_else(|_| vec![Change::Overflow]);
                 ready.clear_ready();
                 for change in changes {
-                    // Without a receiver there is no address.
+                    // Sending fails only if no address is being served.
                     let _ = sender.send(change);
                 }
             }
@@ -135,7 +136,8 @@ impl HostAddresses {
 pub(crate) struct AttemptAddresses {
     host: Rc<HostAddresses>,
     resource: ResourceId,
-    /// Those it has begun to put on, each with its place once that is known: from then on it may be there.
+    /// Addresses that this attempt has started to add. The value is set once the interface is known; from then on the
+    /// address may be configured.
     claimed: RefCell<BTreeMap<IpAddr, Option<ClientAddress>>>,
 }
 
@@ -144,9 +146,9 @@ impl AttemptAddresses {
         AttemptAddresses { host, resource, claimed: RefCell::default() }
     }
 
-    /// Takes off every address of the attempt, and ends when none is left.
+    /// Removes all addresses of the attempt, retrying until none is left.
     pub(crate) async fn remove_all(&self) {
-        // A call that was cut off has left them here as well.
+        // This includes the addresses of calls that were interrupted.
         let claimed = self.claimed.borrow().clone();
         for (ip, address) in claimed {
             if let Some(address) = address {
@@ -171,7 +173,7 @@ impl AttemptAddresses {
         self.add_unclaimed(request).await
     }
 
-    /// Nothing else of this host has the address.
+    /// Adds an address that no other attempt on this host uses.
     async fn add_unclaimed(&self, request: AddressSpec) -> Result<Box<dyn ServedAddress>, Failure> {
         self.host.keeper.load_gates().await.map_err(|error| kernel_failure("the gates cannot be loaded", &error))?;
         let changes =
@@ -200,27 +202,28 @@ impl Addresses for AttemptAddresses {
     }
 }
 
-/// Runs work that waits for answers from the network, beside everything else.
+/// Runs a duplicate address probe on a blocking thread.
 async fn with_probe<T: Send + 'static>(
     work: impl FnOnce(&mut Option<Probe>) -> Result<T, Failure> + Send + 'static,
 ) -> Result<T, Failure> {
     let (sender, receiver) = oneshot::channel();
     spawn_blocking(move || {
         let mut probe_slot = None;
-        // The task that waits may have been dropped.
+        // The waiting task may have been dropped.
         let _ = sender.send(work(&mut probe_slot));
-        // Closing its socket takes the kernel longer than everything else here.
+        // Drop the probe after replying: closing its socket takes longer than everything else here.
         drop(probe_slot);
     });
     receiver.await.map_err(|error| Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, error.to_string()))?
 }
 
-/// An error if another machine on the network has the address.
+/// Fails if another machine on the network uses the address.
 pub(crate) async fn check_not_in_use(interface: Interface, ip: IpAddr) -> Result<(), Failure> {
     with_probe(move |probe_slot| probe_for_duplicate(&interface, ip, probe_slot)).await
 }
 
-/// Everything that has to be known before the address is put on; waits for answers from the network.
+/// Selects the interface, checks for duplicates and records the address in the journal. Blocks while probing the
+/// network.
 fn prepare(
     request: &AddressSpec,
     held: &[IpAddr],
@@ -243,7 +246,7 @@ fn prepare(
     Ok((interface.clone(), address))
 }
 
-/// On an interface without hardware addresses no neighbour can be asked.
+/// Probes for a duplicate address. The probe is skipped on an interface without a hardware address.
 fn probe_for_duplicate(interface: &Interface, ip: IpAddr, probe_slot: &mut Option<Probe>) -> Result<(), Failure> {
     let found = Probe::open(interface, ip).and_then(|probe| match probe {
         Some(probe) => probe_slot.insert(probe).who_has(),
@@ -258,7 +261,8 @@ fn probe_for_duplicate(interface: &Interface, ip: IpAddr, probe_slot: &mut Optio
     }
 }
 
-/// The interface, the prefix of the address on it, and whether the machine reaches that subnet only by the address.
+/// Returns the interface, the prefix length to use, and whether this address is the machine's only route to that
+/// subnet.
 fn select_interface<'a>(
     interfaces: &'a Interfaces,
     request: &AddressSpec,

@@ -1,4 +1,5 @@
-//! Addresses from DHCP servers, renewed in time. A thread of its own asks them: an answer may take seconds.
+//! Obtains client addresses from DHCP servers and renews them in time. Requests run on a blocking thread, because a
+//! reply may take seconds.
 
 use crate::lease::clock::file_time;
 use crate::network::addresses::{HostAddresses, find_interface, in_use, kernel_failure};
@@ -12,9 +13,9 @@ use std::time::{Duration, SystemTime};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep_until};
 
-/// Between two questions to a server that does not answer, at least (RFC 2131 4.4.5).
+/// Minimum interval between two requests to a server that does not respond (RFC 2131 4.4.5).
 const RETRY_INTERVAL_MIN: Duration = Duration::from_secs(60);
-/// A silence counts for the restarts that follow it.
+/// Time for which an unanswered request is remembered. Restarts within it wait only as long as a healthy server takes.
 const NO_RESPONSE_MEMORY: Duration = Duration::from_secs(60);
 
 struct LeasedAddress {
@@ -23,11 +24,11 @@ struct LeasedAddress {
     granted: DhcpLease,
     obtained: SystemTime,
     renew_at: Instant,
-    /// `None`: it does not end.
+    /// `None` for an infinite lease.
     expires_at: Option<Instant>,
 }
 
-/// What the order asks for, from whatever server answers first.
+/// Obtains a lease from the first server that responds.
 pub(crate) async fn obtain(host: &HostAddresses, request: DhcpLeaseSpec) -> Result<Box<dyn AddressLease>, Failure> {
     let interfaces = Interfaces::read().map_err(|error| kernel_failure("the interfaces cannot be read", &error))?;
     let interface = select_interface(&interfaces, request.network.as_deref(), &host.held())?.clone();
@@ -49,7 +50,7 @@ pub(crate) async fn obtain(host: &HostAddresses, request: DhcpLeaseSpec) -> Resu
             return Err(Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, message));
         }
     };
-    // A server that knows machines by their cards alone.
+    // This happens with a server that identifies clients only by hardware address.
     if let Some(other) = interfaces.with_address(granted.address.into()) {
         let message = format!(
             "the DHCP server {} gives {}, which this machine has already on {}: it does not know its clients by their identifiers",
@@ -69,7 +70,7 @@ pub(crate) async fn obtain(host: &HostAddresses, request: DhcpLeaseSpec) -> Resu
     Ok(Box::new(leased))
 }
 
-/// Which the order names, or the only one on which this machine has an IPv4 address.
+/// Selects the interface of the named network, or else the only one on which this machine has an IPv4 address.
 fn select_interface<'a>(
     interfaces: &'a Interfaces,
     network: Option<&str>,
@@ -117,7 +118,8 @@ fn refused(interface: &Interface, reason: &str) -> Failure {
 }
 
 impl LeasedAddress {
-    /// `asked`: the server counts from then, or a little later.
+    /// Stores a granted lease. Its times count from `requested_at`, because the server counts from then or slightly
+    /// later.
     fn update(&mut self, granted: DhcpLease, requested_at: Instant, wall_time: SystemTime) {
         let after = |seconds: u32| requested_at + Duration::from_secs(seconds.into());
         (self.granted, self.obtained) = (granted, wall_time);
@@ -135,7 +137,7 @@ impl LeasedAddress {
                 Err(refused(&self.interface, &format!("it gives {} instead", granted.address)))
             }
             Ok(DhcpOutcome::Refused(reason)) => Err(refused(&self.interface, &reason)),
-            // Until the end there is time.
+            // There is time to retry until the lease expires.
             Ok(DhcpOutcome::NoReply) | Err(_) => Ok(false),
         }
     }
@@ -185,7 +187,7 @@ impl AddressLease for LeasedAddress {
     fn decline(&mut self) -> Call<'_, ()> {
         let granted = self.granted;
         Box::pin(async move {
-            // A server that does not hear it finds out by itself.
+            // A server that misses the message detects the conflict by itself.
             let _ = with_client(&self.interface, self.resource, move |client| client.decline(&granted)).await;
         })
     }

@@ -1,5 +1,5 @@
-//! What names on this node depend on: where they are registered, as the service says, and the addresses that are served here. And the way to the
-//! name server, for [`resource_types::Names`].
+//! Implements [`resource_types::Names`]: tracks the name server settings from the service and the addresses served on
+//! this node, and sends DNS updates.
 
 use crate::lease::clock::file_time;
 use dns::{DesiredRecords, Key, NameServer, Owner, Zone};
@@ -15,7 +15,7 @@ use tokio::sync::Notify;
 use tokio::time::timeout;
 
 pub(crate) struct HostNames {
-    /// As the service has said it.
+    /// The settings as last received from the service.
     server: RefCell<Option<wire::NameServer>>,
     place: RefCell<NameBackend>,
     zone: RefCell<Option<Rc<Zone>>>,
@@ -52,7 +52,7 @@ impl HostNames {
         }
     }
 
-    /// A service that begins says it once more.
+    /// Applies name server settings. Unchanged settings are ignored, because a new service sends them again.
     pub(crate) fn set_server(&self, server: wire::NameServer) {
         if self.server.replace(Some(server.clone())).as_ref() == Some(&server) {
             return;
@@ -74,7 +74,7 @@ impl HostNames {
         let zone = self.zone.borrow().clone();
         let result = match zone {
             Some(zone) => zone.reconcile(Owner(request.owner.0.0), &desired, former).await,
-            // The next order has another place.
+            // There is no zone any more. The next request will see the new settings.
             None => dns::ReconcileOutcome { records: former.to_vec(), ..dns::ReconcileOutcome::default() },
         };
         let failure = result.error.map(|error| Failure::new(error.code, error.message));
@@ -127,7 +127,7 @@ impl Names for HostNames {
                     self.changed.notified().await;
                 }
             };
-            // After that time it is looked at all the same.
+            // After the timeout the caller checks again anyway.
             let _ = timeout(within, change).await;
         })
     }
@@ -147,7 +147,7 @@ mod tests {
         tokio::join!(names.changed(since, Duration::MAX), async { names.add_served(address, resource) });
         assert_eq!(names.served(&[resource]), [address]);
         assert_eq!(names.served(&[ResourceId(Guid([2; 16]))]), Vec::<IpAddr>::new());
-        // Meanwhile it had no listener.
+        // This change happens while nobody is waiting.
         names.set_server(wire::NameServer { address: "ns1".into(), zone: "example.org.".into(), ..Default::default() });
         names.changed(since, Duration::MAX).await;
         let first = names.backend();

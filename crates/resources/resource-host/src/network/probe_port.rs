@@ -1,6 +1,7 @@
-//! A port of this machine that load balancers probe. Accepting a connection is the answer.
+//! A TCP port for the health probes of load balancers. Accepting the connection is the response.
 //!
-//! The kernel accepts connections for a stopped process too. So hardly any may queue: a load balancer that probes a frozen owner again gets no answer.
+//! The kernel completes connections even for a stopped process. The backlog is therefore minimal, so that repeated
+//! probes of a frozen owner get no response.
 
 use resource_types::{Call, ProbeResponder};
 use std::cell::{Cell, RefCell};
@@ -13,7 +14,7 @@ use tokio::sync::Notify;
 use tokio::task::{JoinHandle, spawn_local};
 use tokio::time::{sleep, timeout};
 
-/// As few as the kernel takes.
+/// The smallest backlog that the kernel accepts.
 const BACKLOG: u32 = 1;
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -67,14 +68,14 @@ impl Shared {
                     self.accepted.set(self.accepted.get() + 1);
                     self.probed.notify_one();
                 }
-                // One that has gone again, or there are too many open files.
+                // The client has already disconnected, or there are too many open files.
                 Err(_) => sleep(RETRY_INTERVAL).await,
             }
         }
     }
 }
 
-/// At every address of both families, where the machine has both.
+/// Listens on all addresses, of both IPv4 and IPv6 if the machine has both.
 fn listen(port: u16) -> io::Result<TcpListener> {
     let bound = |socket: TcpSocket, address: SocketAddr| {
         socket.set_reuseaddr(true)?;

@@ -1,6 +1,6 @@
-//! Asks over the network whether an application answers: by a connection, or by one HTTP GET of which the first line says it.
+//! Network health probes for applications: a TCP connection, or an HTTP GET that is judged by its status line.
 //!
-//! Only the address that was given is asked: a redirection is an answer like others, and no variable of the environment names a proxy.
+//! Only the given address is contacted. Redirects are not followed, and proxy environment variables are ignored.
 
 use crate::network::probe_port::ProbePort;
 use crate::qmp::QmpConnection;
@@ -12,7 +12,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-/// The first line of an answer is not longer.
+/// Maximum length of an HTTP status line.
 const STATUS_LINE_BYTES_MAX: u64 = 1024;
 
 pub(crate) struct NetworkProbes;
@@ -67,7 +67,7 @@ async fn run_probe(target: &ProbeTarget) -> Result<(), String> {
     }
 }
 
-/// The first line of the answer, or as much of it as may be read.
+/// Sends a GET request and returns the status line, truncated to the length limit.
 async fn get(connection: &mut TcpStream, host: &str, path: &str) -> io::Result<String> {
     let request = format!(
         "GET {path} HTTP/1.1\r\nHost: {host}\r\nUser-Agent: quorate\r\nAccept: */*\r\nConnection: close\r\n\r\n"
@@ -80,7 +80,7 @@ async fn get(connection: &mut TcpStream, host: &str, path: &str) -> io::Result<S
     Ok(String::from_utf8_lossy(&line[..end]).into_owned())
 }
 
-/// `HTTP/1.1 200 OK`
+/// Parses the code from a status line such as `HTTP/1.1 200 OK`.
 fn parse_status(line: &str) -> Option<u16> {
     let mut fields = line.split_ascii_whitespace();
     fields.next()?.strip_prefix("HTTP/")?;
@@ -92,7 +92,8 @@ mod tests {
     use super::*;
     use tokio::net::TcpListener;
 
-    /// What a server that says this is taken for. It says it before it has read the whole question, and never closes.
+    /// Probes a server that sends `text`. The server sends it before reading the whole request, and never closes the
+    /// connection.
     async fn probe_server(text: &'static str, path: Option<&str>, limit_ms: u64) -> Result<(), String> {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let port = listener.local_addr().unwrap().port();

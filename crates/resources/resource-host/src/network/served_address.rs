@@ -1,4 +1,4 @@
-//! A client address that is served: sees when it is lost, and has it put on again when another program took it off.
+//! Watches a client address that is being served. Detects its loss, and restores it if another program removed it.
 
 use crate::network::addresses::{HostAddresses, add_failure, check_not_in_use, kernel_failure};
 use ip_address::watch::Change;
@@ -12,7 +12,8 @@ use tokio::sync::broadcast;
 use tokio::task::{JoinHandle, spawn_local};
 use tokio::time::Instant;
 
-/// So often within [`RESTORE_WINDOW`] an address is put on again; then two programs contend for the interface, and the resource fails.
+/// Maximum number of restores within [`RESTORE_WINDOW`]. Beyond that, two programs are fighting over the interface, and
+/// the resource fails.
 const RESTORES_MAX: usize = 5;
 const RESTORE_WINDOW: Duration = Duration::from_secs(600);
 
@@ -23,7 +24,7 @@ pub(crate) struct ActiveAddress {
     announcing: JoinHandle<()>,
     description: String,
     host: Rc<HostAddresses>,
-    /// It was seen not to be there, and is to be put on again.
+    /// Set if the address was found missing and must be restored.
     missing: Cell<bool>,
     restored_at: Vec<Instant>,
 }
@@ -41,7 +42,7 @@ impl ActiveAddress {
         ActiveAddress { address, interface, changes, announcing, description, host, missing, restored_at }
     }
 
-    /// An error if it cannot be served here any more.
+    /// Handles an interface change. Fails if the address can no longer be served here.
     fn handle_change(&self, change: &Change) -> Result<(), Failure> {
         match change {
             Change::Interface { index, ready: false } if *index == self.address.interface => Err(self.no_carrier()),
@@ -68,7 +69,8 @@ impl ActiveAddress {
         Failure::new(Win32Code::ERROR_NETWORK_NOT_AVAILABLE, message)
     }
 
-    /// The lease and the gate are as they were, so all that has to be known is that no other machine has taken the address meanwhile.
+    /// Restores the address. The lease and the gate are unchanged, so it is enough to check that no other machine has
+    /// taken the address in the meantime.
     async fn restore(&mut self, context: &Context) -> Result<(), Failure> {
         let (ip, interface) = (self.address.ip(), &self.interface.name);
         self.restored_at.retain(|then| then.elapsed() < RESTORE_WINDOW);
@@ -99,7 +101,7 @@ impl ServedAddress for ActiveAddress {
     fn lost<'a>(&'a mut self, context: &'a Context) -> Call<'a, Failure> {
         Box::pin(async {
             loop {
-                // Also when this was cut off before the address was on again.
+                // This also resumes a restore that was interrupted.
                 if self.missing.get()
                     && let Err(failure) = self.restore(context).await
                 {
@@ -108,7 +110,7 @@ impl ServedAddress for ActiveAddress {
                 let change = match self.changes.recv().await {
                     Ok(change) => change,
                     Err(broadcast::error::RecvError::Lagged(_)) => Change::Overflow,
-                    // The watch has ended with an error; the checks go on.
+                    // The interface watch has failed. The periodic health checks continue.
                     Err(broadcast::error::RecvError::Closed) => std::future::pending().await,
                 };
                 if let Err(failure) = self.handle_change(&change) {
@@ -128,7 +130,7 @@ impl ServedAddress for ActiveAddress {
 }
 
 impl Drop for ActiveAddress {
-    /// Begins to take the address off; the end of the attempt waits for that.
+    /// Starts to remove the address. The attempt's cleanup waits for the removal.
     fn drop(&mut self) {
         self.announcing.abort();
         self.host.names.remove_served(self.address.ip());

@@ -1,4 +1,5 @@
-//! Starts the processes of an attempt: under the lease, known to the guard, in the attempt's cgroup where there is one.
+//! Starts the processes of an attempt: only under the lease, registered with the guard, and in the attempt's cgroup if
+//! there is one.
 
 use crate::lease::Lease;
 use crate::monitor::check_schedule::{InFlightCounter, ReadDelay};
@@ -24,29 +25,30 @@ use std::time::Duration;
 use tokio::task::{spawn_local, yield_now};
 use tokio::time::{Instant, sleep_until};
 
-/// How long the output of an ended process is waited for when others hold it open.
+/// Timeout for the remaining output of an exited process, in case other processes hold its pipes open.
 const OUTPUT_DRAIN_TIMEOUT: Duration = Duration::from_millis(200);
-/// What a process has started may end so much later than it does.
+/// Time that descendants get to exit after their parent before they count as left behind.
 const DESCENDANT_EXIT_GRACE: Duration = Duration::from_millis(100);
 
-/// What every start of this host needs.
+/// The host-wide state needed to start a process.
 pub(crate) struct Spawner {
     pub(crate) lease: Rc<Lease>,
     pub(crate) children: Rc<Children>,
     pub(crate) node: Rc<NodeIdentity>,
-    /// The soft limit of open files that applications get; the host raised its own.
+    /// Soft limit for open files that applications get. The host has raised its own.
     pub(crate) file_limit: Option<u64>,
     pub(crate) shared: SharedPrograms,
-    /// The health checks of which nothing was heard yet.
+    /// Health checks that are starting and have not reported back yet.
     pub(crate) starting_checks: InFlightCounter,
 }
 
-/// When processes may be started.
+/// The condition under which processes may be started.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum SpawnPolicy {
-    /// While the lease is held.
+    /// Only while the lease is held.
     UnderLease,
-    /// They only end something. They get no cgroup, because the guard may still be killing all that is in the one of this life.
+    /// At any time, for processes that only terminate something. They get no cgroup, because the guard may still be
+    /// killing everything in this incarnation's cgroup.
     Always,
 }
 
@@ -55,11 +57,11 @@ pub(crate) struct AttemptProcesses {
     spawner: Rc<Spawner>,
     owner: Owner,
     policy: SpawnPolicy,
-    /// From the first start until the attempt's processes have ended.
+    /// Exists from the first start until the attempt's processes are gone.
     cgroup: RefCell<Option<Cgroup>>,
-    /// During a health check.
+    /// Set during a health check.
     read_delay: Cell<Option<ReadDelay>>,
-    /// What it has in programs of its group.
+    /// The attempt's memberships in shared programs of its group.
     memberships: RefCell<Vec<Rc<Membership>>>,
 }
 
@@ -69,12 +71,13 @@ impl AttemptProcesses {
         AttemptProcesses { spawner, owner, policy, cgroup, read_delay, memberships }
     }
 
-    /// Programs that start from now on run at once, but nothing is heard of them for so long.
+    /// Sets the read delay for programs started from now on. They run immediately, but their events are read only after
+    /// the delay.
     pub(crate) fn set_read_delay(&self, read_delay: Option<ReadDelay>) {
         self.read_delay.set(read_delay);
     }
 
-    /// Kills every process of the attempt and ends when none is left.
+    /// Kills all processes of the attempt and waits until they are gone.
     pub(crate) async fn kill_all(&self) {
         for membership in self.memberships.take() {
             membership.leave(Duration::ZERO).await;
@@ -106,21 +109,21 @@ impl AttemptProcesses {
         self.require_lease()?;
         self.ensure_cgroup()?;
         let job = job::encode(&command, self.spawner.file_limit, self.cgroup.borrow().as_ref().map(Cgroup::path));
-        // The next of many checks takes this memory while it is still in the cache.
+        // Free this now, so that the next check of a batch reuses the memory while it is still in the CPU cache.
         command.environment = Vec::new();
         let spawn_failure = |error: io::Error| {
             Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("no process can be created: {error}"))
         };
         let until = self.spawner.lease.until();
         let subreaper = self.spawner.children.acquire_subreaper(until).await.map_err(spawn_failure)?;
-        // From here on dropping the process kills it.
+        // From here on, dropping `process` kills it.
         let process = HostedProcess::new(self.owner, subreaper);
         let _starting = read_delay.map(|_| self.spawner.starting_checks.track());
         if read_delay.is_some() {
-            // The program competes with the host, which first prepares the other checks that are due.
+            // Let the host prepare the other due checks first, because the program would compete with it for the CPU.
             yield_now().await;
         }
-        // Leases 7, C6: as late as can be.
+        // Leases 7, C6: check the lease as late as possible.
         self.require_lease()?;
         process.subreaper.send_all(&job, &[]).await.map_err(spawn_failure)?;
         drop(job);
@@ -192,11 +195,11 @@ async fn read_output(pipes: Vec<OwnedFd>, receive_line: LineReceiver, run: Rc<Pr
     run.end_output();
 }
 
-/// A program, by way of its subreaper.
+/// A program that is controlled through its subreaper.
 struct HostedProcess {
     subreaper: Rc<Subreaper>,
     run: Rc<ProgramRun>,
-    /// What is left of the group runs on when this is dropped.
+    /// If set, the process group keeps running when this is dropped.
     detached: bool,
 }
 
@@ -205,7 +208,7 @@ impl HostedProcess {
         HostedProcess { run: subreaper.assign_to(owner), subreaper, detached: false }
     }
 
-    /// Hears what the program says and what becomes of it, until nothing of it is left. Goes on when this is dropped.
+    /// Spawns a task that receives the program's output and events until it is gone. The task outlives `self`.
     fn watch(&self, children: Rc<Children>, receive_line: LineReceiver, from: Option<Instant>) {
         let (subreaper, run) = (Rc::clone(&self.subreaper), Rc::clone(&self.run));
         spawn_local(async move {
@@ -241,7 +244,7 @@ impl Process for HostedProcess {
         Box::pin(async {
             let (started_at, mut delay) = (Instant::now(), POLL_INTERVAL_MIN);
             loop {
-                // A process whose parent has ended becomes a child of the subreaper.
+                // Orphaned descendants become children of the subreaper.
                 let is_gone = self.run.is_gone();
                 let count = if is_gone { 0 } else { procfs::live_child_count(self.subreaper.pid.as_raw_pid()) };
                 if count == 0 || started_at.elapsed() > DESCENDANT_EXIT_GRACE {
@@ -286,7 +289,7 @@ impl Drop for HostedProcess {
         }
         match self.run.has_start_result() {
             true => self.signal_group(Signal::KILL),
-            // It may not have its whole job yet.
+            // The subreaper may not have received the whole job yet.
             false => self.subreaper.dismiss(),
         }
     }

@@ -1,7 +1,7 @@
-//! Control groups, version 2 (`cgroups(7)`): where one can be made, no process of an application escapes being ended.
+//! Cgroup v2 support (`cgroups(7)`). Where cgroups are available, no process of an application can escape being killed.
 //!
-//! Layout: `<own cgroup>/quorate-<incarnation>/<resource id>`. The upper one is written to a journal in the node's
-//! directory before it is made, so that a later life finds it.
+//! Layout: `<own cgroup>/quorate-<incarnation>/<resource id>`. The incarnation's cgroup is recorded in a journal in the
+//! state directory before it is created, so that a later incarnation can find it.
 
 use model::{Incarnation, ResourceId};
 use rustix::fs::{Access, access};
@@ -9,23 +9,23 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-/// The journal's name in the node's directory: one path a line.
+/// File name of the journal in the state directory. It has one path per line.
 pub(crate) const JOURNAL: &str = "resource-host.cgroups";
 
-/// Whether cgroups can be made here, or why not.
+/// Checks that this process can create cgroups.
 pub fn check() -> io::Result<()> {
     Ok(access(own_directory()?.join("cgroup.procs"), Access::WRITE_OK)?)
 }
 
-/// A cgroup and everything below it.
+/// A cgroup and its descendants.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Cgroup(PathBuf);
 
 impl Cgroup {
-    /// Makes the cgroup of this life, or says why there is none: no version 2 hierarchy, or no right to use it.
+    /// Creates the cgroup of this incarnation. Fails if there is no v2 hierarchy or no permission to use it.
     pub(crate) fn create_for_incarnation(state_dir: &Path, incarnation: Incarnation) -> io::Result<Cgroup> {
         let parent = own_directory()?;
-        // A process may be moved only by who may write the common ancestor's list of processes.
+        // Moving a process requires write access to `cgroup.procs` of the common ancestor.
         access(parent.join("cgroup.procs"), Access::WRITE_OK)?;
         let path = parent.join(format!("quorate-{incarnation}"));
         let mut journal = fs::OpenOptions::new().create(true).append(true).open(state_dir.join(JOURNAL))?;
@@ -48,23 +48,24 @@ impl Cgroup {
         &self.0
     }
 
-    /// SIGKILL to every process in it. Done when [`Cgroup::populated`] says so.
+    /// Sends SIGKILL to every process in the cgroup. They are gone once [`Cgroup::populated`] returns `false`.
     pub(crate) fn kill(&self) -> io::Result<()> {
         match fs::write(self.0.join("cgroup.kill"), "1") {
             Ok(()) => Ok(()),
             Err(_) if !self.0.exists() => Ok(()),
-            // A kernel before 5.14 has no such file, and lets none be made (EACCES): one by one; the caller repeats until it is empty.
+            // Kernels before 5.14 lack this file and refuse to create it (EACCES). Kill the processes one by one; the
+            // caller repeats until the cgroup is empty.
             Err(_) => kill_each(&self.0),
         }
     }
 
-    /// Whether there is a living process in it.
+    /// Returns whether the cgroup contains a live process.
     pub(crate) fn populated(&self) -> bool {
         fs::read_to_string(self.0.join("cgroup.events"))
             .is_ok_and(|events| events.lines().any(|line| line == "populated 1"))
     }
 
-    /// Removes the directory and those below it. Only an empty cgroup can be removed.
+    /// Removes the cgroup and its descendants, which must be empty.
     pub(crate) fn remove(&self) -> io::Result<()> {
         for child in subdirectories(&self.0) {
             Cgroup(child).remove()?;
@@ -76,7 +77,7 @@ impl Cgroup {
     }
 }
 
-/// Moves the calling process into a cgroup. Another program may have removed it while it was empty.
+/// Moves the calling process into a cgroup. Recreates the cgroup if another program removed it while it was empty.
 pub(crate) fn enter(path: &Path) -> io::Result<()> {
     let enter = || fs::write(path.join("cgroup.procs"), "0");
     match enter() {
@@ -100,20 +101,20 @@ fn subdirectories(path: &Path) -> Vec<PathBuf> {
 fn kill_each(path: &Path) -> io::Result<()> {
     for line in fs::read_to_string(path.join("cgroup.procs"))?.lines() {
         if let Some(pid) = line.parse().ok().and_then(rustix::process::Pid::from_raw) {
-            // One that is gone already is what was wanted.
+            // The process may already be gone, which is fine.
             let _ = rustix::process::kill_process(pid, rustix::process::Signal::KILL);
         }
     }
     subdirectories(path).iter().try_for_each(|child| kill_each(child))
 }
 
-/// The directory of this process's own cgroup.
+/// Returns the directory of this process's cgroup.
 fn own_directory() -> io::Result<PathBuf> {
     let memberships = fs::read_to_string("/proc/self/cgroup")?;
     directory_of(Path::new(memberships.lines().find_map(|line| line.strip_prefix("0::")).ok_or_else(no_hierarchy)?))
 }
 
-/// The directory of a cgroup that the system names: `/system.slice/web.service`.
+/// Returns the directory for a cgroup path such as `/system.slice/web.service`.
 pub(crate) fn directory_of(path: &Path) -> io::Result<PathBuf> {
     let (mount, root) = find_mount(&fs::read_to_string("/proc/self/mountinfo")?).ok_or_else(no_hierarchy)?;
     let below_root = path.strip_prefix(&root).map_err(|_| no_hierarchy())?;
@@ -124,7 +125,7 @@ fn no_hierarchy() -> io::Error {
     io::Error::new(io::ErrorKind::NotFound, "there is no cgroup version 2 hierarchy")
 }
 
-/// The mount point of the version 2 hierarchy and the path within it that is mounted there.
+/// Returns the mount point of the v2 hierarchy and the cgroup path that is mounted there.
 fn find_mount(mountinfo: &str) -> Option<(PathBuf, PathBuf)> {
     mountinfo.lines().find_map(|line| {
         let (mount, source) = line.split_once(" - ")?;
@@ -138,7 +139,7 @@ fn find_mount(mountinfo: &str) -> Option<(PathBuf, PathBuf)> {
     })
 }
 
-/// `mountinfo` writes blanks and backslashes as three octal digits (`proc_pid_mountinfo(5)`).
+/// Decodes the octal escapes that `mountinfo` uses for whitespace and backslashes (`proc_pid_mountinfo(5)`).
 fn unescape(field: &str) -> String {
     [("\\040", " "), ("\\011", "\t"), ("\\012", "\n"), ("\\134", "\\")]
         .iter()
@@ -169,7 +170,7 @@ mod tests {
     fn kill_falls_back_without_cgroup_kill_file() {
         let dir = tempfile::TempDir::new().unwrap();
         let mut processes = [0; 2].map(|_| std::process::Command::new("sleep").arg("20").spawn().unwrap());
-        // As on the older kernels, opening it to write is an error that is not "not found".
+        // As on older kernels, opening `cgroup.kill` for writing fails with an error other than "not found".
         fs::create_dir(dir.path().join("cgroup.kill")).unwrap();
         let child = dir.path().join("below");
         fs::create_dir(&child).unwrap();

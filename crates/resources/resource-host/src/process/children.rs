@@ -1,10 +1,11 @@
-//! Every process below the host: which attempt it belongs to, and how it is ended and reaped.
+//! Tracks every descendant of the host: which attempt owns it, and how it is killed and reaped.
 //!
-//! The host's own children are the guard and the [subreapers](crate::subreaper), each with one program and all that this has left. So an
-//! attempt is ended by ending its subreapers' families. Cgroups, where there are any, do it at one blow. A subreaper of whose program nothing is
-//! left runs the next one, of any resource: so a health check costs no process but its own.
+//! The host's direct children are the guard and the subreapers. Each subreaper runs one program and adopts everything
+//! that it leaves behind, so an attempt is stopped by killing the process trees of its subreapers. Cgroups, where
+//! available, do that in one step. An idle subreaper is reused for the next program of any resource, so a health check
+//! costs only its own process.
 //!
-//! The host is a subreaper itself: when one of them was killed, its family comes here, and is killed too.
+//! The host is a child subreaper too: if a subreaper is killed, the host adopts its descendants and kills them.
 
 use crate::async_fd::LazyAsyncFd;
 use crate::lease::guard::GuardMessage;
@@ -34,12 +35,13 @@ use std::time::{Duration, Instant};
 use tokio::io::Interest;
 use tokio::sync::Notify;
 
-/// Enough for the checks of a thousand resources that are made together ([`crate::monitor::check_schedule`]).
+/// Maximum number of idle subreapers. Enough for the batched health checks of a thousand resources (see
+/// `check_schedule`).
 const IDLE_MAX: usize = 256;
-/// A subreaper that has not ended its family by then may be killed itself.
+/// Time that a subreaper gets to kill its descendants before it may be killed itself.
 pub(crate) const SUBREAPER_EXIT_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Names an attempt among all that the host ever ran.
+/// Uniquely identifies an attempt within the lifetime of the host.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Owner {
     pub(crate) resource: ResourceId,
@@ -47,32 +49,33 @@ pub(crate) struct Owner {
 }
 
 pub(crate) struct Children {
-    /// By process id, until they are reaped. One of them is the template.
+    /// Subreapers that have not been reaped, by pid. Includes the fork server.
     subreapers: RefCell<BTreeMap<i32, Rc<Subreaper>>>,
-    /// Makes the others, and runs nothing itself.
+    /// The process that forks new subreapers. It runs no programs itself.
     fork_server: RefCell<Option<Rc<Subreaper>>>,
-    /// Those that have nothing to do, the last used last.
+    /// Idle subreapers, with the most recently used one last.
     idle: RefCell<Vec<Rc<Subreaper>>>,
-    /// How many were asked for and are not known yet.
+    /// Number of subreapers that were requested but have not reported their pid yet.
     pending_spawns: Cell<usize>,
-    /// What systemd runs for this host.
+    /// The services that systemd runs for this host.
     services: RefCell<BTreeSet<HeldService>>,
     guard: RefCell<GuardLink>,
     guard_knows_lease: Cell<bool>,
     state_dir: PathBuf,
     incarnation: Incarnation,
-    /// The cgroup of this life, where there is one.
+    /// The cgroup of this incarnation, if there is one.
     pub(crate) cgroup: Option<Cgroup>,
-    /// Wakes who waits for what an attempt has started. With a thousand attempts, one that ends must not wake all.
+    /// One notifier for each attempt whose processes are being awaited. With a thousand attempts, one exit must not
+    /// wake them all.
     waiting: RefCell<BTreeMap<Owner, Rc<Notify>>>,
-    /// Wakes who waits for everything.
+    /// Notified after each round of reaping, for the task that waits for all processes.
     reaped: Notify,
-    /// A subreaper did not end its family: what is left of it is a child of this process.
+    /// Set if a subreaper died without killing its descendants, which are now children of this process.
     has_orphans: Cell<bool>,
 }
 
 impl Children {
-    /// Starts the guard, which then knows the cgroup.
+    /// Starts the guard and sends it the cgroup.
     pub(crate) fn new(state_dir: &Path, incarnation: Incarnation, cgroup: Option<Cgroup>) -> io::Result<Children> {
         rustix::process::set_child_subreaper(Some(rustix::process::getpid()))?;
         let children = Children {
@@ -94,9 +97,11 @@ impl Children {
         Ok(children)
     }
 
-    /// One that has nothing to do. What it is given may run until the lease ends, and the guard knows both when this returns.
+    /// Returns an idle subreaper, forking a new one if necessary. Its program may run until the lease expires. When
+    /// this returns, the guard knows both the subreaper and the lease.
     pub(crate) async fn acquire_subreaper(self: &Rc<Self>, until: Option<BootTime>) -> io::Result<Rc<Subreaper>> {
-        // The keeper tells of every renewal, but maybe not yet of the first. With an older one the guard only acts earlier.
+        // The keeper forwards every renewal, but may not have sent the first one yet. A stale expiry only makes the
+        // guard act earlier.
         if let Some(until) = until.filter(|_| !self.guard_knows_lease.get()) {
             self.guard.borrow_mut().send(&GuardMessage::Lease(until)).map_err(guard_error)?;
             self.guard_knows_lease.set(true);
@@ -119,7 +124,7 @@ impl Children {
         self.add(pid, control)
     }
 
-    /// Starts it when there is none.
+    /// Returns the fork server, starting it if necessary.
     fn fork_server(&self) -> io::Result<Rc<Subreaper>> {
         if let Some(fork_server) = &*self.fork_server.borrow() {
             return Ok(Rc::clone(fork_server));
@@ -142,10 +147,10 @@ impl Children {
         Ok(fork_server)
     }
 
-    /// The guard knows the subreaper when this returns. Refuses one that was killed since it answered: if it is reaped already, the host would wait for
-    /// it forever, and kill whoever gets its number.
+    /// Registers a subreaper, also with the guard. Rejects one that was killed after it replied: if it has already been
+    /// reaped, the host would wait for it forever and kill whichever process reuses its pid.
     fn add(&self, pid: i32, control: UnixStream) -> io::Result<Rc<Subreaper>> {
-        // In this order: while its connection is open, the number is its own.
+        // Order matters: as long as the connection is open, the pid still belongs to the subreaper.
         let process = procfs::stat(pid).filter(|_| !is_closed(&control));
         let start_time = process.ok_or_else(|| io::Error::other("its subreaper has ended"))?.start_time;
         let id = Pid::from_raw(pid).ok_or_else(|| io::Error::other("a process has no id"))?;
@@ -158,7 +163,7 @@ impl Children {
         Ok(subreaper)
     }
 
-    /// Keeps a subreaper for the next program when nothing is left of its last one.
+    /// Returns a subreaper to the idle pool if its last program and all descendants are gone.
     pub(crate) fn recycle_if_idle(&self, subreaper: &Rc<Subreaper>) {
         let Some(owner) = subreaper.unassign_if_done() else { return };
         self.wake(owner);
@@ -176,25 +181,26 @@ impl Children {
         }
     }
 
-    /// A service of systemd that may run until the lease ends. The guard knows it when this returns.
+    /// Registers a systemd service that may run until the lease expires. The guard knows of it when this returns.
     pub(crate) fn register_service(&self, service: &HeldService) -> io::Result<()> {
         self.services.borrow_mut().insert(service.clone());
         self.guard.borrow_mut().send(&GuardMessage::Service(service.clone()))
     }
 
-    /// Nothing is left of it, and nothing starts it.
+    /// Unregisters a service that has stopped and can no longer be started.
     pub(crate) fn unregister_service(&self, service: &HeldService) {
         if self.services.borrow_mut().remove(service) {
             self.guard.borrow_mut().send_or_queue(GuardMessage::ServiceGone(service.clone()));
         }
     }
 
-    /// Reaps every child that has ended, and kills what a killed subreaper has left.
+    /// Reaps all exited children, and kills the orphans of killed subreapers.
     pub(crate) fn reap(&self) {
         while let Ok(Some((pid, status))) = wait(WaitOptions::NOHANG) {
             let child = pid.as_raw_pid();
             let known = self.subreapers.borrow_mut().remove(&child);
-            // One that ends in order has ended its family. What it has left otherwise came here before it was reaped.
+            // A subreaper that exits cleanly has killed its descendants. Otherwise they were reparented to this process
+            // before it could be reaped.
             if known.is_none() || status.exit_status() != Some(0) {
                 self.has_orphans.set(true);
             }
@@ -204,7 +210,7 @@ impl Children {
             }
         }
         if self.has_orphans.get() {
-            // A list that is empty twice is empty.
+            // The list of children can miss a process, so it counts as empty only if it is empty twice.
             let found = self.kill_orphans() || self.kill_orphans();
             self.has_orphans.set(found);
         }
@@ -220,9 +226,9 @@ impl Children {
         self.fork_server.borrow_mut().take_if(|fork_server| fork_server.pid == subreaper.pid);
     }
 
-    /// Whether there were any, or may be.
+    /// Kills the orphans. Returns whether there were, or may be, any.
     fn kill_orphans(&self) -> bool {
-        // A new subreaper that is not known yet would be taken for one.
+        // A new subreaper that is not registered yet would be mistaken for an orphan.
         if self.pending_spawns.get() > 0 {
             return true;
         }
@@ -235,18 +241,19 @@ impl Children {
         !orphans.is_empty()
     }
 
-    /// Waits a little, less when something of the attempt has gone.
+    /// Sleeps with exponential backoff, and wakes early when a program of the attempt is gone.
     async fn wait_with_backoff(&self, owner: Owner, delay: &mut Duration) {
         let waiting = Rc::clone(self.waiting.borrow_mut().entry(owner).or_default());
         let _ = tokio::time::timeout(*delay, waiting.notified()).await;
         *delay = (*delay * 2).min(POLL_INTERVAL_MAX);
     }
 
-    /// Kills everything of an attempt and ends when nothing of it is left.
+    /// Kills all processes of an attempt and waits until they are gone.
     pub(crate) async fn kill_attempt(&self, owner: Owner, cgroup: Option<&Cgroup>) {
         let (mut delay, started_at) = (POLL_INTERVAL_MIN, Instant::now());
         let is_owned = |subreaper: &Subreaper| subreaper.owner() == Some(owner);
-        // Only a stopped subreaper is killed. Any other waits for a process that hangs on a disk, which would become a stray: all attempts wait for those.
+        // Kill a subreaper only if it is stopped. Any other is waiting for a process that hangs on a disk. That process
+        // would become an orphan, and all attempts wait for orphans.
         let is_stopped = |pid: Pid| procfs::stat(pid.as_raw_pid()).is_some_and(|process| process.stopped);
         while self
             .kill_matching(is_owned, cgroup, |pid| started_at.elapsed() > SUBREAPER_EXIT_TIMEOUT && is_stopped(pid))
@@ -255,12 +262,12 @@ impl Children {
         }
         self.waiting.borrow_mut().remove(&owner);
         if let Some(cgroup) = cgroup {
-            // One that cannot be removed is removed with the life's.
+            // If this fails, the cgroup is removed later with the incarnation's cgroup.
             let _ = cgroup.remove();
         }
     }
 
-    /// Kills everything there is and ends when nothing is left but the guard.
+    /// Kills all processes and waits until only the guard is left.
     pub(crate) async fn kill_all(&self) {
         self.idle.take();
         self.fork_server.take();
@@ -271,7 +278,7 @@ impl Children {
         }
     }
 
-    /// Whether anything is left.
+    /// Runs one round of killing on the matching subreapers. Returns whether any process is left.
     fn kill_matching(
         &self,
         matches: impl Fn(&Subreaper) -> bool,
@@ -293,42 +300,43 @@ impl Children {
             || cgroup.is_some_and(Cgroup::populated)
     }
 
-    /// Nothing is started any more.
+    /// Removes the incarnation's cgroup. Call it only when nothing will be started any more.
     pub(crate) fn remove_cgroup(&self) {
         if let Some(cgroup) = &self.cgroup {
             let _ = cgroup.remove();
         }
     }
 
-    /// Where the guard is told of renewals.
+    /// Returns a pipe to the guard, for forwarding renewals.
     pub(crate) fn guard_pipe(&self) -> io::Result<OwnedFd> {
         self.guard.borrow().pipe()
     }
 
-    /// The host is awake and ends everything itself.
+    /// Notifies the guard that the host is responsive and is releasing everything itself.
     pub(crate) fn notify_guard_releasing(&self) {
         let _ = self.guard.borrow_mut().send(&GuardMessage::Releasing);
     }
 
-    /// All that ran under the lease has ended; what runs now ends the rest.
+    /// Notifies the guard that everything that ran under the lease is gone, and that new processes only terminate the
+    /// rest.
     pub(crate) fn notify_guard_terminating(&self) {
         let _ = self.guard.borrow_mut().send(&GuardMessage::Terminating);
     }
 
-    /// Nothing is left: the guard may go.
+    /// Notifies the guard that nothing is left, so that it exits.
     pub(crate) fn dismiss_guard(&self) {
-        // When it cannot be told, it finds nothing to end once the host is gone.
+        // If this fails, the guard finds nothing to kill once the host has exited.
         let _ = self.guard.borrow_mut().send(&GuardMessage::Done);
     }
 
-    /// Ends when the guard has died.
+    /// Waits until the guard dies.
     pub(crate) async fn guard_died(&self) -> io::Result<()> {
         let pidfd = self.guard.borrow().pidfd();
         pidfd.readable().await?.retain_ready();
         Ok(())
     }
 
-    /// Starts another guard and tells it everything.
+    /// Starts a new guard and sends it the current state.
     pub(crate) fn replace_guard(&self, lease: Option<BootTime>) -> io::Result<()> {
         self.guard.borrow_mut().reap();
         let guard = GuardLink::start(&self.state_dir, self.incarnation)?;
@@ -363,7 +371,7 @@ fn guard_error(error: io::Error) -> io::Error {
     io::Error::new(error.kind(), format!("the guard does not take it: {error}"))
 }
 
-/// Counts a subreaper that was asked for.
+/// Counts a requested subreaper until it is dropped.
 struct PendingSpawn(Rc<Children>);
 
 impl PendingSpawn {
@@ -376,7 +384,7 @@ impl PendingSpawn {
 impl Drop for PendingSpawn {
     fn drop(&mut self) {
         self.0.pending_spawns.update(|pending_spawns| pending_spawns - 1);
-        // What was put off.
+        // Kill the orphans now: that was deferred while the request was pending.
         if self.0.has_orphans.get() {
             self.0.reap();
         }

@@ -1,7 +1,7 @@
-//! The first moments of a program's process, between its creation by a [subreaper](crate::subreaper) and its program.
+//! Sets up a new process between the subreaper's `fork` and the `exec` of the program.
 //!
-//! The process asks the kernel to be killed with its parent, and becomes what its [`Job`] says. Its parent sees a pipe close when the program
-//! runs, or reads why it does not.
+//! The process asks the kernel to kill it when its parent dies, then applies the settings of its [`Job`]. The parent
+//! watches a status pipe, which closes on a successful `exec` and otherwise carries the error.
 
 use crate::process::cgroup;
 use crate::process::identity;
@@ -18,10 +18,10 @@ use std::os::fd::OwnedFd;
 use std::os::unix::process::CommandExt;
 use std::process::Command;
 
-/// A failure is written in one piece: its [`ExecStep`], then the system's error number, little endian.
+/// Size of an error report, which is written atomically: the [`ExecStep`], then the errno in little endian.
 pub(crate) const FAILURE_BYTES: usize = 5;
 
-/// The step at which it failed.
+/// The setup step that failed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ExecStep {
     Prepare = 1,
@@ -47,18 +47,18 @@ impl ExecStep {
     }
 }
 
-/// What its parent reads: nothing when the program runs.
+/// Decodes the content of the status pipe. Returns `None` if the program is running.
 pub(crate) fn decode_failure(bytes: &[u8]) -> Option<(ExecStep, i32)> {
     let (step, number) = bytes.split_first()?;
     Some((ExecStep::from_number(*step), i32::from_le_bytes(*number.first_chunk()?)))
 }
 
-/// Called in the new process. Ends it when it cannot become the program.
+/// Executes the job in the forked child. On failure, reports the error and exits.
 pub(crate) fn run_child(job: &[u8], output: &[OwnedFd; 2], parent: Pid, status_pipe: OwnedFd) -> ! {
     let Err((step, error)) = exec_job(job, output, parent);
     let mut failure = vec![step as u8];
     failure.extend_from_slice(&error.raw_os_error().unwrap_or(Errno::INVAL.raw_os_error()).to_le_bytes());
-    // Its parent may be gone; then no one needs it.
+    // If the parent is gone, nobody needs the report.
     let _ = File::from(status_pipe).write_all(&failure);
     std::process::exit(1)
 }
@@ -73,7 +73,7 @@ fn exec_job(job: &[u8], output: &[OwnedFd; 2], parent: Pid) -> Result<Infallible
     }
     std::env::set_current_dir(&job.directory).map_err(at(ExecStep::EnterDirectory))?;
     let login_variables = identity::apply(&job.identity)?;
-    // The kernel forgets it when the user changes.
+    // The kernel clears the parent-death signal when the user changes.
     die_with_parent(parent).map_err(at(ExecStep::Prepare))?;
     let mut command = Command::new(&job.program);
     command.args(&job.arguments);
@@ -98,24 +98,25 @@ fn is_set(command: &Command, name: &str) -> bool {
 
 fn die_with_parent(parent: Pid) -> io::Result<()> {
     set_parent_process_death_signal(Some(Signal::KILL))?;
-    // It may have died before that took effect; its child has another parent by now.
+    // If the parent died before that took effect, this process has already been reparented.
     if getppid() != Some(parent) {
         return Err(Errno::SRCH.into());
     }
     Ok(())
 }
 
-/// Standard input is /dev/null, as its parent has it.
+/// Sets up the process group, signals, output and limits. Standard input is /dev/null, inherited from the parent.
 fn prepare(job: &Job, [stdout, stderr]: &[OwnedFd; 2]) -> io::Result<()> {
     rustix::process::setpgid(None, None)?;
     SigSet::empty().thread_set_mask()?;
     rustix::stdio::dup2_stdout(stdout)?;
     rustix::stdio::dup2_stderr(stderr)?;
-    // The host raised its own limit; programs that use select(2) need the usual one.
+    // The host raised its own limit, but programs that use select(2) need the original one.
     setrlimit(Resource::Nofile, Rlimit { current: job.file_limit, ..getrlimit(Resource::Nofile) })?;
-    // The service may be spared when memory runs out; its applications are not. Less protection may always be asked for.
+    // The service may be protected from the OOM killer, but its applications must not be. Lowering the protection is
+    // always permitted.
     let _ = std::fs::write("/proc/self/oom_score_adj", "0");
-    // The host does without them; the application may want them.
+    // The host disables transparent huge pages, but the application may want them.
     let _ = rustix::thread::disable_transparent_huge_pages(false);
     Ok(())
 }

@@ -1,5 +1,5 @@
-//! The user as which an application runs: the last steps of its process before it becomes the program. The user is looked up here, where it delays
-//! nothing else.
+//! Applies an application's user, group, resource limits and host name just before `exec`. The user is looked up in the
+//! child process, where a slow lookup delays nothing else.
 
 use crate::process::exec::ExecStep;
 use nix::sched::{CloneFlags, unshare};
@@ -12,11 +12,11 @@ use std::ffi::{CString, OsString};
 use std::io;
 use std::os::fd::AsFd;
 
-/// Stands for "no".
+/// Encoding of `false`.
 const NO: &str = "";
 const YES: &str = "y";
 
-/// The words for [`from_fields`].
+/// Encodes an identity for [`from_fields`].
 pub(crate) fn to_fields(identity: &Identity) -> [OsString; 5] {
     let Identity { user, group, start_in_home, limits, host_name } = identity;
     let limits: Vec<String> = limits.iter().map(ToString::to_string).collect();
@@ -24,7 +24,7 @@ pub(crate) fn to_fields(identity: &Identity) -> [OsString; 5] {
     [user.as_str(), group, start_in_home, &limits.join(" "), host_name].map(OsString::from)
 }
 
-/// `None` when they are no such words.
+/// Decodes an identity. Returns `None` if the fields are invalid.
 pub(crate) fn from_fields(fields: &mut impl Iterator<Item = OsString>) -> Option<Identity> {
     let mut next = || fields.next()?.into_string().ok();
     let (user, group, at_home, limits, host_name) = (next()?, next()?, next()?, next()?, next()?);
@@ -32,7 +32,7 @@ pub(crate) fn from_fields(fields: &mut impl Iterator<Item = OsString>) -> Option
     Some(Identity { user, group, start_in_home: at_home == YES, limits: limits.collect::<Option<_>>()?, host_name })
 }
 
-/// Takes the identity on. Gives back the variables that a login would set.
+/// Applies the identity to this process. Returns the environment variables that a login would set.
 pub(crate) fn apply(identity: &Identity) -> Result<Vec<(&'static str, OsString)>, (ExecStep, io::Error)> {
     if !identity.host_name.is_empty() {
         set_private_host_name(&identity.host_name);
@@ -45,16 +45,17 @@ pub(crate) fn apply(identity: &Identity) -> Result<Vec<(&'static str, OsString)>
     let group = find_group(&identity.group, &account).map_err(|error| (ExecStep::BecomeGroup, error))?;
     change_user(&account, group).map_err(|error| (ExecStep::BecomeUser, error))?;
     if identity.start_in_home && std::env::set_current_dir(&account.home).is_err() {
-        // As a login does.
+        // Fall back to the root directory, as login does.
         std::env::set_current_dir("/").map_err(|error| (ExecStep::Prepare, error))?;
     }
     Ok(account.variables().into_iter().filter(|(_, value)| !value.is_empty()).collect())
 }
 
-/// For this process and what it starts alone. Without the right to it, the program has the name in its environment.
+/// Sets the host name for this process and its descendants only. Without the required privilege, the program gets the
+/// name only through its environment.
 fn set_private_host_name(name: &str) {
     if unshare(CloneFlags::CLONE_NEWUTS).is_ok() {
-        // A name that the kernel does not take stays in the environment too.
+        // A name that the kernel rejects is also still available in the environment.
         let _ = rustix::system::sethostname(name.as_bytes());
     }
 }
@@ -83,11 +84,11 @@ fn set_limit(limit: &ResourceLimit) -> io::Result<()> {
     Ok(setrlimit(kind, Rlimit { current: limit.soft, maximum: limit.hard })?)
 }
 
-/// A user, known to the system or only by number.
+/// A user account, either from the user database or known only by uid.
 struct Account {
     user: Uid,
     group: Gid,
-    /// Empty when the system does not know the user.
+    /// Empty if the user database has no entry.
     name: String,
     home: OsString,
     shell: OsString,
@@ -104,7 +105,7 @@ impl Account {
     }
 }
 
-/// This process's own when there is no name.
+/// Looks up a user by name or uid. An empty name means this process's user.
 fn find_user(name: &str) -> io::Result<Account> {
     let (number, known) = match name.parse::<u32>() {
         _ if name.is_empty() => (Some(Uid::effective()), User::from_uid(Uid::effective())?),
@@ -136,11 +137,11 @@ fn find_group(name: &str, account: &Account) -> io::Result<Gid> {
 }
 
 fn change_user(account: &Account, group: Gid) -> io::Result<()> {
-    // A process that runs as that account already needs no right to become it.
+    // No privilege is needed if the process already runs as that account.
     if account.user == Uid::effective() && group == Gid::effective() {
         return Ok(());
     }
-    // It may open its own output again by name: /dev/stderr.
+    // Change the owner of the output pipes, so that the program can reopen them by name, as in /dev/stderr.
     let (user, owner_group) =
         (rustix::fs::Uid::from_raw(account.user.as_raw()), rustix::fs::Gid::from_raw(group.as_raw()));
     for output in [io::stdout().as_fd(), io::stderr().as_fd()] {
@@ -155,7 +156,7 @@ fn change_user(account: &Account, group: Gid) -> io::Result<()> {
     Ok(setuid(account.user)?)
 }
 
-/// What went wrong, for people.
+/// Describes a failed identity step, in words that follow "cannot". Returns `None` for other steps.
 pub(crate) fn describe_failure(identity: &Identity, step: ExecStep, error: &io::Error) -> Option<String> {
     let Identity { user, group, .. } = identity;
     let reason = match error.kind() {

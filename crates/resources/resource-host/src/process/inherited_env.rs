@@ -1,9 +1,11 @@
-//! The environment that an application has from its service: as from a shell, without what systemd said to the service alone.
+//! Filters the environment that applications inherit from the service. They get what a shell would pass on, without the
+//! variables that systemd set for the service alone.
 
 use std::ffi::OsString;
 use std::process::Command;
 
-/// Set for a unit (systemd.exec(5), sd_notify(3), sd_listen_fds(3)); a program that believed them would speak for the service.
+/// Variables that systemd sets for a unit (systemd.exec(5), sd_notify(3), sd_listen_fds(3)). A program that used them
+/// would act on behalf of the service.
 const UNIT_VARIABLES: &[&str] = &[
     "CACHE_DIRECTORY",
     "CONFIGURATION_DIRECTORY",
@@ -30,21 +32,21 @@ const UNIT_VARIABLES: &[&str] = &[
     "WATCHDOG_USEC",
 ];
 
-/// What a login sets. Another user's are set when the process becomes that one.
+/// Variables that a login sets. They are set again after switching to another user.
 const LOGIN_VARIABLES: &[&str] = &["HOME", "LOGNAME", "MAIL", "SHELL", "USER", "XDG_RUNTIME_DIR"];
 
-/// What the programs of every resource find, unless they are told otherwise.
+/// Sets up the default environment for the programs of all resources.
 pub(crate) fn sanitize(command: &mut Command) {
     for name in UNIT_VARIABLES {
         command.env_remove(name);
     }
-    // A unit without User= has none; then it is the user's own.
+    // A unit without User= has no HOME, so use the current user's home directory.
     if std::env::var_os("HOME").is_none() {
         command.env("HOME", std::env::home_dir().map_or_else(|| OsString::from("/"), OsString::from));
     }
 }
 
-/// For a program that runs as another user.
+/// Removes the login variables, for a program that runs as another user.
 pub(crate) fn remove_login_variables(command: &mut Command) {
     for name in LOGIN_VARIABLES {
         command.env_remove(name);

@@ -1,6 +1,6 @@
-//! What a host and a [subreaper](crate::subreaper) say to each other. Both are processes of one program, so there is one form of it.
+//! The protocol between the host and a subreaper. Both run the same binary, so it is not versioned.
 //!
-//! The host sends jobs, and numbers of signals for the program that runs; the subreaper sends [`JobEvent`]s.
+//! The host sends jobs, and signal numbers for the running program. The subreaper replies with [`JobEvent`]s.
 
 use crate::process::exec::ExecStep;
 use crate::process::identity;
@@ -10,24 +10,25 @@ use std::io::{Read, Result};
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
-/// Begins a job. Every other byte is the number of a signal.
+/// First byte of a job. Any other byte is a signal number.
 pub(crate) const JOB: u8 = 0;
 
-/// A program, and what its process becomes before it runs it.
+/// A program, and the settings to apply to its process before `exec`.
 #[derive(PartialEq, Debug)]
 pub(crate) struct Job {
-    /// The soft limit of open files; the host has raised its own.
+    /// Soft limit for open files. The host has raised its own.
     pub(crate) file_limit: Option<u64>,
     pub(crate) cgroup: Option<PathBuf>,
     pub(crate) directory: PathBuf,
     pub(crate) identity: Identity,
-    /// Added to the host's own variables.
+    /// Added to the environment inherited from the host.
     pub(crate) environment: Vec<(OsString, OsString)>,
     pub(crate) program: OsString,
     pub(crate) arguments: Vec<OsString>,
 }
 
-/// The bytes of a job, from [`JOB`] on. It is no line of arguments, so that a search for an application by its command line finds only the application.
+/// Encodes a job, starting with [`JOB`]. It is not passed as arguments, so that searching for an application by its
+/// command line finds only the application.
 pub(crate) fn encode(command: &ProcessCommand, file_limit: Option<u64>, cgroup: Option<&Path>) -> Vec<u8> {
     let mut bytes = vec![JOB, 0, 0, 0, 0];
     let mut put = |field: &[u8]| {
@@ -54,7 +55,7 @@ fn length(length: usize) -> [u8; 4] {
     u32::try_from(length).unwrap_or(u32::MAX).to_le_bytes()
 }
 
-/// What follows [`JOB`], for [`decode`].
+/// Reads the body that follows [`JOB`], for [`decode`].
 pub(crate) fn read(host: &mut impl Read) -> Result<Vec<u8>> {
     let mut length = [0; 4];
     host.read_exact(&mut length)?;
@@ -63,7 +64,8 @@ pub(crate) fn read(host: &mut impl Read) -> Result<Vec<u8>> {
     Ok(body)
 }
 
-/// Left to the new process: each page that its subreaper writes to costs a page fault after the next fork.
+/// Decodes a job body. Called in the forked child, because each page that the subreaper writes to costs a page fault
+/// after the next fork.
 pub(crate) fn decode(body: &[u8]) -> Option<Job> {
     let mut fields = Fields(body);
     let file_limit = fields.next()?.to_str()?.parse().ok();
@@ -96,21 +98,21 @@ impl Iterator for Fields<'_> {
     }
 }
 
-/// What the host hears: five bytes, the last four a number, little endian.
+/// A message from a subreaper to the host: one tag byte and a little-endian `i32`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum JobEvent {
-    /// The subreaper is there, and has this process id.
+    /// The subreaper is ready and has this pid.
     Ready(i32),
-    /// The program runs; it leads the process group of this number.
+    /// The program is running and leads this process group.
     Running(i32),
-    /// Why it does not: the step, and the system's error number.
+    /// The program could not be started: the failed step and the errno.
     Failed(ExecStep, i32),
-    /// The pipes of its output come with this word.
+    /// The output pipes are attached to this message.
     Output,
-    /// Instead of [`JobEvent::Output`]: it has written nothing, and nothing of it can any more.
+    /// Sent instead of [`JobEvent::Output`] if the program wrote nothing and its pipes are closed.
     NoOutput,
     Exited(Exit),
-    /// Nothing is left of it and of all that it has started.
+    /// The program and all its descendants are gone.
     Gone,
 }
 

@@ -1,5 +1,5 @@
-//! Reads an application's output and cuts it into lines. Whatever the application writes, the host keeps at most one
-//! line of it and spends little time on it: a flood is read slowly, and then the application has to wait.
+//! Reads an application's output and splits it into lines. Memory and CPU use are bounded: the host buffers at most one
+//! line, and throttles a flood so that the application blocks.
 
 use crate::async_fd::LazyAsyncFd;
 use resource_types::Stream;
@@ -12,14 +12,14 @@ use std::time::Duration;
 use tokio::io::Interest;
 use tokio::time::Instant;
 
-/// Longer lines are cut: the rest up to their end is left out.
+/// Maximum line length. Longer lines are truncated.
 const LINE_BYTES_MAX: usize = 8 * 1024;
 const READ_BYTES: usize = 16 * 1024;
-/// At most so much is read in a period: 5 MB a second.
+/// Rate limit window. At most `PERIOD_BYTES_MAX` bytes are read in each, which is 5 MB per second.
 const PERIOD: Duration = Duration::from_millis(50);
 const PERIOD_BYTES_MAX: usize = 256 * 1024;
 
-/// The host's ends of the standard output and the standard error of a program.
+/// The read ends of a program's standard output and standard error.
 pub(crate) struct Output {
     stdout: OwnedFd,
     stderr: OwnedFd,
@@ -28,13 +28,13 @@ pub(crate) struct Output {
 
 impl Output {
     pub(crate) fn new(pipes: Vec<OwnedFd>, receive_line: LineReceiver) -> io::Result<Output> {
-        // At the limit of open files, the kernel refuses to send them or drops them on arrival.
+        // At the open file limit, the kernel refuses to send the pipes or drops them on arrival.
         let [stdout, stderr] = pipes.try_into().map_err(|_| Errno::MFILE)?;
         [&stdout, &stderr].into_iter().try_for_each(|pipe| ioctl_fionbio(pipe, true))?;
         Ok(Output { stdout, stderr, receive_line })
     }
 
-    /// Reads until no process holds the other ends any more.
+    /// Reads until all write ends are closed.
     pub(crate) async fn receive(self) {
         tokio::join!(
             self.receive_lines(&self.stdout, Stream::Stdout),
@@ -48,7 +48,7 @@ impl Output {
         let mut receive = |line: &str| (self.receive_line)(stream, line);
         let mut period_end = Instant::now() + PERIOD;
         let mut period_bytes = 0;
-        // A pipe that cannot be read any more has ended.
+        // A read error counts as end of file.
         while let Ok(length @ 1..) = pipe.when_ready(|pipe| splitter.read(pipe, &mut receive)).await {
             period_bytes += length;
             if Instant::now() >= period_end {
@@ -64,14 +64,14 @@ impl Output {
 
 #[derive(Default)]
 struct LineSplitter {
-    /// The beginning of a line whose end has not come.
+    /// The incomplete current line.
     line: Vec<u8>,
-    /// The line was too long.
+    /// Set if the current line was truncated.
     truncated: bool,
 }
 
 impl LineSplitter {
-    /// How many bytes there were.
+    /// Reads once from the pipe and returns the number of bytes read.
     fn read(&mut self, pipe: BorrowedFd<'_>, receive: &mut dyn FnMut(&str)) -> io::Result<usize> {
         let mut buffer = [MaybeUninit::uninit(); READ_BYTES];
         let (bytes, _) = read(pipe, &mut buffer)?;
@@ -88,7 +88,7 @@ impl LineSplitter {
         self.append(bytes);
     }
 
-    /// A last line may lack its end.
+    /// Emits the last line, if it has no trailing newline.
     fn finish(&mut self, receive: &mut dyn FnMut(&str)) {
         if !self.line.is_empty() {
             self.emit_line(receive);

@@ -1,4 +1,5 @@
-//! What `/proc` tells of processes (`proc(5)`). A process may be gone between two looks; then there is simply nothing.
+//! Reads process information from `/proc` (`proc(5)`). A process can exit at any time, in which case the result is
+//! empty.
 
 use std::fs;
 use std::io;
@@ -7,13 +8,13 @@ use std::io;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct ProcessStat {
     pub(crate) pid: i32,
-    /// Ended, and only waiting to be reaped.
+    /// The process has exited and is waiting to be reaped.
     pub(crate) exited: bool,
-    /// By a signal or a debugger.
+    /// The process was stopped by a signal or a debugger.
     pub(crate) stopped: bool,
     pub(crate) parent: i32,
     pub(crate) group: i32,
-    /// In clock ticks since boot: with the pid it names a process for good.
+    /// Start time in clock ticks since boot. Together with the pid it identifies a process uniquely.
     pub(crate) start_time: u64,
 }
 
@@ -21,7 +22,8 @@ pub(crate) fn stat(pid: i32) -> Option<ProcessStat> {
     parse_stat(&fs::read_to_string(format!("/proc/{pid}/stat")).ok()?)
 }
 
-/// `pid (name) state ppid pgrp ...`; the name may contain anything, so the fields count from the last parenthesis.
+/// Parses `pid (name) state ppid pgrp ...`. The name may contain any character, so fields are counted from the last
+/// parenthesis.
 fn parse_stat(text: &str) -> Option<ProcessStat> {
     let (pid, _) = text.split_once(' ')?;
     let (_, rest) = text.rsplit_once(')')?;
@@ -35,12 +37,12 @@ fn parse_stat(text: &str) -> Option<ProcessStat> {
     Some(ProcessStat { pid: pid.parse().ok()?, exited, stopped, parent, group, start_time })
 }
 
-/// All that descends from these, parents before their children.
+/// Returns all descendants of `ancestors`, parents before their children.
 pub(crate) fn descendants(ancestors: &[ProcessStat], all: &[ProcessStat]) -> Vec<ProcessStat> {
     let mut found: Vec<ProcessStat> = ancestors.to_vec();
     let mut next = 0;
     while let Some(parent) = found.get(next).map(|process| process.pid) {
-        // A number that passed on meanwhile must not make this a circle.
+        // A pid that was reused in the meantime must not cause a cycle.
         let is_new = |process: &&ProcessStat| process.parent == parent && !found.contains(process);
         let children: Vec<ProcessStat> = all.iter().filter(is_new).copied().collect();
         found.extend(children);
@@ -49,7 +51,7 @@ pub(crate) fn descendants(ancestors: &[ProcessStat], all: &[ProcessStat]) -> Vec
     found.split_off(ancestors.len())
 }
 
-/// Every process that can be seen.
+/// Returns the pids of all visible processes.
 pub(crate) fn all_pids() -> io::Result<Vec<i32>> {
     let mut pids = Vec::new();
     for entry in fs::read_dir("/proc")? {
@@ -60,12 +62,13 @@ pub(crate) fn all_pids() -> io::Result<Vec<i32>> {
     Ok(pids)
 }
 
-/// The children of this process, ended ones included. Right only in a process of one thread, as a host is.
+/// Returns the children of this process, including zombies. Correct only if all were created by the main thread, as in
+/// a host.
 pub fn own_children() -> io::Result<Vec<i32>> {
     children(rustix::process::getpid().as_raw_pid())
 }
 
-/// How many children of the main thread of a process live.
+/// Returns the number of live children of a process's main thread.
 pub(crate) fn live_child_count(pid: i32) -> usize {
     let children = children(pid).unwrap_or_default().into_iter();
     children.filter_map(stat).filter(|process| !process.exited).count()
@@ -74,7 +77,7 @@ pub(crate) fn live_child_count(pid: i32) -> usize {
 fn children(pid: i32) -> io::Result<Vec<i32>> {
     match fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")) {
         Ok(list) => Ok(list.split_ascii_whitespace().filter_map(|pid| pid.parse().ok()).collect()),
-        // A kernel without CONFIG_PROC_CHILDREN.
+        // Fallback for a kernel without CONFIG_PROC_CHILDREN.
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(all_pids()?
             .into_iter()
             .filter(|child| stat(*child).is_some_and(|process| process.parent == pid))
@@ -83,14 +86,14 @@ fn children(pid: i32) -> io::Result<Vec<i32>> {
     }
 }
 
-/// All that descends from this process and has not ended.
+/// Returns all live descendants of this process.
 pub fn own_descendants() -> io::Result<Vec<i32>> {
     let all: Vec<ProcessStat> = all_pids()?.into_iter().filter_map(stat).collect();
     let own: Vec<ProcessStat> = stat(rustix::process::getpid().as_raw_pid()).into_iter().collect();
     Ok(descendants(&own, &all).into_iter().filter(|process| !process.exited).map(|process| process.pid).collect())
 }
 
-/// The variables a process was started with, each `NAME=VALUE`; empty for one that has ended or is not ours to see.
+/// The initial environment of a process, as `NAME=VALUE` entries. Empty if the process has exited or is not accessible.
 pub(crate) struct Environment(Vec<u8>);
 
 impl Environment {
@@ -107,7 +110,7 @@ impl Environment {
     }
 }
 
-/// The words a process was started with.
+/// Returns the command line of a process.
 pub(crate) fn arguments(pid: i32) -> Vec<Vec<u8>> {
     let line = fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
     line.split(|byte| *byte == 0).map(<[u8]>::to_vec).collect()

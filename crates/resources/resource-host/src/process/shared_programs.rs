@@ -1,7 +1,8 @@
-//! Programs that resources of one group have in common: each adds its part to the configuration, the first starts the program, and it ends with
-//! the last.
+//! Programs shared by several resources of a group, such as a file server. Each resource adds a section to the
+//! configuration. The first one starts the program, and it stops when the last one leaves.
 //!
-//! Such a program belongs to no attempt but to the group, under whose id its processes are known; so none of its users ends it for the others.
+//! The processes are owned by the group rather than by an attempt, so that no resource stops the program for the
+//! others.
 
 use crate::process::attempt::{AttemptProcesses, SpawnPolicy, Spawner};
 use crate::process::children::Owner;
@@ -17,16 +18,17 @@ use std::{fs, io};
 use tokio::sync::Mutex;
 use tokio::time::{sleep, timeout};
 
-/// Between two looks whether it still runs.
+/// Interval for checking whether the program is still running.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-/// By the files of their configurations. One that does not run now stays in the list, so that it is not started twice.
+/// Shared programs by configuration file. Entries stay after the program has stopped, so that it is never started
+/// twice.
 #[derive(Default)]
 pub(crate) struct SharedPrograms(RefCell<BTreeMap<PathBuf, Rc<Shared>>>);
 
 struct Shared {
     configuration: PathBuf,
-    /// Taken for as long as the program is started, changed or ended.
+    /// Locked while the program is being started, reconfigured or stopped.
     state: Mutex<State>,
 }
 
@@ -47,7 +49,7 @@ struct Program {
     process: Box<dyn Process>,
 }
 
-/// What one attempt has in a program.
+/// One attempt's membership in a shared program.
 pub(crate) struct Membership {
     shared: Rc<Shared>,
     resource: ResourceId,
@@ -55,7 +57,7 @@ pub(crate) struct Membership {
 }
 
 impl SharedPrograms {
-    /// Of the program with this configuration; nothing is in there yet.
+    /// Creates a membership for the program with this configuration file. It has no effect until it joins.
     pub(crate) fn membership_for(&self, resource: ResourceId, configuration: &Path) -> Rc<Membership> {
         let configuration = configuration.to_owned();
         let mut known = self.0.borrow_mut();
@@ -74,7 +76,7 @@ impl State {
         }
     }
 
-    /// Of two with one name the program would take one, and it would not be known which.
+    /// Rejects a duplicate name, because it is undefined which of the two sections the program would use.
     fn check_name(&self, resource: ResourceId, name: &str) -> Result<(), Failure> {
         let is_taken =
             |(other, section): (&ResourceId, &Section)| *other != resource && fold::equals(&section.name, name);
@@ -109,7 +111,7 @@ impl State {
         }
     }
 
-    /// A reader of the file sees the old one or the new one.
+    /// Replaces the configuration file atomically.
     fn write(&self, configuration: &Path) -> Result<(), Failure> {
         let text: String = [&self.header]
             .into_iter()
@@ -135,13 +137,15 @@ impl State {
     }
 }
 
-/// Boxed, because the end of an attempt ends its parts, and the last part the processes of the program.
+/// Kills the program's processes. Boxed because of recursion: stopping an attempt leaves its shared programs, and the
+/// last one to leave stops the program's processes.
 fn kill_processes(processes: &AttemptProcesses) -> Call<'_, ()> {
     Box::pin(processes.kill_all())
 }
 
 impl Membership {
-    /// The caller has the part leave, also when this fails or is dropped half way.
+    /// Adds the section, and starts the program if necessary. The caller must call `leave`, even if this fails or is
+    /// dropped.
     pub(crate) async fn join(&self, spawner: &Rc<Spawner>, request: SharedProgramSpec) -> Result<(), Failure> {
         let SharedProgramSpec { group, command, check, header, section: text, name, .. } = request;
         let mut state = self.shared.state.lock().await;
@@ -157,7 +161,7 @@ impl Membership {
         state.start(spawner, group, command, &self.shared.configuration).await
     }
 
-    /// Answers whether the program runs on for others. Does nothing when it was called before.
+    /// Removes the section, and returns whether the program keeps running for others. Idempotent.
     pub(crate) async fn leave(&self, grace_period: Duration) -> bool {
         let mut state = self.shared.state.lock().await;
         if state.sections.remove(&self.resource).is_none() {
@@ -167,7 +171,7 @@ impl Membership {
             state.stop(grace_period).await;
             return false;
         }
-        // An older configuration has a part too many, and nothing else wrong.
+        // If this fails, the old configuration merely has one section too many.
         let _ = state.write(&self.shared.configuration);
         state.is_running().await
     }
@@ -181,7 +185,7 @@ impl Membership {
     }
 }
 
-/// The part as its type has it: what is left of it ends with the attempt.
+/// The membership as handed to the resource type. The attempt's cleanup leaves the program if the type has not.
 pub(crate) struct MembershipHandle(pub(crate) Rc<Membership>);
 
 impl SharedProgram for MembershipHandle {

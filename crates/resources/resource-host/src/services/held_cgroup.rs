@@ -1,5 +1,5 @@
-//! A control group in which others than the host start what belongs to an attempt, as a container engine does. It is killed as a service of systemd
-//! is, without asking who started it: by the host, by its guard, and by a later life.
+//! A cgroup in which another program, such as a container engine, starts processes for an attempt. Like a systemd
+//! service, it is killed without involving that program: by the host, by its guard or by a later incarnation.
 
 use crate::process::cgroup::Cgroup;
 use crate::services::held_service::{HeldService, QUIET_PERIOD};
@@ -9,9 +9,9 @@ use std::path::PathBuf;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// In the node's directory: a file for each, for as long as something may run in it.
+/// Subdirectory of the state directory with one permit file for each cgroup that may contain processes.
 const PERMITS_DIR: &str = "resource-host.groups";
-/// Between two looks at what is being killed.
+/// Interval between kill rounds.
 const KILL_INTERVAL: Duration = Duration::from_millis(5);
 
 pub(crate) struct ServiceCgroup {
@@ -20,14 +20,15 @@ pub(crate) struct ServiceCgroup {
 }
 
 impl ServiceCgroup {
-    /// `group`: in the file system. It belongs to this life of the node alone.
+    /// `group` is the cgroup's directory. It must belong to this incarnation alone.
     pub(crate) fn new(node: &NodeIdentity, group: PathBuf) -> ServiceCgroup {
         let permit = node.state_dir.join(PERMITS_DIR).join(group.file_name().unwrap_or_default());
         let held = HeldService { holder: node.incarnation.to_string(), permit, group };
         ServiceCgroup { held, is_complete: Cell::new(false) }
     }
 
-    /// Ends when nothing is left in it. A start that was under way may still make a process for a while.
+    /// Kills the cgroup's processes until it stays empty. A start that is in progress may still create a process for a
+    /// short time.
     pub(crate) async fn kill_and_remove(&self) {
         let quiet = if self.is_complete.get() { Duration::ZERO } else { QUIET_PERIOD };
         let mut last_found = Instant::now();
@@ -39,7 +40,7 @@ impl ServiceCgroup {
             }
             sleep(KILL_INTERVAL).await;
         }
-        // The engine may have done it, or be about to.
+        // The engine may have removed the cgroup already, or be about to.
         let _ = Cgroup::at(self.held.group.clone()).remove();
     }
 }

@@ -1,7 +1,7 @@
-//! A service of systemd that runs here for the cluster: what is needed to end it without asking systemd.
+//! A systemd service that runs here for the cluster, with everything needed to kill it without systemd.
 //!
-//! It starts only while there is its permit (`systemd::Systemd::permit`). So it is ended for good once the permit is removed, and then everything in its
-//! control group is killed until that stays empty.
+//! The service can start only while its permit file exists (`systemd::Systemd::permit`). It is therefore stopped for
+//! good by removing the permit, and then killing its cgroup until that stays empty.
 
 use crate::process::cgroup::Cgroup;
 use std::fs;
@@ -9,22 +9,24 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// In the node's directory: a file for each service that may run, named after it.
+/// Subdirectory of the state directory with one record for each service that may be running, named after the service.
 const RECORDS_DIR: &str = "resource-host.services";
-/// systemd looks for the permit and makes the process in one step. So long after the permit was taken away, no start is left that began before.
+/// Time after the removal of a permit by which all earlier starts have created their process. systemd checks the permit
+/// and creates the process in one step.
 pub(crate) const QUIET_PERIOD: Duration = Duration::from_millis(500);
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct HeldService {
-    /// What stands in the permit: the life of the node for which it runs. Another node on this machine may have it by now.
+    /// Content of the permit file: the incarnation that the service runs for. Another node on this machine may have
+    /// taken over the permit since.
     pub(crate) holder: String,
     pub(crate) permit: PathBuf,
-    /// Its control group, in the file system.
+    /// Directory of the service's cgroup.
     pub(crate) group: PathBuf,
 }
 
 impl HeldService {
-    /// One line, without its end.
+    /// Encodes the service as one line, without a newline.
     pub(crate) fn encode(&self) -> String {
         format!("{}\t{}\t{}\t", self.holder, self.permit.display(), self.group.display())
     }
@@ -32,7 +34,7 @@ impl HeldService {
     pub(crate) fn decode(line: &str) -> Option<HeldService> {
         let mut parts = line.split('\t');
         let (holder, permit, group) = (parts.next()?, parts.next()?, parts.next()?);
-        // A line that was cut short names another directory.
+        // Reject a truncated line, which would name a different directory.
         let is_complete = parts.next() == Some("");
         is_complete.then(|| HeldService { holder: holder.to_owned(), permit: permit.into(), group: group.into() })
     }
@@ -41,13 +43,13 @@ impl HeldService {
         state_dir.join(RECORDS_DIR).join(self.permit.file_name().unwrap_or_default())
     }
 
-    /// Written before the permit is, so that a later life ends it.
+    /// Records the service on disk. Called before the permit is written, so that a later incarnation can kill it.
     pub(crate) fn record(&self, state_dir: &Path) -> io::Result<()> {
         fs::create_dir_all(state_dir.join(RECORDS_DIR))?;
         fs::write(self.record_path(state_dir), self.encode())
     }
 
-    /// Nothing is left of it: from now on others may run it.
+    /// Deletes the record once the service has no processes left. Others may run the service from then on.
     pub(crate) fn delete_record(&self, state_dir: &Path) -> io::Result<()> {
         match fs::remove_file(self.record_path(state_dir)) {
             Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
@@ -55,7 +57,8 @@ impl HeldService {
         }
     }
 
-    /// Those of earlier lives. One whose note was cut short was never permitted.
+    /// Returns the services that earlier incarnations recorded. Truncated records are skipped, because those services
+    /// never got a permit.
     pub(crate) fn recorded(state_dir: &Path) -> io::Result<Vec<HeldService>> {
         let entries = match fs::read_dir(state_dir.join(RECORDS_DIR)) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
@@ -68,35 +71,35 @@ impl HeldService {
         Ok(recorded)
     }
 
-    /// From now on it may be started.
+    /// Writes the permit, which allows the service to start.
     pub(crate) fn permit(&self) -> io::Result<()> {
         if let Some(directory) = self.permit.parent() {
             fs::create_dir_all(directory)?;
         }
-        // It is there as a whole, or not at all.
+        // Write and rename, so that the permit appears atomically.
         let new = self.permit.with_extension("new");
         fs::write(&new, &self.holder)?;
         fs::rename(new, &self.permit)
     }
 
-    /// Nothing starts it any more. False when another life of the node holds it.
+    /// Removes the permit, so that the service can no longer start. Returns `false` if another incarnation holds it.
     pub(crate) fn revoke_permit(&self) -> bool {
         match fs::read_to_string(&self.permit) {
             Ok(holder) if holder != self.holder => return false,
             Ok(_) => {}
-            // It may not be started, so what runs of it is a remainder.
+            // There is no permit, so any process of the service is a leftover.
             Err(_) => return true,
         }
-        // The next round tries again.
+        // The next round retries.
         let _ = fs::remove_file(&self.permit);
         true
     }
 
-    /// Forbids it and kills what runs of it; whether anything did.
+    /// Revokes the permit and kills the service's processes. Returns whether there were any.
     pub(crate) fn kill(&self) -> bool {
         let is_running = self.revoke_permit() && self.is_populated();
         if is_running {
-            // The next round tries again.
+            // The next round retries.
             let _ = Cgroup::at(self.group.clone()).kill();
         }
         is_running

@@ -1,7 +1,7 @@
-//! Services of systemd that attempts run: started by systemd, but ended without it if need be.
+//! Runs systemd services for attempts. systemd starts them, but the host can kill them without it.
 //!
-//! The guard and the journal know a service before it may be started. Nothing is left of it when its permit is gone, systemd says that it is over,
-//! and its control group is empty.
+//! A service is registered with the guard and recorded on disk before it may start. It counts as gone when its permit
+//! is removed, systemd reports it as stopped, and its cgroup is empty.
 
 pub(crate) mod held_cgroup;
 pub(crate) mod held_service;
@@ -25,35 +25,35 @@ use systemd::{ActiveState, DropIn, Lifetime, Service, Systemd, UnitError, enviro
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
-/// The drop-in with the variables of a resource.
+/// Name of the drop-in that holds a resource's environment variables.
 const VARIABLES_DROP_IN: &str = "quorate-variables";
-/// Between two looks at what is being killed.
+/// Interval between kill rounds.
 const KILL_INTERVAL: Duration = Duration::from_millis(5);
-/// What a service does after its end (ExecStopPost=) may take so long, unless the node lets go of everything.
+/// Time allowed for a service's cleanup (ExecStopPost=), unless the node is releasing everything.
 const STOP_POST_TIMEOUT: Duration = Duration::from_secs(10);
-/// Before systemd is asked again that did not answer.
+/// Delay before retrying when systemd does not respond.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
-/// All services of this host.
+/// All systemd services of this host.
 pub(crate) struct HostServices {
     lease: Rc<Lease>,
     children: Rc<Children>,
     node: Rc<NodeIdentity>,
     outbox: Rc<Outbox>,
-    /// Made when it is first needed, and again when the bus was away.
+    /// Connection to systemd. Opened on first use, and again after the bus was disconnected.
     systemd: RefCell<Option<Systemd>>,
-    /// By their names, each for one attempt; `None` before it may be started.
+    /// The services in use, by name. Each belongs to one attempt. The value is `None` until the service may be started.
     claimed: RefCell<BTreeMap<String, Option<HeldService>>>,
-    /// In which others start what belongs to attempts.
+    /// Cgroups in which other programs start processes for attempts.
     groups: RefCell<Vec<Rc<ServiceCgroup>>>,
 }
 
-/// How what is left of a service is ended.
+/// How urgently the remaining processes of a service are killed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum StopMode {
-    /// Its own work after its end is done first.
+    /// Let the service's own cleanup run first.
     Graceful,
-    /// The lease has ended, or nothing renews it any more.
+    /// Kill immediately, because the lease has expired or is no longer being renewed.
     Immediate,
 }
 
@@ -68,7 +68,7 @@ impl HostServices {
         HostServices { lease, children, node, outbox, systemd, claimed, groups }
     }
 
-    /// Kills all of them, and ends when nothing of any is left.
+    /// Kills all services and held cgroups, and waits until they are gone.
     pub(crate) async fn stop_all(self: &Rc<Self>) {
         let claimed = self.claimed.borrow().clone();
         let mut stopping = JoinSet::new();
@@ -93,7 +93,8 @@ impl HostServices {
         systemd.service(name).await
     }
 
-    /// Everything but the start: stops what runs of it beside the cluster, and keeps others from starting it.
+    /// Prepares a service for starting: stops an instance that runs outside the cluster's control, and keeps others
+    /// from starting it.
     async fn prepare(&self, service: &Service, request: &ServiceSpec) -> Result<HeldService, UnitError> {
         let has_new_binding = service.systemd().bind(service.name(), &self.node.state_dir)?;
         let variables = request.variables.iter().map(|(name, value)| (name.as_str(), value.as_str()));
@@ -118,38 +119,38 @@ impl HostServices {
         Ok(HeldService { holder, permit, group })
     }
 
-    /// From here on it may be started, and the guard and the journal know it.
+    /// Records the service on disk, registers it with the guard, and then permits it to start.
     fn permit(&self, held: &HeldService) -> Result<(), Failure> {
         let known = held.record(&self.node.state_dir).and_then(|()| self.children.register_service(held));
         known.map_err(|error| not_permitted("it could not be ended", &error))?;
-        // Leases 7, C6: as late as can be.
+        // Leases 7, C6: check the lease as late as possible.
         if !self.lease.is_held() {
             return Err(no_lease());
         }
         held.permit().map_err(|error| not_permitted("its permit cannot be written", &error))
     }
 
-    /// Ends when nothing of it is left, and nothing starts it any more.
+    /// Stops a service, and waits until it has no processes and can no longer be started.
     async fn stop_service(&self, name: &str, held: &HeldService, mode: StopMode) {
         held.revoke_permit();
         tokio::select! {
             () = self.kill(name, held, mode) => {}
             () = self.wait_until_gone(name, held) => {}
         }
-        // A note too many has a later life look for what is not there.
+        // A stale record only makes a later incarnation look for something that is gone.
         let _ = held.delete_record(&self.node.state_dir);
         self.children.unregister_service(held);
     }
 
     async fn stop_cgroup(&self, group: &Rc<ServiceCgroup>) {
         group.kill_and_remove().await;
-        // A note too many has a later life look for what is not there.
+        // A stale record only makes a later incarnation look for something that is gone.
         let _ = group.held.delete_record(&self.node.state_dir);
         self.children.unregister_service(&group.held);
         self.groups.borrow_mut().retain(|other| !Rc::ptr_eq(other, group));
     }
 
-    /// Goes on until it is dropped.
+    /// Kills the service's processes repeatedly, until the future is dropped.
     async fn kill(&self, name: &str, held: &HeldService, mode: StopMode) {
         if mode == StopMode::Graceful && self.activity(name).await == Ok(ActiveState::Stopping) {
             sleep(STOP_POST_TIMEOUT).await;
@@ -160,8 +161,9 @@ impl HostServices {
         }
     }
 
-    /// systemd does one thing after the other. So once it says, after the permit was taken away, that the service is over, no start is under way.
-    /// Where it says nothing, a control group that stays empty for a while has to do.
+    /// Waits until the service is gone. systemd handles requests in order, so if it reports the service as stopped
+    /// after the permit was removed, no start is in progress. If systemd does not respond, a cgroup that stays empty
+    /// for a while has to do.
     async fn wait_until_gone(&self, name: &str, held: &HeldService) {
         loop {
             let (started_at, was_empty) = (Instant::now(), !held.is_populated());
@@ -169,7 +171,7 @@ impl HostServices {
             match stopped {
                 Ok(Ok(())) if !held.is_populated() => return,
                 Ok(Ok(())) => {
-                    // KillMode= has spared some of it.
+                    // KillMode= has spared some processes.
                     held.kill();
                     sleep(KILL_INTERVAL).await;
                 }
@@ -189,10 +191,10 @@ impl HostServices {
     }
 }
 
-/// The services of one attempt.
+/// The systemd service and the held cgroup of one attempt.
 pub(crate) struct AttemptServices {
     host: Rc<HostServices>,
-    /// By its name.
+    /// Name of the attempt's service.
     service_name: RefCell<Option<String>>,
     group: RefCell<Option<Rc<ServiceCgroup>>>,
 }
@@ -202,14 +204,14 @@ impl AttemptServices {
         AttemptServices { host, service_name: RefCell::default(), group: RefCell::default() }
     }
 
-    /// Ends when nothing of the attempt's service or control group is left, and nothing starts it.
+    /// Stops the attempt's service and cgroup, and waits until they are empty and can no longer be started.
     pub(crate) async fn stop_all(&self) {
         let group = self.group.borrow().clone();
         if let Some(group) = group {
             self.host.stop_cgroup(&group).await;
             *self.group.borrow_mut() = None;
         }
-        // A call that was cut off has left it here as well.
+        // This is also set if the start was interrupted.
         let Some(name) = self.service_name.borrow().clone() else { return };
         let held = self.host.claimed.borrow().get(&name).cloned().flatten();
         if let Some(held) = held {
@@ -233,7 +235,7 @@ impl AttemptServices {
         self.host.claimed.borrow_mut().insert(name.clone(), None);
         *self.service_name.borrow_mut() = Some(name.clone());
         let held = self.host.prepare(&service, &request).await.map_err(failed)?;
-        // From here on it is ended with the attempt.
+        // From here on, the attempt's cleanup stops the service.
         self.host.claimed.borrow_mut().insert(name.clone(), Some(held.clone()));
         self.host.permit(&held)?;
         service.start().await.map_err(failed)?;
@@ -255,7 +257,7 @@ impl SystemServices for AttemptServices {
         let mounted =
             cgroup::directory_of(Path::new(group)).map_err(|error| not_permitted("it could not be ended", &error))?;
         let group = Rc::new(ServiceCgroup::new(&self.host.node, mounted));
-        // From here on it is ended with the attempt.
+        // From here on, the attempt's cleanup kills the cgroup.
         self.host.groups.borrow_mut().push(Rc::clone(&group));
         *self.group.borrow_mut() = Some(Rc::clone(&group));
         self.host.permit(&group.held)?;
@@ -270,7 +272,8 @@ struct StartedService {
 }
 
 impl StartedService {
-    /// `None`: systemd did not answer, and something of it runs.
+    /// Returns the failure for a service that has stopped, or `None` if systemd did not respond and the service still
+    /// has processes.
     async fn failure_if_stopped(
         &self,
         service: Result<Service, UnitError>,
@@ -344,7 +347,8 @@ fn failure(error: &UnitError) -> Failure {
     Failure::new(error.code(), error.to_string())
 }
 
-/// Debian's `postgresql.service` is such a unit, and `postgresql@15-main.service` its part.
+/// Returns the error for a oneshot unit. For example, Debian's `postgresql.service` is one, and
+/// `postgresql@15-main.service` is its part.
 fn oneshot_failure(name: &str, parts: &[String]) -> Failure {
     let instead = match parts {
         [] => "use a Generic Script".to_owned(),

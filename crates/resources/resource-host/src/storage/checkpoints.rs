@@ -1,6 +1,8 @@
-//! Files that move with a resource: written before it starts, and told to the cluster when they change while it is online.
+//! Checkpoints: files that move with a resource. They are restored before it starts, and changes are reported to the
+//! cluster while it is online.
 //!
-//! Where the node was the last to save a file, its own is newer and stays: it may have been edited while the resource was offline.
+//! If this node was the last to save a file, the local copy is kept, because it may have been edited while the resource
+//! was offline.
 
 use crate::monitor::reporter::AttemptReporter;
 use model::checkpoint::{Checkpoint, FILE_BYTES_MAX, FILES_BYTES_MAX, FileImage, SavedFile, total_size_error};
@@ -19,26 +21,26 @@ use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep, timeout};
 
-/// Between two looks at the files of a resource that is online.
+/// Interval for polling the files of an online resource.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// A file that changes all the time is saved no more often, so that the log is not full of it.
+/// Minimum time between two saves of a file, so that one that changes constantly does not flood the log.
 const SAVE_INTERVAL_MIN: Duration = Duration::from_secs(10);
-/// A file system that hangs does not keep a resource from ending.
+/// Timeout for the final save, so that a hung file system cannot keep a resource from stopping.
 const FINAL_SAVE_TIMEOUT: Duration = Duration::from_secs(5);
 const PERMISSIONS: u32 = 0o7777;
-/// SELinux goes by it.
+/// Extended attribute that holds a file's SELinux label.
 const SELINUX_XATTR: &str = "security.selinux";
 
-/// Of one attempt, by their paths.
+/// The checkpointed files of one attempt, by path.
 #[derive(Default)]
 pub(crate) struct Checkpoints {
     files: RefCell<BTreeMap<String, TrackedFile>>,
-    /// It was online, so what the files are now is what it has made of them.
+    /// Set once the resource has been online. Only then is the current content of the files worth saving.
     was_online: Cell<bool>,
     changed: Notify,
 }
 
-/// What was told of a file, or is known from the cluster.
+/// The state of a file as last reported to the cluster or received from it.
 #[derive(Clone, Default)]
 struct TrackedFile {
     image: Option<FileImage>,
@@ -48,7 +50,7 @@ struct TrackedFile {
     saved: Option<Instant>,
 }
 
-/// Another one means that the file may be another one.
+/// Metadata that is compared to detect that a file may have changed.
 #[derive(Clone, PartialEq, Eq)]
 struct Fingerprint {
     device_and_inode: (u64, u64),
@@ -78,7 +80,7 @@ impl Checkpoints {
         checkpoints
     }
 
-    /// There are others now. What is known of those that stay is kept.
+    /// Replaces the list of files. Files that stay on the list keep their state.
     pub(crate) fn set_files(&self, files: &[Checkpoint]) {
         let mut known = self.files.borrow_mut();
         known.retain(|path, _| files.iter().any(|file| file.path == *path));
@@ -86,12 +88,12 @@ impl Checkpoints {
             let new = || TrackedFile { image: image.clone(), is_own: *is_own, ..TrackedFile::default() };
             known.entry(path.clone()).or_insert_with(new);
         }
-        // There may be room now.
+        // Retry the files that could not be saved: they may fit within the size limit now.
         known.values_mut().filter(|file| !file.problem.is_empty()).for_each(|file| file.fingerprint = None);
         self.changed.notify_one();
     }
 
-    /// Writes what other nodes have saved. The first file that cannot be written is the error.
+    /// Restores the files that other nodes have saved. Stops at the first file that cannot be written.
     pub(crate) async fn restore(&self, reporter: &AttemptReporter) -> Result<(), String> {
         let files = self.files.borrow().clone();
         for (path, TrackedFile { image, is_own, .. }) in files {
@@ -107,7 +109,7 @@ impl Checkpoints {
         Ok(())
     }
 
-    /// Tells of changes for as long as the resource is online.
+    /// Reports file changes for as long as the resource is online.
     pub(crate) async fn watch(&self, reporter: &AttemptReporter) -> Infallible {
         self.was_online.set(true);
         loop {
@@ -119,7 +121,7 @@ impl Checkpoints {
         }
     }
 
-    /// What has changed since the last look, before others start the resource.
+    /// Saves the changes since the last poll, before another node starts the resource.
     pub(crate) async fn save_final(&self, reporter: &AttemptReporter) {
         if self.was_online.replace(false)
             && timeout(FINAL_SAVE_TIMEOUT, self.save_changed(reporter, Duration::ZERO)).await.is_err()
@@ -147,7 +149,7 @@ impl Checkpoints {
         }
     }
 
-    /// What is to be told of it, if that is new.
+    /// Records the result of reading a file. Returns the report to send, or `None` if nothing has changed.
     fn record(&self, path: &str, fingerprint: Fingerprint, image: Result<FileImage, String>) -> Option<SavedFile> {
         let mut files = self.files.borrow_mut();
         let others = files.iter().filter(|(other, _)| *other != path);
@@ -159,7 +161,8 @@ impl Checkpoints {
         let known = files.get_mut(path)?;
         known.fingerprint = Some(fingerprint);
         match &image {
-            // The node that runs the resource becomes the last to have saved the file, so that edits made here while the resource is offline count.
+            // An unchanged file is skipped only if this node saved it. The node that runs the resource must become the
+            // last to have saved it, so that edits made here while the resource is offline are kept.
             Ok(image) if known.is_own && known.image.as_ref() == Some(image) && known.problem.is_empty() => {
                 return None;
             }
@@ -172,7 +175,8 @@ impl Checkpoints {
     }
 }
 
-/// A file that is being written is read at the next look. One that is gone stays as it was saved.
+/// Reads a file if it has changed. A file that is being written is left for the next poll, and a deleted file keeps its
+/// saved content.
 fn read(path: &Path, before: Option<&Fingerprint>) -> ReadOutcome {
     let Ok(metadata) = fs::metadata(path) else { return ReadOutcome::Unchanged };
     let fingerprint = Fingerprint::of(&metadata);
@@ -208,9 +212,9 @@ fn image_of(metadata: &Metadata, content: Vec<u8>) -> FileImage {
     }
 }
 
-/// Whether anything had to be written.
+/// Restores one file. Returns whether it had to be written.
 fn restore(path: &Path, image: &FileImage, is_own: bool) -> io::Result<bool> {
-    // A link stays one.
+    // Write through symbolic links instead of replacing them.
     let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
     if path.exists() && (is_own || matches!(read(&path, None), ReadOutcome::Read(_, Ok(present)) if present == *image))
     {
@@ -223,7 +227,7 @@ fn restore(path: &Path, image: &FileImage, is_own: bool) -> io::Result<bool> {
         let _ = fs::remove_file(&new);
     }
     match written {
-        // It is mounted there by itself, as files of containers are.
+        // The file is itself a mount point, as is common in containers, so overwrite it in place.
         Err(error) if error.kind() == io::ErrorKind::ResourceBusy => fs::write(&path, &image.content).map(|()| true),
         written => written.map(|()| true),
     }
@@ -237,7 +241,7 @@ fn write(new: &Path, old: &Path, image: &FileImage) -> io::Result<()> {
     file.set_permissions(Permissions::from_mode(image.mode))?;
     let mut label = [0; 256];
     if let Ok(length) = getxattr(old, SELINUX_XATTR, &mut label[..]) {
-        // Where it cannot be given, the folder's has to do.
+        // If the label cannot be set, the one inherited from the directory has to do.
         let _ = fsetxattr(&file, SELINUX_XATTR, &label[..length], XattrFlags::empty());
     }
     file.sync_all()

@@ -1,7 +1,7 @@
-//! The disks of attempts: found by their ids, reserved under the lease, mounted.
+//! Cluster disks: finds them by id, reserves them under the lease and mounts them.
 //!
-//! Whatever asks a disk is a process of its attempt (`quorate resource-disk`, `fsck`, `mount`), because it may hang. The host goes on then, and
-//! nothing of the attempt counts as ended before that process has.
+//! Disk access can hang, so it always runs in a process of the attempt (`quorate resource-disk`, `fsck`, `mount`). The
+//! host stays responsive, and the attempt does not count as stopped until that process has exited.
 
 use crate::lease::Lease;
 use crate::process::attempt::no_lease;
@@ -20,20 +20,21 @@ use std::path::Path;
 use std::rc::Rc;
 use std::time::Duration;
 
-/// What takes its time is told so often that it goes on.
+/// Interval at which a slow operation reports progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
-/// A disk that has not answered by then is lost: longer than an array takes to change its controller.
+/// Timeout after which an unresponsive disk counts as lost. Longer than the controller failover of a storage array.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(30);
-/// Exit status of `fsck`: errors are left (fsck(8)).
+/// Bit in the exit status of `fsck` for errors left uncorrected (fsck(8)).
 const FSCK_ERRORS_UNCORRECTED: i32 = 4;
 
-/// Of one attempt.
+/// Disk access for one attempt.
 pub(crate) struct AttemptDisks {
     lease: Rc<Lease>,
     machine: Machine,
-    /// The path by which it has its disk. Nothing is known of that of an earlier life.
+    /// The path through which the attempt holds its disk. Unknown for a disk that an earlier incarnation held.
     held: RefCell<Option<Disk>>,
-    /// As the order to end the attempt has said. Without such an order it is not known.
+    /// Taken from the command that stops the attempt. Stays `false` without such a command, because membership is
+    /// unknown then.
     all_nodes_are_members: Rc<Cell<bool>>,
 }
 
@@ -42,7 +43,8 @@ impl AttemptDisks {
         AttemptDisks { lease, machine: Machine::default(), held: RefCell::default(), all_nodes_are_members }
     }
 
-    /// The path by which the disk is held, or on which its file systems are mounted, or else the one to use.
+    /// Returns the path to the disk: the one that is held, else the one whose file systems are mounted, else the
+    /// preferred one.
     fn path(&self, request: &DiskSpec) -> Option<Disk> {
         if let Some(held) = self.held.borrow().as_ref() {
             return self.machine.is_same_disk(held).then(|| held.clone());
@@ -75,7 +77,7 @@ impl AttemptDisks {
             return Ok(format!("{name}, for the witness"));
         }
         self.acquire(context, request, &name).await?;
-        // Another node may have changed its partitions.
+        // Reread the disk, because another node may have changed its partitions.
         let disk = self.require_path(request)?;
         *self.held.borrow_mut() = Some(disk.clone());
         let mut locations = vec![name];
@@ -96,18 +98,18 @@ impl AttemptDisks {
         let from_others = request.reservation.map(|reservation| reservation.from_others);
         let claimant = from_others.map(|from_others| Claimant { key: key(context), from_others });
         loop {
-            // Leases 7, C6: the process looks at it again, as late as can be.
+            // Leases 7, C6: the child process checks the lease again, as late as possible.
             let until = self.lease.until().filter(|_| self.lease.is_held()).ok_or_else(no_lease)?;
             let outcome =
                 run_disk_command(context, &DiskOperation::Acquire { disk: disk.to_owned(), claimant, until }).await?;
-            // A renewal that came meanwhile is not known to it.
+            // Retry if the lease was renewed in the meantime, which the child process cannot know.
             if outcome.ended != DiskExit::NoLease || !self.lease.is_held() {
                 return outcome.to_result().map_err(|message| acquire_failure(context, outcome.ended, message));
             }
         }
     }
 
-    /// For the witness, which finds it so on every node.
+    /// Claims the disk for the witness, which can then find it on every node.
     async fn claim(&self, context: &Context, disk: &str, owner: &str) -> Result<(), Failure> {
         let outcome =
             run_disk_command(context, &DiskOperation::Claim { disk: disk.to_owned(), owner: owner.to_owned() }).await?;
@@ -123,7 +125,7 @@ impl AttemptDisks {
         let device = format!("/dev/{device}");
         let arguments = flags.iter().copied().chain([device.as_str()]).map(str::to_owned).collect();
         let mut process = match context.start_process(command("fsck".into(), arguments, context.log_lines())).await {
-            // A file system with a journal can do without.
+            // A journaling file system can be mounted without a check.
             Err(failure) if failure.code == Win32Code::ERROR_FILE_NOT_FOUND && check != FileSystemCheck::Always => {
                 context.log(Stream::Host, "fsck is not installed, so the file system is not checked");
                 return Ok(());
@@ -174,7 +176,7 @@ impl AttemptDisks {
     }
 
     async fn release(&self, context: &Context, request: &DiskSpec) -> Result<(), Failure> {
-        // Also when that path is lost: what was mounted by it may still be there.
+        // Use the held path even if it is lost, because its mounts may still exist.
         let held = self.held.borrow().clone();
         let paths = held.or_else(|| self.path(request)).into_iter().map(|disk| disk.name).collect();
         let reserved = match request.reservation {
@@ -248,7 +250,7 @@ fn mount_points(request: &DiskSpec) -> Vec<String> {
     request.mounts.iter().map(|mount| mount.directory.clone()).collect()
 }
 
-/// What is to be mounted.
+/// Returns the device to mount.
 fn device_of<'a>(disk: &'a Disk, mount: &MountSpec) -> Result<&'a str, String> {
     match (mount.partition, disk.partitions.as_slice()) {
         (None, []) => Ok(&disk.name),
@@ -264,7 +266,7 @@ fn device_of<'a>(disk: &'a Disk, mount: &MountSpec) -> Result<&'a str, String> {
     }
 }
 
-/// What a process that was asked has answered.
+/// Result of a `resource-disk` process.
 struct DiskOutcome {
     ended: DiskExit,
     message: String,
@@ -285,13 +287,13 @@ async fn run_disk_command(context: &Context, request: &DiskOperation) -> Result<
     let first_line = Rc::new(RefCell::new(String::new()));
     let captured = Rc::clone(&first_line);
     let receive_line: LineReceiver = Rc::new(move |stream, line| {
-        // What `mount` says behind that only says where there is more.
+        // Keep only the first line. The rest of what `mount` prints only says where to find details.
         if stream == Stream::Stderr && captured.borrow().is_empty() {
             line.trim().clone_into(&mut captured.borrow_mut());
         }
     });
     let mut process = context.start_process(command(program, arguments, receive_line)).await?;
-    // Only writing all that is cached takes long on a disk that answers.
+    // On a responsive disk only the release takes long, because it flushes the cache.
     if !matches!(request, DiskOperation::Release { .. }) {
         context.waiting("the disk does not answer".to_owned(), process.exited()).await;
     }

@@ -1,4 +1,5 @@
-//! What has ended on this node may start on another one, and read its files on a shared volume. So they have to be there first.
+//! Flushes writes to shared volumes when a resource stops, because it may start on another node next and read its files
+//! there.
 
 use crate::monitor::slow_wait::log_if_slow;
 use resource_types::{Context, NETWORK_NAME, ResourceClass, Stream, volumes_directory};
@@ -8,16 +9,17 @@ use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
-/// A volume that has not answered by then may have no coordinator.
+/// Time after which an unresponsive volume may have no coordinator, so `sync` is tried as well.
 const SYNC_FALLBACK_DELAY: Duration = Duration::from_secs(1);
-/// What takes longer is said.
+/// Time after which a slow flush is logged.
 const SLOW_FLUSH_THRESHOLD: Duration = Duration::from_secs(10);
 
-/// Threads that may wait for volumes, and for all file systems. The host needs its other threads meanwhile.
+/// Limits on the threads that may block on flushing volumes, and on flushing all file systems. The host needs its other
+/// threads in the meantime.
 static VOLUME_FLUSH_THREADS: Semaphore = Semaphore::const_new(8);
 static SYNC_THREADS: Semaphore = Semaphore::const_new(8);
 
-/// Ends when everything that this node has written to shared volumes is there.
+/// Waits until everything that this node has written to shared volumes has been flushed.
 pub(crate) async fn flush_shared_volumes(context: &Context) {
     if !may_have_written(&context.start.type_name) || !volumes_directory(&context.node.state_dir).exists() {
         return;
@@ -28,14 +30,16 @@ pub(crate) async fn flush_shared_volumes(context: &Context) {
     }
 }
 
-/// Addresses and names write no files, and a disk may be the one that is waited for.
+/// Returns whether a resource of this type may write files. Addresses and names do not, and a disk may be the very one
+/// that the flush would wait for.
 fn may_have_written(type_name: &str) -> bool {
     resource_types::find(type_name)
         .is_none_or(|known| known.class == ResourceClass::Unknown && known.name != NETWORK_NAME)
 }
 
-/// To write out one volume it has to be opened, and that waits for its coordinator. `sync` writes out all file systems, which is more work, but asks a
-/// coordinator only if there is something to write. Whichever ends first is enough.
+/// Flushes in two ways, and returns when either is done. Flushing one volume requires opening it, which waits for its
+/// coordinator. `sync` flushes all file systems, which is more work, but contacts a coordinator only if there is
+/// something to write.
 async fn flush() -> io::Result<()> {
     let sync_all = async {
         sleep(SYNC_FALLBACK_DELAY).await;
@@ -47,7 +51,7 @@ async fn flush() -> io::Result<()> {
     }
 }
 
-/// The thread counts until it has ended, also when nobody waits for it any more.
+/// Runs `work` on a blocking thread. The thread holds its permit until it finishes, even if the caller stops waiting.
 async fn run_blocking<T: Send + 'static>(threads: &'static Semaphore, work: fn() -> T) -> io::Result<T> {
     let permit = threads.acquire().await.map_err(io::Error::other)?;
     let done = spawn_blocking(move || {

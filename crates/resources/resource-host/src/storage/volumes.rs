@@ -1,4 +1,4 @@
-//! The server of a shared volume, a process of its attempt (`quorate resource-volume`).
+//! Serves, freezes and thaws a shared volume through `quorate resource-volume` processes, which belong to the attempt.
 
 use crate::storage::disks::{command, wait_for_exit};
 use crate::subcommands;
@@ -13,14 +13,14 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
 
-/// Longer than it takes to load the kernel's modules.
+/// Timeout for the process to become ready. Longer than loading the kernel modules takes.
 const START_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// What such a process says.
+/// The output of a `resource-volume` process.
 #[derive(Default)]
 struct VolumeOutput {
     ready: Notify,
-    /// Why it cannot.
+    /// The last line other than the ready line, used as the error message.
     error: RefCell<String>,
 }
 
@@ -53,7 +53,7 @@ pub(crate) async fn thaw(context: &Context) -> Result<(), Failure> {
         .await
 }
 
-/// Ends when the process has done what others wait for; it runs on.
+/// Starts a long-running process and waits until it reports that it is ready.
 async fn start_until_ready(
     context: &Context,
     request: &VolumeOperation,
@@ -100,9 +100,10 @@ fn build_command(request: &VolumeOperation) -> Result<(ProcessCommand, Rc<Volume
     Ok((command(program.display().to_string(), arguments, receive_line), output))
 }
 
-/// This life of the node is over: what its processes still have to do on shared volumes fails, and does not keep them from ending.
+/// Abandons the shared volumes at the end of this incarnation. Pending I/O on them fails, so that it cannot keep
+/// processes from exiting.
 pub(crate) async fn abandon(state_dir: &Path) {
     let directory = volumes_directory(state_dir);
-    // The next life does it again.
+    // If this fails, the next incarnation repeats it.
     drop(spawn_blocking(move || shared_volume::abandon(&directory)).await);
 }

@@ -1,4 +1,4 @@
-//! What a Generic Application can be given besides its command line (docs/applications.md).
+//! Options of a Generic Application other than its command line (docs/applications.md).
 
 use crate::support::{Host, Node, eventually, is_running, start, status, text, with_property};
 use host_proto::host::{NetworkNames, Start};
@@ -6,7 +6,7 @@ use model::Value;
 use std::fs;
 use std::net::TcpListener;
 
-/// A line for a shell, with further properties.
+/// Builds a Generic Application that runs a shell command, with additional properties.
 fn shell_command(number: u8, command: &str, properties: &[(&str, Value)]) -> Start {
     let start = start(number, 1, "Generic Application", &[("Shell", text("/bin/sh")), ("CommandLine", text(command))]);
     properties.iter().fold(start, |start, (name, value)| with_property(start, name, value.clone()))
@@ -16,7 +16,7 @@ fn is_root() -> bool {
     rustix::process::geteuid().is_root()
 }
 
-/// Ends with the reason for which the resource has failed, when nothing of it is left.
+/// Starts a resource, waits until it has failed and is gone, and returns the failure message.
 async fn start_and_expect_failure(host: &mut Host, start: Start) -> String {
     let number = start.resource[0];
     host.send_start(start).await;
@@ -51,7 +51,7 @@ async fn application_runs_as_its_user_within_its_limits() {
     );
     host.bring_online(as_number).await;
     assert_eq!(host.line("he is").await.1, "he is 4321 1");
-    // It dies with the host all the same.
+    // The application still dies with the host.
     host.kill();
     node.expect_nothing_left();
 }
@@ -109,7 +109,7 @@ async fn stop_uses_the_stop_signal_and_reports_forced_kills() {
     host.line("interrupted").await;
 }
 
-/// As a second server of one data directory, or of one port.
+/// For example, a second server for the same data directory or port.
 #[tokio::test(flavor = "current_thread")]
 async fn application_is_not_online_when_another_server_passes_its_check() {
     let node = Node::new();
@@ -166,7 +166,7 @@ async fn failure_message_includes_the_last_output_line() {
     let message =
         start_and_expect_failure(&mut host, shell_command(2, "sleep 1000 & echo $! >/dev/null; exit 0", &[])).await;
     assert!(message.ends_with("has to stay in the foreground"), "{message}");
-    // One that has been up for long enough has failed only then.
+    // An application that has been up long enough comes online first, and fails only when it exits.
     let ends = format!("until test -e {}; do sleep 0.01; done; echo bye; exit 0", node.file("end").display());
     host.bring_online(shell_command(3, &ends, &[])).await;
     fs::write(node.file("end"), "").unwrap();

@@ -1,4 +1,4 @@
-//! Generic Application, and what every type gets from the host.
+//! Generic Application, and the host behaviour that all resource types share.
 
 use crate::support::{
     Host, Node, application, arguments, eventually, inheritable_descriptors, is_running, shell, start, status, text,
@@ -8,7 +8,7 @@ use model::Value;
 use rustix::process::Signal;
 use std::time::{Duration, Instant};
 
-/// Writes its pid, and ends in order at SIGTERM.
+/// Writes its pid, and exits cleanly on SIGTERM.
 const EXITS_ON_SIGTERM: &str = "trap 'echo ending; exit 0' TERM; echo $$ > $D/pid; while :; do sleep 0.01; done";
 
 #[tokio::test(flavor = "current_thread")]
@@ -23,7 +23,7 @@ async fn application_comes_online_and_goes_offline() {
     assert_eq!((status(&report), report.sequence), ("offline", 2));
     assert!(!is_running(pid), "offline means that nothing is left");
     assert_eq!(host.line("ending").await.0, 1, "it had its time to end in order");
-    // What is over is told again when it is asked about.
+    // A command for a finished attempt repeats its last report.
     host.send_stop(1, 1).await;
     assert_eq!(host.report(1).await, report);
     host.send_terminate(1, 9).await;
@@ -98,7 +98,7 @@ async fn application_exit_is_detected_immediately() {
         let report = host.report(1).await;
         assert_eq!(report.attempt, attempt);
         assert_eq!(report.message, "the application was ended by signal 9 (SIGKILL)");
-        // What it had started may end a moment later, and is reported then.
+        // Its child may exit a moment later, which is then reported separately.
         if status(&report) != "failed, gone" {
             assert_eq!([status(&report), status(&host.report(1).await)], ["failed", "gone"]);
         }
@@ -147,7 +147,7 @@ async fn host_gets_the_pipes_on_first_output() {
 async fn output_flood_neither_blocks_nor_bloats_the_host() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
-    // The host's messages are not read while this goes on.
+    // The test does not read the host's messages during the flood.
     host.send_start(application(1, 1, "/usr/bin/yes a line of a flood that does not end")).await;
     host.send_start(shell(&node, 2, 1, EXITS_ON_SIGTERM)).await;
     node.number("pid");
@@ -159,12 +159,12 @@ async fn output_flood_neither_blocks_nor_bloats_the_host() {
         let before = read_bytes(host.pid());
         eventually("the host has read that much more", || read_bytes(host.pid()) > before + bytes);
         let memory = std::fs::read_to_string(format!("/proc/{}/status", host.pid())).unwrap();
-        // Not VmRSS: that counts the pages of the program too, as many as the kernel happens to have in its cache.
+        // VmRSS would also count the binary's pages, which vary with the kernel's page cache.
         let resident = memory.lines().find_map(|line| line.strip_prefix("RssAnon:")).unwrap();
         resident.trim().trim_end_matches(" kB").parse().unwrap()
     };
-    // A host that kept the flood would grow by all of it, for ever. This one grows only while it loads the gates' programs, which
-    // happens in the background and takes as much memory as the kernel has type information.
+    // A host that buffered the flood would grow without bound. This one grows only while it loads the gate programs in
+    // the background, by the size of the kernel's type information.
     eventually("the host grows by less than half of what it reads", || {
         let before_kb = memory_kb_after(0);
         memory_kb_after(10_000_000) < before_kb + 5_000
@@ -210,11 +210,11 @@ async fn application_gets_its_environment_and_no_host_descriptors() {
         assert!(environment.lines().any(|line| line == variable), "{variable} in\n{environment}");
     }
     assert!(environment.contains("QUORATE_PROPERTY_COMMANDLINE=/bin/sh"));
-    // What this test itself passes on is not the host's.
+    // Descriptors inherited from this test do not come from the host.
     let inherited = inheritable_descriptors();
     let expected = |name: &String| ["0", "1", "2"].contains(&name.as_str()) || inherited.contains(name);
     eventually("it is no shell any more", || arguments(pid)[0] == "sleep");
-    // While it starts it has its libraries open.
+    // The process has its shared libraries open while it starts.
     eventually("it has nothing else open", || {
         let descriptors = std::fs::read_dir(format!("/proc/{pid}/fd")).unwrap();
         descriptors.map(|entry| entry.unwrap().file_name().into_string().unwrap()).all(|name| expected(&name))
@@ -233,10 +233,10 @@ async fn attempt_starts_at_most_once() {
     let counted = "echo start >> $D/starts; exec sleep 1000";
     host.bring_online(shell(&node, 1, 3, counted)).await;
     eventually("it has started", || node.text("starts") == "start\n");
-    // Doubled and late messages.
+    // Duplicate and stale messages.
     host.send_start(shell(&node, 1, 3, counted)).await;
     host.send_start(shell(&node, 1, 2, counted)).await;
-    // A newer attempt has to wait for the end of this one; it was used up by asking.
+    // A newer attempt is refused while this one runs, and the refusal uses it up.
     host.send_start(shell(&node, 1, 4, counted)).await;
     let refused = host.report(1).await;
     assert_eq!((status(&refused), refused.attempt), ("failed, gone", 4));

@@ -1,4 +1,4 @@
-//! Files that move with a resource.
+//! Checkpoints: files that move with a resource.
 
 use crate::support::{Host, Node, eventually, shell, status};
 use host_proto::host::{Checkpoint, Start};
@@ -7,7 +7,7 @@ use proto::log::{FileImage, ResourceReport};
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 
-/// The resource shows what it has found, and runs until it is stopped.
+/// Builds a resource that copies its checkpointed file to `seen` and runs until it is stopped.
 fn start(node: &Node, attempt: u64, content: &'static str) -> Start {
     let me = fs::metadata(node.path()).unwrap();
     let (owner, group) = (me.uid().to_string(), me.gid().to_string());
@@ -33,7 +33,7 @@ async fn file_is_restored_before_start_and_saved_on_change() {
     let mut host = Host::start(&node).await;
     host.bring_online(start(&node, 1, "port=80\n")).await;
     eventually("the application has read it", || node.text("seen") == "port=80\n");
-    // From now on this node has the newest one.
+    // This report makes the node the last one to have saved the file.
     assert_eq!(saved(&host.report(1).await), ("port=80\n".into(), 0o640));
     fs::write(node.file("web.conf"), "port=81\n").unwrap();
     host.send_stop(1, 1).await;

@@ -1,4 +1,5 @@
-//! Containers, of a stand-in for podman (`container-engine.sh`): what runs in them is no child of the host, and ends with the lease all the same.
+//! Containers, with a fake podman (`container-engine.sh`). Their processes are not children of the host, but are still
+//! killed when the lease expires.
 
 use crate::support::{Host, Node, cgroups_or_skip, eventually, is_running, signal, start, status, text};
 use host_proto::host::Start;
@@ -8,7 +9,7 @@ use std::fs;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 
-/// The engine's daemon, in a folder with its command.
+/// The fake engine's daemon, which runs from the same directory as its command.
 struct Engine(Child);
 
 impl Engine {
@@ -41,7 +42,7 @@ async fn host(node: &Node) -> Option<(Engine, Host)> {
 
 fn container(node: &Node, attempt: u64, command: &str) -> Start {
     let command = format!("D={}; {command}", node.path().display());
-    // The stand-in has a shell read the words.
+    // The fake engine passes the arguments to a shell.
     let quoted = format!("'{}'", command.replace('\'', r"'\''"));
     let properties = [("Image", text("web")), ("Options", text("--volume /srv:/data")), ("Command", text(quoted))];
     start(1, attempt, "Container", &properties)
@@ -74,7 +75,7 @@ async fn container_failure_reports_the_reason() {
     let missing = start(2, 1, "Container", &[("Image", text("missing"))]);
     host.send_start(missing).await;
     let mut report = host.report(2).await;
-    // What the engine says while it starts may be a sign of progress before it is the reason.
+    // The engine's output during the start may be reported as progress before it becomes the failure message.
     while status(&report) == "progress" {
         report = host.report(2).await;
     }

@@ -1,4 +1,4 @@
-//! Names in the DNS, at a name server that runs in the test.
+//! DNS registration, against a fake name server that runs in the test.
 
 use crate::support::{Host, Node, resource, start, status, text};
 use dns::fake::FakeNameServer;
@@ -15,7 +15,7 @@ async fn next_description(host: &mut Host) -> Described {
     host.described.remove(0)
 }
 
-/// What the host answers to a control code for the first resource.
+/// Sends a control code to the first resource and returns the result code.
 async fn send_control(host: &mut Host, code: u32) -> u32 {
     let resource = bytes::Bytes::copy_from_slice(&resource(1).0.0);
     host.send(to_host::Message::Control(Control { resource, call: 1, code, ..Control::default() })).await;

@@ -1,4 +1,4 @@
-//! The limit of open files is reached when a program writes for the first time, so that the host cannot get its pipes.
+//! The host cannot get a program's pipes, because the open file limit is reached when the program first writes.
 
 use crate::support::{Host, Node, shell, status};
 use rustix::net::{SendAncillaryBuffer, SendAncillaryMessage, SendFlags, sendmsg};
@@ -8,7 +8,7 @@ use std::mem::MaybeUninit;
 use std::os::fd::AsFd;
 use std::os::unix::net::UnixStream;
 
-/// Less than a host has open.
+/// Fewer files than a host has open.
 const LIMIT: usize = 8;
 
 async fn bring_silent_online(node: &Node, host: &mut Host) {
@@ -37,7 +37,8 @@ async fn host_at_its_file_limit_logs_the_cause() {
     expect_failure_with_its_cause(&node, &mut host).await;
 }
 
-/// The kernel sends no descriptors for an ordinary user who has more of them in sockets than the sender may have open (`unix(7)`).
+/// The kernel refuses to pass descriptors for an unprivileged user who has more of them in flight than the sender's
+/// open file limit (`unix(7)`).
 #[tokio::test(flavor = "current_thread")]
 async fn subreaper_sends_events_even_if_the_pipes_are_refused() {
     let node = Node::new();

@@ -1,4 +1,4 @@
-//! Health checks that are made and read together.
+//! Batched health checks.
 
 use crate::scripts::script;
 use crate::support::{Host, Node, eventually, resource, status};
@@ -7,7 +7,7 @@ use std::fs;
 
 const RESOURCE_COUNT: u8 = 20;
 
-/// Scripts whose `is-alive` does this, many in the same moment.
+/// Brings many scripts online whose `is-alive` runs `check`, all at the same time.
 async fn start_batch(node: &Node, host: &mut Host, check: &str) {
     let body = format!("test $1 = is-alive || exit 0; {check}");
     for number in 1..=RESOURCE_COUNT {

@@ -1,4 +1,4 @@
-//! A mount that hangs: what needs it fails in words and in time, and nothing else waits.
+//! A hung mount: resources that need it fail in time with a clear message, and nothing else is blocked.
 
 use crate::support::{Host, Node, application, start, status, text, with_property};
 use host_proto::host::Start;
@@ -13,7 +13,7 @@ use std::io;
 use std::os::fd::AsRawFd;
 use std::path::{Path, PathBuf};
 
-/// A file system whose server never says a word. Only this thread and what it starts see it.
+/// A FUSE file system whose server never responds. It is visible only to this thread and its child processes.
 struct HungMount {
     directory: PathBuf,
     _server: File,
@@ -38,7 +38,7 @@ impl Drop for HungMount {
     }
 }
 
-/// Each type that has a path among its properties.
+/// Returns a resource that uses `path` for each type that has a path property.
 fn resources_using(path: &str) -> Vec<Start> {
     let address = Value::MultiSz(vec!["127.0.0.1".into()]);
     let mut users = vec![
@@ -48,14 +48,14 @@ fn resources_using(path: &str) -> Vec<Start> {
         start(5, 1, "Virtual Machine", &[("Image", text(path))]),
         start(6, 1, "File Share", &[("ShareName", text("Data")), ("Path", text(path)), ("Addresses", address)]),
     ];
-    // Else only the agent looks at the data.
+    // If `pg_ctl` is installed, only the agent accesses the data directory.
     if !Path::new("/usr/bin/pg_ctl").exists() {
         users.push(start(7, 1, "ocf:heartbeat:pgsql", &[("pgdata", text(path))]));
     }
     users
 }
 
-/// It finds a QEMU, which does nothing.
+/// Starts a host that finds a no-op QEMU on its PATH.
 async fn host_with_qemu(node: &Node) -> Host {
     write_script(&node.file(&format!("qemu-system-{}", std::env::consts::ARCH)), "#!/bin/sh\n");
     let programs = format!("{}:{}", node.path().display(), std::env::var("PATH").unwrap());
@@ -74,7 +74,7 @@ async fn missing_path_is_not_reported_as_hung() {
         host.send_start(user).await;
         let report = host.outcome(number).await;
         assert!(status(&report).starts_with("failed") && !report.message.contains("does not answer"), "{report:?}");
-        // An agent has its own words, if it is installed.
+        // An installed agent uses its own wording.
         assert!(is_agent || report.message.contains(&path), "{report:?}");
     }
 }

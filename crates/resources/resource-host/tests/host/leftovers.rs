@@ -1,4 +1,4 @@
-//! What an earlier life of a node left on the machine.
+//! Cleanup of orphaned processes, and of the leftovers of an earlier incarnation.
 
 use crate::support::{Host, Node, eventually, is_running, shell, signal, status};
 use resource_host::leftovers;
@@ -7,7 +7,7 @@ use rustix::process::Signal;
 const PROCESS_TREE: &str = "sleep 1000 & echo $! > $D/child; (setsid sh -c 'echo $$ > '$D'/stray; exec sleep 1000') & \
                       echo $$ > $D/pid; wait";
 
-/// As [`PROCESS_TREE`], and the stray has nothing in its environment that says whose it is.
+/// Like [`PROCESS_TREE`], but the detached process has no marker in its environment.
 const UNMARKED_TREE: &str = "sleep 1000 & echo $! > $D/child; \
                         env -i setsid sh -c 'echo $$ > '$D'/stray; exec env -i sleep 1000' & echo $$ > $D/pid; wait";
 
@@ -23,7 +23,7 @@ async fn nothing_survives_killing_host_and_guard_together() {
         host.bring_online(shell(&node, 1, 1, UNMARKED_TREE)).await;
         let pids = tree_pids(&node);
         let guard = node.guard();
-        // The host cannot replace a guard while it stands still.
+        // Freeze the host, so that it cannot replace the guard.
         signal(host.pid(), Signal::STOP);
         signal(guard, Signal::KILL);
         host.kill();
@@ -60,7 +60,7 @@ async fn orphans_of_a_killed_subreaper_are_killed() {
     assert_eq!(pids.map(is_running), [false; 3]);
 }
 
-/// Neither a frozen host nor a frozen subreaper ends anything.
+/// The host and the subreaper are both frozen, so neither can kill anything.
 #[tokio::test(flavor = "current_thread")]
 async fn guard_kills_unmarked_processes_when_the_lease_expires() {
     let node = Node::new();
@@ -75,7 +75,7 @@ async fn guard_kills_unmarked_processes_when_the_lease_expires() {
     node.expect_nothing_left();
 }
 
-/// The process of which subreapers are copies may be killed as any other: nothing that runs depends on it.
+/// The fork server can be killed like any other process, because nothing that is running depends on it.
 #[tokio::test(flavor = "current_thread")]
 async fn resources_survive_the_death_of_the_fork_server() {
     let node = Node::new();
@@ -85,7 +85,7 @@ async fn resources_survive_the_death_of_the_fork_server() {
     let fork_server = *node.subreapers().first().unwrap();
     signal(fork_server, Signal::KILL);
     eventually("it is gone", || !is_running(fork_server));
-    // One start may fail with it.
+    // One start may fail because of the dead fork server.
     let mut attempt = 1;
     loop {
         host.send_start(shell(&node, 2, attempt, "exec sleep 1000")).await;
@@ -100,7 +100,8 @@ async fn resources_survive_the_death_of_the_fork_server() {
     node.expect_nothing_left();
 }
 
-/// The host reaps most of them before it reads their answers. It must not wait for them then, nor kill who gets their numbers.
+/// The host reaps most of them before it reads their replies. It must neither wait for them nor kill processes that
+/// reuse their pids.
 #[tokio::test(flavor = "current_thread")]
 async fn subreapers_killed_before_registration_are_not_awaited() {
     let node = Node::new();
@@ -113,7 +114,7 @@ async fn subreapers_killed_before_registration_are_not_awaited() {
     for number in 2..=11 {
         host.send_start(shell(&node, number, 1, "exec sleep 1000")).await;
     }
-    // Each request keeps one, and the request that is being made has two.
+    // Each pending request holds one socket, and the one being sent holds two.
     eventually("the host asks for subreapers", || sockets(host.pid()) >= before + 10);
     signal(host.pid(), Signal::STOP);
     signal(fork_server, Signal::CONT);

@@ -1,4 +1,4 @@
-//! Resource types that are libraries, in C (`c/lever.c`).
+//! Resource libraries, tested with one written in C (`c/lever.c`).
 
 use crate::scripts::calls;
 use crate::support::{Host, Node, eventually, group, is_running, resource, signal, start, status, text};
@@ -11,7 +11,7 @@ use std::process::Command;
 
 const NEVER: u32 = 0xFFFF_FFFF;
 
-/// Compiles the library, with a table of this version.
+/// Compiles the library with a function table of this version, and returns its path.
 fn compiled(node: &Node, version: u32) -> String {
     let (crate_dir, library) = (Path::new(env!("CARGO_MANIFEST_DIR")), node.file(&format!("lever-{version}.so")));
     if !library.exists() {
@@ -24,7 +24,7 @@ fn compiled(node: &Node, version: u32) -> String {
     library.display().to_string()
 }
 
-/// A resource that is not polled. Properties: what its entry points do.
+/// Builds a resource without health checks. `behaviour` sets the properties that control its entry points.
 fn lever(node: &Node, version: u32, number: u8, attempt: u64, behaviour: &[(&str, &str)]) -> Start {
     let directory = node.path().display().to_string();
     let properties: Vec<_> = behaviour
@@ -37,12 +37,12 @@ fn lever(node: &Node, version: u32, number: u8, attempt: u64, behaviour: &[(&str
     Start { implementation: compiled(node, version), looks_alive_ms: NEVER, is_alive_ms: NEVER, ..of_type }
 }
 
-/// The processes that have opened a resource, in this order.
+/// Returns the pids of the processes that opened a resource, in order.
 fn pids(node: &Node) -> Vec<i32> {
     node.text("pids").lines().map(|line| line.parse().unwrap()).collect()
 }
 
-/// The report of its failure; the attempt is over when this ends.
+/// Waits until the attempt has failed and finished. Returns the failure's code and message.
 async fn expect_failure(host: &mut Host, number: u8) -> (u32, String) {
     let report = host.report(number).await;
     assert!(status(&report).starts_with("failed"), "{report:?}");
@@ -80,7 +80,7 @@ async fn worker_reports_progress_and_outcome() {
         let mut host = Host::start(&node).await;
         let behaviour = [("Online", "works"), ("Offline", "works")];
         host.send_start(Start { pending_timeout_ms: 2_000, ..lever(&node, version, 1, 1, &behaviour) }).await;
-        // Longer than a silence may be.
+        // Keep going for longer than PendingTimeout.
         let until = resource_host::boot_now().plus_ms(3_000);
         while resource_host::boot_now() < until {
             assert_eq!(status(&host.report(1).await), "progress");
@@ -114,7 +114,7 @@ async fn silent_or_stopped_start_is_terminated() {
     host.send_stop(2, 1).await;
     while status(&host.report(2).await) != "offline" {}
     let mut calls = calls(&node).split_off(4);
-    // The worker may hear of it before the entry point does.
+    // The worker may learn of the termination before `Terminate` is called.
     calls[2..4].sort();
     assert_eq!(calls, ["open", "online", "terminate", "told to end", "close"]);
 }
@@ -128,10 +128,10 @@ async fn stopped_start_is_cancelled_before_terminate() {
         assert_eq!(status(&host.report(1).await), "progress");
         host.send_stop(1, 1).await;
         while status(&host.report(1).await) != "offline" {}
-        // The worker may hear that it has to end before `Terminate` does.
+        // The worker may learn of the termination before `Terminate` is called.
         assert_eq!(calls(&node)[..3], ["open", "online", "cancel"]);
         assert!(calls(&node)[3..].contains(&"terminate".to_owned()));
-        // What it has brought online, or has ended itself, is not cancelled.
+        // A start that has already completed or failed is not cancelled.
         host.bring_online(lever(&node, version, 1, 2, &[])).await;
         host.send_terminate(1, 2).await;
         assert_eq!(status(&host.report(1).await), "gone");
@@ -151,7 +151,7 @@ async fn resources_share_a_process_until_it_crashes() {
     let other_group = Bytes::copy_from_slice(&group(2).0.0);
     host.bring_online(Start { group: other_group, ..lever(&node, 1, 4, 1, &[]) }).await;
     assert!(!before.contains(&pids(&node)[3]));
-    // The process stays when one of its resources leaves.
+    // The shared process keeps running when one of its resources leaves.
     host.send_stop(2, 1).await;
     assert_eq!(status(&host.report(2).await), "offline");
     assert!(is_running(before[0]));
@@ -221,13 +221,13 @@ async fn library_locks_its_resource_and_signals_failure() {
 
 const UNKNOWN: u32 = 0x0100_0000;
 
-/// Asks a control code of the first resource; its code and output, and how many bytes that has as a whole.
+/// Sends a control code to the first resource. Returns the result code, the output and the output's full size.
 async fn control(host: &mut Host, call: u64, code: u32, capacity: u32) -> (u32, Vec<u8>, u32) {
     let resource = Bytes::copy_from_slice(&resource(1).0.0);
     send_control(host, Control { resource, call, code, room: capacity, ..Control::default() }).await
 }
 
-/// `opening`: for while it does not run.
+/// Sends a control request and waits for the response. Its `opening` field is used while the resource is not running.
 async fn send_control(host: &mut Host, request: Control) -> (u32, Vec<u8>, u32) {
     let call = request.call;
     host.send(to_host::Message::Control(Control { input: Bytes::from_static(b"echo"), ..request })).await;

@@ -1,4 +1,4 @@
-//! The host from the outside: as its service, its applications and the peers of its node see it.
+//! Black-box tests of the resource host, as seen by its service, its applications and its node's peers.
 
 mod application_options;
 mod applications;

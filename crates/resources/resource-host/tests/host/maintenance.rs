@@ -5,7 +5,7 @@ use crate::support::{Host, Node, eventually, start, status, text};
 use host_proto::host::Start;
 use std::fs;
 
-/// Says what stands in `sick` when it is asked for its health.
+/// A script whose health checks fail with the content of the file `sick`, if that exists.
 const SICK: &str = "case $1 in *-alive) test -e $D/sick && cat $D/sick >&2 && exit 1;; esac; exit 0";
 
 fn check_count(node: &Node) -> usize {
@@ -46,7 +46,7 @@ async fn failed_check_counts_after_maintenance_is_cleared() {
     let start = Start { is_alive_ms: 300, ..script(&node, 1, 1, SICK) };
     host.bring_online(start).await;
     host.send_maintain(1, 1, true).await;
-    // Of other attempts and resources nothing is known, and nothing is said.
+    // Commands for unknown attempts and resources are silently ignored.
     host.send_maintain(1, 2, false).await;
     host.send_maintain(2, 1, false).await;
     assert_eq!(status(&host.report(1).await), "unhealthy");
@@ -56,7 +56,7 @@ async fn failed_check_counts_after_maintenance_is_cleared() {
     assert_eq!((status(&report), report.message.as_str()), ("failed", "does not answer"));
     host.send_terminate(1, 1).await;
     assert_eq!(status(&host.report(1).await), "gone");
-    // A new attempt begins with health that counts.
+    // A new attempt starts outside maintenance mode.
     host.bring_online(Start { is_alive_ms: 300, ..script(&node, 1, 2, SICK) }).await;
     assert!(status(&host.report(1).await).starts_with("failed"));
 }

@@ -1,4 +1,4 @@
-//! A service that cannot be understood is as good as dead: the host lets go.
+//! The host treats a protocol violation like the death of its service, and releases.
 
 use crate::support::{Host, Node, is_running, shell};
 use host_proto::host::{Hello, Start, to_host};

@@ -1,4 +1,5 @@
-//! How a host lets go: by its lease, its service, its guard, and in order (leases 7 to 9).
+//! The release of a host: on lease expiry, on the death of its service, by its guard, and on a graceful stop (leases 7
+//! to 9).
 
 use crate::support::{Host, Node, TEST_TIMEOUT, eventually, groups, is_running, shell, signal, start, status};
 use host_proto::host::Start;
@@ -7,7 +8,7 @@ use rustix::fs::{CWD, Mode, OFlags, mkfifoat};
 use rustix::process::{Pid, Signal, getpgid};
 use std::fs;
 
-/// A process with a child in its group and one in a session of its own; none of them ends when asked.
+/// A process with one child in its group and one in a new session. None of them exits on SIGTERM.
 const IGNORES_SIGTERM: &str = "trap '' TERM HUP INT; sleep 1000 & echo $! > $D/child; \
                         (setsid sh -c 'echo $$ > '$D'/stray; exec sleep 1000') & echo $$ > $D/pid; \
                         while :; do sleep 0.01; done";
@@ -56,7 +57,7 @@ async fn service_death_sends_released_to_the_peers() {
         assert_eq!(pids.map(is_running), [false; 3], "Released is said when nothing is left");
         assert_eq!(signed.released.cause, ReleaseCause::ServiceDied);
         assert_eq!(signed.released.groups, groups(&[(1, 5), (2, 9)]));
-        // Repeated until a node that has it acknowledges it.
+        // The message is repeated until a node that received it acknowledges it.
         assert_eq!(node.released().0, signed);
         node.peer.send_to(b"rwrong", from).unwrap();
         assert_eq!(node.released().0, signed);
@@ -96,7 +97,7 @@ async fn host_releases_when_the_lease_expires() {
     assert_eq!(signed.released.cause, ReleaseCause::LeaseEnded);
     assert_eq!(host.release_message().await, signed);
     drop(guard);
-    // Its end is final.
+    // Expiry is final.
     host.lease_ms(60_000);
     host.send_start(start(2, 1, "Network Name", &[])).await;
     let report = host.report(2).await;
@@ -107,7 +108,8 @@ async fn host_releases_when_the_lease_expires() {
     node.expect_nothing_left();
 }
 
-/// Loading them reads the kernel's type information, which is a pipe here that nobody writes to.
+/// Loading the programs reads the kernel's type information, which this test replaces with a FIFO that nobody writes
+/// to.
 #[tokio::test(flavor = "current_thread")]
 async fn lease_is_renewed_while_gate_programs_load() {
     let Some(()) = lab::root_or_skip("mount over the kernel's type information") else { return };
@@ -119,7 +121,7 @@ async fn lease_is_renewed_while_gate_programs_load() {
         format!("mount -t tmpfs none /sys/kernel && cp -a {} /sys/kernel/ && exec \"$0\" \"$@\"", directory.display());
     let mut host = Host::start_wrapped(&node, &format!("unshare --mount sh -c '{script}'")).await;
     let first = host.lease_ms(3_000);
-    // Opening succeeds once the host has begun to read.
+    // Opening succeeds once the host has started to read.
     let types = format!("/proc/{}/root/sys/kernel/btf/vmlinux", host.pid());
     let open = || rustix::fs::open(&types, OFlags::WRONLY | OFlags::NONBLOCK | OFlags::CLOEXEC, Mode::empty()).ok();
     let _unwritten = lab::wait::until("the host loads the programs", TEST_TIMEOUT, open);
@@ -135,7 +137,7 @@ async fn nothing_starts_without_a_lease() {
     host.send_start(shell(&node, 1, 1, "echo x > $D/started; exec sleep 1000")).await;
     let report = host.report(1).await;
     assert_eq!((status(&report), report.code), ("failed, gone", 5052));
-    // The attempt is used up, also when a lease comes.
+    // The attempt stays used up even after a lease arrives.
     host.lease_ms(60_000);
     host.send_start(shell(&node, 1, 1, "echo x > $D/started; exec sleep 1000")).await;
     assert_eq!(host.report(1).await, report);
@@ -199,7 +201,7 @@ async fn dead_guard_is_replaced_with_full_state() {
     node.expect_nothing_left();
 }
 
-/// Whether the process has handlers for SIGHUP, SIGINT and SIGTERM.
+/// Returns whether the process has handlers for SIGHUP, SIGINT and SIGTERM.
 fn catches_signals(pid: i32) -> bool {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap();
     let caught = status.lines().find_map(|line| line.strip_prefix("SigCgt:")).unwrap();
@@ -219,13 +221,13 @@ async fn host_and_guard_ignore_terminal_signals() {
     }
     host.bring_online(start(1, 1, "Network Name", &[])).await;
     assert!(is_running(guard));
-    // The group of this test may have no ID here, when it began outside of a container.
+    // The test's own process group may have no id here, if it was created outside the container.
     for pid in [guard, host.pid()].map(|pid| Pid::from_raw(pid).unwrap()) {
         assert_eq!(getpgid(Some(pid)), Ok(pid), "each leads a process group of its own");
     }
 }
 
-/// After a hand-over the long lease is of no use any more.
+/// A lease is cut after a hand-over, when the long lease is no longer needed.
 #[tokio::test(flavor = "current_thread")]
 async fn cut_lease_expires_early_even_for_a_frozen_host() {
     for frozen in [false, true] {

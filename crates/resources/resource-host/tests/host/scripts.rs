@@ -10,7 +10,8 @@ use rustix::process::Signal;
 use std::fs;
 use std::time::{Duration, Instant};
 
-/// A script that notes each call in `calls` and then does what `body` says; `$D` is the node's directory.
+/// Builds a script resource that appends each call to the file `calls` and then runs `body`. `$D` is the state
+/// directory.
 pub fn script(node: &Node, number: u8, attempt: u64, body: &str) -> Start {
     let path = node.file(&format!("script-{number}.sh"));
     let head = format!("#!/bin/sh\nD='{}'\necho $1 >> $D/calls\n", node.path().display());
@@ -32,7 +33,7 @@ async fn entry_points_are_called_in_order() {
     host.bring_online(start).await;
     eventually("it is polled", || calls(&node).iter().filter(|call| *call == "looks-alive").count() >= 3);
     assert!(!calls(&node).contains(&"is-alive".to_owned()));
-    // A bad cheap check alone does not fail it: the thorough one decides.
+    // A failed `looks-alive` alone does not fail the resource: `is-alive` decides.
     fs::write(node.file("sick"), "").unwrap();
     eventually("the thorough check follows", || calls(&node).iter().filter(|call| *call == "is-alive").count() >= 2);
     fs::remove_file(node.file("sick")).unwrap();
@@ -71,14 +72,14 @@ async fn failed_is_alive_waits_for_the_cluster_to_terminate() {
     host.bring_online(Start { is_alive_ms: 30, ..script(&node, 1, 1, body) }).await;
     let report = host.report(1).await;
     assert_eq!((status(&report), report.message.as_str()), ("failed", "does not answer"));
-    // Others may stand on it: a disk under a database.
+    // It is not terminated yet, because dependents may be using it, as a database uses a disk.
     assert!(calls(&node).ends_with(&["is-alive".to_owned()]));
     host.send_terminate(1, 1).await;
     assert_eq!(status(&host.report(1).await), "gone");
     assert!(calls(&node).ends_with(&["is-alive".to_owned(), "terminate".to_owned(), "close".to_owned()]));
 }
 
-/// Each change is told once, and nothing of a lock is left when the attempt is over.
+/// Each change is reported once, and no lock remains after the attempt.
 #[tokio::test(flavor = "current_thread")]
 async fn script_locks_and_unlocks_its_resource() {
     let node = Node::new();
@@ -97,7 +98,7 @@ async fn script_locks_and_unlocks_its_resource() {
     assert_eq!(status(&host.report(1).await), "offline");
 }
 
-/// A check costs no process but its own.
+/// A check costs only its own process.
 #[tokio::test(flavor = "current_thread")]
 async fn subreapers_are_reused_across_checks() {
     let node = Node::new();
@@ -110,7 +111,7 @@ async fn subreapers_are_reused_across_checks() {
     let first = node.subreapers();
     eventually("they are polled again", || polled(100));
     let later = node.subreapers();
-    // One for each that is busy at a time, and what they are copies of.
+    // At most one subreaper for each concurrent check, plus the fork server.
     assert!(later.is_superset(&first) && later.len() <= 4, "{first:?} {later:?}");
 }
 
@@ -120,7 +121,7 @@ async fn polling_can_be_disabled() {
     let mut host = Host::start(&node).await;
     let off = 0xFFFF_FFFF;
     host.bring_online(Start { looks_alive_ms: off, is_alive_ms: off, ..script(&node, 1, 1, "exit 0") }).await;
-    // Another resource is polled several times in the meantime.
+    // Wait until another resource has been polled several times.
     let polled = "test $1 = looks-alive && echo x >> $D/other; exit 0";
     host.bring_online(Start { looks_alive_ms: 10, ..script(&node, 2, 1, polled) }).await;
     eventually("the other is polled", || node.text("other").lines().count() >= 5);
@@ -224,7 +225,8 @@ async fn late_output_of_a_daemon_is_logged() {
     assert_eq!(host.line("late").await, (1, "late".to_owned()));
 }
 
-/// What is elsewhere is a file here, which no signal removes. `terminate` fails as long as `stuck` is there.
+/// A script whose external state is a file, which no signal can remove. `terminate` fails while the file `stuck`
+/// exists.
 const EXTERNAL_STATE: &str = "case $1 in online) touch $D/elsewhere-$QUORATE_RESOURCE_ID;; \
                          terminate) test ! -e $D/stuck || { echo stuck >&2; exit 1; }; rm -f $D/elsewhere-$QUORATE_RESOURCE_ID;; \
                          offline) rm -f $D/elsewhere-$QUORATE_RESOURCE_ID;; esac; exit 0";
@@ -263,12 +265,12 @@ async fn slow_guard_spares_terminate_calls() {
         let body = "case $1 in online) sleep 1000 >/dev/null 2>&1 & ;; \
                     terminate) until test -e $D/go; do sleep 0.01; done;; esac; exit 0";
         host.bring_online(script(&node, 1, 1, body)).await;
-        // The guard reads this file when it begins to kill, and waits there while this end is open.
+        // The guard reads this file when it starts a kill round, and blocks on it while this end is open.
         let addresses = node.file("resource-host.addresses");
         mkfifoat(CWD, &addresses, Mode::RWXU).unwrap();
         let blocker = fs::File::options().read(true).write(true).open(&addresses).unwrap();
         let to_guard = fs::File::open(format!("/proc/{}/fd/0", node.guard())).unwrap();
-        // The host waits a second for this one, and meanwhile the lease ends.
+        // The host waits one second for the stopped subreaper, and the lease expires in that time.
         signal(node.busy_subreaper(), Signal::STOP);
         host.cut_lease(resource_host::boot_now().plus_ms(900)).await;
         drop(host.close());

@@ -1,4 +1,5 @@
-//! Services of systemd, in the control groups of a stand-in for it: nothing of them outlives its lease, and only the host starts them.
+//! systemd services, run in the cgroups of a fake systemd. No service outlives the lease, and only the host can start
+//! one.
 
 use crate::support::{
     Host, Node, cgroups_or_skip, eventually, is_running, signal, start, status, text, without_health_checks,
@@ -14,7 +15,7 @@ fn generic_service(attempt: u64) -> Start {
     without_health_checks(start(1, attempt, "Generic Service", &[("ServiceName", text("web"))]))
 }
 
-/// `None` after a skip.
+/// Starts a fake systemd. Returns `None` if the test is skipped.
 fn systemd_without_services() -> Option<FakeSystemd> {
     lab::program_or_skip("dbus-daemon")?;
     cgroups_or_skip()?;
@@ -23,7 +24,7 @@ fn systemd_without_services() -> Option<FakeSystemd> {
     Some(systemd)
 }
 
-/// A systemd with one service: a process, which does not end when it is asked, and a child that hides in a session of its own.
+/// Starts a fake systemd with one service: a process that ignores SIGTERM, with a child in a new session.
 fn systemd(node: &Node) -> Option<FakeSystemd> {
     let systemd = systemd_without_services()?;
     let script = node.file("web.sh");
@@ -37,7 +38,7 @@ fn pids(node: &Node) -> [i32; 2] {
     [node.number("pid"), node.number("child")]
 }
 
-/// A node on which the service is online.
+/// Sets up a node on which the service is online.
 async fn online() -> Option<(Node, FakeSystemd, Host)> {
     let node = Node::new();
     let systemd = systemd(&node)?;
@@ -47,7 +48,7 @@ async fn online() -> Option<(Node, FakeSystemd, Host)> {
     Some((node, systemd, host))
 }
 
-/// The service, asked for beside the host.
+/// Connects to the service directly, bypassing the host.
 async fn web(systemd: &FakeSystemd) -> Service {
     Systemd::connect_to(&systemd.address).await.unwrap().service("web").await.unwrap()
 }
@@ -66,7 +67,7 @@ async fn service_runs_while_its_resource_is_online() {
     host.line("web.service ran beside the cluster").await;
     eventually("another process runs", || node.number("pid") != outside_pid);
     assert!(!is_running(outside_pid) && is_running(node.number("pid")) && web.permit().exists());
-    // The other node's attempt is refused, not its service stopped.
+    // A second resource for the same service is refused, and the running service is left alone.
     host.send_start(start(2, 1, "Generic Service", &[("ServiceName", text("web.service"))])).await;
     let refused = host.report(2).await;
     assert!(refused.message.contains("another resource runs web.service"), "{refused:?}");
@@ -160,7 +161,7 @@ async fn service_dies_with_the_lease_even_if_host_or_bus_is_frozen() {
 async fn next_incarnation_kills_a_leftover_service() {
     let Some((node, systemd, mut host)) = online().await else { return };
     let (pids, guard) = (pids(&node), node.guard());
-    // The host cannot replace a guard while it stands still.
+    // Freeze the host, so that it cannot replace the guard.
     signal(host.pid(), Signal::STOP);
     signal(guard, Signal::KILL);
     host.kill();

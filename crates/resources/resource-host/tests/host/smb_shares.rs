@@ -1,4 +1,4 @@
-//! Shares of SMB, with a stand-in for Samba (`file-server.sh`): all of a group have one server.
+//! SMB shares, with a fake Samba (`file-server.sh`). All shares of a group use one server.
 
 use crate::support::{Host, Node, eventually, is_running, signal, start, status, text};
 use host_proto::host::Start;
@@ -8,7 +8,7 @@ use rustix::process::Signal;
 use std::fs;
 use std::net::TcpListener;
 
-/// `None` where this user may not listen at the port of SMB.
+/// Starts a host with the fake Samba. Returns `None` if this user cannot listen on the SMB port.
 async fn host(node: &Node) -> Option<Host> {
     if let Err(error) = TcpListener::bind("127.0.0.1:445") {
         lab::skip(format!("run it as root, while no other program listens at port 445 ({error})"));

@@ -1,4 +1,5 @@
-//! A host as its service sees it: a real process, real sockets, real applications.
+//! Test harness that drives a resource host as its service would, with a real process, real sockets and real
+//! applications.
 
 use bytes::Bytes;
 use host_proto::host::{
@@ -22,7 +23,7 @@ use tempfile::TempDir;
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 
-/// Far beyond what anything here takes; only a failing test waits so long.
+/// Timeout for every wait. It is generous, so only a failing test reaches it.
 pub const TEST_TIMEOUT: Duration = Duration::from_secs(20);
 const PROGRAM: &str = env!("CARGO_BIN_EXE_host-under-test");
 const SEED: [u8; 32] = [7; 32];
@@ -35,7 +36,7 @@ pub fn eventually(what: &str, mut condition: impl FnMut() -> bool) {
     assert!(met.is_some(), "gave up waiting: {what}");
 }
 
-/// `None` after a skip.
+/// Returns `None`, and skips the test, if cgroups are unavailable.
 pub fn cgroups_or_skip() -> Option<()> {
     let skip = |error| lab::skip(format!("run it as root, on a machine with control groups of version 2 ({error})"));
     resource_host::check_cgroups().map_err(skip).ok()
@@ -49,7 +50,7 @@ pub fn group(number: u8) -> GroupId {
     GroupId(Guid([0x60 | number; 16]))
 }
 
-/// A node's directory, and the peer that hears last words.
+/// A node's state directory, and the peer socket that receives its release messages.
 pub struct Node {
     pub dir: TempDir,
     pub peer: UdpSocket,
@@ -60,7 +61,7 @@ impl Node {
     pub fn new() -> Node {
         let peer = UdpSocket::bind("127.0.0.1:0").unwrap();
         peer.set_read_timeout(Some(TEST_TIMEOUT)).unwrap();
-        // Unlike every other node's, so that a stray process of another test is never taken for ours.
+        // Unique for each node, so that a stray process of another test is never mistaken for ours.
         let incarnation =
             Incarnation(u64::from(peer.local_addr().unwrap().port()) << 32 | u64::from(std::process::id()));
         Node { dir: TempDir::new().unwrap(), peer, incarnation }
@@ -78,14 +79,14 @@ impl Node {
         fs::read_to_string(self.file(name)).unwrap_or_default()
     }
 
-    /// Waits for a file that holds a number: a pid that an application wrote.
+    /// Waits for a file that contains a number, such as a pid written by an application, and returns it.
     #[track_caller]
     pub fn number(&self, name: &str) -> i32 {
         eventually(name, || self.text(name).ends_with('\n'));
         self.text(name).trim().parse().unwrap()
     }
 
-    /// The next last word that arrives, whose signature is right, and where it came from.
+    /// Receives the next release message and verifies its signature. Returns it with the sender's address.
     #[track_caller]
     pub fn released(&self) -> (SignedReleased, SocketAddr) {
         let mut buffer = vec![0; 70_000];
@@ -97,7 +98,7 @@ impl Node {
         (signed, from)
     }
 
-    /// What carries the mark of this node.
+    /// Returns the processes that have this node's marker in their environment.
     pub fn processes(&self) -> Vec<i32> {
         let marker = format!("QUORATE_NODE_DIR={}", self.path().display());
         all_pids().into_iter().filter(|pid| environment(*pid).contains(&marker)).collect()
@@ -113,7 +114,7 @@ impl Node {
         eventually("nothing is left but the host", || self.processes() == [host]);
     }
 
-    /// And the subreapers that wait for the next program.
+    /// Waits until only the host, the guard and idle subreapers are left.
     #[track_caller]
     pub fn expect_only_host_and_guard(&self, host: i32) {
         let guard = self.guard();
@@ -123,20 +124,21 @@ impl Node {
         });
     }
 
-    /// With the process that they are copies of, which is there before them.
+    /// Returns the subreapers and the fork server, which is started before them.
     pub fn subreapers(&self) -> BTreeSet<i32> {
         let named: BTreeSet<i32> = self.processes().into_iter().filter(|pid| is_subreaper(*pid)).collect();
-        // What one of them has just made still looks like it, until it runs its program.
+        // A newly forked child looks like its subreaper until it calls `exec`.
         let is_forked_child = |pid: &i32| parent(*pid).is_none_or(|parent| named.contains(&parent));
         named.iter().copied().filter(|pid| !is_forked_child(pid)).collect()
     }
 
-    /// The subreaper of the only program that runs.
+    /// Returns the subreaper of the only running program.
     pub fn busy_subreaper(&self) -> i32 {
         self.subreapers().into_iter().find(|pid| !children(*pid).is_empty()).unwrap()
     }
 
-    /// Stops the guard until the result is dropped. Meanwhile only the host can end anything, and it is not killed for being slow.
+    /// Stops the guard until the result is dropped. In that time only the host can kill anything, and it is not killed
+    /// for being slow.
     #[must_use]
     pub fn freeze_guard(&self) -> Frozen {
         let guard = self.guard();
@@ -144,7 +146,7 @@ impl Node {
         Frozen(guard)
     }
 
-    /// The one guard that runs.
+    /// Waits until exactly one guard is running, and returns its pid.
     #[track_caller]
     pub fn guard(&self) -> i32 {
         let is_guard = |pid: &i32| arguments(*pid).get(1).is_some_and(|argument| argument == "resource-guard");
@@ -158,13 +160,13 @@ impl Node {
 }
 
 impl Drop for Node {
-    /// A failed test must leave nothing behind either.
+    /// Cleans up, so that even a failed test leaves nothing behind.
     fn drop(&mut self) {
         let _ = resource_host::leftovers::clean_up(self.dir.path());
     }
 }
 
-/// A process that is stopped until this is dropped.
+/// Resumes a stopped process when dropped.
 pub struct Frozen(i32);
 
 impl Drop for Frozen {
@@ -195,7 +197,7 @@ fn is_subreaper(pid: i32) -> bool {
     arguments(pid).get(1).is_some_and(|argument| argument == "resource-subreaper")
 }
 
-/// `None`: it has ended.
+/// Returns the parent's pid, or `None` if the process has exited.
 fn parent(pid: i32) -> Option<i32> {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
     status.lines().find_map(|line| line.strip_prefix("PPid:"))?.trim().parse().ok()
@@ -206,7 +208,7 @@ fn children(pid: i32) -> Vec<i32> {
     list.split_whitespace().map(|child| child.parse().unwrap()).collect()
 }
 
-/// The descriptors of this process that its children get.
+/// Returns the descriptors of this process that its children inherit.
 pub fn inheritable_descriptors() -> Vec<String> {
     const CLOSE_ON_EXEC: u32 = 0o2_000_000;
     let names =
@@ -220,7 +222,7 @@ pub fn inheritable_descriptors() -> Vec<String> {
         .collect()
 }
 
-/// Whether the process runs; one that has ended and waits to be reaped does not.
+/// Returns whether the process is running. A zombie does not count.
 pub fn is_running(pid: i32) -> bool {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
     stat.rsplit_once(')').is_some_and(|(_, rest)| !rest.trim_start().starts_with(['Z', 'X']))
@@ -230,7 +232,7 @@ pub fn signal(pid: i32, signal: Signal) {
     kill_process(Pid::from_raw(pid).unwrap(), signal).unwrap();
 }
 
-/// A start message with the usual timeouts.
+/// Builds a start message with the default timeouts.
 pub fn start(number: u8, attempt: u64, type_name: &str, properties: &[(&str, Value)]) -> Start {
     let properties = properties
         .iter()
@@ -258,7 +260,7 @@ pub fn start(number: u8, attempt: u64, type_name: &str, properties: &[(&str, Val
     }
 }
 
-/// No health check is due during a test, so only a notification can explain that a failure is noticed.
+/// Delays health checks beyond the end of the test, so that only a notification can reveal a failure.
 pub fn without_health_checks(start: Start) -> Start {
     Start { looks_alive_ms: 3_600_000, is_alive_ms: 3_600_000, ..start }
 }
@@ -278,7 +280,7 @@ pub fn text(value: impl Into<String>) -> Value {
     Value::Sz(value.into())
 }
 
-/// A Generic Application that is a shell script. `$D` is the node's directory.
+/// Builds a Generic Application that runs a shell script. `$D` is the state directory.
 pub fn shell(node: &Node, number: u8, attempt: u64, script: &str) -> Start {
     let path = node.file(&format!("application-{number}-{attempt}.sh"));
     fs::write(&path, format!("D='{}'\n{script}\n", node.path().display())).unwrap();
@@ -296,28 +298,28 @@ pub fn with_property(mut start: Start, name: &str, value: Value) -> Start {
 
 /// The service's side of one host.
 pub struct Host {
-    /// `None` once it was given away.
+    /// `None` after `close` has handed the process to the caller.
     child: Option<Child>,
     pid: i32,
     pub reader: FrameReader<OwnedReadHalf>,
     pub writer: OwnedWriteHalf,
     pub lease: LeaseSender,
-    /// Everything that arrived and was not asked for yet, in order.
+    /// Reports that were received but not consumed yet, in order.
     pub reports: Vec<ResourceReport>,
-    /// (resource, stream number, line)
+    /// Log lines, as (resource, stream number, line).
     pub lines: Vec<(Bytes, i32, String)>,
     pub finished: Option<Finished>,
-    /// The earlier end of the lease that it has taken.
+    /// The shortened lease expiry that the host has confirmed.
     pub cut: Option<BootTime>,
-    /// Answers to control codes.
+    /// Responses to control codes.
     pub controlled: Vec<Controlled>,
-    /// What was reported of online resources.
+    /// Descriptions that online resources have sent.
     pub described: Vec<Described>,
     pub ready: bool,
 }
 
 impl Host {
-    /// A host that has said Ready and holds a lease of an hour: whatever ends during a test, the lease is not the cause.
+    /// Starts a host that is ready and holds a one-hour lease, so that the lease cannot expire during a test.
     pub async fn start(node: &Node) -> Host {
         Host::start_in(node, false).await
     }
@@ -341,24 +343,24 @@ impl Host {
         self
     }
 
-    /// One that finds systemd at this bus, and holds no lease yet.
+    /// Starts a host, without a lease, that finds systemd on this bus.
     pub async fn start_with_systemd(node: &Node, bus: &str) -> Host {
         Host::start_with_env(node, "DBUS_SYSTEM_BUS_ADDRESS", bus).await
     }
 
-    /// One with this variable, which holds no lease yet.
+    /// Starts a host, without a lease, with this environment variable.
     pub async fn start_with_env(node: &Node, name: &str, value: &str) -> Host {
         Host::start_wrapped(node, &format!("env {name}='{value}'")).await
     }
 
-    /// One that this command executes, and that holds no lease yet.
+    /// Starts a host, without a lease, through a wrapper command.
     pub async fn start_wrapped(node: &Node, command: &str) -> Host {
         let script = node.file("wrapped-host");
         lab::write_script(&script, &format!("#!/bin/sh\nexec {command} {PROGRAM} \"$@\"\n"));
         Host::launch_program(node, &script).handshake(node, false).await
     }
 
-    /// A host to which nothing was said.
+    /// Launches a host without sending Hello.
     pub fn launch(node: &Node) -> Host {
         Host::launch_program(node, Path::new(PROGRAM))
     }
@@ -400,28 +402,29 @@ impl Host {
         self.pid
     }
 
-    /// Closes the connection, as the death of the service does, and gives the process away.
+    /// Closes the connection, as the death of the service would, and returns the process.
     pub fn close(mut self) -> Child {
         self.child.take().expect("it is given away once")
     }
 
-    /// The lease runs from now for so long.
+    /// Renews the lease until `ms` from now, and returns the expiry.
     pub fn lease_ms(&self, ms: u64) -> BootTime {
         let until = resource_host::boot_now().plus_ms(ms);
         self.lease.send(until).unwrap();
         until
     }
 
-    /// Cuts the long lease, under which a start may take any time, and renews it once more. Answers when it ends.
+    /// Cuts the long lease, which lets a start take any time, and renews it once more. Returns the final expiry.
     pub async fn renew_for_the_last_time(&mut self) -> BootTime {
         self.cut_lease(resource_host::boot_now().plus_ms(3_000)).await;
         let until = self.lease_ms(3_300);
-        // This cuts nothing off, and is answered when the guard has the renewal too: a host that is frozen before does not pass it on.
+        // This cut shortens nothing, but is confirmed only once the guard has the renewal too. A host frozen before
+        // that would not forward it.
         self.cut_lease(until).await;
         until
     }
 
-    /// Ends when the host has taken this earlier end.
+    /// Shortens the lease and waits for the host's confirmation.
     pub async fn cut_lease(&mut self, until: BootTime) {
         self.send(to_host::Message::CutLease(CutLease { until_ns: until.0 })).await;
         while self.cut != Some(until) {
@@ -468,7 +471,7 @@ impl Host {
         }
     }
 
-    /// Takes the next message; false at the end of the connection.
+    /// Receives and stores the next message. Returns `false` at the end of the connection.
     pub async fn receive(&mut self) -> bool {
         let next = tokio::time::timeout(TEST_TIMEOUT, self.reader.next::<FromHost>());
         match next.await.expect("the host says something in time").expect("the host speaks the protocol") {
@@ -480,7 +483,7 @@ impl Host {
         }
     }
 
-    /// The next report about the resource.
+    /// Returns the next report for the resource.
     pub async fn report(&mut self, number: u8) -> ResourceReport {
         let id = Bytes::copy_from_slice(&resource(number).0.0);
         loop {
@@ -491,7 +494,8 @@ impl Host {
         }
     }
 
-    /// The next report that is no progress. A program that says something while it starts may be heard before its end, or with it.
+    /// Returns the next report that is not progress. Output during a start may be reported before the program's exit or
+    /// together with it.
     pub async fn outcome(&mut self, number: u8) -> ResourceReport {
         loop {
             let report = self.report(number).await;
@@ -501,7 +505,7 @@ impl Host {
         }
     }
 
-    /// Starts it and waits until it is online.
+    /// Starts a resource and waits until it is online.
     pub async fn bring_online(&mut self, start: Start) {
         let number = start.resource[0];
         let attempt = start.attempt;
@@ -511,7 +515,7 @@ impl Host {
         assert_eq!((report.attempt, report.epoch, report.sequence), (attempt, 5, 1));
     }
 
-    /// The first line of the resource that contains this.
+    /// Waits for the first log line that contains `part`, and returns its stream number and text.
     pub async fn line(&mut self, part: &str) -> (i32, String) {
         loop {
             if let Some((_, stream, line)) = self.lines.iter().find(|(_, _, line)| line.contains(part)) {
@@ -521,7 +525,7 @@ impl Host {
         }
     }
 
-    /// Waits until the host says Finished.
+    /// Waits for Finished, and returns its release message.
     pub async fn release_message(&mut self) -> SignedReleased {
         while self.finished.is_none() {
             assert!(self.receive().await, "the host went away without a last word");
@@ -529,14 +533,14 @@ impl Host {
         released::from_message(self.finished.take().unwrap().released.unwrap()).unwrap()
     }
 
-    /// Kills the host itself and reaps it.
+    /// Kills the host process and reaps it.
     pub fn kill(&mut self) {
         let child = self.child.as_mut().expect("it was not given away");
         child.kill().unwrap();
         child.wait().unwrap();
     }
 
-    /// Waits until it exits by itself.
+    /// Waits until the host exits, and checks whether it succeeded.
     #[track_caller]
     pub fn expect_exit(&mut self, success: bool) {
         let mut status = None;
@@ -557,7 +561,7 @@ impl Drop for Host {
     }
 }
 
-/// A report's status in one word.
+/// Returns a report's status as a short string.
 pub fn status(report: &ResourceReport) -> &'static str {
     match report.status.as_ref().expect("every report has a status") {
         Status::Progress(_) => "progress",

@@ -1,48 +1,48 @@
-//! Client addresses as a type sees them. The host puts them on: under the lease, behind a gate that shuts with it, known to the
-//! guard.
+//! The interface through which resource types use client IP addresses. The host adds an address only under the lease,
+//! behind a gate that closes when the lease expires, and registers it with the guard.
 
 use crate::{Call, Context, Failure};
 use model::ResourceId;
 use std::net::{IpAddr, Ipv4Addr};
 
-/// The address to be served, and where.
+/// An address to serve, and the network to serve it on.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AddressSpec {
     pub address: IpAddr,
-    /// Bits of the subnet; `None` for those of the network it is put on.
+    /// Prefix length, or `None` to use that of the network.
     pub prefix: Option<u8>,
     pub network: NetworkChoice,
     /// The address may lie outside the subnet of the network (OverrideAddressMatch).
     pub outside_subnet: bool,
 }
 
-/// On which network of this machine.
+/// Selects a network of this machine.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum NetworkChoice {
-    /// The one whose subnet the address is in.
+    /// The network whose subnet contains the address.
     BySubnet,
-    /// An interface by its name, or a subnet: `eth0`, `10.0.0.0/24`.
+    /// An interface name or a subnet: `eth0`, `10.0.0.0/24`.
     Named(String),
 }
 
-/// Puts the addresses of one attempt on this machine.
+/// Adds the addresses of one attempt to this machine.
 pub trait Addresses {
-    /// Ends when the address is served and announced, or with the reason why it is not: another machine has it, there is no
-    /// such network, no lease.
+    /// Adds and announces an address. Fails if another machine has it, the network does not exist, or the node has no
+    /// lease.
     fn assign(&self, spec: AddressSpec) -> Call<'_, Result<Box<dyn ServedAddress>, Failure>>;
 
-    /// Ends when a DHCP server has given an address, or with the reason why none has. The address is not put on by that.
+    /// Obtains an address from a DHCP server, but does not add it.
     fn lease(&self, spec: DhcpLeaseSpec) -> Call<'_, Result<Box<dyn AddressLease>, Failure>>;
 }
 
-/// An address that a DHCP server is to give.
+/// A request for an address from a DHCP server.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DhcpLeaseSpec {
-    /// By its id the server knows the address again, on every node.
+    /// Serves as the client id, so that the server recognizes the resource on every node.
     pub resource: ResourceId,
-    /// An interface by its name, or a subnet; `None` where the machine has one network only.
+    /// An interface name or a subnet. May be `None` if the machine has only one network.
     pub network: Option<String>,
-    /// What it had before.
+    /// The address that the resource had before, if any.
     pub previous: Option<Ipv4Addr>,
 }
 
@@ -50,37 +50,38 @@ pub struct DhcpLeaseSpec {
 pub struct DhcpLeaseInfo {
     pub address: Ipv4Addr,
     pub prefix: u8,
-    /// By its name.
+    /// Interface name.
     pub interface: String,
     pub server: Ipv4Addr,
-    /// As FILETIMEs.
+    /// Start and end of the lease, as FILETIMEs.
     pub obtained: u64,
     pub expires: u64,
 }
 
-/// An address that a DHCP server has given. It stays with the resource until it runs out, also when this is dropped: the next owner has it renewed.
+/// A DHCP lease. Dropping it does not release the address: it stays with the resource until it expires, and the next
+/// owner renews it.
 pub trait AddressLease {
     fn info(&self) -> DhcpLeaseInfo;
 
-    /// Ends when it was renewed in time, or with the reason why it is lost. May be dropped and called again.
+    /// Resolves after the next scheduled renewal, or fails if the lease is lost. Cancel-safe.
     fn renewed(&mut self) -> Call<'_, Result<(), Failure>>;
 
-    /// Has it renewed now.
+    /// Renews the lease now.
     fn renew(&mut self) -> Call<'_, Result<(), Failure>>;
 
     /// Tells the server that another machine has the address.
     fn decline(&mut self) -> Call<'_, ()>;
 }
 
-/// An address that is served. Dropping it shuts its gate and takes it off.
+/// An address that is being served. Dropping it closes its gate and removes it.
 pub trait ServedAddress {
-    /// Ends when it cannot be served any more: the interface has lost its carrier, another machine has the address. Meanwhile puts it
-    /// on again when another program takes it off. May be dropped and called again.
+    /// Resolves when the address can no longer be served: the interface has lost its carrier, or another machine has
+    /// the address. Until then, restores the address whenever another program removes it. Cancel-safe.
     fn lost<'a>(&'a mut self, context: &'a Context) -> Call<'a, Failure>;
 
-    /// Whether it can be served now. One that was taken off is noticed, and put on again by [`ServedAddress::lost`].
+    /// Checks that the address can be served now. If it was removed, [`ServedAddress::lost`] restores it.
     fn check(&self) -> Result<(), Failure>;
 
-    /// Where and how it is served, for people: the interface, and what shuts it when the lease ends.
+    /// Describes for the user how the address is served: its interface, and what blocks it when the lease expires.
     fn description(&self) -> String;
 }

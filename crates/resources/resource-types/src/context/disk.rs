@@ -1,30 +1,32 @@
-//! Disks as a type sees them. The host finds a disk by its id, reserves it under the lease and mounts it. The next owner shuts this node out,
-//! whatever still runs here.
+//! The interface through which resource types use disks. The host finds a disk by its id, reserves it under the lease
+//! and mounts it. The next owner's reservation fences this node, whatever is still running here.
 
 use crate::{Call, Context, Failure, Process};
 use model::{Incarnation, NodeId, ResourceId};
 use std::path::{Path, PathBuf};
 
-/// What a Physical Disk is told beside its properties when it is a shared volume: the name of the volume.
+/// Extra property passed to a Physical Disk that is a shared volume: the volume's name.
 pub const SHARED_VOLUME: &str = "SharedVolume";
-/// And how the nodes are called that may go on with what they have open there ([`member_name`]).
+/// Extra property passed to a shared volume: the nodes that may reclaim their open files ([`member_name`]).
 pub const VOLUME_MEMBERS: &str = "VolumeMembers";
 
-/// What a Physical Disk is told when it is there for the witness of the cluster: 1.
+/// Extra property passed to a Physical Disk: 1 if it holds the cluster's witness.
 pub const WITNESS_DISK: &str = "WitnessDisk";
 
-/// What a Virtual Machine is told: the ids of the disks that are resources of its group, and protect themselves.
+/// Extra property passed to a Virtual Machine: the ids of the disk resources in its group, which do their own fencing.
 pub const GROUP_DISKS: &str = "GroupDisks";
 
-/// What a Physical Disk or a Virtual Machine is told when a node was silent at its start: 1. That node may have had the disk, and may still write to it.
+/// Extra property passed to a Physical Disk or Virtual Machine: 1 if a node was unreachable when it started. That node
+/// may have owned the disk and may still write to it.
 pub const NODE_IS_SILENT: &str = "NodeIsSilent";
 
-/// Asks the disk now whether it does what it should; one that does not has failed. Of the codes that WSFC leaves to programs.
+/// Control code that checks the disk now, and fails the resource if the check fails. It is in the range that WSFC
+/// leaves to applications.
 pub const CHECK_DISK: u32 = 0x0120_0001;
 
-/// The folder, within that of the node, in which there is one for each shared volume.
+/// Returns the directory, under the node's state directory, that contains one directory per shared volume.
 pub fn volumes_directory(state_dir: &Path) -> PathBuf {
-    // A mount is shown by its real path.
+    // The kernel lists mounts by their canonical path.
     state_dir.canonicalize().unwrap_or_else(|_| state_dir.to_owned()).join("volumes")
 }
 
@@ -32,81 +34,86 @@ pub fn volume_directory(state_dir: &Path, resource: ResourceId) -> PathBuf {
     volumes_directory(state_dir).join(resource.to_string())
 }
 
-/// As who serves a shared volume knows a life of a node.
+/// Returns the name by which the server of a shared volume knows an incarnation of a node.
 pub fn member_name(node: NodeId, incarnation: Incarnation) -> String {
     format!("quorate-{node}-{incarnation}")
 }
 
-/// Which disk, and what is to be done with it.
+/// Specifies a disk and how to reserve and mount it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DiskSpec {
-    /// As every node knows it: `naa.6001405...`, or `drbd.` and the name of a resource of DRBD.
+    /// The id that all nodes share: `naa.6001405...`, or `drbd.` followed by the name of a DRBD resource.
     pub id: String,
-    /// What is mounted, in this order.
+    /// The file systems to mount, in order.
     pub mounts: Vec<MountSpec>,
-    /// Of `mount`.
+    /// Options for `mount`.
     pub options: String,
     pub check: FileSystemCheck,
-    /// `None`: other nodes are not kept from it.
+    /// `None` if the disk is not reserved against other nodes.
     pub reservation: Option<Reservation>,
-    /// All nodes use it for the witness of the cluster with this name, and nothing else is on it.
+    /// Set if the disk is dedicated to the witness of this cluster, and so is used by all nodes.
     pub witness_owner: Option<String>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct MountSpec {
-    /// `None`: the only one, or the whole disk.
+    /// `None` selects the only partition, or the whole disk.
     pub partition: Option<u32>,
     pub directory: String,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Reservation {
-    /// Also take it from a cluster or program that this one does not know.
+    /// Also preempt the reservation of an unknown cluster or program.
     pub from_others: bool,
-    /// At its start. That node may have been the owner and may still write, so the disk stays reserved unless all nodes are back.
+    /// A node was missing when the resource started. It may have been the owner and may still write, so the disk stays
+    /// reserved unless all nodes are back.
     pub node_was_missing: bool,
 }
 
-/// When a file system is checked before it is mounted.
+/// Selects when a file system is checked before it is mounted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FileSystemCheck {
-    /// When it says itself that it needs it.
+    /// Only if the file system reports that it needs a check.
     IfNeeded,
     Always,
     Never,
 }
 
-/// The disks of a node, for one attempt at a time.
+/// Gives an attempt access to the node's disks.
 pub trait Disks {
-    /// The id of the disk whose device this is (`sdb`), if that is the path by which [`Disks::acquire`] would take it.
+    /// Returns the id of the disk with this device name (`sdb`), if that is the path that [`Disks::acquire`] would use.
     fn id_of(&self, device: &str) -> Option<String>;
 
-    /// Whether the device is the disk with this id, or a partition of it.
+    /// Returns true if the device is the disk with this id or one of its partitions.
     fn has_device(&self, id: &str, device: &str) -> bool;
 
-    /// Ends when this node alone can write to the disk and everything is mounted. Answers where, for people.
+    /// Gains exclusive write access to the disk and mounts its file systems. Returns a description of the mounts for
+    /// the user.
     fn acquire<'a>(&'a self, context: &'a Context, spec: &'a DiskSpec) -> Call<'a, Result<String, Failure>>;
 
-    /// Whether the path to the disk is there and all is mounted, as far as the kernel knows without asking the disk.
+    /// Checks that the path to the disk exists and everything is mounted. Uses only the kernel's state and does no disk
+    /// I/O.
     fn check_mounted(&self, spec: &DiskSpec) -> Result<(), Failure>;
 
-    /// Asks the disk whether it is still reserved for this attempt and can be read.
+    /// Queries the disk to check that it is readable and still reserved for this attempt.
     fn check<'a>(&'a self, context: &'a Context, spec: &'a DiskSpec) -> Call<'a, Result<(), Failure>>;
 
-    /// Has the kernel serve the file system of a shared volume, which is mounted in its place. Ends when nodes can use it, which they can for as long as
-    /// the process runs.
+    /// Starts the kernel's NFS server for a shared volume that is already mounted. Resolves once nodes can use the
+    /// volume, which they can for as long as the returned process runs.
     fn serve<'a>(&'a self, context: &'a Context, members: &'a [String]) -> Call<'a, Result<Box<dyn Process>, Failure>>;
 
-    /// Ends that, also when the process is gone; nothing happens when nothing is served.
+    /// Stops the server, even if its process is gone. Does nothing if the volume is not being served.
     fn stop_serving<'a>(&'a self, context: &'a Context) -> Call<'a, Result<(), Failure>>;
 
-    /// Ends when nothing is written to a shared volume any more. It goes on after so many seconds, or by [`Disks::thaw`].
+    /// Freezes a shared volume and resolves once writes are blocked. They resume after `seconds`, or on
+    /// [`Disks::thaw`].
     fn freeze<'a>(&'a self, context: &'a Context, seconds: u32) -> Call<'a, Result<Box<dyn Process>, Failure>>;
 
-    /// Has the writers of a shared volume go on; nothing happens when it is not frozen.
+    /// Resumes writes to a shared volume. Does nothing if it is not frozen.
     fn thaw<'a>(&'a self, context: &'a Context) -> Call<'a, Result<(), Failure>>;
 
-    /// Unmounts it and releases it, also for an attempt of an earlier life. Fails while a process here uses it, and kills none.
+    /// Unmounts and releases the disk, even for an attempt of an earlier incarnation. Fails if a local process still
+    /// uses it, and kills none.
     fn release<'a>(&'a self, context: &'a Context, spec: &'a DiskSpec) -> Call<'a, Result<(), Failure>>;
 }

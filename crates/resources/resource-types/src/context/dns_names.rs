@@ -1,72 +1,72 @@
-//! Names in the DNS as a type sees them. The host knows the name server, and speaks to it.
+//! The interface through which resource types register DNS names. The host knows the name server and sends the updates.
 
 use crate::{Call, Failure};
 use model::ResourceId;
 use std::net::IpAddr;
 use std::time::Duration;
 
-/// The property by which the host of a Network Name is told of the addresses that it depends on: an id a line, and behind it the address as it is
-/// set, if it is. The cluster makes it for the host alone.
+/// Extra property that lists the addresses on which a Network Name depends: one resource id per line, followed by its
+/// configured address if it has one. The cluster generates it for the host only.
 pub const ADDRESS_PROVIDERS: &str = "AddressProviders";
 
-/// Where the cluster has its names registered.
+/// The backend in which the cluster registers its names.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum NameBackend {
-    /// Not told yet.
+    /// The host has not received the setting yet.
     Unknown,
     Nowhere,
-    /// The services write them into /etc/hosts of the nodes.
+    /// The services write the names to /etc/hosts on the nodes.
     HostsFile,
-    /// In this zone of the DNS, by a name server whose settings have this number: others have a higher one.
+    /// A DNS zone. `settings` is the version of the name server's settings, which increases when they change.
     Zone {
         zone: String,
         settings: u64,
     },
-    /// The name server is set and cannot be used, for this reason.
+    /// A name server is configured but cannot be used, for this reason.
     Unusable(String),
 }
 
-/// All that a Network Name is to have in the DNS.
+/// The DNS records that a Network Name should have.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DnsRecordSpec {
-    /// Whose it is: what others have registered stays.
+    /// The owner of the records. Records of other owners are left alone.
     pub owner: ResourceId,
-    /// With their domains, the main one first.
+    /// Fully qualified names, the primary one first.
     pub names: Vec<String>,
     pub addresses: Vec<IpAddr>,
     pub ttl_s: u32,
-    /// The addresses are to have the main name too.
+    /// Also point the PTR records of the addresses to the primary name.
     pub reverse: bool,
-    /// Those of the name server for which it was made.
+    /// The version of the name server's settings that this was built for.
     pub settings: u64,
 }
 
-/// What became of an order.
+/// The result of a registration.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Registration {
-    /// What is registered now: names, and addresses that have the main one.
+    /// The names that are now registered, and the addresses that have a PTR record.
     pub records: Vec<String>,
-    /// The names that do not have the addresses of the order, as far as is known.
+    /// Names that are not known to have the requested addresses.
     pub missing: Vec<String>,
-    /// What went wrong first. The rest was done as far as possible.
+    /// The first error. The remaining updates were still attempted where possible.
     pub failure: Option<Failure>,
-    /// As a FILETIME.
+    /// Time of the registration, as a FILETIME.
     pub at: u64,
 }
 
 pub trait Names {
     fn backend(&self) -> NameBackend;
 
-    /// The addresses that these resources serve here now.
+    /// Returns the addresses that these resources currently serve on this node.
     fn served(&self, resources: &[ResourceId]) -> Vec<IpAddr>;
 
-    /// Makes it be so. `former` is what was registered before, and goes if it is not wanted any more. Ends within the time that the name server has;
-    /// may be dropped, and asked again.
+    /// Registers the records in `spec`, and removes those in `previous` that are no longer wanted. Resolves within the
+    /// name server's timeout. Cancel-safe.
     fn register<'a>(&'a self, spec: &'a DnsRecordSpec, previous: &'a [String]) -> Call<'a, Registration>;
 
-    /// Counts the changes of what [`Names::backend`] and [`Names::served`] answer.
+    /// Returns a counter that increases whenever the result of [`Names::backend`] or [`Names::served`] changes.
     fn change_count(&self) -> u64;
 
-    /// Ends when the count is another one, or after this time.
+    /// Resolves when the counter differs from `since`, or after `within`.
     fn changed(&self, since: u64, within: Duration) -> Call<'_, ()>;
 }

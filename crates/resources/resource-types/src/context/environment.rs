@@ -1,21 +1,21 @@
-//! The variables that tell a process of an attempt who it is.
+//! The `QUORATE_*` environment variables that describe an attempt to its processes.
 
 use crate::context::NodeIdentity;
 use crate::context::start::Start;
 use model::Value;
 use std::fmt::Write;
 
-/// A longer value is left out: the kernel takes at most 128 KiB for one variable (`execve(2)`).
+/// Longer values are omitted: the kernel allows at most 128 KiB per variable (`execve(2)`).
 const VALUE_BYTES_MAX: usize = 64 * 1024;
 
-/// The node's directory and incarnation by which the remains of an earlier life are found.
+/// The node's directory and incarnation, which identify the leftover processes of an earlier incarnation.
 pub const NODE_DIR: &str = "QUORATE_NODE_DIR";
 pub const INCARNATION: &str = "QUORATE_INCARNATION";
-/// The attempt that a process belongs to.
+/// The resource and attempt that a process belongs to.
 pub const RESOURCE_ID: &str = "QUORATE_RESOURCE_ID";
 pub const ATTEMPT: &str = "QUORATE_ATTEMPT";
 
-/// The attempt's own variables, then one `QUORATE_PROPERTY_<NAME>` per private property.
+/// Returns the attempt's own variables, followed by one `QUORATE_PROPERTY_<NAME>` per private property.
 pub fn variables(start: &Start, node: &NodeIdentity) -> Vec<(String, String)> {
     let own = [
         ("QUORATE_GROUP_EPOCH", start.epoch.0.to_string()),
@@ -41,12 +41,12 @@ pub fn variables(start: &Start, node: &NodeIdentity) -> Vec<(String, String)> {
         .collect()
 }
 
-/// Upper case; what is not a letter, a digit or `_` becomes `_`.
+/// Converts to upper case and replaces everything except ASCII letters and digits with `_`.
 fn variable_name(property: &str) -> String {
     property.chars().map(|c| if c.is_ascii_alphanumeric() { c.to_ascii_uppercase() } else { '_' }).collect()
 }
 
-/// Numbers in decimal, lists one item a line, bytes in hexadecimal.
+/// Formats a value: numbers in decimal, lists with one item per line, bytes in hexadecimal.
 pub(crate) fn text(value: &Value) -> String {
     match value {
         Value::Sz(text) | Value::ExpandSz(text) => text.clone(),

@@ -1,4 +1,7 @@
-//! What an entry point may use: the attempt it works for, processes, and the two ways to speak.
+//! Everything that an entry point may use: the parameters of its attempt, the host's capabilities, and the reporter for
+//! logs and status.
+//!
+//! The submodules define one interface per capability. The resource host implements them.
 
 pub mod address;
 pub mod disk;
@@ -31,19 +34,19 @@ use std::rc::{Rc, Weak};
 use std::time::Duration;
 use system_service::SystemServices;
 
-/// What is asked to end is told so often that it may still take its time.
+/// Interval at which progress is reported while waiting for something to stop.
 const STOP_PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 
-/// The node that the host belongs to.
+/// Identity of the node that the host runs on.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NodeIdentity {
     pub id: NodeId,
     pub name: String,
     pub cluster_name: String,
     pub incarnation: Incarnation,
-    /// Absolute.
+    /// The node's state directory, as an absolute path.
     pub state_dir: PathBuf,
-    /// Where its service listens for clients; empty when an older service did not say.
+    /// The service's client socket. Empty if the service is too old to send it.
     pub socket: PathBuf,
 }
 
@@ -52,25 +55,27 @@ pub fn resource_directory(state_dir: &Path, resource: ResourceId) -> PathBuf {
     state_dir.join("resources").join(resource.to_string())
 }
 
-/// Hears what a type has to say about an attempt.
+/// Receives a type's reports about an attempt.
 pub trait Reporter {
-    /// A pending call goes on.
+    /// Reports that a pending call is making progress.
     fn progress(&self);
-    /// A line for the cluster's log.
+    /// Writes a line to the cluster's log.
     fn log(&self, stream: Stream, line: &str);
-    /// What the cluster shows of the resource while it is online, besides its state.
+    /// Sets the status text that the cluster shows next to the state once the resource is online.
     fn set_status(&self, text: &str);
-    /// The same when there is something new to say of a resource that is online, or is about to be.
+    /// Updates the status of a resource that is online or about to be.
     fn update_status(&self, status: &StatusUpdate);
-    /// Something of it had to be killed while it was taken offline, and why.
+    /// Reports that something had to be killed while the resource was taken offline, and why.
     fn report_forced_stop(&self, why: &str);
-    /// Another node has all that the attempt was, and goes on with it when this one is offline.
+    /// Reports that another node has the attempt's complete state, and will resume it once this one is offline.
     fn report_handed_over(&self);
-    /// Whether requests are to leave the resource alone until the attempt is over or this is said otherwise.
+    /// Locks or unlocks the resource against requests. A lock lasts until it is lifted or the attempt ends.
     fn lock(&self, locked: bool);
 }
 
-/// What a host lends an attempt.
+/// Operating-system services available to one attempt of a resource.
+///
+/// Resource types use these instead of calling the system, so that the host can undo everything when the lease expires.
 pub struct Capabilities {
     pub processes: Rc<dyn Processes>,
     pub addresses: Rc<dyn Addresses>,
@@ -80,13 +85,13 @@ pub struct Capabilities {
     pub names: Rc<dyn Names>,
 }
 
-/// One attempt of one resource, as its type sees it.
+/// The context that the host passes to every entry point of one attempt.
 pub struct Context {
     pub start: Start,
     pub node: Rc<NodeIdentity>,
     capabilities: Capabilities,
     reporter: Rc<dyn Reporter>,
-    /// Belongs to the [`Context::waiting`] that is under way, and ends with it.
+    /// Owned by the pending [`Context::waiting`] call, so it disappears when that call ends.
     wait_reason: RefCell<Weak<String>>,
 }
 
@@ -100,81 +105,82 @@ impl Context {
         Context { start, node, capabilities, reporter, wait_reason: RefCell::default() }
     }
 
-    /// Where a resource works unless it is told otherwise: a directory of its own below the node's.
+    /// Returns the resource's default working directory, under the node's state directory.
     pub fn resource_directory(&self) -> PathBuf {
         resource_directory(&self.node.state_dir, self.start.resource)
     }
 
-    /// As [`Context::resource_directory`], which is made if there is none yet.
+    /// Like [`Context::resource_directory`], but creates the directory if it is missing.
     pub fn create_resource_directory(&self) -> Result<PathBuf, String> {
         let directory = self.resource_directory();
-        // Asked before each health check, and looking costs less than trying.
+        // This runs before every health check, and a stat is cheaper than a mkdir.
         match if directory.is_dir() { Ok(()) } else { std::fs::create_dir_all(&directory) } {
             Ok(()) => Ok(directory),
             Err(error) => Err(format!("the directory {} cannot be made: {error}", directory.display())),
         }
     }
 
-    /// The variables that every process of the attempt gets, on top of the host's own.
+    /// Returns the variables that every process of the attempt gets in addition to the host's own.
     pub fn environment(&self) -> Vec<(String, String)> {
         environment::variables(&self.start, &self.node)
     }
 
-    /// Starts a process of this attempt; ends when it runs the program, or could not.
+    /// Starts a process of this attempt. Resolves once the program is executing or has failed to start.
     pub fn start_process(&self, command: ProcessCommand) -> Call<'_, Result<Box<dyn Process>, Failure>> {
         let (program, directory) = (&command.program, command.directory.display());
         let why = format!("`{program}` has not begun, as when its file system or that of {directory} does not answer");
         Box::pin(self.waiting(why, self.capabilities.processes.start(command)))
     }
 
-    /// Runs a process of this attempt to its end; `None` when that takes longer than `limit`.
+    /// Runs a process of this attempt to completion. Returns `None` if that takes longer than `timeout`.
     pub(crate) fn run_process(&self, command: ProcessCommand, timeout: Duration) -> Call<'_, Option<RunResult>> {
         self.capabilities.processes.run(command, timeout)
     }
 
-    /// Waits for something that may hang. If the entry point times out meanwhile, its failure says `why`.
+    /// Awaits something that may hang. If the entry point times out meanwhile, its failure message includes `why`.
     pub async fn waiting<T>(&self, why: String, work: impl Future<Output = T>) -> T {
         let why = Rc::new(why);
         self.wait_reason.replace(Rc::downgrade(&why));
         work.await
     }
 
-    /// What holds up the entry point that is under way, if it has said so.
+    /// Returns the reason given to the pending [`Context::waiting`] call, if there is one.
     pub fn wait_reason(&self) -> Option<Rc<String>> {
         self.wait_reason.borrow().upgrade()
     }
 
-    /// Takes part in a program that others of the group use too.
+    /// Joins a program that is shared with other resources of the group.
     pub fn share_program(&self, spec: SharedProgramSpec) -> Call<'_, Result<Box<dyn SharedProgram>, Failure>> {
         self.capabilities.processes.share(spec)
     }
 
-    /// Where the attempt gets its client addresses from.
+    /// Returns the capability to serve client addresses.
     pub fn addresses(&self) -> &dyn Addresses {
         self.capabilities.addresses.as_ref()
     }
 
-    /// By what the attempt has services of systemd started.
+    /// Returns the capability to start systemd services.
     pub fn services(&self) -> &dyn SystemServices {
         self.capabilities.services.as_ref()
     }
 
-    /// By what the attempt finds, reserves and mounts its disk.
+    /// Returns the capability to find, reserve and mount disks.
     pub fn disks(&self) -> &dyn Disks {
         self.capabilities.disks.as_ref()
     }
 
-    /// By what the attempt asks over the network whether something answers.
+    /// Returns the capability to send and answer network probes.
     pub fn probes(&self) -> &dyn Probes {
         self.capabilities.probes.as_ref()
     }
 
-    /// By what the attempt has names registered.
+    /// Returns the capability to register DNS names.
     pub fn names(&self) -> &dyn Names {
         self.capabilities.names.as_ref()
     }
 
-    /// The names that it is to see as those of its machine, as variables.
+    /// Returns the variables that present the group's network name as the host name. Logs a warning if UseNetworkName
+    /// is set but has no effect.
     pub fn network_variables(&self) -> Vec<(String, String)> {
         if self.start.dword("UseNetworkName", 0) == 1 && self.start.network_names.is_none() {
             let why = match self.start.level {
@@ -187,7 +193,7 @@ impl Context {
         variables.map(|(name, value)| (name.to_owned(), value)).collect()
     }
 
-    /// Asks `ended` for as long as `limit`, and tells in between that what is waited for may still take its time. `None` when it did not end.
+    /// Polls `poll_exit` for up to `limit`, reporting progress between polls. Returns `None` on timeout.
     pub(crate) async fn wait_for_exit<T>(
         &self,
         limit: Duration,
@@ -204,13 +210,13 @@ impl Context {
         }
     }
 
-    /// Tells the cluster that something of the resource had to be killed while it was taken offline.
+    /// Logs and reports that something had to be killed while the resource was taken offline.
     pub fn report_forced_stop(&self, why: &str) {
         self.reporter.log(Stream::Host, why);
         self.reporter.report_forced_stop(why);
     }
 
-    /// Another node has everything, as the last word of an `offline` that ends well.
+    /// Reports that another node has the complete state. Call this at the end of a successful `offline`.
     pub fn report_handed_over(&self) {
         self.reporter.report_handed_over();
     }
@@ -220,17 +226,17 @@ impl Context {
         self.reporter.set_status(text);
     }
 
-    /// Has the cluster say something new of the online resource.
+    /// Updates the status of the online resource.
     pub fn update_status(&self, status: &StatusUpdate) {
         self.reporter.update_status(status);
     }
 
-    /// Locks the resource, or gives it free: while it is locked it is not operated on.
+    /// Locks or unlocks the resource. Requests do not operate on a locked resource.
     pub fn lock(&self, locked: bool) {
         self.reporter.lock(locked);
     }
 
-    /// A pending call goes on: restarts the pending timeout (policies 3).
+    /// Reports progress of a pending call, which restarts the pending timeout (policies 3).
     pub fn progress(&self) {
         self.reporter.progress();
     }
@@ -239,13 +245,13 @@ impl Context {
         self.reporter.log(stream, line);
     }
 
-    /// Sends each line of output to the cluster's log.
+    /// Returns a receiver that sends each line of output to the cluster's log.
     pub fn log_lines(&self) -> LineReceiver {
         let reporter = Rc::clone(&self.reporter);
         Rc::new(move |stream, line| reporter.log(stream, line))
     }
 
-    /// As [`Context::log_lines`]; lines of standard output are signs of progress as well.
+    /// Like [`Context::log_lines`], but each line on stdout also counts as progress.
     pub fn log_lines_as_progress(&self) -> LineReceiver {
         let reporter = Rc::clone(&self.reporter);
         Rc::new(move |stream, line| {
@@ -256,7 +262,7 @@ impl Context {
         })
     }
 
-    /// As [`Context::log_lines`]; as long as `comes_up` holds, each line is a sign of progress as well.
+    /// Like [`Context::log_lines`], but each line also counts as progress while `is_starting` is set.
     pub fn log_lines_during_startup(&self, is_starting: Rc<Cell<bool>>) -> LineReceiver {
         let reporter = Rc::clone(&self.reporter);
         Rc::new(move |stream, line| {

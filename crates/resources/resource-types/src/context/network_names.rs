@@ -1,20 +1,20 @@
-//! What a program sees as the name of its machine when it is to see the network name of its group.
+//! The host name that a program sees when it uses the network name of its group (UseNetworkName).
 
-/// Those of a Network Name.
+/// The names of a Network Name resource.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NetworkNames {
     pub name: String,
-    /// The label in DNS.
+    /// The DNS label.
     pub host: String,
-    /// Empty when it is in none.
+    /// The DNS domain; empty if there is none.
     pub domain: String,
 }
 
 impl NetworkNames {
-    /// From the private properties of the Network Name; `None` while it has no name.
+    /// Reads the names from the private properties of a Network Name. Returns `None` if it has no name yet.
     pub fn read(property: impl Fn(&str) -> Option<String>) -> Option<NetworkNames> {
         let property = |name: &str| property(name).filter(|text| !text.is_empty());
-        // Some write the whole name there.
+        // Some users set a fully qualified name here.
         let split = |name: &str| {
             let (host, domain) = name.split_once('.').unwrap_or((name, ""));
             (host.to_owned(), domain.to_owned())
@@ -25,18 +25,18 @@ impl NetworkNames {
         Some(NetworkNames { name: split(&name).0, host, domain })
     }
 
-    /// Those without a domain are in this one.
+    /// Uses `domain` if the names have none.
     #[must_use]
     pub fn with_default_domain(self, domain: &str) -> NetworkNames {
         if self.domain.is_empty() { NetworkNames { domain: domain.to_owned(), ..self } } else { self }
     }
 
-    /// As clients find it in the DNS.
+    /// Returns the fully qualified name.
     pub fn fqdn(&self) -> String {
         if self.domain.is_empty() { self.host.clone() } else { format!("{}.{}", self.host, self.domain) }
     }
 
-    /// The first four are those of WSFC, the last is what programs look for here.
+    /// Returns the environment variables for these names. The first four are WSFC's; Linux programs read the last.
     pub fn variables(&self) -> [(&'static str, String); 5] {
         let full = self.fqdn();
         [
@@ -49,7 +49,7 @@ impl NetworkNames {
     }
 }
 
-/// The names that a text has which lists some, as that of the property Aliases.
+/// Splits a list of names, such as the value of the Aliases property.
 pub fn aliases(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| c.is_whitespace() || matches!(c, ',' | ';')).filter(|alias| !alias.is_empty())
 }

@@ -1,38 +1,38 @@
-//! Questions over the network, by which a health check learns whether a program answers, and words to a program of the node itself. The host asks
-//! them.
+//! The interface through which resource types send TCP and HTTP health probes, answer load balancer probes and send
+//! commands to QEMU. The host does the I/O.
 
 use crate::Call;
 use std::path::Path;
 use std::time::Duration;
 
-/// Asked at this address and no other: an answer that points elsewhere is not followed.
+/// The target of a TCP or HTTP probe. Redirects are not followed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ProbeTarget {
-    /// A name or an address, IPv6 without brackets.
+    /// A host name or an address; IPv6 without brackets.
     pub host: String,
     pub port: u16,
-    /// What an HTTP GET asks for; `None` when it is enough that something listens.
+    /// The path for an HTTP GET, or `None` if a TCP connection is enough.
     pub path: Option<String>,
 }
 
-/// A port on which a load balancer asks where an address is. Dropping it closes the port.
+/// A port that accepts the probes of a load balancer. Dropping it closes the port.
 pub trait ProbeResponder {
-    /// Why no probe is answered; the port is tried again and again.
+    /// Returns the reason why the port is not open, if it is not. Opening it is retried continually.
     fn problem(&self) -> Option<String>;
 
-    /// Ends with the next probe that was answered, or with false when there was none within this time.
+    /// Returns true after the next probe, or false if none arrives within `timeout`.
     fn wait_for_probe(&mut self, timeout: Duration) -> Call<'_, bool>;
 }
 
 pub trait Probes {
-    /// Accepts every connection to the port, at every address of this machine.
+    /// Accepts all connections to this port, on every address of this machine.
     fn listen(&self, port: u16) -> Box<dyn ProbeResponder>;
 
-    /// Ends with the answer, at the latest after `limit`: an error is the reason why it does not count as good.
+    /// Probes the target, taking at most `timeout`. The error says why it is unhealthy.
     fn probe<'a>(&'a self, target: &'a ProbeTarget, timeout: Duration) -> Call<'a, Result<(), String>>;
 
-    /// Speaks with QEMU, or with the agent in one of its guests, at a Unix socket: each line is a command of the QEMU Machine Protocol, which is
-    /// answered before the next one is sent. Ends with the last answer, at the latest after `limit`.
+    /// Sends QEMU Machine Protocol commands to the Unix socket of QEMU or a guest agent, one per line, waiting for each
+    /// reply. Returns the last reply, taking at most `timeout`.
     fn qmp_command<'a>(
         &'a self,
         socket: &'a Path,

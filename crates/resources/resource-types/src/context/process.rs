@@ -1,5 +1,5 @@
-//! Processes as a type sees them. The host makes them: with a guard that ends them should the host die, under the lease,
-//! and in a cgroup where there are cgroups.
+//! The interface through which resource types run processes. The host starts them under the lease, in a cgroup where
+//! available, and with a guard that kills them if the host dies.
 
 use crate::context::resource_limit::ResourceLimit;
 use crate::context::shared_program::{SharedProgram, SharedProgramSpec};
@@ -12,85 +12,87 @@ use std::time::Duration;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Stream {
-    /// The host's own words about a resource.
+    /// The host's own messages about a resource.
     Host,
     Stdout,
     Stderr,
 }
 
-/// Called with each line of output, without its end, cut at 8 KiB, invalid UTF-8 replaced.
+/// Called with each line of output, without the newline, truncated to 8 KiB, and with invalid UTF-8 replaced.
 pub type LineReceiver = Rc<dyn Fn(Stream, &str)>;
 
-/// What to run. There is no shell: the words are the arguments.
+/// A program to run. No shell is involved; the arguments are passed as they are.
 pub struct ProcessCommand {
-    /// Found in PATH when it has no slash.
+    /// Looked up in PATH if it contains no slash.
     pub program: String,
     pub arguments: Vec<String>,
-    /// Must exist.
+    /// The working directory, which must exist.
     pub directory: PathBuf,
-    /// Added to the host's own variables.
+    /// Added to the host's own environment.
     pub environment: Vec<(String, String)>,
     pub receive_line: LineReceiver,
     pub identity: Identity,
 }
 
-/// The user as which a program runs, and its limits. The default is the service's own user, with the limits of the service.
+/// The user that a program runs as, and its resource limits. The default is the user and the limits of the service.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Identity {
-    /// By name or number.
+    /// User name or id.
     pub user: String,
-    /// By name or number; that of the user when empty.
+    /// Group name or id. If empty, the user's primary group.
     pub group: String,
-    /// Starts in the user's home directory, not in that of the command.
+    /// Start in the user's home directory instead of the command's directory.
     pub start_in_home: bool,
     pub limits: Vec<ResourceLimit>,
-    /// What it sees as the name of its machine, where the service may give it one.
+    /// The host name that the program sees, if the service is permitted to set one.
     pub host_name: String,
 }
 
-/// A program that has ended, and how.
+/// A finished process with its exit, or the reason why it could not be started.
 pub type RunResult = Result<(Box<dyn Process>, Exit), Failure>;
 
 /// Starts the processes of one attempt.
 pub trait Processes {
-    /// Ends when the program runs, or with the system's reason why it does not.
+    /// Starts a program. Resolves once it is executing, or with the system's error.
     fn start(&self, command: ProcessCommand) -> Call<'_, Result<Box<dyn Process>, Failure>>;
 
-    /// Ends when the program has ended or cannot run, or with `None` after `limit`; it is killed then.
+    /// Runs a program to completion. After `timeout`, kills it and returns `None`.
     fn run(&self, command: ProcessCommand, timeout: Duration) -> Call<'_, Option<RunResult>>;
 
-    /// Takes part in a program that others of the group use too, and starts it when it does not run.
+    /// Joins a program that is shared with other resources of the group, and starts it if it is not running.
     fn share(&self, spec: SharedProgramSpec) -> Call<'_, Result<Box<dyn SharedProgram>, Failure>>;
 }
 
-/// A process, which leads a process group. Dropping it kills the group, unless it was kept.
+/// A process that leads a process group. Dropping it kills the group, unless [`Process::keep`] was called.
 pub trait Process {
-    /// Ends when the process has ended. May be dropped and called again.
+    /// Resolves when the process has exited. Cancel-safe.
     fn exited(&mut self) -> Call<'_, Exit>;
 
-    /// As [`Process::exited`], and `None` when it still runs after `patience`.
+    /// Like [`Process::exited`], but returns `None` if it is still running after `timeout`.
     fn exited_within(&mut self, timeout: Duration) -> Call<'_, Option<Exit>>;
 
-    /// How many processes are left that it has started, outside its group too. Those that are just ending get a moment.
+    /// Returns the number of its descendants that are still running, including those outside its group. Waits briefly
+    /// for any that are exiting.
     fn leftover_count(&self) -> Call<'_, usize>;
 
-    /// It has ended, and so has every process that it has started.
+    /// Returns true if the process and all its descendants have exited.
     fn is_gone(&self) -> bool;
 
-    /// Signals every process of the group; nothing happens when there is none left.
+    /// Signals every process in the group. Does nothing if none is left.
     fn signal_group(&self, signal: Signal);
 
-    /// Ends when no process of the group is left, or after `patience`; says whether none is left.
+    /// Waits up to `timeout` for the group to become empty. Returns true if it did.
     fn wait_for_group(&mut self, timeout: Duration) -> Call<'_, bool>;
 
-    /// Ends when all output of an ended process was received. Output that others hold open is waited for only briefly.
+    /// Resolves when all output of an exited process has been received. Waits only briefly for pipes that other
+    /// processes hold open.
     fn output_received(&mut self) -> Call<'_, ()>;
 
-    /// Lets what is left of the group run on as a part of the attempt; the host ends it with the attempt.
+    /// Lets the rest of the group keep running as part of the attempt. The host kills it when the attempt ends.
     fn keep(self: Box<Self>);
 }
 
-/// How a process ended.
+/// The exit status of a process, or the signal that killed it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Exit {
     Status(i32),

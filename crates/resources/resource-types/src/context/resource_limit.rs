@@ -1,9 +1,9 @@
-//! Limits of the kernel for a process (setrlimit(2)), as people write them: `nofile=65536`, `core=unlimited`, `memlock=1G:2G`.
+//! Parses the resource limits of a process (setrlimit(2)): `nofile=65536`, `core=unlimited`, `memlock=1G:2G`.
 
 use std::fmt;
 use std::str::FromStr;
 
-/// By their names in limits.conf(5) and in `docker run --ulimit`, of which the kernel has numbers.
+/// The names of the kernel's limits, as in limits.conf(5) and `docker run --ulimit`.
 pub const LIMITS: [&str; 16] = [
     "as",
     "core",
@@ -23,14 +23,14 @@ pub const LIMITS: [&str; 16] = [
     "stack",
 ];
 
-/// One limit; `None` is unlimited.
+/// One resource limit. `None` means unlimited.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ResourceLimit {
     /// One of [`LIMITS`].
     pub name: &'static str,
-    /// What holds.
+    /// The limit that the kernel enforces.
     pub soft: Option<u64>,
-    /// As far as the program may raise it itself.
+    /// The ceiling to which the program may raise the soft limit.
     pub hard: Option<u64>,
 }
 
@@ -54,7 +54,7 @@ impl FromStr for ResourceLimit {
     }
 }
 
-/// `Some(None)` is unlimited.
+/// Parses a number with an optional K, M, G or T suffix. `Some(None)` means unlimited.
 fn amount(text: &str) -> Option<Option<u64>> {
     if ["unlimited", "infinity", "-1"].iter().any(|word| word.eq_ignore_ascii_case(text)) {
         return Some(None);

@@ -1,5 +1,5 @@
-//! A program that resources of one group have in common, as one `smbd` for all their shares. Its configuration is made of a part of each of them; it
-//! runs from the first of them to the last. The host runs it.
+//! A program shared by several resources of a group, such as one `smbd` for all its shares. Each resource contributes a
+//! section to its configuration. The host starts the program for the first resource and stops it after the last.
 
 use crate::context::process::{Exit, ProcessCommand};
 use crate::{Call, Failure};
@@ -10,30 +10,31 @@ use std::time::Duration;
 
 pub struct SharedProgramSpec {
     pub group: GroupId,
-    /// Run when the program does not run yet.
+    /// The command to run if the program is not running yet.
     pub command: ProcessCommand,
-    /// Called before that: an error says why it could not work.
+    /// Called before the command is run. An error prevents the start.
     pub check: Rc<dyn Fn() -> Result<(), Failure>>,
-    /// Where its configuration is: orders with the same file share the program. The folder has to exist.
+    /// Path of the configuration file, whose directory must exist. Specs with the same path share one program.
     pub configuration: PathBuf,
-    /// What stands before all parts; the attempt that starts the program decides.
+    /// The text that precedes all sections. The attempt that starts the program provides it.
     pub header: String,
     pub section: String,
-    /// The name by which the program knows the part: two of one name cannot be online.
+    /// The section's name within the program. Two sections with the same name cannot be online at once.
     pub name: String,
 }
 
-/// The part that one attempt has in it. What is left of it ends with the attempt.
+/// One attempt's membership in a shared program. It ends with the attempt at the latest.
 pub trait SharedProgram {
-    /// Others have it running: it has to be told that its configuration is new.
+    /// Returns true if the program was already running, and so must be told to reload its configuration.
     fn was_already_running(&self) -> bool;
 
-    /// Ends when the program is seen to have ended. May be dropped and called again.
+    /// Resolves when the program has exited. Cancel-safe.
     fn exited(&self) -> Call<'_, Exit>;
 
-    /// As [`SharedProgram::ended`], and `None` when it still runs after `patience`.
+    /// Like [`SharedProgram::exited`], but returns `None` if it is still running after `timeout`.
     fn exited_within(&self, timeout: Duration) -> Call<'_, Option<Exit>>;
 
-    /// Removes the part from the configuration. The last one to leave ends the program: SIGTERM, after `patience` SIGKILL. Answers whether it runs on.
+    /// Removes this attempt's section from the configuration. The last member to leave stops the program with SIGTERM,
+    /// and with SIGKILL after `timeout`. Returns true if the program keeps running.
     fn leave(&self, timeout: Duration) -> Call<'_, bool>;
 }

@@ -1,8 +1,8 @@
-//! Signals by their names, as people write and read them.
+//! Parses and formats signal names.
 
 use std::fmt;
 
-/// A signal of the kernel, by its number.
+/// A signal number.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Signal(i32);
 
@@ -14,7 +14,7 @@ impl Signal {
         self.0
     }
 
-    /// `SIGINT`, `int` and `2` are one; `None` for what is no signal that ends a program.
+    /// Parses `SIGINT`, `int` or `2`. Returns `None` for anything that is not a signal that stops a program.
     pub fn parse(text: &str) -> Option<Signal> {
         let text = text.trim();
         let is_match = |(number, name): &&(i32, &str)| {
@@ -39,7 +39,7 @@ impl fmt::Display for Signal {
     }
 }
 
-/// Those by which programs end, and are asked to. The numbers are those of every machine that this runs on.
+/// Signals that terminate a program or ask it to stop. The numbers are the same on all supported architectures.
 const NAMES: [(i32, &str); 17] = [
     (1, "SIGHUP"),
     (2, "SIGINT"),

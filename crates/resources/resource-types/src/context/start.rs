@@ -1,4 +1,4 @@
-//! What a host is told when it is to start an attempt.
+//! The parameters that a host receives to start an attempt.
 
 use crate::context::network_names::NetworkNames;
 use crate::leftover::{Leftover, ResourceSettings};
@@ -8,62 +8,64 @@ use model::release::TERMINATE_TIMEOUT;
 use model::{Attempt, Epoch, GroupId, ResourceId, Value, limit};
 use std::time::Duration;
 
-/// One attempt of one resource. An attempt is started at most once.
+/// The parameters of one attempt of one resource. An attempt is started at most once.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Start {
     pub resource: ResourceId,
     pub resource_name: String,
     pub type_name: String,
-    /// The DllName of a type that is not built in; empty for one that is.
+    /// The DllName of a type that is not built in. Empty for a built-in type.
     pub implementation: String,
     pub group: GroupId,
     pub group_name: String,
     pub epoch: Epoch,
     pub attempt: Attempt,
-    /// Private properties, each resolved: set on the resource, else on the type, else the table's default (CMRP 3.1.1.9.1).
+    /// The resolved private properties: the resource's value, else the type's, else the default (CMRP 3.1.1.9.1).
     pub properties: Vec<(String, Value)>,
-    /// [`limit::NONE`] for never.
+    /// Interval of `looks_alive`, or [`limit::NONE`] for never.
     pub looks_alive_ms: u32,
-    /// [`limit::NONE`] for never.
+    /// Interval of `is_alive`, or [`limit::NONE`] for never.
     pub is_alive_ms: u32,
-    /// Longest silence while pending; [`limit::NONE`] for no limit.
+    /// Maximum time without progress while pending, or [`limit::NONE`] for no limit.
     pub pending_timeout_ms: u32,
-    /// Longest time for one call; [`limit::NONE`] for no limit.
+    /// Timeout for one call, or [`limit::NONE`] for no limit.
     pub deadlock_timeout_ms: u32,
-    /// It is to have a host of its own.
+    /// The resource should run in a host of its own.
     pub separate_monitor: bool,
     /// The functional level of the cluster.
     pub level: u32,
-    /// By which clients reach the resource: those of the Network Name that it depends on. With UseNetworkName also of another one in its group.
+    /// The names by which clients reach the resource: those of the Network Name that it depends on or, with
+    /// UseNetworkName, of another one in its group.
     pub network_names: Option<NetworkNames>,
-    /// Files that move with the resource: the host writes them before the type is called.
+    /// Files that move with the resource. The host writes them before it calls the type.
     pub checkpoints: Vec<Checkpoint>,
-    /// It goes on with what another node has handed over to this one.
+    /// The attempt resumes a workload that another node has handed over by live migration.
     pub continues: bool,
 }
 
 impl Start {
-    /// The names that it is to see as those of its machine (UseNetworkName).
+    /// Returns the names that the resource should see as its host name, if UseNetworkName is set.
     pub fn host_names(&self) -> Option<&NetworkNames> {
         self.network_names.as_ref().filter(|_| self.dword("UseNetworkName", 0) == 1)
     }
 
-    /// The longest time for one call.
+    /// Returns the timeout for one call.
     pub fn call_timeout(&self) -> Duration {
         limit::from_number(self.deadlock_timeout_ms).map_or(Duration::MAX, |ms| Duration::from_millis(ms.into()))
     }
 
-    /// A library runs resources of the type: neither this program does, nor an agent.
+    /// Returns true if a resource library implements the type, which is then neither built in nor an OCF agent.
     pub fn is_library_type(&self) -> bool {
         crate::implementation(&self.type_name).is_none() && !self.implementation.is_empty()
     }
 
-    /// It may start something that runs on when its processes have ended: then only its `terminate` ends that.
+    /// Returns true if the resource may start something that outlives its processes, and that only its `terminate`
+    /// stops.
     pub fn may_outlive_host(&self) -> bool {
         !self.release_timeout().is_zero()
     }
 
-    /// The next start keeps what is left of this attempt from doing harm.
+    /// Returns true if the next start fences whatever this attempt leaves behind.
     pub fn is_fenced(&self) -> bool {
         self.leftover() == Leftover::Fenced
     }
@@ -73,13 +75,14 @@ impl Start {
             .leftover()
     }
 
-    /// The longest time for `terminate` when the node lets go of everything.
+    /// Returns the timeout for `terminate` when the node releases all its resources.
     pub fn release_timeout(&self) -> Duration {
         let ms = self.leftover().terminate_limit_ms(self.property(TERMINATE_TIMEOUT), self.deadlock_timeout_ms);
         Duration::from_millis(ms.into())
     }
 
-    /// A property by its name, in any case. One that came with a later level than the cluster's means nothing to the type yet.
+    /// Looks up a property by name, ignoring case. Properties of a functional level above the cluster's are treated as
+    /// absent.
     pub fn property(&self, name: &str) -> Option<&Value> {
         let is_above_level = |row: &Property| row.level > self.level && row.name.eq_ignore_ascii_case(name);
         if crate::private_properties(&self.type_name).iter().any(is_above_level) {
@@ -88,7 +91,7 @@ impl Start {
         self.properties.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value)
     }
 
-    /// A text property; empty when it is absent or not text.
+    /// Returns a text property, or an empty string if it is absent or not text.
     pub fn text(&self, name: &str) -> &str {
         match self.property(name) {
             Some(Value::Sz(text) | Value::ExpandSz(text)) => text,
@@ -96,7 +99,8 @@ impl Start {
         }
     }
 
-    /// A DWORD property, or `default` when it is absent or no number. One that no table knows may have been stored as a text.
+    /// Returns a DWORD property, or `default` if it is absent or not a number. A property that is in no table may have
+    /// been stored as text.
     pub fn dword(&self, name: &str, default: u32) -> u32 {
         match self.property(name) {
             Some(Value::Dword(number)) => *number,
@@ -105,7 +109,7 @@ impl Start {
         }
     }
 
-    /// A MULTI_SZ property; empty when it is absent. A single text counts as a list of one.
+    /// Returns a MULTI_SZ property, or an empty list if it is absent. A single string counts as a list of one.
     pub fn list(&self, name: &str) -> &[String] {
         match self.property(name) {
             Some(Value::MultiSz(items)) => items,
@@ -117,7 +121,7 @@ impl Start {
 
 #[cfg(test)]
 impl Start {
-    /// With the usual time limits.
+    /// Creates an attempt with the default timeouts.
     pub(crate) fn for_test(type_name: &str, properties: &[(&str, Value)]) -> Start {
         use model::Guid;
         Start {

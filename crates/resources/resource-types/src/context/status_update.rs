@@ -1,14 +1,14 @@
-//! What a type says of an online resource when there is something new: the cluster shows it, and keeps its properties.
+//! A status update for an online resource. The cluster shows its text and stores its properties.
 
 use model::{Value, Win32Code};
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct StatusUpdate {
-    /// A part of a sentence, without a stop.
+    /// A sentence fragment without a final period.
     pub text: String,
-    /// Of what is wrong although the resource is online; ERROR_SUCCESS for nothing.
+    /// The code of a problem that leaves the resource online, or ERROR_SUCCESS.
     pub code: Win32Code,
-    /// Private ones that only the cluster sets. All others are left out.
+    /// Read-only private properties to store. Any others are ignored.
     pub properties: Vec<(&'static str, Value)>,
 }
 

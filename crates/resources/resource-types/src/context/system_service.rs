@@ -1,46 +1,48 @@
-//! Services of systemd as a type sees them. Only the host has them started: under the lease, and known to the guard.
+//! The interface through which resource types use systemd services. Only the host starts them, under the lease and
+//! registered with the guard.
 
 use crate::{Call, Failure};
 use std::rc::Rc;
 
-/// Which service, and what it is given.
+/// A service to start, and its extra environment.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ServiceSpec {
-    /// With or without `.service`.
+    /// The service's name, with or without `.service`.
     pub name: String,
-    /// Added to those that its file gives it.
+    /// Added to the variables in its unit file.
     pub variables: Vec<(String, String)>,
 }
 
 /// Starts the services of one attempt.
 pub trait SystemServices {
-    /// Ends when the service runs, or with the reason why it does not.
+    /// Starts a service and waits until it is running.
     fn start(&self, spec: ServiceSpec) -> Call<'_, Result<Box<dyn RunningService>, Failure>>;
 
-    /// From here on the end of the attempt also kills what runs in this control group: for what others than the host start, such as a container
-    /// engine. One at most; `group` is as the system names it: `/engine/it`.
+    /// Ties a cgroup to the attempt, so that its processes are killed when the attempt ends. This is for processes that
+    /// something other than the host starts, such as a container engine. An attempt can hold at most one. `group` is a
+    /// cgroup path such as `/engine/it`.
     fn hold_cgroup(&self, group: &str) -> Result<Rc<dyn HeldCgroup>, Failure>;
 }
 
-/// A control group that is killed with its attempt.
+/// A cgroup that is killed when its attempt ends.
 pub trait HeldCgroup {
     fn is_populated(&self) -> bool;
 
-    /// All that is to run in it does: nothing more of it is being started.
+    /// Declares that all of the cgroup's processes are running, and that no more are being started.
     fn mark_complete(&self);
 }
 
-/// A service that was started. What is left of it the host ends with the attempt.
+/// A service that has been started. The host kills whatever is left of it when the attempt ends.
 pub trait RunningService {
-    /// As it is called by systemd.
+    /// Returns the name that systemd uses for the service.
     fn name(&self) -> &str;
 
-    /// Ends when it has stopped in order.
+    /// Stops the service gracefully and waits until it has stopped.
     fn stop(&self) -> Call<'_, Result<(), Failure>>;
 
-    /// Ends when it does not run any more. May be dropped and called again.
+    /// Resolves when the service is no longer running. Cancel-safe.
     fn exited(&self) -> Call<'_, Failure>;
 
-    /// An error if it does not run now.
+    /// Fails if the service is not running.
     fn check(&self) -> Call<'_, Result<(), Failure>>;
 }

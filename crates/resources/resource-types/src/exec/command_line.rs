@@ -1,13 +1,13 @@
-//! Splits a command line into words as a POSIX shell would, with nothing else of a shell: no variables, no patterns, no
-//! redirection, no comments (POSIX.1-2024 Shell 2.2).
+//! Splits a command line into words with POSIX shell quoting (POSIX.1-2024 Shell 2.2). There are no variables, globs,
+//! redirections or comments.
 
 use std::fmt;
 
-/// The command line cannot be split.
+/// Error from splitting a command line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CommandLineError {
     Empty,
-    /// This quote has no other end.
+    /// This quote character is never closed.
     OpenQuote(char),
     TrailingBackslash,
 }
@@ -24,10 +24,10 @@ impl fmt::Display for CommandLineError {
 
 impl std::error::Error for CommandLineError {}
 
-/// The program and its arguments: at least one word.
+/// Returns the program and its arguments, always at least one word.
 pub fn split_command_line(line: &str) -> Result<Vec<String>, CommandLineError> {
     let mut words = Vec::new();
-    // `None` between words: quotes make a word even when it stays empty.
+    // `None` between words. Quotes create a word even if it stays empty.
     let mut word: Option<String> = None;
     let mut characters = line.chars();
     while let Some(c) = characters.next() {
@@ -36,7 +36,7 @@ pub fn split_command_line(line: &str) -> Result<Vec<String>, CommandLineError> {
             '\\' => {
                 let next = characters.next().ok_or(CommandLineError::TrailingBackslash)?;
                 let word = word.get_or_insert_default();
-                // A backslash before a line's end joins the lines.
+                // A backslash before a newline joins the lines.
                 if next != '\n' {
                     word.push(next);
                 }
@@ -60,7 +60,7 @@ fn single_quoted(characters: &mut std::str::Chars<'_>, word: &mut String) -> Res
     Err(CommandLineError::OpenQuote('\''))
 }
 
-/// Within double quotes a backslash is one only before `$`, a backquote, `"`, itself and a line's end.
+/// Reads up to the closing double quote. A backslash escapes only `$`, a backquote, `"`, a backslash and a newline.
 fn double_quoted(characters: &mut std::str::Chars<'_>, word: &mut String) -> Result<(), CommandLineError> {
     while let Some(c) = characters.next() {
         match c {

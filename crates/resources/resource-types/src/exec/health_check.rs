@@ -1,5 +1,5 @@
-//! Health checks as one property: `http://127.0.0.1:8080/health`, `tcp://127.0.0.1:5432`, or a command line. And when something that was started
-//! is up: when it has stayed for a while, and answers.
+//! The HealthCheck property: `http://127.0.0.1:8080/health`, `tcp://127.0.0.1:5432`, or a command line. Also decides
+//! when a started process is up: once it has run for StartupTime and passes its check.
 
 use crate::context::Context;
 use crate::context::probe::ProbeTarget;
@@ -24,7 +24,7 @@ pub(crate) const STARTUP_TIME: Property =
         .unit("ms")
         .since(2);
 
-/// Between two questions while it comes up.
+/// Bounds of the backoff between checks during startup.
 const BACKOFF_MIN: Duration = Duration::from_millis(10);
 const BACKOFF_MAX: Duration = Duration::from_secs(1);
 
@@ -34,7 +34,7 @@ enum HealthCheck {
     Command(String),
 }
 
-/// How a resource is known to work.
+/// The health check and startup settings of a resource.
 #[derive(Default)]
 pub(crate) struct Health {
     check: Option<HealthCheck>,
@@ -59,7 +59,7 @@ impl Health {
         self.check.is_some()
     }
 
-    /// Good without a health check. `run` runs a command line.
+    /// Runs the health check, or succeeds if there is none. `run` executes a command line.
     pub(crate) async fn run_check(
         &self,
         context: &Context,
@@ -72,7 +72,7 @@ impl Health {
         }
     }
 
-    /// Ends when it is up, or with how it has ended.
+    /// Waits until the process is up. Returns its exit as the error if it exits first.
     pub(crate) async fn wait_until_up(
         &self,
         context: &Context,
@@ -81,14 +81,15 @@ impl Health {
     ) -> Result<(), Exit> {
         let waited =
             if self.has_check() { self.wait_until_healthy(context, process, run).await? } else { Duration::ZERO };
-        // Something else may have answered, because it has the port or the data: then what was started ends in a moment.
+        // The check may have reached another process that holds the port or the data. In that case the new process is
+        // about to exit.
         match self.startup.saturating_sub(waited) {
             Duration::ZERO => Ok(()),
             rest => process.exited_within(rest).await.map_or(Ok(()), Err),
         }
     }
 
-    /// Answers for how long it has run at least.
+    /// Waits until the check passes. Returns a lower bound on how long the process has been running.
     async fn wait_until_healthy(
         &self,
         context: &Context,
@@ -111,7 +112,7 @@ impl Health {
     }
 }
 
-/// `None` for none.
+/// Parses the HealthCheck property. Returns `None` if it is empty.
 fn parse(text: &str) -> Result<Option<HealthCheck>, String> {
     let text = text.trim();
     let scheme = text.split_once("://").map(|(scheme, _)| scheme.to_ascii_lowercase());

@@ -1,10 +1,10 @@
-//! What a process said last, which is often why it ended.
+//! Remembers the last output of a process, which often explains why it exited.
 
 use crate::context::process::{LineReceiver, Stream};
 use std::cell::RefCell;
 use std::rc::Rc;
 
-/// The last line of each stream that is not blank. Clones hear the same process.
+/// The last non-blank line of each output stream. Clones share the same state.
 #[derive(Clone, Default)]
 pub(crate) struct OutputTail(Rc<LastLines>);
 
@@ -15,7 +15,7 @@ struct LastLines {
 }
 
 impl OutputTail {
-    /// Passes all lines on.
+    /// Returns a receiver that records each line and forwards it to `next`.
     pub(crate) fn record(&self, next: LineReceiver) -> LineReceiver {
         let last_lines = Rc::clone(&self.0);
         Rc::new(move |stream, line| {
@@ -27,7 +27,7 @@ impl OutputTail {
         })
     }
 
-    /// The last line of standard error, or else of standard output.
+    /// Returns the last line of stderr, or of stdout if stderr is empty.
     pub(crate) fn last_line(&self) -> String {
         let stderr = self.stderr();
         if stderr.is_empty() { self.stdout() } else { stderr }

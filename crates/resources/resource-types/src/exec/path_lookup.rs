@@ -1,11 +1,11 @@
-//! Where the programs are that a type has run.
+//! Locates the programs that resource types run.
 
 use std::path::PathBuf;
 
-/// What only the administrator runs is here, and a user's PATH may lack it.
+/// Directories with administration programs, which a user's PATH may lack.
 const SBIN_DIRECTORIES: [&str; 3] = ["/usr/local/sbin", "/usr/sbin", "/sbin"];
 
-/// `None` when the node does not have it.
+/// Searches PATH and the sbin directories. Returns `None` if the program is not installed.
 pub(crate) fn find_program(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let directories = std::env::split_paths(&path).chain(SBIN_DIRECTORIES.map(PathBuf::from));

@@ -1,4 +1,5 @@
-//! In what the programs of a Generic Application run: its folder, environment, user and limits, and the shell if there is to be one.
+//! The settings with which a Generic Application's programs run: working directory, environment, user, limits and
+//! optional shell.
 
 use crate::context::Context;
 use crate::context::process::{Identity, LineReceiver, ProcessCommand};
@@ -25,12 +26,12 @@ pub(crate) struct ProcessSettings {
     directory: PathBuf,
     environment: Vec<(String, String)>,
     identity: Identity,
-    /// Empty for none.
+    /// Empty if no shell is used.
     shell: String,
 }
 
 impl ProcessSettings {
-    /// Makes the resource's own folder when no other is given.
+    /// Reads the properties. Creates the resource's own directory if no other is set.
     pub(crate) fn read(context: &Context) -> Result<ProcessSettings, String> {
         let start = &context.start;
         let given = start.text("CurrentDirectory");
@@ -41,7 +42,7 @@ impl ProcessSettings {
         let identity = Identity {
             user: user.to_owned(),
             group: start.text(GROUP.name).trim().to_owned(),
-            // The resource's own folder lies in one that is closed to other users.
+            // Other users cannot enter the parent of the resource's own directory.
             start_in_home: given.is_empty() && !user.is_empty(),
             limits: limits.collect::<Result<_, _>>().map_err(|why| format!("Limits cannot be used: {why}"))?,
             host_name,
@@ -63,7 +64,7 @@ impl ProcessSettings {
         Ok(ProcessSettings { directory, environment, identity, shell: start.text(SHELL.name).trim().to_owned() })
     }
 
-    /// What runs for a command line.
+    /// Returns the program and arguments for a command line.
     pub(crate) fn argv(&self, line: &str) -> Result<Vec<String>, String> {
         if self.shell.is_empty() {
             return split_command_line(line).map_err(|error| error.to_string());

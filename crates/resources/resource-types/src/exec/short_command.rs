@@ -1,18 +1,20 @@
-//! Programs that are run to their end, for what they answer.
+//! Runs short-lived commands to completion and returns their output.
 
 use crate::context::Context;
 use crate::context::process::{ProcessCommand, Signal};
 use crate::exec::output_tail::OutputTail;
 use std::time::Duration;
 
-/// The last line of its output, or why it has none: it could not be run, failed, or took longer than `limit`. What is left of it is killed.
+/// Runs a command and returns the last line of its stdout. Fails if it cannot be started, exits unsuccessfully or
+/// exceeds `timeout`. Kills whatever is left of its process group.
 pub(crate) async fn run(context: &Context, command: ProcessCommand, timeout: Duration) -> Result<String, String> {
     let program = command.program.clone();
     let result = try_run(context, command, timeout).await;
     result.unwrap_or_else(|| Err(format!("`{program}` took longer than {} ms", timeout.as_millis())))
 }
 
-/// As [`run`], and `None` when it took too long. Its start counts too: the program or its folder may be on a mount that hangs.
+/// Like [`run`], but returns `None` on timeout. The timeout includes the start, because the program or its directory
+/// may be on a hung mount.
 pub(crate) async fn try_run(
     context: &Context,
     mut command: ProcessCommand,

@@ -1,7 +1,8 @@
-//! Files and folders that users name in properties.
+//! Accesses the files and directories that users name in properties.
 //!
-//! They may be on a mount that hangs, or on a shared volume that waits for this very host. All resources of a node have one thread, so no type touches
-//! them itself: a process of the attempt does, and is killed when it takes too long.
+//! Such a path may be on a hung mount, or on a shared volume that is waiting for this very host. All resources of a
+//! node share one thread, so a type never touches the path itself. A process of the attempt does, and is killed on
+//! timeout.
 
 use crate::context::Context;
 use crate::context::process::{Identity, ProcessCommand};
@@ -17,7 +18,7 @@ pub(crate) struct UserPath<'a> {
     timeout: Duration,
 }
 
-/// Why there is no answer, in words.
+/// Error from accessing a user's path, with a message for the user.
 #[derive(Debug)]
 pub(crate) enum PathError {
     TimedOut(String),
@@ -32,13 +33,13 @@ impl fmt::Display for PathError {
 }
 
 impl<'a> UserPath<'a> {
-    /// `limit`: how long each question may take.
+    /// `timeout` applies to each operation.
     pub(crate) fn new(context: &'a Context, path: impl AsRef<Path>, timeout: Duration) -> UserPath<'a> {
-        // From the root, so that no program takes it for an option.
+        // Make the path absolute, so that no program mistakes it for an option.
         UserPath { context, path: Path::new("/").join(path).display().to_string(), timeout }
     }
 
-    /// Runs a program with the path as its last argument, and answers its last line.
+    /// Runs a program with the path as its last argument, and returns the last line of its output.
     pub(crate) async fn run(&self, program: &str, arguments: &[&str]) -> Result<String, PathError> {
         let command = ProcessCommand {
             program: program.to_owned(),
@@ -57,7 +58,7 @@ impl<'a> UserPath<'a> {
         }
     }
 
-    /// Fewer than `count` where the file ends.
+    /// Reads `count` bytes at `offset`, or fewer at the end of the file.
     pub(crate) async fn read_bytes(&self, offset: u64, count: usize) -> Result<Vec<u8>, PathError> {
         let (skip, read, width) = (format!("-j{offset}"), format!("-N{count}"), format!("-w{count}"));
         let line = self.run("od", &["-An", "-v", "-tu1", &skip, &read, &width]).await?;

@@ -1,7 +1,8 @@
-//! One resource that an agent runs. `online` is `start`, `offline` and `terminate` are `stop`, and the two checks are `monitor`, the thorough one at the
-//! depth that the type names.
+//! Runs a resource through an OCF agent. `online` maps to `start`, `offline` and `terminate` map to `stop`, and both
+//! checks map to `monitor`, the thorough one at the depth that the type specifies.
 //!
-//! What `start` leaves running is a part of the resource and is ended with it. What it has others run, only `stop` ends.
+//! Processes that `start` leaves running belong to the resource and are killed with it. Anything that it starts through
+//! another daemon is only stopped by `stop`.
 
 use super::exit_status::{self, describe_status};
 use super::name::AgentName;
@@ -16,39 +17,40 @@ use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
 
-/// Where agents keep the ids of processes. The package of the agents has it made at each boot, by systemd.
+/// The directory for agents' PID files. Their package has systemd create it at each boot.
 const RUN_DIRECTORY: &str = "/run/resource-agents";
-/// How long the rest of a call's process group gets to disappear once it was killed.
+/// Time to wait for the rest of a call's process group to exit after it was killed.
 const KILL_TIMEOUT: Duration = Duration::from_secs(2);
 
 #[derive(Default)]
 pub(crate) struct OcfAgent {
     thorough: ThoroughCheck,
-    /// Of its data, where that says which programs the agent needs.
+    /// The version of the resource's data, if that determines which programs the agent needs.
     version: OnceCell<String>,
-    /// The calls of `start` and of reloads that have left processes, if those are the whole service: the resource starts nothing elsewhere.
+    /// The `start` and reload calls that left processes running. Only tracked if the resource starts nothing
+    /// externally, so that these processes are the whole service.
     service: RefCell<Vec<Box<dyn Process>>>,
 }
 
-/// What is known of the agent's thorough check since the start.
+/// The track record of the agent's thorough check since the start.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 enum ThoroughCheck {
     #[default]
     Untried,
     Works,
-    /// It was never good while the cheap one was: it needs something that has not been set up.
+    /// The check has never passed although the basic one did, so it needs something that is not set up.
     Unusable,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Action {
     ValidateAll,
-    /// The first look at a service.
+    /// The initial, non-recurring `monitor`.
     Probe,
     Start,
     Stop,
     Monitor(u32),
-    /// As the standard was before version 1.1, and since.
+    /// The reload action before OCF 1.1. `ReloadAgent` replaces it.
     Reload,
     ReloadAgent,
 }
@@ -75,7 +77,7 @@ impl Action {
             }
             Action::Monitor(depth) => {
                 let interval = if depth == 0 { start.looks_alive_ms } else { start.is_alive_ms };
-                // Zero would say that it is the first look.
+                // An interval of zero would mark the call as a probe.
                 (None, Some(known(interval).unwrap_or_default().max(Duration::from_secs(1))), depth)
             }
             Action::ValidateAll | Action::Probe => (None, None, 0),
@@ -85,7 +87,7 @@ impl Action {
     }
 }
 
-/// How a call ended, and what it said last.
+/// The exit of an action, and the reason that the agent gave.
 struct ActionResult {
     exit: Exit,
     reason: String,
@@ -151,7 +153,7 @@ impl OcfAgent {
                 || timed_out(format!("`{}` did not return within {} ms", action.name(), settings.timeout.as_millis()));
             context.run_process(command, settings.timeout).await.ok_or_else(timeout_error)??
         } else {
-            // The host limits these itself.
+            // The host enforces the timeouts of these actions.
             let mut process = context.start_process(command).await?;
             let exit = process.exited().await;
             (process, exit)
@@ -175,7 +177,8 @@ impl OcfAgent {
         if outcome.status_matches(is_success) { Ok(()) } else { Err(outcome.failure(action)) }
     }
 
-    /// Only told: some agents refuse here what they start with, as `nginx` its own default for the page of its status. `start` has the last word.
+    /// Runs `validate-all` but only logs a failure, and lets `start` decide. Some agents reject settings that they can
+    /// start with; `nginx` rejects its own default status page.
     async fn validate(&self, context: &Context) -> Result<(), Failure> {
         let outcome = self.call(context, Action::ValidateAll).await?;
         if !outcome.status_matches(|status| matches!(status, exit_status::SUCCESS | exit_status::UNIMPLEMENTED)) {
@@ -184,9 +187,10 @@ impl OcfAgent {
         Ok(())
     }
 
-    /// What runs already was started outside the cluster, and nothing would end it with the lease.
+    /// Starts the service. An instance that is already running is stopped first: it was started outside the cluster, so
+    /// nothing would stop it when the lease expires.
     async fn start(&self, context: &Context) -> Result<(), Failure> {
-        // An error means that it is there, or that the agent can do without.
+        // On an error the directory already exists, or the agent can do without it.
         let _ = std::fs::create_dir(RUN_DIRECTORY);
         if self.call(context, Action::Probe).await?.status_matches(exit_status::is_running) {
             context.log(Stream::Host, "it runs already, started outside the cluster: it is stopped first");
@@ -212,7 +216,8 @@ impl OcfAgent {
         }
     }
 
-    /// A service that somebody has restarted by hand is none of the host's processes, and would outlive the lease.
+    /// Fails if the processes that the cluster started are gone. A service restarted by hand is not a process of the
+    /// host, and would outlive the lease.
     fn check_processes_are_ours(&self) -> Result<(), Failure> {
         let calls = self.service.borrow();
         if !calls.is_empty() && calls.iter().all(|call| call.is_gone()) {
@@ -222,7 +227,8 @@ impl OcfAgent {
         Ok(())
     }
 
-    /// Agents recommend checks that need more than the service, as `nginx` a page of its status. So one counts only after it was good once.
+    /// Runs the thorough check, which only counts after it has passed once. Agents recommend checks that need extra
+    /// setup, such as the status page of `nginx`.
     async fn check_thoroughly(&mut self, context: &Context) -> Result<(), Failure> {
         let depth = context.start.dword(MONITOR_DEPTH, 0);
         if depth == 0 || self.thorough == ThoroughCheck::Unusable {
@@ -250,7 +256,8 @@ impl OcfAgent {
     }
 }
 
-/// Passes lines on, and keeps what the agent gives as its reason. One that gives none is taken by its last words.
+/// Returns a receiver that forwards each line and stores the agent's `ocf-exit-reason`. If there is none, the caller
+/// uses the last line of stderr.
 fn capture_exit_reason(next: LineReceiver, exit_reason: Rc<RefCell<Option<String>>>) -> LineReceiver {
     Rc::new(move |stream, line| {
         if stream == Stream::Stderr
@@ -302,7 +309,7 @@ impl ResourceType for OcfAgent {
 
     fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()> {
         Box::pin(async {
-            // Only when it is empty.
+            // This succeeds only if the directory is empty.
             let _ = std::fs::remove_dir(context.resource_directory());
         })
     }

@@ -1,22 +1,22 @@
-//! What Debian keeps elsewhere than its agents look for it.
+//! Works around Debian installing programs in other places than its agents expect.
 
 use super::name::AgentName;
 use std::path::{Path, PathBuf};
 
 const PROGRAMS: &str = "/usr/lib/postgresql";
-/// Where `pgsql` looks for it.
+/// The default path of `pg_ctl` in the `pgsql` agent.
 const PG_CTL: &str = "/usr/bin/pg_ctl";
 const PG_DATA: &str = "/var/lib/pgsql/data";
 
-/// The file that says which programs the agent needs, if it has to be told. Debian has the programs of each version of PostgreSQL in a folder of its
-/// own, and a database says of which version it is.
+/// Returns the file that determines which programs the agent needs, if it cannot find them by itself. Debian installs
+/// each PostgreSQL version in its own directory, and a database records its version in `PG_VERSION`.
 pub fn version_file(agent: &AgentName, parameters: &[(String, String)]) -> Option<PathBuf> {
     let find = |name: &str| parameters.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str());
     let is_needed = agent.provider == "heartbeat" && agent.name == "pgsql" && find("pgctl").is_none();
     (is_needed && !Path::new(PG_CTL).exists()).then(|| Path::new(find("pgdata").unwrap_or(PG_DATA)).join("PG_VERSION"))
 }
 
-/// What tells the agent of the programs of this version.
+/// Returns the parameter that points the agent to the programs of this version.
 pub(super) fn parameter_for(version: &str) -> Option<(String, String)> {
     pg_ctl(version, Path::new(PROGRAMS)).map(|path| ("pgctl".to_owned(), path))
 }

@@ -1,4 +1,4 @@
-//! What the exit statuses of agents say (resource agent API 1.1; 189, 190, 191 and 193 are those of Pacemaker).
+//! Exit statuses of OCF agents (resource agent API 1.1; 189, 190, 191 and 193 come from Pacemaker).
 
 pub const SUCCESS: i32 = 0;
 pub const UNIMPLEMENTED: i32 = 3;
@@ -24,7 +24,7 @@ const DESCRIPTIONS: &[(i32, &str)] = &[
     (193, "not known"),
 ];
 
-/// `7 (not running)`.
+/// Formats a status with its description, such as `7 (not running)`.
 pub fn describe_status(status: i32) -> String {
     match DESCRIPTIONS.iter().find(|(known, _)| *known == status) {
         Some((_, description)) => format!("{status} ({description})"),
@@ -32,12 +32,13 @@ pub fn describe_status(status: i32) -> String {
     }
 }
 
-/// What `monitor` answers of a service that runs. One without promoted instances may run as if it was one.
+/// Returns true if this `monitor` status means that the service is running. A service without promotable instances may
+/// still report itself as promoted.
 pub fn is_running(status: i32) -> bool {
     matches!(status, SUCCESS | PROMOTED | DEGRADED | DEGRADED_PROMOTED)
 }
 
-/// The agent was not able to try: its parameters are wrong, or something is not installed.
+/// Returns true if the agent could not even try: its parameters are invalid, or something is not installed.
 pub fn is_configuration_error(status: i32) -> bool {
     matches!(status, 2 | UNIMPLEMENTED | 5 | 6)
 }

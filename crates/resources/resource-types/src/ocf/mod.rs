@@ -1,8 +1,8 @@
-//! Agents of the Open Cluster Framework (OCF): programs below `/usr/lib/ocf/resource.d` that start, stop and check a service. The resource type
-//! `ocf:PROVIDER:NAME` runs one of them.
+//! Open Cluster Framework (OCF) agents: programs under `/usr/lib/ocf/resource.d` that start, stop and monitor a
+//! service. The resource type `ocf:PROVIDER:NAME` runs one of them.
 //!
-//! Here is what the cluster knows of agents: their names, what their exit statuses say, what they find in their environment, and the type that a
-//! resource host runs. What an agent says of itself is read by the crate `agents`.
+//! This module has their names, exit statuses and environment, and the type that a resource host runs. The crate `ocf`
+//! reads their metadata.
 
 mod agent;
 mod debian;
@@ -26,7 +26,8 @@ use model::property::Range;
 use model::property::row::{dword, list, text};
 use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
 
-/// What runs a resource of every `ocf:` type. The cluster learns of each such type when it is first used, so this is no row of the built-in ones.
+/// The implementation of all `ocf:` types. It is not among the built-in types, because the cluster registers each
+/// `ocf:` type on first use.
 pub(crate) static TYPE: BuiltInType = BuiltInType {
     optional: &[
         LEFTOVER_PROPERTY,
@@ -45,10 +46,10 @@ pub(crate) static TYPE: BuiltInType = BuiltInType {
     ..BuiltInType::new("ocf", "ocf", LeftoverRule::Depends(leftover_classes::leftover), || Box::<agent::OcfAgent>::default())
 };
 
-/// How agents mark the line that says why.
+/// Prefix of the line in which an agent gives the reason for a failure.
 pub const EXIT_REASON_PREFIX: &str = "ocf-exit-reason:";
 
-/// Private properties of the type that are the cluster's own, and no parameters of the agent.
+/// Private properties that belong to the cluster and are not passed to the agent as parameters.
 pub const MONITOR_DEPTH: &str = "MonitorDepth";
 pub const MONITOR_TIMEOUT: &str = "MonitorTimeout";
 pub const RELOAD_ACTION: &str = "ReloadAction";

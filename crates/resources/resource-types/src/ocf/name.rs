@@ -1,14 +1,14 @@
-//! `ocf:PROVIDER:NAME`, and the file that it stands for.
+//! Parses `ocf:PROVIDER:NAME` and maps it to the agent's path.
 
 use std::fmt;
 use std::path::PathBuf;
 
 const PREFIX: &str = "ocf:";
 const PART_BYTES_MAX: usize = 64;
-/// Where agents are, unless OCF_ROOT says otherwise.
+/// The default root directory of agents, which OCF_ROOT overrides.
 const ROOT: &str = "/usr/lib/ocf";
 
-/// Two names of files: neither leads out of the folder of the agents.
+/// An agent's provider and name. Both are validated file names, so they cannot escape the agents' directory.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct AgentName {
     pub provider: String,
@@ -16,12 +16,12 @@ pub struct AgentName {
 }
 
 impl AgentName {
-    /// Whether a resource type is an agent's.
+    /// Returns true if the resource type name refers to an OCF agent.
     pub fn is_agent_type(type_name: &str) -> bool {
         type_name.starts_with(PREFIX)
     }
 
-    /// An error says what is wrong with the name.
+    /// Parses a resource type name. The error message says what is invalid.
     pub fn parse(type_name: &str) -> Result<AgentName, String> {
         let invalid = |why: &str| Err(format!("{type_name:?} names no agent: {why}"));
         let Some(rest) = type_name.strip_prefix(PREFIX) else { return invalid("it does not begin with ocf:") };
@@ -34,13 +34,13 @@ impl AgentName {
         Ok(AgentName { provider: provider.to_owned(), name: name.to_owned() })
     }
 
-    /// The folder that OCF_ROOT names to agents.
+    /// Returns the directory that agents receive as OCF_ROOT.
     pub fn root() -> PathBuf {
         let given = std::env::var_os("OCF_ROOT").map(PathBuf::from).filter(|root| root.is_absolute());
         given.unwrap_or_else(|| ROOT.into())
     }
 
-    /// The folder with a folder for each provider.
+    /// Returns the directory that contains one directory per provider.
     pub fn providers_directory() -> PathBuf {
         AgentName::root().join("resource.d")
     }

@@ -1,14 +1,14 @@
-//! Which changes an online resource takes without a restart.
+//! Decides which property changes an agent can apply without a restart.
 
 use model::{Value, fold};
 
-/// `reloadable`: the value of the property [`super::RELOADABLE`].
+/// Returns true if all changed properties are listed in `reloadable`, the value of [`super::RELOADABLE`].
 pub fn can_reload<'a>(reloadable: Option<&Value>, changed: impl IntoIterator<Item = &'a str>) -> bool {
     let Some(Value::MultiSz(names)) = reloadable else { return false };
     changed.into_iter().all(|changed| names.iter().any(|name| fold::equals(name, changed)))
 }
 
-/// The names under which two lists of properties differ.
+/// Returns the names of the properties that differ between two lists.
 pub(super) fn differences<'a>(old: &'a [(String, Value)], new: &'a [(String, Value)]) -> impl Iterator<Item = &'a str> {
     let lacks = |list: &[(String, Value)], property: &(String, Value)| !list.contains(property);
     let removed = old.iter().filter(move |property| lacks(new, property));

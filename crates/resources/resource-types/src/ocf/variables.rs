@@ -1,4 +1,4 @@
-//! What an agent finds in its environment.
+//! Builds the `OCF_*` environment variables for an agent.
 
 use super::debian::{parameter_for, version_file};
 use super::name::AgentName;
@@ -9,16 +9,16 @@ use model::fold;
 use std::cell::OnceCell;
 use std::time::Duration;
 
-/// What an agent is told of one call.
+/// The settings of one action that are passed to the agent.
 pub struct ActionVariables {
     pub timeout: Duration,
-    /// Zero for a call that is not repeated: so agents know the first look at a service.
+    /// Zero for a non-recurring call, which is how agents recognize a probe.
     pub interval: Duration,
-    /// Of `monitor`.
+    /// The check level of `monitor`.
     pub depth: u32,
 }
 
-/// Of every call: which agent it is, for which resource, and how it is to speak.
+/// Returns the variables common to all actions: the agent, the resource instance and the log settings.
 pub fn agent_variables(agent: &AgentName, instance: &str) -> Vec<(String, String)> {
     let own = [
         ("OCF_ROOT", AgentName::root().display().to_string()),
@@ -28,7 +28,7 @@ pub fn agent_variables(agent: &AgentName, instance: &str) -> Vec<(String, String
         ("OCF_RESOURCE_TYPE", agent.name.clone()),
         ("OCF_RESOURCE_INSTANCE", instance.to_owned()),
         ("HA_debug", "0".into()),
-        // Each line has its time already.
+        // Each line already gets a timestamp in the log.
         ("HA_DATEFMT", " ".into()),
     ];
     own.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
@@ -44,7 +44,8 @@ pub fn action_variables(action: &str, settings: &ActionVariables) -> Vec<(String
     own.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
 }
 
-/// The agent's parameters among the private properties of a resource. Its [`version_file`] is read into `version` once, within `limit`.
+/// Returns the variables for the agent's parameters, taken from the resource's private properties. Reads its
+/// [`version_file`] into `version` once, within `timeout`.
 pub(super) async fn parameters(
     context: &Context,
     agent: &AgentName,
@@ -57,7 +58,7 @@ pub(super) async fn parameters(
     if let Some(file) = version_file(agent, &set).filter(|_| version.get().is_none()) {
         match UserPath::new(context, file, timeout).run("cat", &[]).await {
             Ok(read) => drop(version.set(read)),
-            // The agent says what is missing.
+            // The agent itself reports what is missing.
             Err(PathError::Failed(_)) => {}
             Err(PathError::TimedOut(why)) => return Err(why),
         }
@@ -65,21 +66,23 @@ pub(super) async fn parameters(
     Ok(parameter_variables(set, version.get().map(String::as_str)))
 }
 
-/// With what the agent needs on this system and was not given. `version`: what its [`version_file`] says.
+/// Converts parameters to `OCF_RESKEY_*` variables, adding any that the agent needs on this system. `version` is the
+/// content of its [`version_file`].
 pub fn parameter_variables(mut set: Vec<(String, String)>, version: Option<&str>) -> Vec<(String, String)> {
     set.extend(version.and_then(parameter_for));
     set.into_iter().map(|(name, value)| (format!("OCF_RESKEY_{name}"), value)).collect()
 }
 
-/// Whether a private property may be a parameter: a name that a shell can use, and none of the cluster's own.
+/// Returns true if a private property can be an agent parameter: its name is a valid shell variable name and not one of
+/// the cluster's own.
 pub fn is_parameter(name: &str) -> bool {
     let has_valid_start = name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
     let is_identifier = has_valid_start && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
     is_identifier && !super::TYPE.optional.iter().any(|own| fold::equals(own.name, name))
 }
 
-/// Agents make names of files and patterns of this, so it has only letters, digits, `.`, `_` and `-`; `id` keeps names apart that differ in the
-/// rest.
+/// Returns the value of OCF_RESOURCE_INSTANCE. Agents use it in file names and patterns, so it contains only letters,
+/// digits, `.`, `_` and `-`. If the name had to be changed, `id` is appended to keep it unique.
 pub fn instance_name(resource: &str, id: &str) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
     if resource.chars().all(plain) && !resource.starts_with(['.', '-']) {

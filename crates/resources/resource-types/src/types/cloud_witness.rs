@@ -1,5 +1,5 @@
-//! `Cloud Witness`: a bucket or container that every node reaches. What is written there is the service's own
-//! (docs/decisions/0015-witness.md), and whether it answers is found by `quorate validate`; the resource only stands for it.
+//! `Cloud Witness`: a bucket or container that every node can reach. The resource is only a placeholder: the service
+//! writes the witness data (docs/decisions/0015-witness.md), and `quorate validate` checks that the storage responds.
 
 use crate::Context;
 use crate::built_in::{BuiltInType, CAN_BE_QUORUM};

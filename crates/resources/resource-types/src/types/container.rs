@@ -1,8 +1,9 @@
-//! `Container`: a container of podman or docker, by their own commands. It is online when it answers its health check, or without one when it has
-//! stayed up for a moment, and has failed when it ends (docs/applications.md).
+//! `Container`: a podman or docker container, run through the engine's CLI. It is online once it passes its health
+//! check or, without one, has stayed up briefly. It fails when it exits (docs/applications.md).
 //!
-//! What runs in it is no child of the host with docker, nor is it ended with the engine's command. So it runs below a control group that the host
-//! kills, and its guard: one for each life of a node, which no other container ever gets. The engine starts it once and never again.
+//! With docker, its processes are not children of the host and do not die with the engine's command. It therefore runs
+//! under a cgroup that the host and its guard can kill. That cgroup is unique to the resource and the node's
+//! incarnation. The engine starts the container once and never restarts it.
 
 use crate::built_in::BuiltInType;
 use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand};
@@ -38,30 +39,30 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
 };
 
 const TERMINATE_DELAY: &str = "TerminateDelay";
-/// In the order in which they are looked for.
+/// Supported engines, in order of preference.
 const ENGINES: [&str; 2] = ["podman", "docker"];
-/// Options that would take the container out of the cluster's hands, or that are given already.
+/// Options that the cluster sets itself, or that would take the container out of its control.
 const RESERVED_OPTIONS: &[&str] =
     &["--cgroup-parent", "--cgroups", "--cidfile", "--detach", "--name", "--replace", "--restart", "--rm"];
-/// What a command of the engine may take that changes little.
+/// Timeout for quick engine commands.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(60);
-/// Between two looks whether it runs.
+/// Bounds of the backoff while polling for the container to run.
 const POLL_BACKOFF_MIN: Duration = Duration::from_millis(20);
 const POLL_BACKOFF_MAX: Duration = Duration::from_secs(1);
-/// As the engines tell that SIGKILL has ended it.
+/// The exit status with which the engines report SIGKILL.
 const KILLED: Exit = Exit::Status(128 + 9);
 
 #[derive(Default)]
 struct Container {
     engine: String,
     name: String,
-    /// What `run` is told after the options that are always the same.
+    /// The arguments of `run` that follow the fixed options.
     run_args: Vec<String>,
     health: Health,
-    /// `podman run`, which ends with the container.
+    /// The `podman run` process, which exits with the container.
     process: Option<Box<dyn Process>>,
     output_tail: OutputTail,
-    /// The engine may still know of it.
+    /// The engine may still have a record of the container.
     needs_removal: bool,
 }
 
@@ -89,7 +90,7 @@ impl Container {
     }
 
     fn command(&self, context: &Context, args: &[&str], receive_line: LineReceiver) -> ProcessCommand {
-        // podman is told where the control group is, whatever else its configuration says.
+        // Force podman to use plain cgroup paths, whatever its configuration says.
         let all = if self.is_podman() { &["--cgroup-manager=cgroupfs"][..] } else { &[] };
         ProcessCommand {
             program: self.engine.clone(),
@@ -105,7 +106,7 @@ impl Container {
         short_command::run(context, self.command(context, args, Rc::new(|_, _| {})), limit).await
     }
 
-    /// The control group as the engine is told it, and as the system names it.
+    /// Returns the parent cgroup, both as the engine's argument and as a cgroup path.
     async fn parent_cgroup(&self, context: &Context) -> Result<(String, String), Failure> {
         let resource = context.start.resource.to_string().replace('-', "");
         let name = format!("quorate_{}_{resource}", context.node.incarnation);
@@ -122,9 +123,9 @@ impl Container {
     async fn run(&mut self, context: &Context) -> Result<(), Failure> {
         let (parent, group) = self.parent_cgroup(context).await?;
         let group = context.services().hold_cgroup(&group)?;
-        // What an earlier life has left has its name; mostly there is nothing.
+        // An earlier incarnation may have left a container with this name. Usually there is none.
         let _ = self.run_engine(context, &["rm", "--force", &self.name], COMMAND_TIMEOUT).await;
-        // An image that has to be fetched first takes its time, and the engine says what it does.
+        // Pulling an image can take long, so the engine's output counts as progress.
         let is_starting = Rc::new(Cell::new(true));
         self.output_tail = OutputTail::default();
         let lines = self.output_tail.record(context.log_lines_during_startup(Rc::clone(&is_starting)));
@@ -161,7 +162,8 @@ impl Container {
             if let Some(exit) = process.exited_within(pause).await {
                 return Err(exit_failure(process, exit, &self.output_tail).await);
             }
-            // The group is cheap to look at; only the engine knows whether all is ready, or runs elsewhere.
+            // Checking the cgroup is cheap, but only the engine knows whether the container is ready or runs in another
+            // cgroup.
             let may_run = group.is_populated() || pause == POLL_BACKOFF_MAX;
             if may_run && self.run_engine(context, &running, COMMAND_TIMEOUT).await.as_deref() == Ok("true") {
                 break;
@@ -180,7 +182,7 @@ impl Container {
         Err(Failure::new(Win32Code::ERROR_NOT_SUPPORTED, message))
     }
 
-    /// A command of a health check runs in the container.
+    /// Runs the command of a health check inside the container.
     async fn run_check(&self, context: &Context, line: &str, limit: Duration) -> Result<(), String> {
         let args = split_command_line(line).map_err(|error| error.to_string())?;
         let mut all = vec!["exec", &self.name];
@@ -188,7 +190,7 @@ impl Container {
         self.run_engine(context, &all, limit).await.map(drop)
     }
 
-    /// The engine asks it to end, by the signal that the image names, and kills it when its time is over.
+    /// Stops the container through the engine, which sends the image's stop signal and kills it after TerminateDelay.
     async fn stop(&mut self, context: &Context) -> Result<(), Failure> {
         let Some(mut process) = self.process.take() else { return Ok(()) };
         let delay_ms = context.start.dword(TERMINATE_DELAY, 10_000);
@@ -232,7 +234,7 @@ async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &Outpu
     }
 }
 
-/// The named one, or the first that is installed.
+/// Returns the named engine, or the first installed one if none is named.
 fn find_engine(named: &str) -> Result<String, String> {
     let engines: Vec<&str> = ENGINES.into_iter().filter(|engine| named.is_empty() || *engine == named).collect();
     if engines.is_empty() {
@@ -247,7 +249,7 @@ fn find_engine(named: &str) -> Result<String, String> {
 fn check_options(options: &[String]) -> Result<(), String> {
     for option in options {
         let name = option.split_once('=').map_or(option.as_str(), |(name, _)| name);
-        // Several switches may stand in one word: -dit.
+        // Several flags may be combined in one argument: -dit.
         let flags = option.strip_prefix('-').filter(|flags| flags.bytes().all(|c| b"ditPq".contains(&c)));
         if RESERVED_OPTIONS.contains(&name) || flags.is_some_and(|flags| flags.contains('d')) {
             return Err(format!("Options cannot have {name}: the cluster starts and ends the container"));
@@ -272,7 +274,7 @@ impl ResourceType for Container {
         Box::pin(self.stop(context))
     }
 
-    /// The host kills the control group.
+    /// The host kills the cgroup.
     fn terminate<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             self.process = None;
@@ -288,11 +290,11 @@ impl ResourceType for Container {
         Box::pin(self.check(context))
     }
 
-    /// What was killed is still known to the engine, with its name and ports.
+    /// Removes a killed container, whose name and ports the engine would otherwise keep.
     fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()> {
         Box::pin(async {
             if std::mem::take(&mut self.needs_removal) {
-                // Where it cannot be done now, the next start does it.
+                // If this fails, the next start removes it.
                 let _ = self.run_engine(context, &["rm", "--force", &self.name], COMMAND_TIMEOUT).await;
             }
         })

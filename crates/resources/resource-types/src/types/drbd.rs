@@ -1,6 +1,7 @@
-//! `DRBD`: a disk that DRBD keeps equal to a copy on another machine, with the file systems on it (docs/replication.md).
+//! `DRBD`: a disk that DRBD replicates to another machine, with the file systems on it (docs/replication.md).
 //!
-//! Which copy may be used is in the cluster database, and `quorate drbd` goes by that. What ends a resource needs no cluster.
+//! The cluster database records which replica may be used, and `quorate drbd` enforces that. Stopping a resource does
+//! not need the cluster.
 
 use crate::built_in::{BuiltInType, ResourceClass};
 use crate::context::disk::DiskSpec;
@@ -30,25 +31,25 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
 
 /// The name of the type.
 pub const DRBD: &str = "DRBD";
-/// Its property with the resource of DRBD.
+/// The property that names the DRBD resource.
 pub const DRBD_RESOURCE: &str = "DrbdResource";
 
-/// This program, which also is the command line.
+/// The running executable, which is also the CLI.
 const OWN_PROGRAM: &str = "/proc/self/exe";
-/// It exists while the kernel has DRBD.
+/// This file exists while the DRBD kernel module is loaded.
 const KERNEL_MODULE: &str = "/proc/drbd";
-/// What DRBD calls a copy that has every write.
+/// DRBD's disk state for a replica that has every write.
 const UP_TO_DATE: &str = "UpToDate";
-/// The program of DRBD gives up after 2 minutes at the latest.
+/// Timeout for one command. DRBD's own tools give up after at most 2 minutes.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(130);
 
 #[derive(Default)]
 struct Drbd {
-    /// Both copies had every write when DRBD was last asked, and the cluster knows it.
+    /// Both replicas were up to date at the last check, and the cluster has been notified.
     in_sync: bool,
 }
 
-/// The resource of DRBD, and what is to be mounted.
+/// Reads the name of the DRBD resource and the mounts from the properties.
 fn read(context: &Context) -> Result<(&str, DiskSpec), Failure> {
     let start = &context.start;
     let read = || {
@@ -67,12 +68,12 @@ fn read(context: &Context) -> Result<(&str, DiskSpec), Failure> {
     read().map_err(|why: String| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))
 }
 
-/// It becomes a word of commands and a part of a path.
+/// Validates the resource name, which is used as a command argument and in a path.
 fn check_name(resource: &str) -> Result<(), String> {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
     match resource {
         "" => Err("DrbdResource is not set: `drbdadm status` shows the resources of DRBD".to_owned()),
-        // What drbdadm takes for every resource.
+        // drbdadm interprets this as every resource.
         "all" => Err("DrbdResource names one resource, not all".to_owned()),
         _ if resource.starts_with(['-', '.']) || !resource.chars().all(is_allowed) => {
             Err(format!("DrbdResource: `{}` is no name of a resource of DRBD", model::name::shorten(resource)))
@@ -97,7 +98,7 @@ async fn drbdadm(context: &Context, args: &[&str]) -> Result<String, String> {
     let stderr = Rc::new(RefCell::new(String::new()));
     let sink = Rc::clone(&stderr);
     let receive_line: LineReceiver = Rc::new(move |stream, line| {
-        // The last line only says how the programs of DRBD have called each other.
+        // Skip the final line, which only says which DRBD tool called which.
         if stream == Stream::Stderr && !line.trim().is_empty() && !line.starts_with("Command '") {
             line.trim().clone_into(&mut sink.borrow_mut());
         }
@@ -106,7 +107,8 @@ async fn drbdadm(context: &Context, args: &[&str]) -> Result<String, String> {
     result.map_err(|why| if stderr.borrow().is_empty() { why } else { stderr.borrow().clone() })
 }
 
-/// An error of `drbdadm` proves nothing: it also fails for a resource that runs, as when its file is being edited. Then the kernel is asked.
+/// Returns true if the resource is primary on this node. An error from `drbdadm` proves nothing, because it also fails
+/// for a running resource, for example while its file is being edited. In that case this queries the kernel.
 async fn is_primary(context: &Context, resource: &str) -> Result<bool, String> {
     match drbdadm(context, &["role", resource]).await {
         Ok(role) if role.starts_with("Primary") => return Ok(true),
@@ -121,14 +123,14 @@ async fn is_primary(context: &Context, resource: &str) -> Result<bool, String> {
     is_listed_as_primary(&lines.take(), resource).ok_or_else(|| "the list of drbdsetup is incomplete".to_owned())
 }
 
-/// By the output of `drbdsetup events2 --now`; `None` when its last line is missing.
+/// Parses the output of `drbdsetup events2 --now`. Returns `None` if its final line is missing.
 fn is_listed_as_primary(lines: &[String], resource: &str) -> Option<bool> {
     let own = format!("exists resource name:{resource} ");
     let is_primary = lines.iter().any(|line| line.starts_with(&own) && !line.contains(" role:Secondary"));
     lines.iter().any(|line| line.trim() == "exists -").then_some(is_primary)
 }
 
-/// What needs the cluster.
+/// Runs `quorate drbd`, for the steps that need the cluster.
 async fn quorate_drbd(context: &Context, verb: &str, resource: &str) -> Result<(), Failure> {
     let socket = context.node.socket.to_string_lossy();
     let args = ["--cluster", &socket, "drbd", verb, resource];
@@ -159,7 +161,7 @@ impl Drbd {
             return Ok(());
         }
         if drbdadm(context, &["secondary", resource]).await.is_err() {
-            // It looks at every device that was written to, and DRBD refuses while somebody has the device open.
+            // udev probes every device after a write, and DRBD refuses to demote a device that is open.
             let _ = run(context, "udevadm", &["settle", "--timeout=10"], Rc::new(|_, _| {})).await;
             drbdadm(context, &["secondary", resource]).await.map_err(failed)?;
         }
@@ -172,11 +174,12 @@ impl Drbd {
         self.check_replicas(context, resource).await
     }
 
-    /// Fails when this node's copy cannot be used, and tells the cluster when both count again: DRBD 8.4 does not call its handler for that.
+    /// Fails if this node's replica is unusable. Notifies the cluster when both replicas are in sync again, because
+    /// DRBD 8.4 does not call its handler for that.
     async fn check_replicas(&mut self, context: &Context, resource: &str) -> Result<(), Failure> {
         let states = match drbdadm(context, &["dstate", resource]).await {
             Ok(states) => states,
-            // Somebody may just be writing its configuration.
+            // Someone may be editing DRBD's configuration right now.
             Err(why) => {
                 context.log(Stream::Host, &format!("the state of the copies is not known: {why}"));
                 return Ok(());
@@ -198,23 +201,23 @@ impl Drbd {
     }
 
     async fn offline(&mut self, context: &Context) -> Result<(), Failure> {
-        // The next owner may be the other copy.
+        // Report the replicas' state first, because the next owner may use the other one.
         let _ = self.check_replicas(context, read(context)?.0).await;
         self.release(context).await
     }
 }
 
-/// What `drbdadm dstate` says.
+/// The parsed output of `drbdadm dstate`.
 #[derive(PartialEq, Eq, Debug)]
 pub struct DrbdReplicas {
-    /// The state of this node's copy.
+    /// The disk state of this node's replica.
     pub local: String,
-    /// All copies are there and have every write.
+    /// All replicas are connected and up to date.
     pub in_sync: bool,
 }
 
 impl DrbdReplicas {
-    /// `UpToDate/Inconsistent`: this node's copy comes first.
+    /// Parses states such as `UpToDate/Inconsistent`. This node's replica comes first.
     pub fn parse(states: &str) -> DrbdReplicas {
         let states: Vec<&str> = states.trim().split('/').collect();
         let in_sync = states.len() > 1 && states.iter().all(|state| *state == UP_TO_DATE);

@@ -1,4 +1,4 @@
-//! `File Share`: a folder that clients use over the network, by SMB ([`crate::types::file_share::smb`]) or NFS ([`crate::types::file_share::nfs`]).
+//! `File Share`: a directory that clients access over SMB ([`smb`]) or NFS ([`nfs`]).
 
 pub(crate) mod nfs;
 pub(crate) mod smb;
@@ -19,7 +19,7 @@ use std::time::Duration;
 /// The name of the type.
 pub const FILE_SHARE: &str = "File Share";
 pub const FILE_SHARE_PROTOCOL: &str = "Protocol";
-/// Two properties that it has from its group by default.
+/// Two properties whose defaults come from the group.
 pub const FILE_SHARE_ADDRESSES: &str = "Addresses";
 pub const FILE_SHARE_SERVER: &str = "ServerName";
 
@@ -66,12 +66,12 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     ..BuiltInType::new(FILE_SHARE, "file-share", LeftoverRule::Depends(leftover), || Box::<FileShare>::default())
 };
 
-/// An export of NFS is in the kernel, but no client finds it without the group's address.
+/// An NFS export lives on in the kernel, but no client can reach it without the group's address.
 fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
     if is_nfs(resource.text(FILE_SHARE_PROTOCOL)) { Leftover::Fenced } else { Leftover::Nothing }
 }
 
-/// What a look at the folder may take: a file system that hangs is one that does not work.
+/// Timeout for checking the directory. A hung file system counts as failed.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
 
 fn is_nfs(protocol: &str) -> bool {
@@ -80,7 +80,7 @@ fn is_nfs(protocol: &str) -> bool {
 
 #[derive(Default)]
 struct FileShare {
-    /// The share's part in the `smbd` of its group.
+    /// This share's membership in the group's `smbd`.
     server: Option<Box<dyn SharedProgram>>,
 }
 
@@ -103,7 +103,7 @@ impl Share {
     }
 }
 
-/// A folder that clients are to see, named by an absolute path in one line.
+/// Returns the shared directory, which must be an absolute path without control characters.
 pub(crate) fn shared_path(start: &Start) -> Result<&str, String> {
     let path = start.text(PATH).trim();
     match path.starts_with('/') && !path.contains(char::is_control) {
@@ -138,7 +138,7 @@ impl FileShare {
         Ok(())
     }
 
-    /// Also of what an earlier life has left.
+    /// Stops sharing, including an export left by an earlier incarnation.
     async fn stop(&mut self, context: &Context) -> Result<(), Failure> {
         match Share::read(context)? {
             Share::Smb(share) => {

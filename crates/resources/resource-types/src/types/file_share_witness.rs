@@ -1,5 +1,5 @@
-//! `File Share Witness`: a directory on a share that every node has mounted. What is written there is the service's own
-//! (docs/decisions/0015-witness.md); the resource says whether the directory can be reached.
+//! `File Share Witness`: a directory on a share that every node has mounted. The service writes the witness data
+//! (docs/decisions/0015-witness.md); the resource only reports whether the directory is reachable.
 
 use crate::built_in::{BuiltInType, CAN_BE_QUORUM};
 use crate::context::process::{Identity, ProcessCommand};
@@ -11,7 +11,7 @@ use model::property::row::{SWITCH, dword, text};
 
 /// The name of the type.
 pub const FILE_SHARE_WITNESS: &str = "File Share Witness";
-/// Its property with the directory.
+/// The property that names the directory.
 pub const SHARE_PATH: &str = "SharePath";
 
 pub(super) const TYPE: BuiltInType = BuiltInType {
@@ -31,7 +31,7 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
 struct FileShareWitness;
 
 impl FileShareWitness {
-    /// In a process of its own, because looking at a share that hangs blocks the process.
+    /// Checks that the directory is writable. Uses a subprocess, because access to a hung share blocks.
     async fn check(&self, context: &Context) -> Result<(), Failure> {
         let path = context.start.text(SHARE_PATH);
         let command = ProcessCommand {

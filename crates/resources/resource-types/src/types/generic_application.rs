@@ -1,5 +1,6 @@
-//! `Generic Application`: any program that stays in the foreground. It is online when it has stayed up for a moment and answers its
-//! health check, if it has one, and has failed when it ends (properties, Generic Application; docs/applications.md).
+//! `Generic Application`: any program that stays in the foreground. It is online once it has stayed up briefly and
+//! passes its health check, if it has one. It fails when it exits (properties, Generic Application;
+//! docs/applications.md).
 
 use crate::built_in::BuiltInType;
 use crate::context::process::{Exit, Process, Signal};
@@ -75,7 +76,7 @@ impl GenericApplication {
     }
 
     async fn run(&mut self, context: &Context) -> Result<(), Failure> {
-        // One that takes long says what it does.
+        // While a slow application starts, its output counts as progress.
         let is_starting = Rc::new(Cell::new(self.health.has_check()));
         self.output_tail = OutputTail::default();
         let lines = self.output_tail.record(context.log_lines_during_startup(Rc::clone(&is_starting)));
@@ -92,7 +93,7 @@ impl GenericApplication {
         }
     }
 
-    /// The signal to the group, then some time. What is left after it the host kills.
+    /// Sends the stop signal to the process group and waits up to TerminateDelay. The host kills whatever remains.
     async fn stop(&mut self, context: &Context) {
         let Some(process) = &mut self.process else { return };
         let signal = self.stop_signal.unwrap_or(Signal::TERMINATE);
@@ -123,16 +124,16 @@ impl GenericApplication {
     }
 }
 
-/// Runs the command of a health check as the application runs.
+/// Runs the command of a health check with the application's own settings.
 async fn run_check(context: &Context, settings: &ProcessSettings, line: &str, limit: Duration) -> Result<(), String> {
     let argv = settings.argv(line)?;
     short_command::run(context, settings.command(&argv, Rc::new(|_, _| {})), limit).await.map(drop)
 }
 
-/// Why it is not there any more, with its last words.
+/// Builds the failure for an application that has exited, including its last line of output.
 async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &OutputTail) -> Failure {
     let is_in_background = exit.success() && process.leftover_count().await > 0;
-    // Then no process holds its output any more.
+    // Kill the group, so that no process holds the output pipes open.
     process.signal_group(Signal::KILL);
     process.output_received().await;
     let mut message = format!("the application {exit}");
@@ -184,7 +185,7 @@ impl ResourceType for GenericApplication {
     fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()> {
         Box::pin(async {
             self.process = None;
-            // Only when it is empty: what the application keeps there is its own.
+            // This succeeds only if the directory is empty: any files in it belong to the application.
             let _ = std::fs::remove_dir(context.resource_directory());
         })
     }

@@ -1,13 +1,14 @@
-//! `Generic Script`: an executable that is called with the name of an entry point as its only argument: `open`, `online`,
-//! `looks-alive`, `is-alive`, `offline`, `terminate` or `close`. Exit status 0 is good; otherwise the last line of standard
-//! error is the reason. Each call is a process of its own; what `online` leaves running in the background is a part of
-//! the resource and is ended with it.
+//! `Generic Script`: an executable that is called with the name of an entry point as its only argument: `open`,
+//! `online`, `looks-alive`, `is-alive`, `offline`, `terminate` or `close`. Exit status 0 means success; otherwise the
+//! last line of stderr is the reason. Each call is a separate process. Background processes that `online` leaves belong
+//! to the resource and are killed with it.
 //!
-//! What `online` has others run (`systemctl start`, `docker start`, `mount`) only the script can end: after its `online` was called nothing of
-//! the resource counts as ended before `offline` or `terminate` has returned 0.
+//! Only the script can stop what `online` starts externally (`systemctl start`, `docker start`, `mount`). Once `online`
+//! has been called, the resource does not count as stopped until `offline` or `terminate` has returned 0.
 //!
-//! A call that writes the line `quorate:lock` to standard output locks the resource when it is over, and one that writes `quorate:unlock`
-//! gives it free: meanwhile it is neither moved nor taken offline, unless a request ignores that. The last such line of a call counts.
+//! A call that prints the line `quorate:lock` to stdout locks the resource when the call ends, and `quorate:unlock`
+//! unlocks it. A locked resource is neither moved nor taken offline, unless a request overrides the lock. The last such
+//! line of a call wins.
 
 use crate::built_in::BuiltInType;
 use crate::context::process::{Identity, LineReceiver, ProcessCommand, Signal, Stream};
@@ -38,7 +39,7 @@ fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
     resource.declared().unwrap_or(Leftover::Service)
 }
 
-/// How long the rest of a call's process group gets to disappear once it was killed.
+/// Time to wait for the rest of a call's process group to exit after it was killed.
 const KILL_TIMEOUT: Duration = Duration::from_secs(2);
 
 const LOCK: &str = "quorate:lock";
@@ -47,7 +48,7 @@ const UNLOCK: &str = "quorate:unlock";
 #[derive(Default)]
 struct GenericScript;
 
-/// What becomes of processes that a call leaves in the background.
+/// Selects what happens to the background processes that a call leaves.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Background {
     Keep,
@@ -97,7 +98,7 @@ impl GenericScript {
     }
 }
 
-/// Keeps what the last line about the lock says, and passes all other lines on.
+/// Returns a receiver that stores the last lock or unlock line and forwards all other lines.
 fn capture_lock(next: LineReceiver, locked: Rc<Cell<Option<bool>>>) -> LineReceiver {
     Rc::new(move |stream, line| match (stream, line.trim_end()) {
         (Stream::Stdout, LOCK) => locked.set(Some(true)),
@@ -133,7 +134,7 @@ impl ResourceType for GenericScript {
 
     fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()> {
         Box::pin(async {
-            // Its result changes nothing.
+            // A failure of `close` is only logged.
             if let Err(failure) = self.call(context, "close", Background::Kill).await {
                 context.log(Stream::Host, &format!("`close` failed: {}", failure.message));
             }

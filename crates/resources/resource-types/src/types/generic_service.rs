@@ -1,5 +1,5 @@
-//! `Generic Service`: a service of systemd. It is online while systemd says that it runs, and has failed when it ends by itself. As long as there is
-//! the resource, only the cluster starts the service, on every node.
+//! `Generic Service`: a systemd service. It is online while systemd reports it as running, and fails when it exits by
+//! itself. While the resource exists, only the cluster can start the service, on every node.
 
 use crate::built_in::BuiltInType;
 use crate::context::system_service::{RunningService, ServiceSpec};
@@ -22,14 +22,14 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
 
 /// The name of the type.
 pub const GENERIC_SERVICE: &str = "Generic Service";
-/// Its property with the name of the service.
+/// The property that names the service.
 pub const SERVICE_NAME: &str = "ServiceName";
 
-/// Without them no node could do its work: the cluster itself, and what it speaks to systemd by.
+/// Services that every node needs: the cluster itself, and the bus through which it talks to systemd.
 const ESSENTIAL_SERVICES: &[&str] = &["dbus", "dbus-broker", "quorate"];
 const SYSTEMD_PREFIX: &str = "systemd-";
 
-/// Whether a service can be a resource; if not, why. systemd knows whether there is one of the name.
+/// Checks that a service is allowed to be a resource. Whether it exists is left to systemd.
 pub fn check_service_name(name: &str) -> Result<(), String> {
     let stem = name.strip_suffix(".service").unwrap_or(name);
     match stem {
@@ -88,7 +88,7 @@ impl ResourceType for GenericService {
         })
     }
 
-    /// The host ends what is left.
+    /// The host kills whatever is left.
     fn terminate<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             self.running = None;

@@ -1,5 +1,5 @@
-//! `IP Address` and `IPv6 Address`: an address that clients reach the group by, and that moves with it (properties, IP
-//! Address).
+//! `IP Address` and `IPv6 Address`: an address through which clients reach the group, and which moves with it
+//! (properties, IP Address).
 
 pub(crate) mod load_balancer;
 
@@ -68,23 +68,23 @@ const SUBCLASS: u32 = 0x8000_0000;
 /// CLUSCTL_RESOURCE_IPADDRESS_RENEW_LEASE
 pub const RENEW_LEASE: u32 = 0x0140_01BE;
 const DHCP_ADDRESS: &str = "DhcpAddress";
-/// Addresses that a DHCP server may give before one is free.
+/// Maximum number of DHCP leases to try if the offered address is already in use.
 const LEASE_TRIES_MAX: usize = 2;
 
 type AddressAndPrefix = (IpAddr, Option<u8>);
-/// What the two types differ in.
+/// Reads the address and prefix from the properties. This is the only difference between the two types.
 type ReadAddress = fn(&Start) -> Result<AddressAndPrefix, Failure>;
 
 struct IpAddress {
     read: ReadAddress,
     source: Option<AddressSource>,
     served: Option<Box<dyn ServedAddress>>,
-    /// From a DHCP server.
+    /// The DHCP lease, if the address comes from a DHCP server.
     lease: Option<Box<dyn AddressLease>>,
     load_balancer: Option<LoadBalancerProbes>,
 }
 
-/// Where the address comes from.
+/// The source of the address: static or DHCP.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum AddressSource {
     Static(AddressSpec),
@@ -117,7 +117,7 @@ impl IpAddress {
                 address: info.address.into(),
                 prefix: Some(info.prefix),
                 network: NetworkChoice::Named(info.interface),
-                // The server knows what its subnet is.
+                // Trust the DHCP server about its own subnet.
                 outside_subnet: true,
             };
             match context.addresses().assign(address).await {
@@ -160,7 +160,7 @@ impl IpAddress {
     }
 }
 
-/// Until the address is lost.
+/// Keeps the DHCP lease renewed and reports each renewal. Returns when the lease is lost.
 async fn maintain_lease(lease: &mut dyn AddressLease, context: &Context, text: String) -> Failure {
     loop {
         if let Err(failure) = lease.renewed().await {
@@ -240,7 +240,7 @@ fn parse<T: std::str::FromStr>(start: &Start, property: &str, what: &str) -> Res
     }
 }
 
-/// The number of leading ones, if only zeroes follow.
+/// Converts a contiguous netmask to a prefix length.
 fn prefix_length(mask: Ipv4Addr) -> Result<u8, Failure> {
     let bits = u32::from(mask);
     if bits.leading_ones() + bits.trailing_zeros().min(32) < 32 || bits == 0 {
@@ -310,7 +310,7 @@ impl ResourceType for IpAddress {
 
     fn reconfigure<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            // The port may be the same.
+            // Close the old port first, because the new one may be the same.
             self.load_balancer = None;
             self.load_balancer = LoadBalancerProbes::open(context);
             context.update_status(&StatusUpdate::healthy(self.description()));

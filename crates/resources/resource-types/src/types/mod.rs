@@ -1,8 +1,8 @@
-//! The built-in resource types: a file for each, which says what it is and does, and a row here.
+//! The built-in resource types. Each has a file with its description and behaviour, and a row in the table here.
 //!
-//! Choices about their properties that the sources do not settle: `CommandLine` and `CurrentDirectory` are SZ, not EXPAND_SZ;
-//! `EnableNetBIOS` 1 (later 0); `Network` of an IP Address may be set; `Static` and `PrefixLength` of an IPv6 Address may be set, or none
-//! could be made.
+//! Where the sources on WSFC leave a property open, these choices apply: `CommandLine` and `CurrentDirectory` are SZ,
+//! not EXPAND_SZ; `EnableNetBIOS` defaults to 1 (0 in later versions); `Network` of an IP Address is writable; `Static`
+//! and `PrefixLength` of an IPv6 Address are writable, since none could be created otherwise.
 
 mod cloud_witness;
 mod container;
@@ -34,7 +34,7 @@ pub use physical_disk::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK, USE_RESERVATIONS};
 pub use power_agent::{POWER_AGENT, check_power_agent};
 pub use virtual_machine::{MEMORY as MACHINE_MEMORY, MIGRATION as MACHINE_MIGRATION, VIRTUAL_MACHINE};
 
-/// In the order of their names.
+/// All built-in types, sorted by name.
 pub const BUILT_IN_TYPES: &[BuiltInType] = &[
     cloud_witness::TYPE,
     container::TYPE,

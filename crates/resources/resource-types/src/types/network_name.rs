@@ -1,7 +1,8 @@
-//! `Network Name`: a name by which clients find the group, registered with the addresses that it depends on. The core resource `Cluster Name` is of
-//! this type.
+//! `Network Name`: a name by which clients find the group, registered with the addresses that it depends on. The core
+//! resource `Cluster Name` has this type.
 //!
-//! Online never waits for a name server. What could not be registered is told, and tried again; the name is online all the same.
+//! Coming online never waits for a name server. A failed registration is reported and retried, and the name stays
+//! online regardless.
 
 use crate::built_in::{BuiltInType, ResourceClass};
 use crate::context::dns_names::{ADDRESS_PROVIDERS, DnsRecordSpec, NameBackend, Registration};
@@ -57,7 +58,7 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
 
 /// The name of the type.
 pub const NETWORK_NAME: &str = "Network Name";
-/// The property that says what has to be removed with the resource.
+/// The property that lists the records to remove when the resource is deleted.
 pub const DNS_RECORDS: &str = "DnsRecords";
 /// CLUSCTL_RESOURCE_NETNAME_REGISTER_DNS_RECORDS
 pub const REGISTER_DNS_RECORDS: u32 = 0x0100_0172;
@@ -69,33 +70,33 @@ const NAME: &str = "Name";
 const REVERSE: &str = "PublishPTRRecords";
 const TTL: &str = "HostRecordTTL";
 
-/// What is registered is looked after once a day, as in WSFC.
+/// Interval at which a successful registration is refreshed, as in WSFC.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
-/// After a registration that failed, doubled with each further one.
+/// Bounds of the retry delay after a failed registration. It doubles with each further failure.
 const RETRY_DELAY_MIN: Duration = Duration::from_secs(15);
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(15 * 60);
 
 #[derive(Default)]
 struct NetworkName {
-    /// As it was when it came online: another one is served from the next online on (policies 24.6).
+    /// The name when the resource came online. A changed name takes effect at the next online (policies 24.6).
     name: String,
     last: Option<LastRegistration>,
-    /// What is registered.
+    /// The records that are currently registered.
     records: Vec<String>,
-    /// What the cluster shows.
+    /// The status text that was last reported.
     reported_status: String,
 }
 
-/// The latest registration.
+/// The most recent registration.
 struct LastRegistration {
     spec: DnsRecordSpec,
     at: Instant,
-    /// In a row.
+    /// Number of consecutive failures.
     failures: u32,
 }
 
 impl LastRegistration {
-    /// When the same is registered again, counted from then.
+    /// Returns the time from this registration until it is repeated.
     fn next_delay(&self) -> Duration {
         match self.failures {
             0 => REFRESH_INTERVAL,
@@ -104,7 +105,7 @@ impl LastRegistration {
     }
 }
 
-/// A resource that serves an address, and the address as it is set.
+/// An address resource that the name depends on, with its configured address.
 type Provider = (ResourceId, Option<IpAddr>);
 
 fn providers(start: &Start) -> Vec<Provider> {
@@ -115,7 +116,7 @@ fn providers(start: &Start) -> Vec<Provider> {
     start.list(ADDRESS_PROVIDERS).iter().filter_map(provider).collect()
 }
 
-/// The name that clients look for: DnsName, or else Name.
+/// Returns the name that clients look up: DnsName if it is set, otherwise Name.
 fn primary_name(start: &Start) -> &str {
     match start.text(DNS_NAME).trim() {
         "" => start.text(NAME).trim(),
@@ -123,7 +124,7 @@ fn primary_name(start: &Start) -> &str {
     }
 }
 
-/// What is to be registered, or why nothing is.
+/// Returns the records to register, or a status text that explains why there are none.
 fn spec(start: &Start, name: &str, backend: &NameBackend, served: Vec<IpAddr>) -> Result<DnsRecordSpec, String> {
     let all = providers(start);
     let mut addresses = served;
@@ -134,7 +135,7 @@ fn spec(start: &Start, name: &str, backend: &NameBackend, served: Vec<IpAddr>) -
     addresses.dedup();
     let (zone, settings) = match backend {
         NameBackend::Unknown => return Err(String::new()),
-        // Clients do not expect to find it.
+        // Clients do not expect to resolve such a name, so report nothing.
         NameBackend::Nowhere if all.is_empty() || name.is_empty() => return Err(String::new()),
         NameBackend::Nowhere => return Err(format!("{name} is registered nowhere: quorate network dns set --help")),
         _ if name.is_empty() => return Err("it has no name yet".to_owned()),
@@ -144,7 +145,7 @@ fn spec(start: &Start, name: &str, backend: &NameBackend, served: Vec<IpAddr>) -
         NameBackend::Unusable(why) => return Err(format!("{name} is not registered in the DNS: {why}")),
         NameBackend::Zone { zone, settings } => (zone, *settings),
     };
-    // One with a domain is whole.
+    // A name that contains a dot is already fully qualified.
     let qualify = |name: &str| if name.contains('.') { name.to_owned() } else { format!("{name}.{zone}") };
     let mut names = vec![qualify(name)];
     for alias in aliases(start.text(ALIASES)).map(qualify) {
@@ -156,13 +157,13 @@ fn spec(start: &Start, name: &str, backend: &NameBackend, served: Vec<IpAddr>) -
     Ok(DnsRecordSpec { owner: start.resource, names, addresses, ttl_s, reverse, settings })
 }
 
-/// What is set of all that, whatever is online where.
+/// Returns the configured inputs of a registration, independent of which addresses are online. Used to detect changes.
 fn settings(start: &Start) -> (Result<DnsRecordSpec, String>, Vec<Provider>) {
     let backend = NameBackend::Zone { zone: String::new(), settings: 0 };
     (spec(start, "name", &backend, vec![Ipv4Addr::UNSPECIFIED.into()]), providers(start))
 }
 
-/// What the cluster is to show and keep of a registration.
+/// Builds the status text and the properties that the cluster stores for a registration.
 fn registration_status(spec: &DnsRecordSpec, result: &Registration) -> StatusUpdate {
     let domain = spec.names[0].split_once('.').map_or("", |(_, domain)| domain);
     let mut properties = vec![(DNS_RECORDS, Value::MultiSz(result.records.clone()))];
@@ -201,7 +202,7 @@ impl NetworkName {
         spec(&context.start, &self.name, &names.backend(), names.served(&ids))
     }
 
-    /// Registers as often as there is a reason for it.
+    /// Registers the name again whenever something changes or a refresh or retry is due. Never returns.
     async fn keep_registered(&mut self, context: &Context) -> Failure {
         loop {
             let changes = context.names().change_count();
@@ -209,7 +210,7 @@ impl NetworkName {
                 Ok(spec) => self.register(context, spec).await,
                 Err(why) => {
                     self.last = None;
-                    // That names are registered nowhere is said when they come online, and later only when something else was said before.
+                    // Having no backend is reported by `online`. Repeat it here only to replace a different status.
                     let should_report =
                         !self.reported_status.is_empty() || context.names().backend() != NameBackend::Nowhere;
                     if should_report && self.reported_status != why {
@@ -223,7 +224,7 @@ impl NetworkName {
         }
     }
 
-    /// Answers when it has to be looked at again.
+    /// Registers the records unless that was done recently. Returns the time until the next registration is due.
     async fn register(&mut self, context: &Context, spec: DnsRecordSpec) -> Duration {
         let last = self.last.as_ref().filter(|last| last.spec == spec);
         if let Some(left) = last.and_then(|last| last.next_delay().checked_sub(last.at.elapsed())) {
@@ -252,14 +253,14 @@ impl ResourceType for NetworkName {
 
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            // The rest is told when it is known.
+            // The result of the registration is reported later, when it is known.
             self.reported_status = self.current_spec(context).err().unwrap_or_default();
             context.set_status(&self.reported_status);
             Ok(())
         })
     }
 
-    /// The name stays registered: the next owner has the same addresses, or registers its own.
+    /// Leaves the name registered: the next owner has the same addresses, or registers its own.
     fn offline<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async { Ok(()) })
     }
@@ -280,13 +281,13 @@ impl ResourceType for NetworkName {
         Box::pin(async {})
     }
 
-    /// What only the cluster sets is no change.
+    /// Changes to properties that only the cluster sets do not count.
     fn can_reconfigure(&self, context: &Context, properties: &[(String, Value)]) -> bool {
         let new = Start { properties: properties.to_vec(), ..context.start.clone() };
         settings(&new) != settings(&context.start)
     }
 
-    /// Never ends: a name that is not registered is online all the same.
+    /// Never resolves: the name stays online even if it cannot be registered.
     fn watch_failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
         Some(Box::pin(self.keep_registered(context)))
     }

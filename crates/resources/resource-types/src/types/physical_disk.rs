@@ -1,10 +1,12 @@
-//! `Physical Disk`: a disk that several nodes are connected to, and that one of them has at a time, with the file systems on it (docs/disks.md).
+//! `Physical Disk`: a disk that is attached to several nodes and owned by one at a time, with the file systems on it
+//! (docs/disks.md).
 //!
-//! Each entry point does its work from the properties alone: what an earlier life of the node has left mounted is ended by `terminate` without an
-//! `open` before it.
+//! Each entry point works from the properties alone, so `terminate` can unmount what an earlier incarnation left
+//! without a preceding `open`.
 //!
-//! One that is a shared volume is mounted in the folder of its node, and served to all nodes from there (docs/volumes.md). One in the cluster's own group
-//! is there for the witness, which every node writes to it: it is neither reserved nor mounted (docs/decisions/0015-witness.md).
+//! A disk that is a shared volume is mounted in the node's state directory and served to all nodes from there
+//! (docs/volumes.md). A disk in the cluster's own group holds the witness, which every node writes; it is neither
+//! reserved nor mounted (docs/decisions/0015-witness.md).
 
 pub(crate) mod shared_volume;
 
@@ -52,11 +54,11 @@ fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
 
 /// The name of the type.
 pub const PHYSICAL_DISK: &str = "Physical Disk";
-/// Its property with the id of the disk.
+/// The property that holds the disk's id.
 pub const DISK_ID: &str = "DiskId";
-/// Its property with the folders.
+/// The property that lists the mount points.
 pub const MOUNT_POINTS: &str = "MountPoints";
-/// Its property that is 0 where the disk takes no reservations.
+/// The property that is set to 0 for a disk that does not support reservations.
 pub const USE_RESERVATIONS: &str = "UseReservations";
 
 /// CLUS_RESSUBCLASS_SHARED.
@@ -64,7 +66,7 @@ const SUBCLASS: u32 = 0x8000_0000;
 
 #[derive(Default)]
 struct PhysicalDisk {
-    /// As a shared volume.
+    /// Set while the disk is served as a shared volume.
     served: Option<ServedVolume>,
 }
 
@@ -97,7 +99,7 @@ fn read_spec(context: &Context) -> Result<DiskSpec, Failure> {
                 from_others: start.dword("TakeFromOthers", 0) == 1,
                 node_was_missing: start.dword(NODE_IS_SILENT, 0) == 1,
             }),
-            // The cluster keeps its group when quorum is forced, and not its own id.
+            // Identify the cluster by its core group: forcing quorum keeps that id but changes the cluster's own.
             witness_owner: is_witness.then(|| start.group.to_string()),
         })
     };

@@ -1,5 +1,5 @@
-//! `Power Agent`: a program of the package `fence-agents` that switches the machine of one node off. The leader's service runs it (leases 23);
-//! the resource only stands for it.
+//! `Power Agent`: a program from the package `fence-agents` that powers off one node (power fencing). The leader's
+//! service runs it (leases 23); the resource is only a placeholder.
 
 use crate::Context;
 use crate::built_in::BuiltInType;
@@ -24,9 +24,10 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     })
 };
 
-/// Agents of `fence-agents` 4.12 that switch nothing off.
+/// Agents of `fence-agents` 4.12 that do not power a machine off.
 const NON_POWER_AGENTS: &[&str] = &[
-    // Their source marks them with `fabric_fencing`: they take a port, a disk or a service away from a machine that runs on.
+    // Marked `fabric_fencing` in their source: they cut off a port, a disk or a service while the machine keeps
+    // running.
     "fence_brocade",
     "fence_cisco_mds",
     "fence_compute",
@@ -34,7 +35,7 @@ const NON_POWER_AGENTS: &[&str] = &[
     "fence_mpath",
     "fence_sanbox2",
     "fence_scsi",
-    // They ask a person, take silence for an answer, or only tell another program.
+    // These ask a person, treat silence as success, or only notify another program.
     "fence_ack_manual",
     "fence_crosslink",
     "fence_dummy",
@@ -47,7 +48,7 @@ fn check(context: &Context) -> Result<(), String> {
     check_power_agent(context.start.text("Agent"))
 }
 
-/// Whether the program of this name proves that a machine is off; if not, why.
+/// Checks that this agent's success proves that a machine is off.
 pub fn check_power_agent(agent: &str) -> Result<(), String> {
     let is_name = |rest: &str| !rest.is_empty() && rest.bytes().all(|c| c.is_ascii_alphanumeric() || c == b'_');
     if !agent.strip_prefix("fence_").is_some_and(is_name) {

@@ -1,8 +1,9 @@
-//! `Virtual Machine`: a machine that QEMU runs as a process of the node, so that it ends with the lease like every application. It is asked to shut
-//! down as by its power button, and the agent of QEMU in the guest says whether its system works (docs/roles.md).
+//! `Virtual Machine`: a QEMU guest. QEMU runs as a process of the node, so it dies with the lease like any application.
+//! The guest is shut down through its power button, and the QEMU guest agent can report its health (docs/roles.md).
 //!
-//! When its group moves, it goes along while it runs: the services of both nodes have its memory copied by way of [`MIGRATION`] and [`MEMORY`]
-//! (docs/decisions/0027-live-migration.md). Here the source only sees that it was, and the target goes on with it.
+//! When its group moves, the guest is migrated live: the services of both nodes copy its memory through [`MIGRATION`]
+//! and [`MEMORY`] (docs/decisions/0027-live-migration.md). This module only detects on the source that the migration
+//! has finished, and resumes the guest on the target.
 
 pub(crate) mod disk_fencing;
 pub mod disk_image;
@@ -70,28 +71,30 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
 /// The name of the type.
 pub const VIRTUAL_MACHINE: &str = "Virtual Machine";
 const TERMINATE_DELAY: &str = "TerminateDelay";
-/// As a health check: the agent in the guest is asked.
+/// The HealthCheck value that pings the QEMU guest agent.
 const GUEST_AGENT: &str = "guest-agent";
-/// The sockets of QEMU, in the folder of the resource.
+/// Names of QEMU's sockets in the resource's directory.
 const MONITOR: &str = "monitor";
 const AGENT: &str = "agent";
-/// The monitor by which its memory is copied, and the way of the memory: of the source out of QEMU, and of the target into it.
+/// Sockets for live migration: the monitor that controls it, and the stream that carries the memory out of QEMU on the
+/// source and into it on the target.
 pub const MIGRATION: &str = "migration";
 pub const MEMORY: &str = "memory";
 const QMP_HANDSHAKE: &str = r#"{"execute":"qmp_capabilities"}"#;
 const POWER_BUTTON: [&str; 2] = [QMP_HANDSHAKE, r#"{"execute":"system_powerdown"}"#];
 const STATUS: [&str; 2] = [QMP_HANDSHAKE, r#"{"execute":"query-status"}"#];
-/// The switches of its network learn where it is now.
+/// Resumes the guest and announces its new location to the network's switches.
 const RESUME: [&str; 3] = [
     QMP_HANDSHAKE,
     r#"{"execute":"cont"}"#,
     r#"{"execute":"announce-self","arguments":{"initial":50,"max":550,"rounds":5,"step":100}}"#,
 ];
-/// Looks at a machine that is being handed over, and the time between two of them. The service gives up long before.
+/// Maximum number of status polls while a migration finishes, and their interval. The service gives up long before
+/// that.
 const POLLS_MAX: u32 = 10_000;
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 const MONITOR_TIMEOUT: Duration = Duration::from_secs(10);
-/// Where Red Hat has it.
+/// The path of QEMU on Red Hat.
 const RED_HAT_PROGRAM: &str = "/usr/libexec/qemu-kvm";
 
 #[derive(Default)]
@@ -100,7 +103,7 @@ struct VirtualMachine {
     arguments: Vec<String>,
     directory: PathBuf,
     health: Health,
-    /// Its image, if that is a device that it reserves.
+    /// The device to reserve, if the image is one.
     disk: Option<DiskSpec>,
     process: Option<Box<dyn Process>>,
     output_tail: OutputTail,
@@ -160,7 +163,7 @@ impl VirtualMachine {
         }
     }
 
-    /// QEMU waits for the memory of the machine, and runs nothing (`-S`).
+    /// Starts QEMU paused (`-S`), waiting for an incoming migration.
     async fn start_incoming(&mut self, context: &Context) -> Result<(), Failure> {
         let mut process = self.start(context, &["-incoming", "defer", "-S"]).await?;
         let socket = self.directory.join(MONITOR);
@@ -173,7 +176,7 @@ impl VirtualMachine {
         Ok(())
     }
 
-    /// The memory is there, and the source has ended.
+    /// Resumes the guest after its memory has arrived and the source has exited.
     async fn resume(&self, context: &Context) -> Result<(), Failure> {
         let socket = self.directory.join(MONITOR);
         let resumed = match context.probes().qmp_command(&socket, &STATUS, MONITOR_TIMEOUT).await {
@@ -185,7 +188,8 @@ impl VirtualMachine {
         resumed.map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, failed(why)))
     }
 
-    /// Whether another node has everything of it. QEMU knows: it pauses the machine for the last step, and runs it again if that fails.
+    /// Returns true if the migration to another node has completed. QEMU knows: it pauses the guest for the last step,
+    /// and resumes it if that fails.
     async fn is_handed_over(&mut self, context: &Context) -> bool {
         let socket = self.directory.join(MONITOR);
         for _ in 0..POLLS_MAX {
@@ -201,7 +205,7 @@ impl VirtualMachine {
         false
     }
 
-    /// As by its power button. What does not go then is switched off by the host.
+    /// Presses the power button and waits. The host kills a guest that does not shut down.
     async fn stop(&mut self, context: &Context) {
         let Some(process) = &mut self.process else { return };
         let socket = self.directory.join(MONITOR);
@@ -246,7 +250,7 @@ async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &Outpu
 }
 
 fn arguments(start: &Start, directory: &Path, format: &str, cache: &str) -> Result<Vec<String>, String> {
-    // A comma begins the next setting.
+    // QEMU treats a single comma as an option separator.
     let quoted = |path: &Path| path.display().to_string().replace(',', ",,");
     let machine = if std::env::consts::ARCH == "x86_64" { "q35" } else { "virt" };
     let [.., a, b, c] = start.resource.0.0;
@@ -314,7 +318,7 @@ impl ResourceType for VirtualMachine {
                 true => context.report_handed_over(),
                 false => self.stop(context).await,
             }
-            // A reservation that stays is taken over by the next owner.
+            // If the reservation stays, the next owner preempts it.
             if let Some(disk) = &self.disk
                 && let Err(failure) = context.disks().release(context, disk).await
             {
@@ -352,7 +356,7 @@ impl ResourceType for VirtualMachine {
             for socket in [MONITOR, AGENT, MIGRATION, MEMORY] {
                 let _ = std::fs::remove_file(directory.join(socket));
             }
-            // Only when it is empty.
+            // This succeeds only if the directory is empty.
             let _ = std::fs::remove_dir(directory);
         })
     }

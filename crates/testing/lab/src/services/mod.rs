@@ -1,4 +1,5 @@
-//! Quorate on this machine alone, without namespaces: a service for each node, which a test starts and ends as a service manager would.
+//! Runs a Quorate cluster on the loopback interface, without namespaces: one service process per node, which the test
+//! starts and stops as a service manager would.
 
 mod ports;
 mod service;
@@ -16,25 +17,25 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::time::Duration;
 
-/// The longest that a test waits for something that has to happen.
+/// Timeout for anything that a test expects to happen.
 pub const DEADLINE: Duration = Duration::from_secs(60);
-/// Of each log, when a test fails.
+/// Number of lines printed from each log when a test fails.
 const LINES_SHOWN: usize = 60;
 
-/// Everything that was started is gone when this is dropped, or when the test program ends.
+/// The services of a local test cluster. All their processes are gone once this is dropped or the test binary exits.
 pub struct Services {
     pub dir: PathBuf,
     pub program: PathBuf,
-    /// With which the test speaks to them; it stays when their own is replaced.
+    /// The binary that runs client commands. Set it apart from `program` in tests that replace the services' binary.
     pub client: PathBuf,
-    /// Where the last node's service listens for clients over TCP; empty for machines that are no nodes.
+    /// TCP address on which the last node accepts clients; empty for unconfigured services.
     pub client_address: String,
-    /// By node id, from 1, without a gap.
+    /// The services in order of node id, starting at 1 without gaps.
     pub nodes: Vec<Service>,
 }
 
 impl Services {
-    /// A new cluster of nodes n1, n2, ..., all of them up.
+    /// Creates a cluster of nodes n1, n2, ... and waits until all are up.
     pub fn bootstrap(program: &Path, dir: &Path, count: u32) -> Services {
         let mut services = Services::empty(program, dir);
         let addresses: Vec<SocketAddr> = (0..count).map(|_| free_address()).collect();
@@ -54,7 +55,7 @@ impl Services {
         services
     }
 
-    /// Gives a new cluster leases of this length.
+    /// Sets the lease duration of a new cluster.
     #[must_use]
     pub fn with_lease(self, lease: Lease) -> Services {
         lease.set_with_output(|arguments| self.run(1, arguments));
@@ -62,7 +63,7 @@ impl Services {
         self
     }
 
-    /// Services of so many machines that are no nodes yet, without a cluster.
+    /// Starts `count` services that do not belong to any cluster yet.
     pub fn unconfigured(program: &Path, dir: &Path, count: u32) -> Services {
         let mut services = Services::empty(program, dir);
         for id in 1..=count {
@@ -93,31 +94,31 @@ impl Services {
         }
     }
 
-    /// Where a node has its files.
+    /// Returns the directory of a node.
     pub fn files(&self, id: u32) -> PathBuf {
         self.dir.join(format!("node{id}"))
     }
 
-    /// As [`Services::files`], made when it is missing.
+    /// Like [`Services::files`], but creates the directory if it is missing.
     pub fn create_files(&self, id: u32) -> PathBuf {
         let files = self.files(id);
         std::fs::create_dir_all(files.join("state")).expect("the folder can be written");
         files
     }
 
-    /// Takes a node whose `node.toml` is in its folder already, and starts its service.
+    /// Adds a node whose `node.toml` already exists, and starts its service.
     pub fn add_node(&mut self, id: u32) {
         let service = Service::new(&self.program, &self.create_files(id));
         service.start();
         self.nodes.push(service);
     }
 
-    /// By node id.
+    /// Returns the service of the node with this id.
     pub fn node(&mut self, id: u32) -> &mut Service {
         &mut self.nodes[id as usize - 1]
     }
 
-    /// SIGKILL to the service of a node, and no other life.
+    /// Sends SIGKILL to a node's service and does not restart it.
     pub fn kill(&self, id: u32) {
         self.nodes[id as usize - 1].kill();
     }
@@ -126,43 +127,44 @@ impl Services {
         self.files(id).join("quorate.sock")
     }
 
-    /// Waits until each wanted service is a member in its present life. (What the state says right after a restart may still
-    /// be about the lives before.)
+    /// Waits until the current incarnation of every enabled service is a member. (Right after a restart, the cluster
+    /// state may still describe the previous incarnations.)
     pub fn wait_all_up(&self) {
         for (id, _) in (1..).zip(&self.nodes).filter(|(_, node)| node.is_enabled()) {
             wait::until("the node is up", DEADLINE, || self.is_member(id).then_some(()));
         }
     }
 
-    /// Its service is a member in its present life, and not only in the state's memory.
+    /// Returns whether the current incarnation of the node's service is a member, whatever the cluster state says about
+    /// earlier ones.
     pub fn is_member(&self, id: u32) -> bool {
         is_member(&self.client, &self.socket(id))
     }
 
-    /// A command to the service of one node.
+    /// Runs a command against one node.
     pub fn run(&self, id: u32, arguments: &[&str]) -> Output {
         run(&self.client, &self.socket(id), arguments)
     }
 
-    /// A command to the service of one node that has to succeed; what it prints.
+    /// Runs a command against one node, asserts that it succeeds, and returns its stdout.
     pub fn text(&self, id: u32, arguments: &[&str]) -> String {
         let output = self.run(id, arguments);
         assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
         String::from_utf8(output.stdout).expect("text")
     }
 
-    /// As [`Services::text`]; its JSON.
+    /// Like [`Services::text`], parsing the output as JSON.
     pub fn json(&self, id: u32, arguments: &[&str]) -> Json {
         serde_json::from_str(&self.text(id, &[&["-o", "json"], arguments].concat())).expect("it is JSON")
     }
 
-    /// As [`Services::text`]; an object for each line.
+    /// Like [`Services::text`], parsing each line as JSON.
     pub fn json_lines(&self, id: u32, arguments: &[&str]) -> Vec<Json> {
         let text = self.text(id, &[&["-o", "json"], arguments].concat());
         text.lines().map(|line| serde_json::from_str(line).expect("a line is JSON")).collect()
     }
 
-    /// A command to the service of one node that has to be refused; the error's JSON.
+    /// Runs a command against one node, asserts that it is refused, and returns the error as JSON.
     pub fn refused(&self, id: u32, arguments: &[&str]) -> Json {
         let output = self.run(id, &[&["-o", "json"], arguments].concat());
         let [stdout, stderr] = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text));
@@ -170,7 +172,7 @@ impl Services {
         serde_json::from_str(&stderr).expect("it is JSON")
     }
 
-    /// As [`Services::json`], `None` while it does not succeed.
+    /// Like [`Services::json`], but returns `None` on failure.
     pub fn try_json(&self, id: u32, arguments: &[&str]) -> Option<Json> {
         let output = self.run(id, &[&["-o", "json", "--timeout", "5s"], arguments].concat());
         serde_json::from_slice(&output.stdout).ok()
@@ -180,7 +182,7 @@ impl Services {
         std::fs::read_to_string(self.files(id).join("service.log")).unwrap_or_default()
     }
 
-    /// A group with one application that sleeps, online.
+    /// Creates a group with one application that sleeps, and brings it online.
     pub fn bring_sleeper_online(&self, group: &str) {
         self.json(1, &["group", "create", group]);
         self.json(1, &["resource", "create", group, "--group", group, "--type", "Generic Application"]);
@@ -203,7 +205,7 @@ impl Drop for Services {
     }
 }
 
-/// The program, without what the caller's environment would tell it.
+/// Returns a command for `program` that ignores the caller's Quorate environment variables and prints no colours.
 pub fn command(program: &Path) -> Command {
     let mut command = Command::new(program);
     command.env_remove("QUORATE_CLUSTER").env_remove("QUORATE_LOG").env("NO_COLOR", "1");

@@ -1,23 +1,24 @@
-//! Ports of 127.0.0.1 for tests. A port is unbound before its service starts and while that is stopped, so being free is not enough: a test
-//! program hands the ports out in turn, and no two of its tests get the same one.
+//! Allocates ports on 127.0.0.1 for tests. A port is unbound before its service starts and while that is stopped, so
+//! checking that it is free is not enough: each test binary hands out ports sequentially, and no two of its tests get
+//! the same one.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
 use std::ops::Range;
 use std::sync::{LazyLock, Mutex, PoisonError};
 
-/// Below those that `quorate dev` chooses by itself, and those that the kernel gives to outgoing connections.
+/// Port range, below both the ports that `quorate dev` picks and the kernel's ephemeral ports.
 const PORTS: Range<u16> = 10_000..20_000;
 
-/// It begins at random, which keeps two test programs apart.
+/// The next port to try. It starts at a random value to keep concurrent test binaries apart.
 static NEXT: LazyLock<Mutex<u16>> =
     LazyLock::new(|| Mutex::new(PORTS.start + (uuid::Uuid::new_v4().as_u128() % PORTS.len() as u128) as u16));
 
-/// A free address, for TCP and UDP.
+/// Returns a loopback address whose port is free for both TCP and UDP.
 pub fn free_address() -> SocketAddr {
     loopback(free_ports(1))
 }
 
-/// The first of `count` free ports in a row.
+/// Returns the first of `count` consecutive free ports.
 pub fn free_ports(count: u16) -> u16 {
     let mut next = NEXT.lock().unwrap_or_else(PoisonError::into_inner);
     loop {

@@ -1,4 +1,4 @@
-//! One node's service.
+//! Starts, supervises and stops the service process of one node.
 
 use super::{DEADLINE, command};
 use crate::process::{kill, processes_mentioning};
@@ -10,16 +10,16 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 
-/// EX_TEMPFAIL: this life is over, and the service wants another (a lease that ran out on a busy machine).
+/// EX_TEMPFAIL: the service asks to be restarted, for example after its lease expired on a busy machine.
 const EXIT_RESTART: i32 = 75;
 
-/// Runs for as long as it is wanted, in as many lives as it takes.
+/// A supervised service, restarted on request until the test stops it.
 pub struct Service {
     files: PathBuf,
     pub program: PathBuf,
-    /// Added to its command line.
+    /// Extra command-line arguments.
     pub arguments: Vec<String>,
-    /// Added to its environment.
+    /// Extra environment variables.
     pub environment: Vec<(String, String)>,
     enabled: Arc<AtomicBool>,
     pid: Arc<AtomicU32>,
@@ -28,7 +28,7 @@ pub struct Service {
 }
 
 impl Service {
-    /// `files` holds its `node.toml`, and will hold its log.
+    /// Creates a stopped service. `files` is the directory with its `node.toml`, and receives its log.
     pub fn new(program: &Path, files: &Path) -> Service {
         Service {
             files: files.to_owned(),
@@ -52,7 +52,7 @@ impl Service {
         *supervisor = Some(std::thread::spawn(move || {
             loop {
                 let mut child = command.spawn().expect("the program runs");
-                // Kept open: its end is the service's end, however the test ends.
+                // Stdin stays open: the service stops at EOF, however the test terminates.
                 let _input = child.stdin.take();
                 pid.store(child.id(), Ordering::SeqCst);
                 let status = child.wait().expect("it is our child");
@@ -75,7 +75,7 @@ impl Service {
         command
     }
 
-    /// How it ended, once it has, for a reason of its own.
+    /// Returns the exit status once the service has exited and will not be restarted.
     pub fn exit_status(&self) -> Option<ExitStatus> {
         *self.exit_status.lock().expect("no thread panics with it")
     }
@@ -90,19 +90,19 @@ impl Service {
         self.enabled.load(Ordering::SeqCst)
     }
 
-    /// SIGKILL to the service alone, and no other life. What it ran lets go by itself.
+    /// Sends SIGKILL to the service only, and does not restart it. Its resource host releases the resources on its own.
     pub fn kill(&self) {
         self.signal_until_exit(Signal::KILL);
     }
 
-    /// SIGKILL to the service and to all it ran, in no certain order.
+    /// Sends SIGKILL to the service and all processes that it started, in no particular order.
     pub fn kill_all(&self) {
         self.enabled.store(false, Ordering::SeqCst);
         processes_mentioning(&self.files).into_iter().for_each(|pid| kill(pid, Signal::KILL));
         self.kill();
     }
 
-    /// SIGTERM, and waits until it has stopped in order.
+    /// Sends SIGTERM and waits for the graceful shutdown.
     pub fn stop(&self) -> ExitStatus {
         self.signal_until_exit(Signal::TERM);
         self.exit_status().expect("it has ended")
@@ -113,7 +113,7 @@ impl Service {
         let Some(supervisor) = self.supervisor.lock().expect("no thread panics with it").take() else { return };
         let mut signalled_pid = 0;
         wait::until("the service ends", DEADLINE, || {
-            // One that ended for a reason of its own just now may have been started once more.
+            // The service may have just exited and been restarted under a new pid.
             let pid = self.pid.load(Ordering::SeqCst);
             if pid != 0 && pid != signalled_pid {
                 kill(pid, signal);

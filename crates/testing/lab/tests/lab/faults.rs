@@ -1,4 +1,4 @@
-//! Each fault does what it says, and heals.
+//! Tests that each injected fault has its documented effect and can be healed.
 
 use crate::{DEADLINE, echo, is_unanswered, on_client_network, on_heartbeat_network, reaches};
 use lab::{Lab, Networks, Node, wait};
@@ -7,7 +7,7 @@ fn has_carrier(node: &Node, device: &str) -> bool {
     node.run("ip", &["link", "show", device]).unwrap().contains("LOWER_UP")
 }
 
-/// A lab whose first two nodes answer on both networks.
+/// Creates a lab whose first two nodes run the echo server on both networks.
 fn lab_with_echo() -> Option<Lab> {
     let lab = Lab::new_or_skip()?;
     for number in [1, 2] {
@@ -83,7 +83,7 @@ fn power_off_kills_all_processes() {
     assert!(node.processes().is_empty(), "a machine starts with nothing: {:?}", node.processes());
     start_echo(&lab, 1);
     wait_for_reachability(&lab, "n2", on_heartbeat_network(1), true);
-    // And once more, at once.
+    // Power-cycle again, without a pause.
     lab.power_off("n1");
     lab.power_on("n1");
     start_echo(&lab, 1);
@@ -116,7 +116,7 @@ fn dead_daemon_is_reaped() {
 fn packet_loss_matches_configured_rate() {
     let Some(lab) = lab_with_echo() else { return };
     let probe = lab::Probe::start(&lab, &[on_client_network(1)]).unwrap();
-    // All machines know each other before the loss begins: a lost ARP packet would cost a second.
+    // Let ARP resolve before the loss starts: a lost ARP packet would cost a second.
     probe.wait_for_owner(DEADLINE, |_| true).expect("n1 answers");
     let Some(()) = lab::or_skip(lab.set_packet_loss(30)) else { return };
     let lossy = lab::monotonic_ns();
@@ -126,12 +126,12 @@ fn packet_loss_matches_configured_rate() {
         let answered: Vec<u64> = clients.map(|response| response.sequence).collect();
         (answered.iter().max()? - answered.iter().min()? >= 400).then_some(answered)
     });
-    // A request and its answer both get through in 0.7 x 0.7 of all cases.
+    // A request and its response both get through with probability 0.7 x 0.7.
     let sent = answered.iter().max().unwrap() - answered.iter().min().unwrap() + 1;
     let ratio = answered.len() as f64 / sent as f64;
     assert!((0.39..0.59).contains(&ratio), "{} of {sent} were answered", answered.len());
     lab.set_packet_loss(0).unwrap();
-    // The last 300 ms, whenever that is: on a busy machine the application has pauses of its own.
+    // Wait for any 300 ms without loss: on a busy machine the application has pauses of its own.
     wait::until("nothing is lost any more", DEADLINE, || {
         let now = lab::monotonic_ns();
         let result = lab::outage(&probe.responses(), 0, now - 350_000_000, now - 50_000_000);

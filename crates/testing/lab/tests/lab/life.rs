@@ -1,4 +1,4 @@
-//! Beginning and end.
+//! Tests the lab's life cycle: setup, isolation from the host, and teardown.
 
 use crate::{DEADLINE, echo, is_unanswered, on_client_network, on_heartbeat_network, reaches};
 use lab::{Lab, Privilege, wait};
@@ -6,7 +6,7 @@ use std::io::{BufRead, BufReader};
 use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 
-/// All machines reach each other on the right network.
+/// Asserts that all machines reach each other, on the right networks only.
 fn check_networks(lab: &Lab) {
     for number in 1..=3 {
         let node = &lab.nodes()[usize::from(number) - 1];
@@ -47,7 +47,7 @@ fn two_labs_run_side_by_side_and_clean_up() {
     }
 }
 
-/// Control groups of the version 2 hierarchy that bear the lab's name.
+/// Returns the cgroups (v2) that are named after the lab.
 fn control_groups(lab: &std::path::Path) -> Vec<std::path::PathBuf> {
     fn collect(directory: &std::path::Path, name: &std::ffi::OsStr, found: &mut Vec<std::path::PathBuf>) {
         for entry in std::fs::read_dir(directory).into_iter().flatten().flatten() {
@@ -130,7 +130,7 @@ fn node_can_write_only_temporary_files_on_host() {
 
 const CHILD_VARIABLE: &str = "QUORATE_LAB_TEST_KILLED";
 
-/// Run by the test below in another process, and never ends by itself there.
+/// Not a real test: the next test runs it in a child process, where it blocks until it is killed.
 #[test]
 fn lab_that_is_killed() {
     if std::env::var_os(CHILD_VARIABLE).is_none() {
@@ -164,7 +164,7 @@ fn lab_is_removed_when_test_is_killed() {
     let dir = std::path::Path::new(fields[1]);
     let processes = [fields[2], fields[3]].map(|pid| std::path::PathBuf::from(format!("/proc/{pid}")));
     assert!(dir.exists() && processes.iter().all(|process| process.exists()));
-    // The whole group, as a terminal does.
+    // Kill the whole process group, as a terminal would.
     let group = rustix::process::Pid::from_raw(child.id().cast_signed()).unwrap();
     rustix::process::kill_process_group(group, rustix::process::Signal::KILL).unwrap();
     child.wait().unwrap();

@@ -1,4 +1,4 @@
-//! Networks cut in one kind of traffic, disks that are full or hang, and clocks.
+//! Tests partitions by traffic type, full and hung disks, and boot clock offsets.
 
 use crate::{DEADLINE, PORT, echo, is_unanswered, on_client_network, on_heartbeat_network, reaches};
 use lab::{Cut, DiskCondition, Lab, Traffic, or_skip, wait};
@@ -8,7 +8,7 @@ fn root_lab() -> Option<Lab> {
     Lab::new_or_skip()
 }
 
-/// Whether n1 gets an answer by TCP from n2, where no program listens: a refusal is one.
+/// Returns whether TCP from n1 reaches n2. Nothing listens there, so a refused connection counts as success.
 fn tcp_passes(lab: &Lab) -> bool {
     let connect = format!("timeout 1 bash -c 'exec 3<>/dev/tcp/10.78.0.2/{PORT}'; [ $? != 124 ]");
     lab.node("n1").run("bash", &["-c", &connect]).is_ok()
@@ -47,7 +47,7 @@ fn disk_can_fill_and_hang_and_survives_power_loss() {
     node.set_disk(DiskCondition::Full).unwrap();
     assert!(write("more").is_err(), "a full disk takes nothing");
     node.set_disk(DiskCondition::Hung).unwrap();
-    // Without waiting for it: a process that waits for this disk cannot be ended.
+    // Do not wait for it: a process that is blocked on this disk cannot be killed.
     node.spawn("touch", &["touch", "/var/lib/small/late"]);
     let exists = |name: &str| node.run("test", &["-e", &format!("/var/lib/small/{name}")]).is_ok();
     assert!(wait::within(std::time::Duration::from_millis(300), || exists("late").then_some(())).is_none());

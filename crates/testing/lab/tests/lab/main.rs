@@ -1,4 +1,4 @@
-//! The lab itself: that it is there, that its faults do what they say, that its probe can see two owners, and that nothing is left.
+//! Self-tests of the lab: setup, fault injection, detection of two owners by the probe, and cleanup.
 
 mod faults;
 mod life;
@@ -12,7 +12,7 @@ use std::time::Duration;
 pub const DEADLINE: Duration = Duration::from_secs(20);
 pub const PORT: u16 = 7777;
 
-/// Starts the application on a node, on these addresses.
+/// Starts the echo server on a node, on these addresses.
 pub fn echo(node: &Node, addresses: &[SocketAddr]) {
     let tool = lab::tool().unwrap().to_str().unwrap();
     let addresses: Vec<String> = addresses.iter().map(ToString::to_string).collect();
@@ -29,17 +29,17 @@ pub fn on_heartbeat_network(number: u8) -> SocketAddr {
     (heartbeat_address(number), PORT).into()
 }
 
-/// Whether something on node `from` is answered by the application at `to`, however long that takes.
+/// Returns whether machine `from` gets a response from the echo server at `to`, waiting up to `DEADLINE`.
 pub fn reaches(lab: &Lab, from: &str, to: SocketAddr) -> bool {
     is_answered(lab, from, to, DEADLINE)
 }
 
-/// Whether it gets no answer for a while.
+/// Returns whether machine `from` gets no response from `to` for 400 ms.
 pub fn is_unanswered(lab: &Lab, from: &str, to: SocketAddr) -> bool {
     !is_answered(lab, from, to, Duration::from_millis(400))
 }
 
-/// Asks with the lab's own probe.
+/// Runs `lab probe` on `from` and returns whether a response arrives in time.
 fn is_answered(lab: &Lab, from: &str, to: SocketAddr, deadline: Duration) -> bool {
     let file = lab.dir().join(format!("reach-{from}-{}", to.ip()));
     let _ = std::fs::remove_file(&file);

@@ -1,4 +1,4 @@
-//! The probe sees what a client sees, and two owners when there are two.
+//! Tests that the probe sees what a client would see, and detects two simultaneous owners.
 
 use crate::{DEADLINE, PORT, echo};
 use lab::{KernelAddresses, Lab, Node, Probe, monotonic_ns, outage, wait};
@@ -6,7 +6,8 @@ use std::time::Duration;
 
 const ROLE: &str = "10.77.0.100";
 
-/// Announces all its addresses: the kernel does so when the hardware address is set (`arp_notify`), even to what it was.
+/// Announces all of the node's addresses. The kernel does so when the MAC address is set, even to its current value
+/// (`arp_notify`).
 fn announce(node: &Node) {
     let script = format!(
         "echo 1 > /proc/sys/net/ipv4/conf/eth0/arp_notify && ip link set eth0 address 02:00:00:00:4d:0{}",
@@ -36,7 +37,7 @@ fn lab_with_role() -> Option<(Lab, Probe)> {
     Some((lab, probe))
 }
 
-/// Waits until the window from `from` has this length, and is recorded.
+/// Waits until `length` has passed since `from_ns` and the responses are recorded. Returns the end of that window.
 fn wait_for_window(from_ns: u64, length: Duration) -> u64 {
     let to = from_ns + length.as_nanos() as u64;
     wait::until("the window is over", DEADLINE, || (monotonic_ns() > to + 50_000_000).then_some(to))
@@ -72,7 +73,7 @@ fn two_owners_are_detected_regardless_of_arp() {
     let Some((lab, probe)) = lab_with_role() else { return };
     let kernel = KernelAddresses::watch(&lab, ROLE.parse().unwrap());
     let from = monotonic_ns();
-    // It is not announced: the client goes on with n1.
+    // Without an announcement, the ordinary client keeps using n1.
     lab.node("n2").run("ip", &["addr", "add", &format!("{ROLE}/32"), "dev", "eth0"]).unwrap();
     let n2_responds = || probe.responses().iter().any(|response| response.node == "n2").then(monotonic_ns);
     let both = wait::until("n2 answers too", DEADLINE, n2_responds);
@@ -90,7 +91,7 @@ fn two_owners_are_detected_regardless_of_arp() {
     assert!(result.dual_ms <= (to - from) as f64 / 1e6);
     assert!(result.dual_responses > 50, "{result:?}");
     assert!(kernel.duplicate_ms(from, to) as f64 >= at_least_ms - 20.0);
-    // A client that did not see them is not disturbed.
+    // The ordinary client, which saw only one owner, lost no request.
     assert_eq!(lab::count_unanswered(&responses, from), 0, "{result:?}");
 }
 
@@ -130,7 +131,7 @@ fn kernel_answers_pings_while_processes_are_frozen() {
     for target in [0, 1] {
         wait::until("n1 answers", DEADLINE, || answered_by("n1", target, from).then_some(()));
     }
-    // Two kernels that answer are seen too.
+    // Two kernels responding for one address are detected too.
     acquire(lab.node("n2"));
     wait::until("n2 answers", DEADLINE, || answered_by("n2", 0, from).then_some(()));
     let to = wait_for_window(monotonic_ns(), Duration::from_millis(200));

@@ -1,4 +1,4 @@
-//! What clients ask for: commands about what there is, drawn at random, some of them nonsense.
+//! Generates the clients' workload: random commands on existing objects, some of them invalid.
 
 use crate::actors::configuration;
 use crate::random::Random;
@@ -10,7 +10,7 @@ use cluster_state::command::{
 use model::{GroupId, ResourceId, Value};
 use std::collections::VecDeque;
 
-/// The least that the administrator makes of it: SameSubnetDelay 100 ms, SameSubnetThreshold 3.
+/// Shortest lease that the administrator configures: SameSubnetDelay 100 ms, SameSubnetThreshold 3.
 pub(crate) const SHORTEST_LEASE_MS: u64 = 300;
 
 const GROUPS_MAX: usize = 6;
@@ -86,12 +86,12 @@ const OPERATION_WEIGHTS: &[(u64, Operation)] = &[
     (3, Operation::Votes),
 ];
 
-/// The value that a client counts up.
+/// Returns the registry key and value name of the counter that a client increments.
 pub(crate) fn counter_of(client: u32) -> (String, String) {
     ("Simulator".into(), format!("client-{client}"))
 }
 
-/// Draws names of what exists; sometimes of what does not.
+/// Picks random names of existing objects, and occasionally one that does not exist.
 pub(crate) struct NamePicker<'a> {
     pub(crate) state: &'a State,
     pub(crate) random: &'a mut Random,
@@ -106,7 +106,7 @@ impl NamePicker<'_> {
         names[position].clone()
     }
 
-    /// The flags of a request: one of these.
+    /// Picks the flags of a request from `choice`.
     fn flags(&mut self, choice: &[u32]) -> u32 {
         self.random.pick(choice)
     }
@@ -123,7 +123,7 @@ impl NamePicker<'_> {
         self.pick(self.state.config().nodes.values().map(|node| node.name.clone()).collect())
     }
 
-    /// Two resources of one group, if there are two.
+    /// Picks two resources of one group, if the group has two.
     fn pair(&mut self) -> (String, String) {
         let resource = self.resource();
         let Ok(id) = self.state.resolve_resource(&resource) else { return (resource, "nobody".into()) };
@@ -152,12 +152,12 @@ impl World {
             Operation::Write => self.write_counter(client),
             Operation::CreateGroup => self.create_group(client),
             Operation::AddResource => self.add_resource(client),
-            // A machine that goes for good may have one of two votes then.
+            // A machine that is removed permanently might then hold one of only two votes.
             Operation::Votes if self.profile.evictions || self.profile.lost_disks => self.write_counter(client),
-            // A random change may make the new witness's resource unfit, for example with a dependency.
+            // A random change, such as a new dependency, could make the new witness resource unusable.
             _ if self.profile.hung_share => self.write_counter(client),
             Operation::Shutdown | Operation::Votes if self.profile.steady_witness => self.write_counter(client),
-            // A node that was left behind has to meet the one that goes on.
+            // The survivor of a forced quorum must stay up until the nodes left behind have contacted it.
             Operation::Shutdown if self.forced.is_protected(self.now) => self.write_counter(client),
             operation => {
                 let state = self.oracle.state().clone();
@@ -180,7 +180,7 @@ impl World {
         create
     }
 
-    /// A group with resources that depend on each other, on its way online.
+    /// Plans the commands that create a group with a chain of dependent resources and bring it online.
     fn create_group(&mut self, client: usize) -> Command {
         if self.oracle.state().config().groups.len() >= GROUPS_MAX {
             return self.write_counter(client);
@@ -222,7 +222,7 @@ impl World {
         first.unwrap_or_else(|| self.write_counter(client))
     }
 
-    /// Time limits that fit the length of a run.
+    /// Returns the commands that create a resource with timeouts short enough for a run.
     fn new_resource(&mut self, group: &str, name: &str) -> VecDeque<Command> {
         let id = ResourceId(self.random.guid());
         let create = ResourceCommand::Create {
@@ -278,7 +278,7 @@ fn build_command(operation: Operation, names: &mut NamePicker<'_>) -> Command {
         Operation::GroupSet => configuration::group_set(names),
         Operation::Votes => configuration::votes(names),
         Operation::GroupDependency => configuration::group_dependency(names),
-        // Everything stops: seldom, or little else would happen.
+        // A shutdown stops everything, so it must be rare.
         Operation::Shutdown if names.random.chance(25) => Command::Cluster(ClusterCommand::Shutdown),
         Operation::Cancel | Operation::Shutdown => {
             Command::Group(GroupCommand::Cancel { group: names.group(), flags: names.flags(&[0, 0, 0, 1]) })
@@ -287,7 +287,7 @@ fn build_command(operation: Operation, names: &mut NamePicker<'_>) -> Command {
             let (node, target) = (names.node(), names.random.chance(30).then(|| names.node()));
             Command::Node(NodeCommand::Drain { node, target, flags: names.flags(&[0, 0, 1, 2, 4, 8]) })
         }
-        // L between 750 ms and 2,500 ms, and up to 3,000 ms between sites.
+        // The lease length L is between 300 ms and 2,500 ms, and up to 12 times CrossSiteDelay between sites.
         Operation::Lease => {
             let changes = vec![
                 dword("SameSubnetDelay", names.random.pick(&[SHORTEST_LEASE_MS / 3, 250, 250, 300, 500])),

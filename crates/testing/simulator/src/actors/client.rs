@@ -1,5 +1,5 @@
-//! Clients: they ask any node, go on to another one when they get no answer, and keep the id of a request until they know its
-//! outcome.
+//! Simulated clients. A client sends to a random node, tries another one after a timeout, and reuses the request id
+//! until it knows the outcome.
 
 use crate::actors::administrator::counter_of;
 use crate::canary::Canary;
@@ -12,17 +12,17 @@ use model::{NodeId, Request, RequestId, Value, Win32Code};
 use node::ClientResponse;
 use std::collections::VecDeque;
 
-/// Without an answer for so long a client asks another node.
+/// Time without a response after which a client tries another node.
 const RESPONSE_TIMEOUT: u64 = 1_500 * MS;
-/// Of the requests, where late ones are wanted.
+/// Share of requests that are replayed late, if the profile has late retries.
 const LATE_PERCENT: u64 = 20;
 const LATE_DELAY_MS_MAX: u64 = 10_000;
 
 pub(crate) struct Client {
     pub number: u32,
-    /// Counts what it has written to its own value.
+    /// The last value that the client wrote to its counter.
     pub written: u64,
-    /// What it will ask next.
+    /// Commands to send next.
     pub plan: VecDeque<Command>,
     pending: Option<PendingOperation>,
     try_number: u64,
@@ -40,12 +40,13 @@ enum OperationKind {
     Read,
 }
 
-/// The cluster's clock may be faster than that of who measures: here by a tenth, so he adds more than that.
+/// Returns the age of a request in milliseconds, plus a quarter, because the cluster's clock may run up to a tenth
+/// faster than the client's.
 pub(crate) fn request_age_ms(then: u64, now: u64) -> u64 {
     (now - then).div_ceil(MS) * 5 / 4
 }
 
-/// Who asks again says since when.
+/// Builds a request that carries its age, as retries must.
 fn request_with_age(id: RequestId, first_sent_at: u64, now: u64, canary: Canary) -> Request {
     let age_ms = if canary == Canary::RetryAsNew { 0 } else { request_age_ms(first_sent_at, now) };
     Request { age_ms, ..id.into() }
@@ -92,7 +93,7 @@ impl World {
         self.send_operation(client, target);
     }
 
-    /// A request with an id of its own, whose outcome is awaited like that of any other.
+    /// Sends `command` under a new request id, with the usual retries.
     pub(crate) fn start_command(&mut self, client: usize, command: LogCommand) {
         let kind = OperationKind::Command(RequestId(self.random.guid_number()), Box::new(command));
         let target = self.any_node();
@@ -157,7 +158,7 @@ impl World {
                 let OperationKind::Command(request, command) = &pending.kind else { return };
                 let (request, command, first_sent_at) = (*request, (**command).clone(), pending.first_sent_at);
                 if reply.as_ref().is_err_and(|refusal| refusal.code == Win32Code::ERROR_TIMEOUT) {
-                    // Whether it was done is forgotten: all that clients here ask for may be asked for twice.
+                    // The cluster has forgotten the outcome. All commands of these clients are safe to repeat.
                     return self.start_command(client, command);
                 }
                 self.schedule_late_retry(client, request, first_sent_at, &command);
@@ -183,7 +184,7 @@ impl World {
         }
     }
 
-    /// Of the cluster that was asked nothing is left but this state: who waits for an answer gives up, and goes on from there.
+    /// Resets the clients after a forced quorum: they abandon their pending requests and continue from `state`.
     pub(crate) fn reset_clients(&mut self, state: &State) {
         self.update_events(|event| {
             if let Event::Client { what: what @ ClientEvent::Late { .. }, .. } = event {
@@ -212,7 +213,7 @@ impl World {
         }
     }
 
-    /// Nobody waits for the answer.
+    /// Replays an old request. No client waits for the response.
     fn send_late_retry(&mut self, client: usize, request: RequestId, first_sent_at: u64, command: LogCommand) {
         let Some(node) = self.leader().filter(|_| self.chaos) else { return };
         let request = request_with_age(request, first_sent_at, self.now, self.canary);

@@ -1,5 +1,5 @@
-//! What an administrator sets up beside what runs: properties of groups and of the cluster, dependency expressions, affinity rules
-//! and fault domains, drawn at random.
+//! Generates random configuration commands: group and cluster properties, dependency expressions, affinity rules, group
+//! sets and fault domains.
 
 use crate::actors::administrator::{NamePicker, dword};
 use cluster_state::command::{
@@ -9,12 +9,12 @@ use cluster_state::command::{
 use model::{FaultDomainId, GroupSetId, Value};
 use std::collections::VecDeque;
 
-/// Few, so that groups share some.
+/// Anti-affinity classes. There are only a few, so that groups share them.
 const CLASSES: [&str; 3] = ["red", "green", "blue"];
 const SETS: [&str; 3] = ["set-1", "set-2", "set-3"];
 const RULES: [&str; 2] = ["rule-1", "rule-2"];
 const SITES: [&str; 2] = ["site-1", "site-2"];
-/// CLUSTER_FAULT_DOMAIN: site.
+/// CLUSTER_FAULT_DOMAIN value of a site.
 const SITE: u32 = 1000;
 const PRIORITIES: [u64; 5] = [0, 1000, 2000, 2000, 3000];
 
@@ -47,7 +47,7 @@ pub(crate) fn cluster_property(names: &mut NamePicker<'_>) -> Command {
     Command::Cluster(ClusterCommand::SetProperties { scope: PropertyScope::Common, changes })
 }
 
-/// Who may vote, and whether votes follow the nodes that are there.
+/// Returns a random change of node weights or dynamic quorum settings.
 pub(crate) fn votes(names: &mut NamePicker<'_>) -> Command {
     let scope = PropertyScope::Common;
     match names.random.below(8) {
@@ -66,7 +66,7 @@ pub(crate) fn votes(names: &mut NamePicker<'_>) -> Command {
     }
 }
 
-/// An AND of OR sets over other resources of the group; now and then one that says nothing, or nonsense.
+/// Returns a random dependency expression over other resources of the group. It is occasionally empty or malformed.
 pub(crate) fn expression(names: &mut NamePicker<'_>) -> Command {
     let resource = names.resource();
     let state = names.state;
@@ -127,7 +127,7 @@ pub(crate) fn fault_domain(names: &mut NamePicker<'_>) -> Command {
     Command::FaultDomain(command)
 }
 
-/// Two sites with nodes in both, and longer leases between them.
+/// Returns the commands that spread the nodes over two sites, with longer leases between them.
 pub(crate) fn two_sites(names: &mut NamePicker<'_>) -> VecDeque<Command> {
     let changes = vec![dword("CrossSiteDelay", names.random.between(400, 800))];
     let site = |name: &str, id| FaultDomainCommand::Create { id, name: name.into(), kind: SITE, parent: None };

@@ -1,5 +1,5 @@
-//! The operator of the computers: adds new ones to the cluster, takes one out of it for good and brings it back with an empty disk,
-//! as the manual says. One procedure at a time.
+//! The operator follows the manual's procedures, one at a time: adding a new node, evicting a node, and adding it again
+//! with an empty disk.
 
 use crate::event::{Event, ServiceEvent};
 use crate::machine::clock::MS;
@@ -16,10 +16,10 @@ const POLL_INTERVAL: u64 = 150 * MS;
 pub(crate) struct Operator {
     /// Computers that are not in the cluster yet.
     newcomers: Vec<NodeId>,
-    /// Machines with the log of the cluster from which quorum was forced.
+    /// Nodes that were left behind by a forced quorum and still have the old log.
     left_behind: Vec<NodeId>,
     stage: OperatorStage,
-    /// The client that asks for the operator.
+    /// The client that sends the operator's commands.
     client: Option<usize>,
 }
 
@@ -27,18 +27,18 @@ pub(crate) struct Operator {
 enum OperatorStage {
     #[default]
     Idle,
-    /// Its disk has lost the log: wait until it has refused to start, and the state calls it Down.
+    /// The node has lost its log. Wait until it has refused to start and is Down.
     LogLost(NodeId),
-    /// The node's service was told to stop; wait until the state calls it Down.
+    /// The node's service was asked to stop. Wait until the node is Down.
     Stopping(NodeId, u64),
-    /// The eviction was asked for.
+    /// The eviction has been requested.
     Evicting(NodeId),
-    /// Evicted: wait until it is no voter any more, or its vote would be missing.
+    /// The node is evicted. Wait until it is no longer a voter, so that its vote is not missed.
     Leaving(NodeId),
-    /// Empty; comes back at that time.
+    /// The node's disk is empty, and it is added again at this time.
     Wiped(NodeId, u64),
     Adding(NodeId),
-    /// AddEvictDelay stands against it: it is shortened first.
+    /// AddEvictDelay blocks the addition and is being set to zero.
     ClearingDelay(NodeId),
 }
 
@@ -59,7 +59,7 @@ impl World {
             OperatorStage::Idle if !self.operator.newcomers.is_empty() => self.add_newcomer(),
             OperatorStage::Idle if !self.operator.left_behind.is_empty() => self.replace_left_behind(),
             OperatorStage::Idle if !self.chaos || !self.profile.evictions => return,
-            // Something large is under way.
+            // A lasting fault or a forced quorum is in progress.
             OperatorStage::Idle if self.now < self.lasting_until => {}
             OperatorStage::Idle => self.start_eviction(),
             OperatorStage::LogLost(node) => self.evict_when_refused(node),
@@ -82,19 +82,19 @@ impl World {
         }
     }
 
-    /// Without the node the others have to be a quorum, and no other one is being taken out.
+    /// Returns true if the other nodes form a quorum without `node` and no other procedure is in progress.
     pub(crate) fn can_spare_a_node(&self, node: NodeId) -> bool {
         let nodes = &self.oracle.state().config().nodes;
         let all_vote = self
             .leader_status()
             .is_some_and(|status| status.voters.nodes().count() == nodes.len() && status.voters.learners.is_empty());
-        // A witness that was emptied is a lost vote too.
+        // An emptied witness is a lost vote too.
         let mut witnesses = self.votes.iter().filter(|voter| voter.witness_place().is_some());
         let witnesses_intact = witnesses.all(|witness| self.quorum_witness.has_record(*witness));
         self.operator.is_idle() && nodes.len() >= 3 && nodes.contains_key(&node) && all_vote && witnesses_intact
     }
 
-    /// The log of the node was lost, and it is about to start.
+    /// Notifies the operator that the node has lost its log and is about to start.
     pub(crate) fn report_lost_log(&mut self, node: NodeId) {
         self.operator.stage = OperatorStage::LogLost(node);
         self.schedule(self.now + POLL_INTERVAL, Event::Operator);
@@ -105,7 +105,8 @@ impl World {
         self.schedule(self.now + POLL_INTERVAL, Event::Operator);
     }
 
-    /// One that the state does not know came after what it has.
+    /// Starts to replace a node that was left behind. If the state does not list it, it was added after the survivor's
+    /// last entry.
     fn replace_left_behind(&mut self) {
         let node = self.operator.left_behind.remove(0);
         let is_node = self.oracle.state().has_node(node);
@@ -180,7 +181,7 @@ impl World {
         true
     }
 
-    /// The service of the node runs again, as a member.
+    /// Ends the procedure and starts the node's service.
     fn return_to_service(&mut self, node: NodeId) {
         self.operator.stage = OperatorStage::Idle;
         self.computer(node).enabled = true;
@@ -194,7 +195,7 @@ impl World {
         }
         let is_node = |node: NodeId| self.oracle.state().config().nodes.contains_key(&node);
         match (self.operator.stage, command, reply) {
-            // It was done when it was first asked for, and that is forgotten.
+            // An earlier try succeeded, and the cluster has forgotten its response.
             (OperatorStage::Evicting(node), LogCommand::Member(MemberCommand::Evict { .. }), Err(_))
                 if !is_node(node) =>
             {
@@ -235,14 +236,14 @@ impl World {
         self.operator.client = None;
     }
 
-    /// What the latest leader knows, once it has committed something itself.
+    /// Returns the Raft status of the latest leader, once it has committed an entry of its own term.
     fn leader_status(&self) -> Option<&consensus::io::Status> {
         let services = self.computers.values().filter_map(|computer| computer.service.as_ref());
         let leaders = services.filter(|service| service.node.is_leader()).map(|service| service.node.status());
         leaders.max_by_key(|status| status.term).filter(|status| status.own_term_committed)
     }
 
-    /// The disk is emptied only when no leader counts on its vote.
+    /// Empties the node's disk, but only once the latest leader no longer counts on its vote.
     fn wipe_when_removed(&mut self, node: NodeId) {
         let voter = self.computers[&node].voter();
         let leaders = self.computers.values().filter_map(|computer| computer.service.as_ref());

@@ -1,4 +1,4 @@
-//! The administrator who sets the cluster's witness up, removes it, and replaces it.
+//! The administrator's actions on the quorum witness: setting it up, removing it and replacing it.
 
 use crate::actors::administrator::dword;
 use crate::event::{Event, WitnessEvent};
@@ -36,7 +36,7 @@ impl Share {
         }
     }
 
-    /// Whether the witness with this place number is on this share.
+    /// Returns true if the witness with this place number is on this share.
     pub(crate) fn holds(self, state: &State, place: u16) -> bool {
         matches!(state.witness_location(place), Some(WitnessLocation::Directory(path)) if path == self.path())
     }
@@ -84,7 +84,8 @@ impl World {
         self.start_command(client, command.into());
     }
 
-    /// The service refuses a mistyped share. Here it reaches the log, like a share that fails right after that test.
+    /// Returns the share to configure. The real service refuses a mistyped share; here it reaches the log, like a share
+    /// that fails right after that check.
     fn desired_share(&self) -> Share {
         let has_witness = self.votes.iter().any(|voter| voter.witness_place().is_some());
         if self.quorum_witness.has_hung() {

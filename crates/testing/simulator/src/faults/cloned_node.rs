@@ -1,5 +1,5 @@
-//! A copy of a running node, started at another IP address, as when a virtual machine is cloned (witness 11). The other nodes answer
-//! to the original's address, so the copy hears only the witness. It must never lead.
+//! A clone of a running node, started at another IP address, as when a virtual machine is cloned (witness 11). The
+//! other nodes respond to the original's address, so the clone only reaches the witness. It must never become leader.
 
 use crate::canary::Canary;
 use crate::event::Event;
@@ -10,14 +10,14 @@ use model::{Incarnation, NodeId};
 use node::timing::INITIAL_TICK_MS;
 use node::{Input, Node};
 
-/// The copy is made when the witness probably votes, and runs for several election timeouts.
+/// The clone is created once the witness probably votes, and runs for several election timeouts.
 const START_MS: u64 = 10_000;
 const TICKS: u64 = 200;
 
 pub(crate) struct ClonedNode {
     id: NodeId,
     node: Node,
-    /// What the disk and the witness have answered since the last tick.
+    /// Responses from the disk and the witness since the last tick.
     inbox: Vec<Input>,
     ticks: u64,
 }
@@ -46,7 +46,7 @@ impl World {
         self.schedule(self.now + INITIAL_TICK_MS * MS, Event::ClonedNode);
     }
 
-    /// `None` until the chosen node runs and knows of a witness that votes.
+    /// Clones a random node. Returns `None` unless that node is running and knows a voting witness.
     fn clone_node(&mut self) -> Option<ClonedNode> {
         let id = self.pick_victim();
         let voters = &self.service(id)?.node.status().voters.voters;

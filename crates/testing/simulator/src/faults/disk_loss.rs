@@ -1,5 +1,6 @@
-//! Disks that lose the log behind the back of a node: emptied, or put back to an older copy. The node refuses to start, and the operator
-//! does what its message says (`operator`): it is evicted, reset, and added again under a new storage number.
+//! Disks that lose the log without the node's knowledge: they are emptied or restored from an older backup. The node
+//! refuses to start, and the operator follows its error message: the node is evicted, reset, and added again with a new
+//! storage number.
 
 use crate::event::Event;
 use crate::machine::clock::MS;
@@ -7,7 +8,7 @@ use crate::world::World;
 use model::NodeId;
 
 const GAP_MS_MAX: u64 = 8_000;
-/// Not all at each time, so that some copies are of the first days.
+/// Probability that a disk is backed up each time. Below 100, so that some backups are very old.
 const BACKUP_PERCENT: u64 = 50;
 
 impl World {
@@ -25,7 +26,8 @@ impl World {
             return;
         }
         let node = self.pick_victim();
-        // The others have to be a quorum without it. Its machine goes on: a loss of power may take the last seconds of the second mark too.
+        // The other nodes must form a quorum without it. The machine stays on, because a power loss could also lose the
+        // last seconds of the second mark.
         if self.can_spare_a_node(node) && !self.may_hold_extra_vote(node) && self.computers[&node].service.is_some() {
             self.kill_service(node);
             let emptied = self.random.chance(40);
@@ -41,7 +43,8 @@ impl World {
         }
     }
 
-    /// It has more than its own vote, or may get another one by what is in some log: only an administrator can go on without its disk.
+    /// Returns true if the node has more than its own vote, or may get another through an entry in some log. Losing its
+    /// disk would then require an administrator.
     fn may_hold_extra_vote(&self, node: NodeId) -> bool {
         let voter = self.computers[&node].voter();
         let services = self.computers.values().filter_map(|computer| computer.service.as_ref());
@@ -55,7 +58,7 @@ impl World {
             })
     }
 
-    /// Until the operator has seen to it.
+    /// Disables a node that refuses to start, until the operator resets it.
     pub(crate) fn refuse_start(&mut self, node: NodeId, error: &raft_log::StorageError) {
         self.log(format!("node {node} refuses to start: {error}"));
         self.counts.refused_starts += 1;

@@ -1,6 +1,6 @@
-//! A disaster, and forced quorum after it (policies 14): one node is cut off, everything loses its power, and that node goes on alone with
-//! what its log has. Later the others are switched on as they were, together perhaps a majority: each has to be told before it leads, and the
-//! operator takes its machine in again.
+//! Forced quorum after a disaster (policies 14). One node is partitioned, all nodes lose power, and that node continues
+//! alone from its log. Later the others are powered on unchanged and might form a majority. Each must learn that it was
+//! left behind before it becomes leader; the operator then adds it again.
 
 use crate::canary::Canary;
 use crate::event::{Event, ForcedEvent, ServiceId};
@@ -13,21 +13,22 @@ use model::{Guid, NodeId};
 use node::Input;
 use std::collections::BTreeSet;
 
-/// What the others do meanwhile is lost.
+/// Range for the duration of the partition. Whatever the other nodes commit during it is lost.
 const PARTITION_MS: (u64, u64) = (200, 5_000);
-/// Who forces quorum sees to it that the node is there when the others are switched on: no other fault until then.
+/// Time without other faults. An administrator who forces quorum makes sure that the survivor is up when the others are
+/// powered on.
 const PROTECTED_MS: u64 = 15_000;
 const RETRY_INTERVAL: u64 = 1_000 * MS;
-/// As the service has it: so long a node calls the others before it leads.
+/// Time for which a node tries to contact its peers before it campaigns, as in the real service.
 pub(crate) const PEER_WAIT_MS: u64 = 3_000;
 
 #[derive(Default)]
 pub(crate) struct ForcedQuorumScenario {
-    /// Whose quorum was forced.
+    /// The node on which quorum was forced.
     survivor: Option<NodeId>,
-    /// Who still has the log of the cluster before.
+    /// Nodes that still have the log of the old cluster.
     left_behind: BTreeSet<NodeId>,
-    /// Until then nothing else goes wrong.
+    /// No other fault is injected until this time.
     protected_until: u64,
     pub other_cluster: Option<OtherCluster>,
 }
@@ -41,12 +42,12 @@ impl ForcedQuorumScenario {
         now < self.protected_until
     }
 
-    /// They belong to two clusters, and every message says to which.
+    /// Returns true if the nodes belong to different cluster instances. Every message identifies its instance.
     pub(crate) fn in_different_clusters(&self, one: NodeId, other: NodeId) -> bool {
         self.is_left_behind(one) != self.is_left_behind(other)
     }
 
-    /// Its machine has a new disk.
+    /// Records that the node has a new, empty disk.
     pub(crate) fn mark_reset(&mut self, node: NodeId) {
         self.left_behind.remove(&node);
     }
@@ -127,7 +128,7 @@ impl World {
         }
     }
 
-    /// As service::force_quorum does it.
+    /// Forces quorum like the daemon's `service::lifecycle::force_quorum`.
     fn force_quorum(&mut self, survivor: NodeId, instance: Guid) -> bool {
         let voter = self.computers[&survivor].voter();
         let stored = match self.computer(survivor).disk.load() {
@@ -162,7 +163,7 @@ impl World {
         true
     }
 
-    /// What only the others had is no part of the history any more.
+    /// Restarts the history from `state`, discarding entries that only the other nodes had.
     fn restart_history_from(&mut self, state: &State) {
         let retention = self.profile.response_retention();
         self.oracle.restart_from(state, self.canary.policy_faults(), retention);
@@ -171,7 +172,8 @@ impl World {
         self.reset_clients(state);
     }
 
-    /// Its links call every node from its first moment on.
+    /// Makes a node that was left behind contact the survivor. A real service connects to all peers as soon as it
+    /// starts.
     pub(crate) fn schedule_contact_survivor(&mut self, node: NodeId, service_id: ServiceId) {
         if self.forced.is_left_behind(node) {
             let soon = self.random.between(2, 100) * MS;
@@ -193,7 +195,7 @@ impl World {
         self.feed(node, Input::PeersContacted);
     }
 
-    /// Until the operator has seen to it.
+    /// Stops a node that was left behind, until the operator resets it.
     pub(crate) fn stop_left_behind(&mut self, node: NodeId) {
         self.log(format!("node {node} was left behind, and ends"));
         self.computer(node).enabled = false;

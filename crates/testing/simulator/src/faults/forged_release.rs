@@ -1,4 +1,5 @@
-//! Somebody says in the name of a node that it has let go of everything. He does not have the key of the node's present life (leases 9).
+//! Forged release messages: they claim that a node has released everything, but are not signed with the key of its
+//! current incarnation (leases 9).
 
 use crate::event::{Datagram, Event};
 use crate::machine::clock::MS;

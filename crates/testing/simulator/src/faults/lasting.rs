@@ -1,4 +1,4 @@
-//! Faults that last: longer than any other, and while nothing else is wrong. The cluster has to get over them by itself, and in time
+//! Long-lasting faults, injected one at a time and without other faults. The cluster must recover by itself and in time
 //! (`invariants::restarted_in_time`, `invariants::witness_failover`).
 
 use crate::event::Event;
@@ -9,20 +9,20 @@ use crate::world::World;
 use model::NodeId;
 
 const GAP_MS_MAX: u64 = 6_000;
-/// How long the world is left alone afterwards.
+/// Time without faults after a lasting fault.
 const PAUSE_MS: u64 = 500;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum LastingFault {
-    /// The disk takes no write, and says nothing; network and processes go on.
+    /// Writes hang without an error. The network and the processes keep working.
     HungDisk,
-    /// No connection of the log works (TCP), while heartbeats and grants pass (UDP).
+    /// The log's connections (TCP) are cut, while heartbeats and grants (UDP) pass.
     CutLinks,
-    /// The event loop does nothing; the heartbeat thread goes on, and renews leases on what it was told last.
+    /// The event loop stalls. The heartbeat thread keeps renewing leases from its last view.
     StalledLoop,
     /// No datagram passes (UDP), while the log is replicated (TCP).
     CutDatagrams,
-    /// The whole machine stands still, and later goes on as if no time had passed.
+    /// The whole machine freezes, and later resumes as if no time had passed.
     Frozen,
     PowerOff,
 }
@@ -30,7 +30,7 @@ pub(crate) enum LastingFault {
 impl World {
     pub(crate) fn schedule_lasting_fault(&mut self) {
         if !self.lasting_kinds().is_empty() {
-            // A witness takes some calls to get its vote.
+            // The witness needs several calls to get its vote.
             let setup_ms = if self.profile.witness_failover { 3_000 + 8 * self.profile.witness_latency_ms } else { 0 };
             self.schedule(self.now + (2_500 + setup_ms) * MS, Event::LastingFault);
         }

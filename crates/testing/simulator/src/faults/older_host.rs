@@ -1,5 +1,5 @@
-//! Resource hosts of the first release, as a hand-over leaves them after an upgrade. They refuse newer resource types, and
-//! the refusal has to say what to restart. The administrator restarts them when the faults end.
+//! Resource hosts of the first release, as a hand-over leaves them after an upgrade. They refuse newer resource types,
+//! and the refusal has to say what to restart. The administrator restarts them when the faults end.
 
 use crate::canary::Canary;
 use crate::world::World;
@@ -11,14 +11,14 @@ impl World {
         self.profile.older_hosts && self.chaos
     }
 
-    /// What `service::host` does to a start before it sends it.
+    /// Adapts a start request before it is sent, like the daemon's `service::host`.
     pub(crate) fn adapt_to_host(&self, start: &mut Start) {
         if self.has_older_hosts() && self.canary != Canary::IgnoreOlderHost {
             node::upgrade::older_host::adapt(start);
         }
     }
 
-    /// Whether the host refuses the start. A real one quotes the unknown type name in its message.
+    /// Returns true if the host refuses the start. A real host quotes the unknown type name in its message.
     pub(crate) fn refuses_type(&mut self, start: &Start) -> bool {
         let is_known =
             resource_types::implementation(&start.type_name).is_some_and(|known| known.level <= Version::FIRST.level);

@@ -1,4 +1,5 @@
-//! A power agent: the service of the leader has the machine of another node switched off, and tells the cluster once it is (leases 23).
+//! Power fencing: the leader has another node's machine powered off, and reports that to the cluster once it is
+//! confirmed (leases 23).
 
 use crate::canary::Canary;
 use crate::event::Event;
@@ -9,7 +10,7 @@ use model::{Incarnation, NodeId};
 use node::Input;
 
 impl World {
-    /// Somebody switches it on again, perhaps before the leader has told.
+    /// Powers the machine off. It is powered on again later, possibly before the leader has reported the fencing.
     pub(crate) fn fence(&mut self, node: NodeId) {
         let leads = |other: &&NodeId| {
             self.computers[*other].service.as_ref().is_some_and(|service| service.node.is_leader()) && **other != node

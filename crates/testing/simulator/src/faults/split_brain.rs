@@ -1,6 +1,8 @@
-//! Quorum is forced on both sides of a partition, and the two clusters then meet. The survivor has to raise a health fault.
+//! Quorum is forced on both sides of a partition, and the two clusters then meet. The survivor has to raise a health
+//! fault.
 //!
-//! The second cluster is only a state, forced from a copy of another node's disk. It refuses the survivor's links as a real one does.
+//! The second cluster is only a state, forced from a copy of another node's disk. It refuses the survivor's links as a
+//! real one does.
 
 use crate::canary::Canary;
 use crate::event::{Event, ForcedEvent};

@@ -1,4 +1,5 @@
-//! What goes wrong, at random moments and more often for the leader than for others.
+//! Short faults at random times: kills, power losses, stalls, partitions and slow disks. They hit the leader more often
+//! than other nodes.
 
 use crate::canary::Canary;
 use crate::event::{Event, HostNumber};
@@ -141,7 +142,7 @@ impl World {
         self.schedule(until, Event::Thaw { node });
     }
 
-    /// Shorter than a lease, about as long, or much longer.
+    /// Returns a stall duration that is shorter than a lease, about as long, or much longer.
     fn stall_time(&mut self) -> u64 {
         let (low, high) = self.random.pick(&[(10, 400), (700, 1_800), (1_200, 5_000)]);
         self.random.between(low, high) * MS
@@ -177,7 +178,7 @@ impl World {
         hosts.into_iter().for_each(|host| self.kill_host(node, host));
     }
 
-    /// Everything on the machine is gone at once, and nobody hears of it.
+    /// Kills everything on the machine at once, without any notice to its peers.
     pub(crate) fn lose_power(&mut self, node: NodeId) {
         let delay = self.restart_time().max(50 * MS);
         self.lose_power_for(node, delay);
@@ -203,7 +204,7 @@ impl World {
         }
     }
 
-    // Cuts.
+    // Network partitions.
 
     fn split(&mut self) {
         let mut side: Vec<NodeId> = self.computers.keys().copied().collect();
@@ -225,7 +226,7 @@ impl World {
         self.cut_between(side, &others);
     }
 
-    /// Both ways or one, everything or one channel only.
+    /// Partitions two sets of nodes, in one or both directions, on one or both channels.
     fn cut_between(&mut self, side: &[NodeId], others: &[NodeId]) {
         let (outward, inward) = self.random.weighted(&[(4, (true, true)), (1, (true, false)), (1, (false, true))]);
         let both: &[Channel] = &[Channel::Datagrams, Channel::Links];
@@ -255,8 +256,8 @@ impl World {
         }
     }
 
-    /// A member that was granted nothing yet is not heard until about the moment at which it is removed for that, while the
-    /// disks take long to commit the removal: when it is heard again, it must not be granted anything (leases 3, 6).
+    /// Drops the datagrams of a member that has no grant yet until about the time of its removal, while slow disks
+    /// delay the commit of that removal. When its renewals arrive again, it must not get a grant (leases 3, 6).
     pub(crate) fn isolate_new_member(&mut self, node: NodeId, longest_lease_ms: u64) {
         if !self.chaos || !self.profile.has_random_faults() || !self.random.chance(NEWCOMER_PERCENT) {
             return;
@@ -273,7 +274,7 @@ impl World {
         }
     }
 
-    /// What stood still goes on: everything that came meanwhile is there at once.
+    /// Resumes stalled processes and delivers their whole backlog at once.
     pub(crate) fn thaw(&mut self, node: NodeId) {
         let now = self.now;
         let computer = self.computer(node);
@@ -285,7 +286,7 @@ impl World {
         for host in computer.hosts.values_mut() {
             if computer.frozen_until > 0 {
                 host.expiry_knowable_at = boot;
-                // One that never had a lease runs nothing, and gets its first one later.
+                // A host that never had a lease runs nothing, and gets its first lease later.
                 host.thawed_late |= host.until.is_some() && !host.holds_lease(boot);
             }
             if now >= host.stalled_until {

@@ -1,6 +1,6 @@
-//! No acknowledged write is lost: what was answered took effect at an index, with that answer, and every state from that index on
-//! remembers it. Made again, a request changes nothing, however late: who remembers it answers again, in brief if it is old, and who does
-//! not refuses it.
+//! No acknowledged write is lost. An acknowledged request took effect at some index with that response, and every later
+//! state remembers it. A retry never changes anything, however late it comes: it gets the same response, a shortened
+//! one if it is old, or a refusal if it has been forgotten.
 
 use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};
@@ -12,13 +12,13 @@ use std::collections::BTreeMap;
 type Response = Result<Reply, Refusal>;
 
 pub(super) struct AcknowledgedWrites {
-    /// How many are remembered with their whole answers.
+    /// Number of requests whose full responses the state retains.
     full_responses: usize,
-    /// Requests that took effect: at which index, and with which answer.
+    /// Requests that took effect, with their index and response.
     effects: BTreeMap<RequestId, (u64, Response)>,
-    /// How many had taken effect before.
+    /// For each request, the number of requests that took effect before it.
     positions: BTreeMap<RequestId, usize>,
-    /// Those that were acknowledged, by index.
+    /// Acknowledged requests, by index.
     acknowledged: BTreeMap<u64, RequestId>,
 }
 
@@ -46,7 +46,7 @@ impl AcknowledgedWrites {
             return Err(format!("{request:?} took effect at {first} and, again, at {index}"));
         }
         let is_recent = count - position <= self.full_responses;
-        // Such an answer is not remembered, and says how long ago the request was made.
+        // This refusal is not retained, and its text includes the age of the request.
         let was_too_old = response.as_ref().is_err_and(|refusal| refusal.code == Win32Code::ERROR_TIMEOUT);
         if response == reply || (!is_recent || was_too_old) && is_consistent(response, reply) {
             return Ok(());
@@ -55,7 +55,7 @@ impl AcknowledgedWrites {
     }
 }
 
-/// The second answer is in brief, or says that the first is forgotten.
+/// Returns true if the second response is a shortened form of the first, or says that the first has been forgotten.
 fn is_consistent(first: &Response, retried: &Response) -> bool {
     match (first, retried) {
         (_, Err(refusal)) if refusal.code == Win32Code::ERROR_TIMEOUT => true,
@@ -79,7 +79,7 @@ impl Invariant for AcknowledgedWrites {
                 let Some((effect, response)) = self.effects.get(request) else {
                     return Err(format!("{} acknowledged {request:?}, which never took effect", name_of(*node)));
                 };
-                // Who asked again late is told in brief.
+                // A late retry gets a shortened response.
                 if effect > index || (response != *reply && !is_consistent(response, reply)) {
                     let node = name_of(*node);
                     return Err(format!(

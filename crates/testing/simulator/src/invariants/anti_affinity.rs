@@ -1,7 +1,9 @@
-//! Policies 9.25, 9.28: while anti-affinity is enforced, no group starts on a node that runs a group which shares a class with it.
-//! What was online together before stays (9.27): it may be restarted where it is, and come back there when a move is given up. A
-//! move counts where it is decided: from then on the group has its place on the target. Two that are together although they are
-//! anti-affine, and kept on one node by an affinity rule, go on together.
+//! Policies 9.25, 9.28: while anti-affinity is enforced, no group starts on a node that runs another group of the same
+//! class.
+//!
+//! Groups that were already online together may stay (9.27): they may restart in place, and return when a move is
+//! abandoned. A move counts from its decision, after which the group occupies the target. Two anti-affine groups that
+//! an affinity rule keeps on one node may move together.
 
 use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};
@@ -13,7 +15,7 @@ use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub(super) struct AntiAffinity {
-    /// Under which epoch a group ran last, while its owner's life lasts.
+    /// The epoch in which each group last ran, for as long as its owner's incarnation lasts.
     ran: BTreeMap<GroupId, Epoch>,
 }
 
@@ -43,7 +45,7 @@ impl AntiAffinity {
         if !before.config().cluster.enforced_anti_affinity || !after.config().cluster.enforced_anti_affinity {
             return Ok(());
         }
-        // What runs stays where it is when it becomes part of another group there (9.27).
+        // A running resource stays in place when it moves to another group on the same node (9.27).
         if matches!(command, LogCommand::Client(Command::Resource(ResourceCommand::ChangeGroup { .. }))) {
             return Ok(());
         }
@@ -56,7 +58,7 @@ impl AntiAffinity {
         for group in after.config().groups.values() {
             let Some(node) = newly_placed_on(before, after, group.id) else { continue };
             let ran_here = self.ran.get(&group.id).copied() == after.group_runtime(group.id).map(|group| group.epoch);
-            // It waited there for its start, which was decided before: what was changed meanwhile acts at the next one.
+            // The group was placed earlier and was waiting to start. Later changes only affect its next placement.
             let epoch = |state: &State| state.group_runtime(group.id).map(|group| group.epoch);
             let decided =
                 before.group_runtime(group.id).is_some_and(|group| group.settled) && epoch(before) == epoch(after);
@@ -69,7 +71,7 @@ impl AntiAffinity {
                 other.id != group.id && other.anti_affinity.iter().any(|class| group.anti_affinity.contains(class))
             };
             let owner = |state: &State, group: GroupId| state.group_runtime(group).map(|group| group.owner);
-            // One that arrived in this entry, and went on, was where it was to go.
+            // A group that arrived and moved on within this entry counts as having been at its target.
             let destination = |group: GroupId| {
                 before.group_runtime(group).map(|group| group.moving.map_or(group.owner, |moving| moving.to))
             };
@@ -97,29 +99,30 @@ impl AntiAffinity {
     }
 }
 
-/// Where the group runs, if something of it does.
+/// Returns the node on which any resource of the group runs.
 fn runs_on(state: &State, group: GroupId) -> Option<NodeId> {
     let running = state.config().groups.get(&group)?.resources.iter().any(|id| state.may_be_running(*id));
     running.then(|| state.group_runtime(group).map(|group| group.owner))?
 }
 
 fn moving_to(state: &State, group: GroupId) -> Option<NodeId> {
-    // What a drain keeps offline elsewhere runs nowhere there.
+    // A group that a drain parks on another node does not run there.
     let moving = state.group_runtime(group)?.moving.filter(|moving| moving.why != MoveCause::Parked);
     runs_on(state, group).and(moving.map(|moving| moving.to))
 }
 
-/// Whether something of the group was to be online, so that a request only hastens what would have come.
+/// Returns true if any resource of the group was already meant to be online, so that a request only starts it sooner.
 fn should_be_online(state: &State, group: GroupId) -> bool {
     has_resource(state, group, |persistent, requested| requested.unwrap_or(persistent))
 }
 
-/// Whether something of the group will run where it is being moved: what is online against its persistent state is not started there (10.10).
+/// Returns true if any resource of the group will run on the target of its move. Resources that are online against
+/// their persistent state are not started there (10.10).
 fn will_run_on_target(state: &State, group: GroupId) -> bool {
     has_resource(state, group, |persistent, requested| persistent && requested != Some(false))
 }
 
-/// One that nothing holds back, with this persistent state and this state that was asked for.
+/// Returns true if the group has a resource without a hold whose persistent and requested states satisfy `predicate`.
 fn has_resource(state: &State, group: GroupId, predicate: impl Fn(bool, Option<bool>) -> bool) -> bool {
     let Some(config) = state.config().groups.get(&group) else { return false };
     let resources = config.resources.iter().filter_map(|id| state.config().resources.get(id));
@@ -130,14 +133,14 @@ fn has_resource(state: &State, group: GroupId, predicate: impl Fn(bool, Option<b
     })
 }
 
-/// The node to which the entry decided to bring the group, or on which it started what was not on its way there; its classes are
-/// not new.
+/// Returns the node to which this entry decided to move the group, or on which it started the group without a move.
+/// `None` if the entry changed the group's classes.
 fn newly_placed_on(before: &State, after: &State, group: GroupId) -> Option<NodeId> {
     let classes = |state: &State| state.config().groups.get(&group).map(|group| group.anti_affinity.clone());
     if classes(before) != classes(after) {
         return None;
     }
-    // A drain moves what a policy forbids to move, and perhaps does not restore it (12.10): the start counts.
+    // A drain may move a group against the policy and leave it offline (12.10), so only its start counts.
     let drained = |state: &State| {
         let moving = state.group_runtime(group).and_then(|group| group.moving);
         moving.is_some_and(|moving| moving.why == MoveCause::Drained)

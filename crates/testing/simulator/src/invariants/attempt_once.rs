@@ -1,4 +1,4 @@
-//! Leases 7, 16: an attempt is started at most once, and its host is told so once, whichever program tells it.
+//! Leases 7, 16: an attempt is ordered at most once and started at most once, even across a hand-over.
 
 use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};

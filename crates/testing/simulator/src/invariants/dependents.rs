@@ -1,5 +1,5 @@
-//! Policies 2: a resource is online, or on its way there, only while its providers are online; one that has lost them is on its
-//! way down, or waits for its own dependents to let go.
+//! Policies 2: a resource is Online or OnlinePending only while its providers are online. One that has lost them is
+//! going offline, or is waiting for its own dependents to stop.
 
 use super::Invariant;
 use crate::fact::{Fact, Scene};

@@ -1,8 +1,7 @@
-//! A start under an epoch never comes after a start of that group under a higher one: applications may use the epoch as their
-//! fencing token.
+//! The epochs under which a group is started never decrease, so applications may use the epoch as a fencing token.
 //!
-//! Resources that ever changed their group are left out: the attempt that is under way keeps the epoch of the old group, and
-//! the epochs of two groups have nothing to do with each other.
+//! Resources that ever changed their group are excluded: a running attempt keeps the epoch of the old group, and the
+//! epochs of different groups are unrelated.
 
 use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};

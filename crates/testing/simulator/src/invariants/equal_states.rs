@@ -1,4 +1,4 @@
-//! States at an equal index are equal, however a node came to its own: entry by entry, from its disk, or from a snapshot.
+//! States at the same index are equal, whether a node applied entries, loaded its disk or installed a snapshot.
 
 use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};
@@ -23,7 +23,7 @@ impl Invariant for EqualStates {
     }
 }
 
-/// The two texts around the first place where they differ.
+/// Returns excerpts of both texts around their first difference.
 fn first_difference(actual: &str, expected: &str) -> String {
     let same = actual.chars().zip(expected.chars()).take_while(|(a, b)| a == b).count();
     let around = |text: &str| text.chars().skip(same.saturating_sub(300)).take(400).collect::<String>();

@@ -1,4 +1,5 @@
-//! Leases 7, C4: an agent orders a start only while its lease is held and after it has applied the index of the latest grant.
+//! Leases 7, C4: an agent orders a start only while its lease is held and after it has applied the index of the latest
+//! grant.
 
 use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};

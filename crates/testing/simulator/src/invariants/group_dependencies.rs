@@ -1,5 +1,5 @@
-//! Policies 11: a group that starts as a whole does so only when the groups and sets that it depends on are ready, or after it has
-//! waited for GroupDependencyTimeout as it was then.
+//! Policies 11: a group starts only when the groups and sets that it depends on are ready, or after it has waited for
+//! the GroupDependencyTimeout in force at that time.
 
 use super::Invariant;
 use crate::fact::{Fact, Scene};
@@ -8,12 +8,12 @@ use cluster_state::config::{GroupConfig, GroupSetConfig};
 use model::{ClusterTime, GroupId, GroupState};
 use std::collections::BTreeMap;
 
-/// StartupSetting: at least on its way.
+/// StartupSetting under which a group counts as ready once it is starting.
 const DELAY: u32 = 1;
 
 #[derive(Default)]
 pub(super) struct GroupDependencies {
-    /// Since when a group is known to wait.
+    /// The time since which each group is known to be waiting.
     waits: BTreeMap<GroupId, ClusterTime>,
 }
 
@@ -28,7 +28,7 @@ impl Invariant for GroupDependencies {
             let (Some(old), Some(new)) = (before.group_runtime(config.id), after.group_runtime(config.id)) else {
                 continue;
             };
-            // Not known yet: it began in another history.
+            // The wait may have started before a forced quorum reset this invariant.
             if let Some(wait) = old.provider_wait {
                 self.waits.entry(config.id).or_insert(wait.since);
             }
@@ -60,7 +60,7 @@ impl GroupDependencies {
     }
 }
 
-/// A new attempt; what runs already and comes from another group is none.
+/// Returns true if the entry starts a new attempt. A running resource that comes from another group does not count.
 fn starts_something(before: &State, after: &State, group: &GroupConfig) -> bool {
     group.resources.iter().any(|id| !before.may_be_running(*id) && after.may_be_running(*id))
 }
@@ -70,8 +70,8 @@ fn runs(state: &State, group: GroupId) -> bool {
     config.is_some_and(|config| config.resources.iter().any(|id| state.may_be_running(*id)))
 }
 
-/// The first provider that was not ready at any moment of the entry, in words. A queued move may begin in the very entry that brings
-/// a provider online: then a resource of it has changed twice.
+/// Describes the first provider that was not ready at any point during the entry. A queued move may start in the very
+/// entry that brings a provider online, in which case one of its resources has changed state twice.
 fn unready_provider(before: &State, state: &State, group: &GroupConfig) -> Option<String> {
     if group.core {
         return None;

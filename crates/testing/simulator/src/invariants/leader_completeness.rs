@@ -1,5 +1,5 @@
-//! Raft 5.4: an entry that was applied anywhere is applied everywhere, at the same index, with the same term and bytes; and a
-//! term has one leader.
+//! Raft 5.4: all nodes apply the same entry, with the same term and bytes, at each index, and each term has at most one
+//! leader.
 
 use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};

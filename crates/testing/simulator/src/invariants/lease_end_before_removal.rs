@@ -1,5 +1,5 @@
-//! C1, C2, C3: when the removal of an incarnation is proposed, and when it takes effect anywhere, that incarnation holds no lease
-//! and runs nothing; and it gets no lease afterwards. C5: a host that has said Released runs nothing.
+//! C1, C2, C3: when the removal of an incarnation is proposed, and when it takes effect, that incarnation holds no
+//! lease and runs nothing. It gets no lease afterwards. C5: a host that has sent its release message runs nothing.
 
 use super::{Invariant, name_of, running};
 use crate::fact::{Fact, Scene};
@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 #[derive(Default)]
 pub(super) struct LeaseEndBeforeRemoval {
     removed: BTreeSet<Incarnation>,
-    /// In which anybody has led.
+    /// The highest term that has had a leader.
     latest_term: u64,
 }
 
@@ -25,7 +25,7 @@ impl Invariant for LeaseEndBeforeRemoval {
                 self.latest_term = self.latest_term.max(*term);
                 Ok(())
             }
-            // What a leader proposes that has stood still while others elected a later one is not committed any more.
+            // A leader that stalled while a later one was elected can no longer commit its proposals.
             Fact::RemovalProposed { term, .. } if *term < self.latest_term => Ok(()),
             Fact::RemovalProposed { by, node, incarnation, .. } => {
                 let context = format!("{} proposes the removal of", name_of(*by));
@@ -45,7 +45,8 @@ impl Invariant for LeaseEndBeforeRemoval {
                 {
                     check_nothing_runs(scene, *node, *incarnation, "a last word takes effect of")
                 }
-                // A join that was repeated for too long: one that holds and runs nothing starts again, under a later leader.
+                // A late duplicate of a join readmits the incarnation under a later leader. It holds no lease and runs
+                // nothing.
                 LogCommand::Member(MemberCommand::Join { incarnation, .. }) => {
                     self.removed.remove(incarnation);
                     Ok(())

@@ -1,17 +1,17 @@
-//! Leases 1: a lease ends no later than L after a renewal was sent that was answered, L being what its grant said.
+//! Leases 1: a lease expires no later than L after a granted renewal was sent, where L is the length in the grant.
 
 use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};
 use model::{BootTime, Incarnation};
 use std::collections::BTreeMap;
 
-/// Renewals remembered of each incarnation.
+/// Number of renewals retained for each incarnation.
 const SENT_HISTORY_MAX: usize = 512;
 
 #[derive(Default)]
 pub(super) struct LeaseFromSending {
     sent: BTreeMap<(Incarnation, u64), BootTime>,
-    /// The latest end that was granted.
+    /// The latest expiry granted to each incarnation.
     granted: BTreeMap<Incarnation, BootTime>,
 }
 
@@ -36,7 +36,7 @@ impl Invariant for LeaseFromSending {
             }
             Fact::Leased { node, incarnation, until } => {
                 let granted = self.granted.entry(*incarnation).or_default();
-                // What a leader grants itself it says to nobody.
+                // A leader's grants to itself are not sent as messages.
                 let service = scene.computers.get(node).and_then(|computer| computer.service.as_ref());
                 if service.is_some_and(|service| service.view.leading) {
                     *granted = (*granted).max(*until);

@@ -1,4 +1,5 @@
-//! A read shows every operation that was over before it began. With equal states at equal indexes, the index tells it all.
+//! A read reflects every operation that completed before it started. States at the same index are equal, so comparing
+//! indexes suffices.
 
 use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};

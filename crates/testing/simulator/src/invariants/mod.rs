@@ -1,7 +1,7 @@
-//! What must hold, whatever happens: a file for each rule. The numbers (C1, leases 7) are those of decision 0002.
+//! Invariants that must hold in every run, one per file. Rule numbers such as C1 and leases 7 refer to decision 0002.
 //!
-//! An invariant sees facts of the simulated world and may look at the whole scene. It never asks a node what it believes,
-//! except where the rule is about exactly that.
+//! An invariant observes the facts of the simulation and may inspect the whole scene. It never relies on a node's own
+//! view, unless the rule is about that view.
 
 mod acknowledged_writes;
 mod anti_affinity;
@@ -37,12 +37,12 @@ use cluster_state::dedup::DedupLimits;
 use cluster_state::runtime::Recovery;
 use model::{NodeId, ResourceId, ResourceState};
 
-/// A rule. `Err` says in words how it was broken.
+/// A rule that is checked against every fact. `Err` describes the violation.
 trait Invariant {
-    /// As the file is called.
+    /// Returns the invariant's name, which equals its file name.
     fn name(&self) -> &'static str;
     fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String>;
-    /// What it knows holds after forced quorum too: applications have seen it.
+    /// Returns true if the invariant keeps its data across a forced quorum, because applications have observed it.
     fn survives_forced_quorum(&self) -> bool {
         false
     }
@@ -51,7 +51,7 @@ trait Invariant {
 pub(crate) struct Invariants(Vec<Box<dyn Invariant>>);
 
 impl Invariants {
-    /// `watched`: the only one that counts, if not all do.
+    /// Creates all invariants, or only the one named by `watched`.
     pub(crate) fn new(retention: DedupLimits, watched: Option<&str>) -> Invariants {
         let mut invariants = Invariants::all(retention);
         invariants.0.retain(|invariant| watched.is_none_or(|watched| watched == invariant.name()));
@@ -88,7 +88,7 @@ impl Invariants {
         ])
     }
 
-    /// Another history begins.
+    /// Resets the invariants after a forced quorum, except those that survive it.
     pub(crate) fn reset(&mut self, retention: DedupLimits, watched: Option<&str>) {
         let before = std::mem::replace(self, Invariants::new(retention, watched));
         for (new, before) in self.0.iter_mut().zip(before.0).filter(|(_, before)| before.survives_forced_quorum()) {
@@ -96,7 +96,7 @@ impl Invariants {
         }
     }
 
-    /// The first rule that the fact breaks, and how.
+    /// Returns the name of the first invariant that the fact violates, and a description of the violation.
     pub(crate) fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), (&'static str, String)> {
         for invariant in &mut self.0 {
             invariant.observe(scene, fact).map_err(|description| (invariant.name(), description))?;
@@ -105,8 +105,8 @@ impl Invariants {
     }
 }
 
-/// Every application that runs at this moment. One whose machine stands still does not, nor one that its host is about to kill
-/// because the machine stood still past the end of its lease (leases C6).
+/// Returns all running applications. It excludes those on a frozen machine, and those that their host is about to kill
+/// because the machine was frozen past the expiry of its lease (leases C6).
 fn running<'a>(
     scene: &'a Scene<'_>,
 ) -> impl Iterator<Item = (&'a Computer, &'a Host, &'a ResourceId, &'a AttemptRecord)> {
@@ -120,13 +120,13 @@ fn running<'a>(
         .flat_map(|(computer, host)| host.alive().map(move |(id, record)| (computer, host, id, record)))
 }
 
-/// In words, for messages.
+/// Formats a node for messages.
 fn name_of(node: NodeId) -> String {
     format!("node {node}")
 }
 
-/// Whether nothing excuses a resource that does not run: it did not fail for good, nobody holds it back, its group does not wait
-/// for a node, and its providers are online.
+/// Returns true if nothing prevents the resource from running: it has not failed permanently, it has no hold, its group
+/// is not waiting, its owner is a possible owner, and its providers are online.
 fn may_run(state: &State, id: ResourceId) -> bool {
     let Some(config) = state.config().resources.get(&id) else { return false };
     let Some(runtime) = state.resource_runtime(id) else { return false };

@@ -19,7 +19,7 @@ impl Invariant for NoRunWithoutLease {
         for computer in scene.computers.values().filter(|computer| !computer.frozen(scene.now)) {
             let boot = computer.boot(scene.now);
             for host in computer.hosts.values() {
-                // A machine that stood still begins to let go when it goes on.
+                // A frozen machine can only start to release once it resumes.
                 let ended = host.until.unwrap_or_default().max(host.expiry_knowable_at);
                 let Some((resource, record)) = host.alive().next() else { continue };
                 if boot > ended.plus_ms(release_ms(SHORTEST_LEASE_MS)) {

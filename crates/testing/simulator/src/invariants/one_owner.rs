@@ -1,4 +1,5 @@
-//! The rule that everything else serves: at no real moment do applications of one group, or of one resource, run on two nodes.
+//! The central safety rule: at no moment of real time do applications of one group, or of one resource, run on two
+//! nodes.
 
 use super::{Invariant, name_of, running};
 use crate::fact::{Fact, Scene};
@@ -8,7 +9,7 @@ use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub(super) struct OneOwner {
-    /// Resources that went to another group, perhaps while they were running.
+    /// Current groups of resources, which may have changed their group while running.
     changed: BTreeMap<ResourceId, GroupId>,
 }
 
@@ -47,7 +48,7 @@ impl Invariant for OneOwner {
                 }
                 Ok(())
             }
-            // A machine that stood still may have gone on.
+            // A frozen machine may have resumed.
             Fact::Audit => {
                 let mut owners = BTreeMap::new();
                 for (computer, _, resource, record) in running(scene) {

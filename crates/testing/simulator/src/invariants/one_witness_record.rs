@@ -1,4 +1,5 @@
-//! Witness 10: the record of a witness is created at most once, and gives no vote to a node that lacks a committed entry.
+//! Witness 10: the record of a witness is created at most once, and gives no vote to a node that lacks a committed
+//! entry.
 
 use super::Invariant;
 use crate::fact::{Fact, Scene};

@@ -1,8 +1,8 @@
-//! Policies 2.8 to 2.15 and 8.1: when everything has come to rest, what was last asked to be online runs, where it can, and nothing
-//! runs that was last asked to be offline.
+//! Policies 2.8 to 2.15 and 8.1: after convergence, every resource last requested online runs if it can, and no
+//! resource last requested offline runs.
 //!
-//! What was asked for is taken from the requests as they took effect, not from what the state made of them; what runs is the
-//! applications.
+//! The desired state comes from the applied requests, not from the state machine's interpretation of them. The actual
+//! state comes from the simulated applications.
 
 use super::{Invariant, may_run, running};
 use crate::fact::{Fact, Scene};
@@ -14,10 +14,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
 pub(super) struct PersistentState {
-    /// As asked for; offline from creation. `None` after a request that left the persistent state alone: both may be, as the group
-    /// changed its owner meanwhile or not.
+    /// The requested state of each resource, initially offline. `None` after a request that did not update the
+    /// persistent state: either state is then valid, depending on whether the group has changed its owner since.
     requested_online: BTreeMap<ResourceId, Option<bool>>,
-    /// A request that is sent again under its id is answered, not done, again.
+    /// Ids of applied requests. A retry gets a response but is not executed again.
     applied_requests: BTreeSet<u128>,
 }
 
@@ -98,7 +98,7 @@ impl Invariant for PersistentState {
                 let is_retry = entry.request.is_some_and(|request| !self.applied_requests.insert(request.0));
                 let is_accepted = match &outcome.reply {
                     Some(Ok(_)) => true,
-                    // The persistent state of a failed resource is written before that answer.
+                    // The persistent state of a failed resource is written before this refusal.
                     Some(Err(refusal)) => refusal.code == Win32Code::ERROR_RESOURCE_FAILED,
                     None => false,
                 };

@@ -1,5 +1,5 @@
-//! Policies 10.4: a queued move ends: it begins, is given up with a word, or is cancelled; and nothing stays queued that nothing
-//! stands against.
+//! Policies 10.4: a queued move eventually starts, is cancelled, or is abandoned with an event. No move stays queued
+//! unless something blocks it.
 
 use super::Invariant;
 use crate::fact::{Fact, Scene};
@@ -32,7 +32,7 @@ fn check_dequeue_is_explained(index: u64, command: &LogCommand, before: &State, 
             continue;
         };
         let ended = old.queued.is_some() && new.queued.is_none();
-        // Who asks for something about the group knows; else it moves, or the history says why not.
+        // Unless a request about the group ended it, the group must move or an event must explain why not.
         let requested = matches!(command, LogCommand::Client(Command::Group(_)));
         let moves = new.moving.is_some() || new.epoch != old.epoch;
         if ended && !requested && !moves && !has_new_event(before, after, config.id) {

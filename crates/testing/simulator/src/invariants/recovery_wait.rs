@@ -1,4 +1,4 @@
-//! Policies 7.15: when a node that has lost its lease starts the cluster again, no group waits long for another node.
+//! Policies 7.15: when a node that lost its lease restarts the cluster, no group waits long for another node.
 
 use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};

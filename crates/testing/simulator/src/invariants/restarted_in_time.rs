@@ -1,7 +1,7 @@
-//! A dead application is restarted or moved in time, while a majority of the nodes is well.
+//! A dead application is restarted or moved in time, as long as a majority of the nodes is healthy.
 //!
-//! What is dead is taken from the processes, not from what the state says of them: a cluster that goes on calling a group Online
-//! whose application has ended, or Pending on a node that does not get anywhere, breaks this rule.
+//! Liveness is read from the simulated processes, not from the state. A cluster violates this rule if it keeps
+//! reporting a group as Online after its application has exited, or as Pending on a node that makes no progress.
 
 use super::{Invariant, may_run, running};
 use crate::fact::{Fact, Scene};
@@ -12,21 +12,23 @@ use cluster_state::State;
 use model::{GroupId, NodeId, ResourceId, VoterId};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Who does not keep up with the log has some seconds; then lease, margin and release time, and the time limit of a resource that hangs.
+/// Covers the seconds that a lagging node is allowed, plus lease, margin and release time, plus the timeout of a hung
+/// resource.
 const LIMIT_MS: u64 = 15_000;
 const CHECK_INTERVAL: u64 = 100 * MS;
 
 #[derive(Default)]
 pub(super) struct RestartedInTime {
     next_check_at: u64,
-    /// They have been well, and have reached each other, since then.
+    /// A majority of nodes that have been healthy and connected since `healthy_since`.
     majority: Vec<NodeId>,
     healthy_since: u64,
-    /// Since when, and what the state had made of its group then: as long as that changes, something is being done.
+    /// Dead resources, each with the time and the progress of its group when it was noticed. Any progress restarts the
+    /// timer.
     dead: BTreeMap<ResourceId, (u64, Progress)>,
 }
 
-/// The group's epoch, and how often its resources have changed their states.
+/// The group's epoch and the number of state changes of its resources.
 type Progress = (u64, u64);
 
 impl Invariant for RestartedInTime {
@@ -68,7 +70,8 @@ impl RestartedInTime {
             return;
         }
         self.healthy_since = scene.now;
-        // Those that are well may be out of the reach of others: the first that is in nobody's reach goes.
+        // Healthy nodes may be partitioned from each other. Drop the least connected one until the rest are fully
+        // connected.
         let mut healthy: Vec<NodeId> = scene.state.config().nodes.keys().copied().collect();
         healthy.retain(|node| are_healthy(scene, &[*node]));
         while !healthy.is_empty() && !are_healthy(scene, &healthy) {
@@ -98,18 +101,19 @@ impl RestartedInTime {
     }
 }
 
-/// It has the group, or may be given it: a paused node is not. Nobody takes a group from a node that hangs to have it run nowhere.
+/// Returns true if the node owns the group or may receive it, which a paused node may not. A group is not taken from a
+/// hung node if it can run nowhere else.
 fn can_own(state: &State, node: NodeId, group: GroupId) -> bool {
     let owner = state.group_runtime(group).map(|group| group.owner);
     owner == Some(node) || state.unsuitable(group, node).is_none()
 }
 
-/// They have most votes: who was added a moment ago has none yet.
+/// Returns true if the nodes hold a majority of the votes. A node that was just added has no vote yet.
 fn can_elect(scene: &Scene<'_>, nodes: &[NodeId]) -> bool {
     let services = nodes.iter().filter_map(|node| scene.computers.get(node)?.service.as_ref());
     let newest = services.map(|service| service.node.status()).max_by_key(|status| status.commit_index);
     let voters = newest.map_or(&[][..], |status| &status.voters.voters);
-    // A second vote is with its node, if that has a first one, and a witness with the node that asks, if it has an answer.
+    // A second vote counts with its holder, if that is a voter. A witness counts if it responds.
     let is_available = |voter: &&VoterId| match voter.second_of() {
         Some(holder) => nodes.contains(&holder.node) && voters.contains(&holder),
         None if voter.is_extra() => scene.quorum_witness.responds(scene.now, **voter),
@@ -119,7 +123,8 @@ fn can_elect(scene: &Scene<'_>, nodes: &[NodeId]) -> bool {
     available * 2 > voters.len()
 }
 
-/// Their services and disks work, and each reaches each. While any service stops in order, it has its own time for that.
+/// Returns true if the nodes' services and disks work and the nodes are fully connected. Always false during a graceful
+/// shutdown of any service, which has its own timeout.
 pub(super) fn are_healthy(scene: &Scene<'_>, nodes: &[NodeId]) -> bool {
     let stops = |computer: &Computer| computer.service.as_ref().is_some_and(|service| service.stopping);
     !scene.network.is_storming(scene.now)
@@ -148,7 +153,7 @@ fn should_be_online(state: &State, id: ResourceId) -> bool {
     requested.unwrap_or(persistent) && !group.deleting
 }
 
-/// One that starts or stops there may take longer than this rule waits.
+/// Returns true if a resource of the group is starting or stopping with a timeout longer than this rule's limit.
 fn has_slow_pending_resource(state: &State, group: GroupId) -> bool {
     let is_slow = |id: &ResourceId| {
         let limit_ms = state.config().resources.get(id).map_or(0, |resource| resource.pending_timeout_ms);

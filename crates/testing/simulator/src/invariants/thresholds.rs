@@ -1,6 +1,8 @@
-//! Policies 5.2, 5.3 and 6.8: in no RestartPeriod is a resource restarted in place more than RestartThreshold times, and in no
-//! FailoverPeriod does a group fail over more than FailoverThreshold times. Counted from what happened, not from what the state
-//! counts. A request, another owner, the end of the owner's life and a retry begin again.
+//! Policies 5.2, 5.3 and 6.8: a resource restarts in place at most RestartThreshold times per RestartPeriod, and a
+//! group fails over at most FailoverThreshold times per FailoverPeriod.
+//!
+//! The counts come from the observed history, not from the state's own counters. A request, a change of owner, the end
+//! of the owner's incarnation and a retry reset them.
 
 use super::Invariant;
 use crate::fact::{Fact, Scene};
@@ -76,13 +78,13 @@ impl Thresholds {
             let moving = |state: &cluster_state::runtime::GroupRuntime| {
                 matches!(state.moving.map(|moving| moving.why), Some(MoveCause::ResourceFailed(_)))
             };
-            // A queued move that begins is a request too, though it was made long before.
+            // The start of a queued move also counts as a request, although it was made much earlier.
             let dequeued = old.queued.is_some() && new.queued.is_none();
             if (requested || dequeued) && old.failovers.len() > new.failovers.len() {
                 self.failovers.remove(&id);
             }
             if dequeued && new.failovers.is_empty() {
-                // It failed over first, and then went where it had been asked to, all by one entry.
+                // Within one entry, the group failed over and then moved to its queued target.
                 self.failovers.remove(&id);
                 continue;
             }
@@ -112,10 +114,11 @@ fn owner_changed(before: &State, after: &State, group: GroupId) -> bool {
     epoch(before) != epoch(after)
 }
 
-/// Whether the entry answered a failure of the resource with a restart where it is. While its group is on the way to another node,
-/// or makes room, nothing of it is to be online: no recovery follows upon a failure then (policies 5.5), and when the move is given
-/// up at once, because the last thing has gone and the target cannot take it any more, everything comes online again where it was
-/// (policies 9.5), as it would by an entry of its own.
+/// Returns true if the entry responded to a failure of the resource with a restart in place.
+///
+/// While the group is moving or being preempted, nothing in it should be online, so a failure triggers no recovery
+/// (policies 5.5). If the move is abandoned in the same entry, because the last resource has stopped and the target can
+/// no longer take the group, everything comes back online in place (policies 9.5). That is not a restart either.
 fn restarts_in_place(before: &State, after: &State, group: GroupId, id: ResourceId) -> bool {
     let (Some(old), Some(new)) = (before.resource_runtime(id), after.resource_runtime(id)) else { return false };
     if before.group_runtime(group).is_some_and(|group| group.moving.is_some() || group.preempted_by.is_some()) {
@@ -123,12 +126,13 @@ fn restarts_in_place(before: &State, after: &State, group: GroupId, id: Resource
     }
     let ran = matches!(old.state, ResourceState::Online | ResourceState::OnlinePending) && old.hold.is_none();
     let waits = new.state == ResourceState::Failed && matches!(new.recovery, Recovery::RestartAt(_));
-    // Without RestartDelay, or when the wait was over at once.
+    // There is no RestartDelay, or it has already elapsed.
     let immediate = new.attempt > old.attempt && new.hold.is_none();
     ran && (waits || immediate)
 }
 
-/// Whether the entry's events say that the group failed over: one that had nothing left to stop has no time of moving.
+/// Returns true if the entry's events report a failover of the group. A group with nothing left to stop is never seen
+/// as moving.
 fn failed_over(before: &State, after: &State, group: &str) -> bool {
     let new = after.events_after(before.to_image().next_event - 1, usize::MAX);
     new.iter().any(|event| {

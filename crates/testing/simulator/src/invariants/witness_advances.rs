@@ -1,4 +1,5 @@
-//! Witness 8: while all is well, a free vote is less than a minute behind the log. So a node from an older backup does not get it.
+//! Witness 8: in a healthy cluster, the record of a free vote lags the log by less than a minute, so that a node
+//! restored from an older backup does not get the vote.
 
 use super::Invariant;
 use super::restarted_in_time::are_healthy;
@@ -11,7 +12,7 @@ const LIMIT_MS: u64 = 60_000;
 
 #[derive(Default)]
 pub(super) struct WitnessAdvances {
-    /// An index that the record lacks, and since when it is committed.
+    /// A committed index that the record lacks, and the time since which it has been committed.
     missing: Option<(u64, u64)>,
 }
 
@@ -40,7 +41,7 @@ impl Invariant for WitnessAdvances {
     }
 }
 
-/// Of the witness that votes and answers, while all nodes are well.
+/// Returns the index after which the vote is free, if the witness votes and responds and all nodes are healthy.
 fn free_after(scene: &Scene<'_>) -> Option<u64> {
     let nodes: Vec<NodeId> = scene.state.config().nodes.keys().copied().collect();
     let service = scene.computers.get(nodes.first()?)?.service.as_ref().filter(|_| are_healthy(scene, &nodes))?;

@@ -1,5 +1,6 @@
-//! Witness 1, 12: one healthy node and the witness are a majority. They commit changes and grant leases, whatever is wrong with the other node.
-//! If it is off or frozen, they remove it, and the healthy node keeps its lease however slow the witness is.
+//! Witness 1, 12: one healthy node and the witness are a majority. They commit changes and grant leases whatever fault
+//! the other node has. If that node is off or frozen, they remove it, and the healthy node keeps its lease however slow
+//! the witness is.
 
 use super::restarted_in_time::are_healthy;
 use super::{Invariant, name_of};
@@ -10,13 +11,14 @@ use crate::machine::clock::MS;
 use consensus::io::WitnessVote;
 use model::NodeId;
 
-/// A node that does not keep up with the log has some seconds; then its lease has to end.
+/// Covers the seconds that a lagging node is allowed, plus the expiry of its lease.
 const LIMIT_MS: u64 = 12_000;
-/// An election and a lease take longer by so many calls to the witness.
+/// Number of witness calls that an election and a lease add to the limit.
 const WITNESS_CALLS: u64 = 10;
-/// What was sent before the fault has arrived by then.
+/// Time within which messages sent before the fault have arrived.
 const IN_FLIGHT_MS: u64 = 100;
-/// Both nodes have been members for so long, beside a free vote: the leader has measured the witness, and the leases have followed.
+/// Time for which both nodes must have been members with a free witness vote, so that the leader has measured the
+/// witness and the leases have adapted.
 const SETTLED_MS: u64 = 1_000;
 
 #[derive(Default)]
@@ -29,7 +31,7 @@ struct Failover {
     kind: LastingFault,
     since: u64,
     until: u64,
-    /// The index that was committed shortly after the fault began, when nothing from before it was under way any more.
+    /// The commit index shortly after the fault started, once no earlier message was in flight.
     index: u64,
     /// The node that has to be removed.
     dead: Option<NodeId>,
@@ -66,7 +68,7 @@ impl Invariant for WitnessFailover {
 impl Failover {
     fn new(scene: &Scene<'_>, failed: NodeId, kind: LastingFault, until: u64) -> Failover {
         let is_dead = matches!(kind, LastingFault::PowerOff | LastingFault::Frozen);
-        // Beside a fast witness the lease is as short as the administrator has set it.
+        // With a fast witness, the lease is as short as the administrator configured it, and may expire.
         let keeps_lease = is_dead && scene.quorum_witness.latency_ms > 0;
         let survivor = scene.computers.values().find(|computer| computer.node != failed && keeps_lease);
         Failover {
@@ -104,7 +106,8 @@ impl Failover {
     }
 }
 
-/// Both nodes are voters, and members or in quarantine, and both know of a witness whose vote is free.
+/// Returns true if both nodes are healthy voters, each is a member or quarantined, and both know a witness whose vote
+/// is free.
 fn is_settled(scene: &Scene<'_>) -> bool {
     let nodes: Vec<NodeId> = scene.computers.keys().copied().collect();
     let is_free =

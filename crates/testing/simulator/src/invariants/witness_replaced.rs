@@ -1,5 +1,5 @@
-//! A cluster that has had a working witness is without one only while the administrator replaces it. A mistyped share does not
-//! remove the witness, and a share that hangs does not delay its successor.
+//! A cluster that has had a working witness is without one only while the administrator replaces it. A mistyped share
+//! does not remove the witness, and a share that hangs does not delay its successor.
 
 use super::Invariant;
 use crate::fact::{Fact, Scene};
@@ -7,12 +7,12 @@ use crate::machine::clock::MS;
 
 /// The administrator needs up to 9 s to notice, and then sends three commands.
 const LIMIT_MS: u64 = 15_000;
-/// A new witness gets its vote after so many calls.
+/// Number of calls that a new witness needs to get its vote.
 const WITNESS_CALLS: u64 = 10;
 
 #[derive(Default)]
 pub(super) struct WitnessReplaced {
-    /// When a witness that answers last had a vote.
+    /// The last time at which a responding witness had a vote.
     worked_at: Option<u64>,
 }
 

@@ -1,4 +1,4 @@
-//! Witness 1: while all nodes are well and reach each other, nobody takes the vote of a witness.
+//! Witness 1: while all nodes are healthy and connected, no node acquires the vote of the witness.
 
 use super::restarted_in_time::are_healthy;
 use super::{Invariant, name_of};
@@ -6,7 +6,7 @@ use crate::fact::{Fact, Scene};
 use crate::machine::clock::MS;
 use model::NodeId;
 
-/// Who was missed has come back, and the election that it led to is over.
+/// Time for an absent node to return and for the resulting election to finish.
 const SETTLE_TIME: u64 = 2_000 * MS;
 
 #[derive(Default)]

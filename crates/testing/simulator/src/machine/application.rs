@@ -1,4 +1,4 @@
-//! The lives of applications: how long they take to start and to stop, and what goes wrong with them.
+//! Simulated applications: how long they take to start and stop, and how they fail.
 
 use crate::event::{Event, HostEvent, HostNumber, ProcessStep};
 use crate::fact::Fact;
@@ -104,7 +104,7 @@ impl World {
         let Some(record) = host.records.get_mut(&resource).filter(|record| record.attempt == attempt) else { return };
         let Some(process) = record.process.as_mut().filter(|process| process.generation == generation) else { return };
         if !matches!(host.phase, Phase::Serving | Phase::Finishing) {
-            return; // It is being killed with all others.
+            return; // The host is already killing all of its processes.
         }
         match step {
             ProcessStep::Progressed { checkpoint } => {
@@ -143,7 +143,8 @@ impl World {
         }
     }
 
-    /// Nothing is said of the end of an application before its children are gone, too. False when there are none.
+    /// Kills the children of an application, whose exit is only reported once they are gone. Returns false if there are
+    /// none.
     fn kill_children(&mut self, node: NodeId, number: HostNumber, resource: ResourceId, status: ReportStatus) -> bool {
         if !self.profile.children || !self.random.chance(CHILDREN_PERCENT) {
             return false;
@@ -174,7 +175,7 @@ impl World {
         }
     }
 
-    /// Within a group in the opposite order of starting.
+    /// Continues a graceful shutdown. Within each group, resources stop in reverse order of their start.
     fn continue_finishing(&mut self, node: NodeId, number: HostNumber) {
         let Some(host) = self.host(node, number) else { return };
         if host.phase != Phase::Finishing {
@@ -197,7 +198,7 @@ impl World {
         }
     }
 
-    /// Everything that hangs comes to an end, as if somebody had looked after it.
+    /// Unblocks all hung processes, as if an administrator had intervened.
     pub(crate) fn unblock_hung_processes(&mut self) {
         let mut hanging = Vec::new();
         for computer in self.computers.values() {

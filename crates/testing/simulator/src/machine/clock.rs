@@ -1,24 +1,24 @@
-//! A computer's clocks against real time, which only the world knows.
+//! A computer's boot and wall clocks as functions of real time, which only the simulator knows.
 
 use model::{BootTime, WallTime};
 
-/// One millisecond of real time, in the world's unit.
+/// One millisecond of real time, in nanoseconds.
 pub(crate) const MS: u64 = 1_000_000;
-/// One microsecond.
+/// One microsecond of real time, in nanoseconds.
 pub(crate) const US: u64 = 1_000;
 
-/// Any two clocks differ in rate by less than the margin of a quarter (leases C3).
+/// Range of clock rates. Any two clocks differ by less than the margin of a quarter (leases C3).
 pub(crate) const RATE_MIN: u64 = 900_000;
 pub(crate) const RATE_MAX: u64 = 1_100_000;
 pub(crate) const RATE_NOMINAL: u64 = 1_000_000;
 
-/// 2026-01-01T00:00:00Z, when every run begins.
+/// 2026-01-01T00:00:00Z, the wall time at which every run starts.
 const START_WALL_MS: u64 = 1_767_225_600_000;
 
 pub(crate) struct Clock {
     since_real: u64,
     since_boot: u64,
-    /// Millionths of real time.
+    /// Speed relative to real time, in millionths.
     rate: u64,
     wall_ahead_ms: u64,
 }
@@ -37,14 +37,15 @@ impl Clock {
         WallTime(START_WALL_MS + self.wall_ahead_ms + now / MS)
     }
 
-    /// The first real moment at which the clock shows `boot`, if its rate stays; never before the last change of rate.
+    /// Returns the first real time at which the clock shows `boot` at its current rate, but no earlier than the last
+    /// change of rate.
     pub(crate) fn real(&self, boot: BootTime) -> u64 {
         let ahead = u128::from(boot.0.saturating_sub(self.since_boot));
         let real = (ahead * u128::from(RATE_NOMINAL)).div_ceil(u128::from(self.rate));
         self.since_real.saturating_add(u64::try_from(real).unwrap_or(u64::MAX))
     }
 
-    /// From now on it runs at another rate.
+    /// Changes the rate from `now` on.
     pub(crate) fn set_rate(&mut self, now: u64, rate: u64) {
         self.since_boot = self.boot(now).0;
         self.since_real = now;

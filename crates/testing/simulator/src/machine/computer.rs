@@ -1,4 +1,4 @@
-//! One computer of the cluster: its clock and its disk, the service that may be running on it, and the resource hosts, which may
+//! One computer of the cluster: its clock, its disk, its service if that is running, and the resource hosts, which may
 //! outlive the service.
 
 use crate::event::{Event, HostNumber, ServiceId};
@@ -10,32 +10,32 @@ use model::{BootTime, Guid, NodeId, VoterId};
 use node::Now;
 use std::collections::BTreeMap;
 
-/// Datagrams that the kernel keeps for a process that does not read.
+/// Number of datagrams that the kernel buffers for a process that does not read.
 const SOCKET_DATAGRAMS: usize = 300;
 
 pub(crate) struct Computer {
     pub node: NodeId,
-    /// Which disk this is, counted from 1.
+    /// Number of the current disk, counted from 1.
     pub storage: u32,
-    /// It was there when the cluster was formed, with this disk.
+    /// The node took part in forming the cluster, with this disk.
     pub founder: bool,
-    /// Its operator wants its service to run.
+    /// The operator wants the service to run.
     pub enabled: bool,
     pub clock: Clock,
     pub disk: Disk,
     pub service: Option<Service>,
     pub hosts: BTreeMap<HostNumber, Host>,
-    /// Its service has ended for a lost lease, and has not started since.
+    /// The service exited because it lost its lease, and has not restarted since.
     pub lost_lease: bool,
-    /// A start is under way.
+    /// A start of the service is scheduled.
     pub starting: bool,
-    /// The service is stopped (SIGSTOP) until then.
+    /// The service is stopped (SIGSTOP) until this time.
     pub service_stalled_until: u64,
-    /// Its event loop alone stands still until then.
+    /// Only the event loop is stalled until this time.
     pub loop_stalled_until: u64,
-    /// The whole machine stands still until then, applications included.
+    /// The whole machine, including applications, is frozen until this time.
     pub frozen_until: u64,
-    /// What waits for the service to go on.
+    /// Events that wait for the stalled service to resume.
     pub backlog: Vec<Event>,
     backlog_datagrams: usize,
 }
@@ -89,7 +89,7 @@ impl Computer {
         self.frozen(now) || self.hosts.get(&host).is_some_and(|host| now < host.stalled_until)
     }
 
-    /// The life that is running; 0 for none.
+    /// Returns the id of the running service, or 0 if there is none.
     pub(crate) fn service_id(&self) -> ServiceId {
         self.service.as_ref().map_or(0, |service| service.service_id)
     }

@@ -1,5 +1,6 @@
-//! A computer's disk under the log: the product's own storage above a simulated directory. A batch counts only when its write is
-//! done; when the process is killed, what was being written is there; when the power fails, nothing, all or torn parts of it.
+//! A computer's log disk: the product's real storage code on a simulated directory. A batch is durable only once its
+//! write completes. A write in progress survives a killed process; after a power loss it may be missing, complete or
+//! torn.
 
 use crate::random::Random;
 use consensus::io::{Persist, Snapshot, Stored};
@@ -8,25 +9,25 @@ use raft_log::{DiskImage, MemoryLog, SnapshotStore, StorageError};
 
 pub(crate) struct Disk {
     log: MemoryLog,
-    /// Handed over, and not begun to be written.
+    /// Batches that were submitted but whose write has not started.
     waiting: Vec<Persist>,
-    /// When the oldest of them was handed over.
+    /// Submission time of the oldest waiting batch.
     waiting_since: Option<BootTime>,
-    /// The last batch of the group that is being written, with one sync for all of it.
+    /// Number of the last batch in the current write, which has one sync for all of its batches.
     writing: Option<u64>,
     writing_since: Option<BootTime>,
-    /// Of the log, as a backup has it.
+    /// A backup of the log.
     backup: Option<DiskImage>,
-    /// The log is not what the node had.
+    /// The log was emptied or restored without the node's knowledge.
     replaced: bool,
-    /// Until then every write takes long.
+    /// Writes are slow until this time.
     pub(crate) slow_until: u64,
-    /// Until then no write gets done.
+    /// No write completes until this time.
     pub(crate) hangs_until: u64,
 }
 
 impl Disk {
-    /// An empty one.
+    /// Creates an empty disk.
     pub(crate) fn new(cluster: Guid, voter: VoterId) -> Disk {
         Disk {
             log: MemoryLog::new(cluster, voter),
@@ -41,7 +42,7 @@ impl Disk {
         }
     }
 
-    /// Another log, in its place.
+    /// Replaces the log with a new one that starts with `first`.
     pub(crate) fn replace_log(&mut self, cluster: Guid, voter: VoterId, first: Persist) -> Result<(), StorageError> {
         let mut log = MemoryLog::new(cluster, voter);
         log.load()?;
@@ -56,7 +57,8 @@ impl Disk {
         self.waiting_since.get_or_insert(now);
     }
 
-    /// Begins to write what waits; true when a write was begun, to be ended by [`Disk::finish`].
+    /// Starts writing the waiting batches. If it returns true, the caller must complete the write with
+    /// [`Disk::finish`].
     pub(crate) fn start_write(&mut self) -> Result<bool, StorageError> {
         if self.writing.is_some() || self.waiting.is_empty() {
             return Ok(false);
@@ -72,22 +74,22 @@ impl Disk {
         now >= self.slow_until.max(self.hangs_until)
     }
 
-    /// When the oldest batch was handed over that is not written yet.
+    /// Returns the submission time of the oldest batch that is not durable yet.
     pub(crate) fn unwritten_since(&self) -> Option<BootTime> {
         self.writing_since.or(self.waiting_since)
     }
 
-    /// Nothing waits, and nothing is being written.
+    /// Returns true if no batch is waiting or being written.
     pub(crate) fn is_idle(&self) -> bool {
         self.waiting.is_empty() && self.writing.is_none()
     }
 
-    /// The last batch that is being written.
+    /// Returns the number of the last batch in the current write.
     pub(crate) fn writing_number(&self) -> Option<u64> {
         self.writing
     }
 
-    /// The write is done: the number of the last batch that is durable now.
+    /// Completes the current write and returns the number of the last durable batch.
     pub(crate) fn finish(&mut self) -> Result<Option<u64>, StorageError> {
         if self.writing.take().is_none() {
             return Ok(None);
@@ -96,12 +98,12 @@ impl Disk {
         self.log.complete_writes().map(Some)
     }
 
-    /// The node starts from this from now on.
+    /// Saves the snapshot from which the node starts from now on.
     pub(crate) fn save_snapshot(&mut self, snapshot: &Snapshot) -> Result<(), StorageError> {
         self.log.save_snapshot(snapshot)
     }
 
-    /// The process is gone: what waited was never written.
+    /// Simulates the death of the process: waiting batches are never written.
     pub(crate) fn lose_process(&mut self) {
         self.waiting.clear();
         self.writing = None;
@@ -113,7 +115,7 @@ impl Disk {
         if !self.replaced {
             self.log.lose_power(&mut |end| random.below(end));
         }
-        // It may hold what the disk has lost, and what was never acknowledged is no part of a copy.
+        // Drop the backup: it may contain unacknowledged data that the disk has just lost.
         self.backup = None;
     }
 
@@ -123,7 +125,7 @@ impl Disk {
         }
     }
 
-    /// Behind the node's back, while it is down. Says in a word what became of the log.
+    /// Empties the log or restores the backup while the node is down. Returns a description for the trace.
     pub(crate) fn lose_log(&mut self, emptied: bool) -> &'static str {
         self.replaced = true;
         match self.backup.take().filter(|_| !emptied) {
@@ -142,17 +144,17 @@ impl Disk {
         self.replaced
     }
 
-    /// Test-only fault: nothing beside the log says what the node had.
+    /// Test-only fault: deletes the mark that records what the node had acknowledged.
     pub(crate) fn lose_mark(&mut self) {
         self.log.lose_mark();
     }
 
-    /// As the last `load` found it.
+    /// Returns true if the last `load` found a log that had never been used.
     pub(crate) fn has_never_voted(&self) -> bool {
         self.log.is_pristine()
     }
 
-    /// What a clone of the machine finds on its disk.
+    /// Loads the data that a clone of the machine would find.
     pub(crate) fn load_clone(&self, cluster: Guid, voter: VoterId) -> Result<Stored, StorageError> {
         let mut log = MemoryLog::new(cluster, voter);
         log.restore(&self.log.image());
@@ -160,10 +162,10 @@ impl Disk {
         log.load()
     }
 
-    /// What a new life of the service finds.
+    /// Loads the data for a starting service.
     pub(crate) fn load(&mut self) -> Result<Stored, StorageError> {
         let stored = self.log.load()?;
-        // What is there is all that the node ever acknowledged.
+        // The load succeeded, so the log has everything that the node ever acknowledged.
         self.replaced = false;
         Ok(stored)
     }

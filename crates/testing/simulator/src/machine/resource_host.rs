@@ -1,5 +1,6 @@
-//! A resource host and what it runs. It has its own copy of the lease and its own timer, and lives on after its service; when
-//! it dies itself, its guard ends what it ran (leases 8). The applications in here are the ground truth of a run.
+//! A simulated resource host and its applications, which are the ground truth of a run. The host has its own copy of
+//! the lease and its own timer, and outlives its service. If the host dies, its guard kills the applications (leases
+//! 8).
 
 use crate::actors::administrator::SHORTEST_LEASE_MS;
 use crate::event::{Datagram, Event, HostEvent, HostNumber, ServiceEvent, ServiceId};
@@ -15,42 +16,44 @@ use std::collections::BTreeMap;
 
 pub(crate) struct Host {
     pub incarnation: Incarnation,
-    /// The service that it works for.
+    /// The service to which the host is connected.
     pub service_id: ServiceId,
     pub phase: Phase,
-    /// Its own copy of the lease; it starts nothing before the first one.
+    /// Expiry of the host's copy of the lease. It starts nothing before its first lease.
     pub until: Option<BootTime>,
-    /// Renewals that it has not read.
+    /// Renewals that the host has not read yet.
     pipe: Vec<BootTime>,
     pub stalled_until: u64,
     pub backlog: Vec<Event>,
     pub records: BTreeMap<ResourceId, AttemptRecord>,
-    /// Processes that it has lost: none, but for a test-only fault.
+    /// Processes that the host has lost track of. Empty except under a test-only fault.
     pub forgotten: Vec<(ResourceId, AttemptRecord)>,
-    /// Of which it was told to start something, with the latest epoch.
+    /// Groups for which the host has received a start, with their latest epochs.
     groups: BTreeMap<GroupId, Epoch>,
     starts: u64,
     repeat_until: u64,
     service_busy_until: u64,
-    /// Its machine stood still past the end of the lease: what runs counts as frozen until it is killed (leases C6).
+    /// The machine was frozen past the expiry of the lease. Its applications count as frozen until they are killed
+    /// (leases C6).
     pub thawed_late: bool,
-    /// When its machine went on after it had stood still, or it was told of an earlier end: before that it could not know that its lease was over.
+    /// Earliest time at which the host could know that its lease had expired: when its machine resumed, or its lease
+    /// was shortened.
     pub expiry_knowable_at: BootTime,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Phase {
     Serving,
-    /// Takes everything offline in order.
+    /// Taking everything offline in order.
     Finishing,
     Releasing(ReleaseCause),
-    /// Nothing is left, and it says so.
+    /// Nothing is running, and the host repeats its release message.
     Finished(ReleaseCause),
-    /// Killed; the guard is at work.
+    /// The host was killed, and the guard is killing its processes.
     Dead,
 }
 
-/// The latest attempt of a resource that it was told to start.
+/// The latest attempt of a resource that the host was asked to start.
 pub(crate) struct AttemptRecord {
     pub group: GroupId,
     pub epoch: Epoch,
@@ -69,11 +72,11 @@ impl AttemptRecord {
 
 pub(crate) struct Process {
     pub stage: ProcessStage,
-    /// The application has ended like this, and children of it are left, which are being killed.
+    /// Exit status of an application whose remaining children are being killed.
     pub ended: Option<ReportStatus>,
-    /// It does not come to an end by itself.
+    /// The process makes no progress by itself.
     pub hangs: bool,
-    /// Counts its plans: steps of an earlier one do not happen.
+    /// Incremented to cancel the steps that were scheduled earlier.
     pub generation: u64,
 }
 
@@ -81,7 +84,7 @@ pub(crate) struct Process {
 pub(crate) enum ProcessStage {
     Starting,
     Online,
-    /// It has said that it failed.
+    /// The process has reported a failure.
     Failed,
     Stopping,
     Killed,
@@ -108,7 +111,7 @@ impl Host {
         }
     }
 
-    /// Whether it may start something: it has not let go, and its copy of the lease has not run out.
+    /// Returns true if the host holds a valid lease and has not started to release.
     pub(crate) fn holds_lease(&self, boot: BootTime) -> bool {
         matches!(self.phase, Phase::Serving | Phase::Finishing) && self.until.is_some_and(|until| boot < until)
     }
@@ -117,12 +120,12 @@ impl Host {
         self.records.iter().filter(|(_, record)| record.process.is_some())
     }
 
-    /// Also what it does not know of any more.
+    /// Returns all running applications, including those that the host has lost track of.
     pub(crate) fn alive(&self) -> impl Iterator<Item = (&ResourceId, &AttemptRecord)> {
         self.running().chain(self.forgotten.iter().map(|(id, record)| (id, record)))
     }
 
-    /// Reads the pipe. A lease that has ended is not revived, and none is shortened.
+    /// Reads renewals from the pipe. They never revive an expired lease or shorten a valid one.
     fn read_renewals(&mut self, boot: BootTime) -> bool {
         let mut renewed = false;
         for until in std::mem::take(&mut self.pipe) {
@@ -150,7 +153,7 @@ impl World {
         self.computers.get_mut(&node)?.hosts.get_mut(&host)
     }
 
-    /// The service starts a host, in place of one that is gone with everything it ran.
+    /// Starts a host for the service. Any previous host and its processes are gone.
     pub(crate) fn launch_host(&mut self, node: NodeId) {
         let number = self.new_number();
         let boot = self.computers[&node].boot(self.now);
@@ -165,7 +168,7 @@ impl World {
         self.schedule(ready, Event::Host { node, host: number, what: HostEvent::Ready });
     }
 
-    /// The heartbeat thread writes a renewal into the pipe of the present host.
+    /// Writes a renewal to the pipe of the current host, as the heartbeat thread does.
     pub(crate) fn renew_host(&mut self, node: NodeId, until: BootTime) {
         let Some(service) = self.service(node) else { return };
         let number = service.host;
@@ -250,7 +253,7 @@ impl World {
             }
             HostCommand::Stop { resource, attempt } => self.stop_process(node, number, resource, attempt, false),
             HostCommand::Terminate { resource, attempt } => self.stop_process(node, number, resource, attempt, true),
-            // These processes have no health besides running.
+            // Simulated processes have no health checks.
             HostCommand::Maintain { .. } => {}
             HostCommand::ChangeGroup { group, epoch, .. } => {
                 let Some(host) = self.host(node, number) else { return };
@@ -278,7 +281,7 @@ impl World {
         self.schedule_process_start(node, number, resource);
     }
 
-    /// Stop in order, or kill.
+    /// Stops a process gracefully, or kills it.
     fn stop_process(&mut self, node: NodeId, number: HostNumber, resource: ResourceId, attempt: Attempt, kill: bool) {
         let Some(host) = self.host(node, number) else { return };
         match host.records.get_mut(&resource) {
@@ -290,7 +293,7 @@ impl World {
                     self.schedule_process_exit(node, number, resource);
                 }
             },
-            // Never started here, or long over: nothing of it is left.
+            // The attempt never ran here or ended long ago.
             other => {
                 let epoch = other.map_or(Epoch(0), |record| record.epoch);
                 self.send_report(node, number, resource, epoch, attempt, 1, ReportStatus::Gone);
@@ -331,7 +334,7 @@ impl World {
         self.send_to_service(node, number, ServiceEvent::Input(Input::Host(node::HostEvent::Report(report))));
     }
 
-    /// Over the pipe to the service it works for, in order; lost if that is gone.
+    /// Sends an event to the host's service, in order. It is lost if the service is gone.
     fn send_to_service(&mut self, node: NodeId, number: HostNumber, what: ServiceEvent) {
         let at = self.now + self.random.between(10 * US, 200 * US);
         let Some(host) = self.host(node, number) else { return };
@@ -340,7 +343,7 @@ impl World {
         self.schedule(at, Event::Service { node, service_id, what });
     }
 
-    // Its end.
+    // Release and termination of the host.
 
     pub(crate) fn start_release(&mut self, node: NodeId, number: HostNumber, cause: ReleaseCause) {
         let Some(host) = self.host(node, number) else { return };
@@ -353,7 +356,8 @@ impl World {
         self.schedule(at, Event::Host { node, host: number, what: HostEvent::AllKilled });
     }
 
-    /// From the signal until the last process is reaped; within the release time, with the guard's patience before it.
+    /// Returns a random time from the kill signal until the last process is reaped. Together with the guard's timeout,
+    /// it stays within the release time.
     pub(crate) fn kill_time(&mut self) -> u64 {
         let longest = release_ms(SHORTEST_LEASE_MS) - HOST_KILL_DELAY_MS;
         if self.random.chance(5) {
@@ -395,7 +399,7 @@ impl World {
         );
     }
 
-    /// A peer shows the release in its state.
+    /// Handles a peer's acknowledgement that the release has been applied.
     pub(crate) fn acknowledge_hosts(&mut self, node: NodeId, incarnation: Incarnation) {
         let hosts = self.computers.get(&node).into_iter().flat_map(|computer| &computer.hosts);
         let known =
@@ -409,7 +413,7 @@ impl World {
         self.computer(node).hosts.remove(&number);
     }
 
-    /// The host is killed; its guard sees that and ends what it ran.
+    /// Kills the host. Its guard notices and kills the applications.
     pub(crate) fn kill_host(&mut self, node: NodeId, number: HostNumber) {
         let Some(host) = self.host(node, number) else { return };
         if host.phase == Phase::Dead {
@@ -421,7 +425,7 @@ impl World {
         self.schedule(at, Event::Host { node, host: number, what: HostEvent::GuardDone });
     }
 
-    /// What a new service finds of an earlier life. One that is done needs no guard.
+    /// Kills a host of an earlier incarnation when a new service starts.
     pub(crate) fn kill_leftover_host(&mut self, node: NodeId, number: HostNumber) {
         self.kill_host(node, number);
     }
@@ -444,7 +448,7 @@ impl World {
         self.launch_host(node);
     }
 
-    /// The host stands still. Its guard knows the lease as the host told it last.
+    /// Stalls the host and schedules its guard, which uses the last lease expiry that the host sent it.
     pub(crate) fn stall_host(&mut self, node: NodeId, number: HostNumber, until: u64) {
         let computer = self.computer(node);
         let Some(host) = computer.hosts.get_mut(&number) else { return };
@@ -462,7 +466,7 @@ impl World {
         );
     }
 
-    /// The clock runs at another rate: the guards of hosts that stand still wake at other times.
+    /// Reschedules the guards of stalled hosts after the clock rate has changed.
     pub(crate) fn reschedule_guards(&mut self, node: NodeId) {
         let now = self.now;
         let hosts = self.computer(node).hosts.iter();
@@ -478,7 +482,7 @@ impl World {
         let Some(host) = self.host(node, number) else { return };
         let timeout_ms = if kill_host { HOST_KILL_DELAY_MS } else { HOST_GRACE_MS };
         let due = host.until.map(|until| until.plus_ms(timeout_ms));
-        // Also one that stands still while it lets go.
+        // The guard also acts on a host that stalls while it is releasing.
         let is_done = matches!(host.phase, Phase::Finished(_) | Phase::Dead);
         if now >= host.stalled_until || is_done || due.is_none() {
             return;
@@ -492,7 +496,7 @@ impl World {
             self.log(format!("node {node}: the guard kills host {number}, which stands still"));
             return self.kill_host(node, number);
         }
-        // The processes are gone, and nobody is there to say so.
+        // The processes are gone, but the stalled host cannot report that.
         self.log(format!("node {node}: the guard ends what host {number} runs"));
         if let Some(host) = self.host(node, number) {
             host.kill_all();

@@ -1,5 +1,5 @@
-//! What reaches whom, and when. Datagrams may be lost, doubled, late and reordered; a link keeps its order, and what it holds
-//! while it is cut comes later or never.
+//! Decides which messages arrive, and when. Datagrams may be lost, duplicated, delayed and reordered. A link preserves
+//! order; messages sent while it is cut arrive later or never.
 
 pub(crate) mod redundancy;
 pub(crate) mod wire;
@@ -17,10 +17,10 @@ pub(crate) enum Channel {
     Links,
 }
 
-/// From, to.
+/// One direction between two nodes: sender, then receiver.
 pub(crate) type Route = (NodeId, NodeId);
 
-/// Messages that a cut link keeps for later, as TCP does; above that they are lost.
+/// Number of messages that a cut link buffers, as TCP does. Further messages are lost.
 const HELD_MAX: usize = 500;
 
 #[derive(Default)]
@@ -28,12 +28,12 @@ pub(crate) struct Network {
     cuts: BTreeMap<u64, Vec<(Channel, Route)>>,
     blocked: BTreeMap<(Channel, Route), u32>,
     next_cut: u64,
-    /// When the last message of each link arrives: the next cannot arrive before.
+    /// Arrival time of the last message on each link. The next one cannot arrive earlier.
     link_busy_until: BTreeMap<Route, u64>,
     held: BTreeMap<Route, Vec<(u64, LinkItem)>>,
     /// Links that both ends know to be cut.
     lost: BTreeSet<Route>,
-    /// Extra loss, doubling and delay for a while.
+    /// Loss, duplication and delay are increased until this time.
     storm_until: u64,
 }
 
@@ -42,7 +42,7 @@ impl Network {
         !self.blocked.contains_key(&(channel, (from, to)))
     }
 
-    /// As the sender knows.
+    /// Returns true unless the nodes have detected that their link is cut.
     pub(crate) fn is_connected(&self, from: NodeId, to: NodeId) -> bool {
         !self.lost.contains(&(from, to)) && !self.lost.contains(&(to, from))
     }
@@ -64,7 +64,8 @@ impl Network {
         self.next_cut
     }
 
-    /// Ends a cut; gives what the links that are free again had kept: from, to, the receiver's life, and the message.
+    /// Ends a cut. Returns the messages that the restored links had buffered, each with its route and the receiver's
+    /// service id.
     pub(crate) fn heal(&mut self, cut: u64) -> Vec<(Route, u64, LinkItem)> {
         let mut buffered = Vec::new();
         for key in self.cuts.remove(&cut).unwrap_or_default() {
@@ -93,7 +94,7 @@ impl Network {
         self.storm_until = until;
     }
 
-    /// When the copies of a datagram arrive: none when it is lost, two when it is doubled.
+    /// Returns the arrival times of a datagram: none if it is lost, two if it is duplicated.
     pub(crate) fn datagram_arrivals(&self, now: u64, profile: &Profile, healed: bool, random: &mut Random) -> Vec<u64> {
         if healed {
             return vec![now + random.between(80 * US, 300 * US)];
@@ -114,12 +115,12 @@ impl Network {
         (0..copies).map(|_| now + delay(random)).collect()
     }
 
-    /// Of a short message that is also said over another network, on a connection that may stand still for a while.
+    /// Returns the delay for the copy of a short message on another network, whose connection may stall briefly.
     pub(crate) fn secondary_delay(&self, random: &mut Random) -> u64 {
         if random.chance(5) { random.between(MS, 500 * MS) } else { random.between(80 * US, 900 * US) }
     }
 
-    /// When a message on a link arrives: never before the one sent before it.
+    /// Returns the arrival time of a message on a link, which is never before that of the previous message.
     pub(crate) fn link_arrival(&mut self, now: u64, route: Route, extra: u64, random: &mut Random) -> u64 {
         let slow = if self.is_storming(now) { 60 * MS } else { 0 };
         let arrival = now + extra + random.between(80 * US, 700 * US) + random.below(slow + 1);
@@ -128,7 +129,7 @@ impl Network {
         *busy_until
     }
 
-    /// A message for a link that is cut.
+    /// Buffers a message for a link that is cut.
     pub(crate) fn hold(&mut self, route: Route, service_id: u64, item: LinkItem) {
         let held = self.held.entry(route).or_default();
         if held.len() < HELD_MAX {
@@ -136,7 +137,7 @@ impl Network {
         }
     }
 
-    /// The connections of a process that is gone: nothing of them arrives later.
+    /// Drops the buffered messages to and from a process that is gone.
     pub(crate) fn forget_links(&mut self, node: NodeId) {
         self.held.retain(|(from, to), _| *from != node && *to != node);
     }

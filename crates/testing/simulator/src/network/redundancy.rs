@@ -1,5 +1,6 @@
-//! The networks that all nodes share: one, or two. Of two one is lost now and then: for everybody, for one node, or in one direction only. The other
-//! one works meanwhile, so no lease ends and nothing moves. What goes over which is as in service::speaking and transport::routes.
+//! The one or two networks that all nodes share. With two, one occasionally fails: for all nodes, for one node, or in
+//! one direction. The other keeps working, so no lease may expire and no group may move. Paths are selected as in
+//! `service::heartbeat::path_selector` and `transport::routes`.
 
 use crate::canary::Canary;
 use crate::event::{Event, LinkItem};
@@ -10,15 +11,15 @@ use membership::output::PathPolicy;
 use model::NodeId;
 use std::collections::BTreeSet;
 
-/// A connection without an answer for so long is given up where there is another one: half of the usual lease.
+/// Time without a response after which a connection is abandoned for another one: half of the usual lease.
 const CONNECTION_TIMEOUT: u64 = 500 * MS;
 
-/// How a service has heard another one last.
+/// The path on which a datagram arrived.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ReceivePath {
-    /// 0 is the best one for what may be large.
+    /// Number of the network. Network 0 is preferred for large messages.
     pub network: usize,
-    /// It spoke over this one only.
+    /// The sender used only this network.
     pub is_only_path: bool,
 }
 
@@ -27,7 +28,7 @@ pub(crate) struct RedundantNetworks {
     failed: usize,
     since: u64,
     until: u64,
-    /// From whom and to whom the lost one brings nothing.
+    /// Routes on which the failed network delivers nothing.
     routes: BTreeSet<Route>,
 }
 
@@ -40,7 +41,7 @@ impl RedundantNetworks {
         network != self.failed || now >= self.until || !self.routes.contains(&route)
     }
 
-    /// Over which of them a datagram goes.
+    /// Returns the networks on which to send a datagram.
     pub(crate) fn choose(&self, last_path: Option<ReceivePath>, policy: PathPolicy, canary: Canary) -> Vec<usize> {
         let works = last_path.filter(|last_path| match policy {
             PathPolicy::One => true,
@@ -50,8 +51,8 @@ impl RedundantNetworks {
         works.map_or((0..self.count).collect(), |last_path| vec![last_path.network])
     }
 
-    /// When a message begins to move over each connection that it is sent on: all of them, or the best one where it may be large. Without the one
-    /// that is lost with its connection.
+    /// Returns the departure time of a message on each connection that carries it: all of them, or only the best one if
+    /// the message may be large. Copies that are lost with their connection are omitted.
     pub(crate) fn departure(&self, now: u64, route: Route, item: &LinkItem) -> Vec<u64> {
         let is_short = matches!(item, LinkItem::Message(message)
             if !message.is_append() && !message.is_append_response() && message.snapshot.is_none());

@@ -1,4 +1,4 @@
-//! Messages go through the form that they have on the wire, so that a run also sees what gets lost in it.
+//! Round-trips messages through their wire encoding, so that a run also detects data that the encoding loses.
 
 use crate::world::World;
 use consensus::Beat;

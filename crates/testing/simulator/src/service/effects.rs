@@ -1,4 +1,4 @@
-//! What a node's core wants done, done in the simulated world: a [`node::Shell`] as the service is one.
+//! Executes the effects of a node's core in the simulated world: the simulator's implementation of [`node::Shell`].
 
 use crate::convergence::SHUTDOWN_GRACE;
 use crate::event::{Event, HostEvent, LinkItem, ServiceEvent};
@@ -15,7 +15,7 @@ use membership::input::{ConsensusView, MembersView};
 use model::{NodeId, VoterId};
 use node::{ClientResponse, ComparisonTask, Effects, EndCause, HostCommand, Input, Shell, SnapshotTask, Ticket};
 
-/// The service of one node, while it performs.
+/// The shell of one node while it executes one set of effects.
 struct SimulatedShell<'a> {
     world: &'a mut World,
     node: NodeId,
@@ -52,7 +52,7 @@ impl Shell for SimulatedShell<'_> {
         self.world.call_quorum_witness(self.node, call);
     }
 
-    /// The witness sees every state, and readers ask the core itself.
+    /// Nothing to do: the oracle sees every state, and reads query the core directly.
     fn publish(&mut self, _: Option<State>) {}
 
     fn respond(&mut self, ticket: Ticket, response: ClientResponse) {
@@ -86,7 +86,7 @@ impl Shell for SimulatedShell<'_> {
         self.world.send_to_host(node, HostEvent::Command(command));
     }
 
-    /// Nobody watches here.
+    /// The simulation has no watchers.
     fn notify_watchers(&mut self, _: Vec<Notification>, _: Vec<(u64, CommittedBatch)>, _: bool) {}
 
     fn save_snapshot(&mut self, task: SnapshotTask) {
@@ -106,7 +106,7 @@ impl Shell for SimulatedShell<'_> {
 }
 
 impl SimulatedShell<'_> {
-    /// What a thread of its own does.
+    /// Delivers the result of a background task after a random delay.
     fn complete_later(&mut self, what: ServiceEvent) {
         let at = self.world.now + self.world.random.between(MS, 60 * MS);
         let (node, service_id) = (self.node, self.world.computers[&self.node].service_id());

@@ -1,5 +1,6 @@
-//! A service becomes another program while its host goes on (leases 12 to 17), in the order of service::hand_over: what is ready is
-//! replaced in one moment, and takes its time to start.
+//! Simulates a hand-over (leases 12 to 17) in the same order as the daemon's `service::event_loop::hand_over`. Once
+//! ready, the program is replaced atomically, and the successor takes some time to start. The resource host keeps
+//! running.
 
 use crate::canary::Canary;
 use crate::event::{Event, ServiceEvent};
@@ -14,31 +15,32 @@ use membership::input::{MembersView, OwnLease};
 use model::{NodeId, VoterId};
 use node::{HandOverStep, Input, Node};
 
-/// The states are compared several times in each run.
+/// Interval of the state comparison, short enough for several in each run.
 const COMPARISON_INTERVAL_MS: u64 = 2_000;
 
-/// Between two of them.
+/// Longest gap between two hand-overs.
 const GAP_MS_MAX: u64 = 5_000;
-/// H: shorter than in the service, so that what follows upon one happens within a run.
+/// Choices for the hand-over lease H. They are shorter than in the real service, so that their consequences fit into a
+/// run.
 const LEASES_MS: [u64; 3] = [1_500, 3_000, 6_000];
 const FAULT_PERCENT: u64 = 30;
-/// `execve` fails.
+/// Probability that `execve` fails.
 const EXEC_FAILURE_PERCENT: u64 = 8;
 
-/// What a service remembers of its own.
+/// A service's state for its own hand-over.
 #[derive(Default)]
 pub(crate) struct HandOverState {
-    /// Everything is ready: the program is replaced right after the heartbeat that follows this one, so that its answer comes to the
-    /// successor.
+    /// Number of the last heartbeat when the hand-over became ready. The program is replaced right after the next
+    /// heartbeat, so that the successor receives its grant.
     ready_at_heartbeat: Option<u64>,
-    /// Test-only fault: the log as the successor read it, while its predecessor went on.
+    /// Test-only fault: the log as the successor read it while its predecessor kept running.
     stale_log: Option<Stored>,
-    /// What the lease machine was told last, for a test-only fault.
+    /// The last view of the members that was sent to the lease machine.
     pub(crate) members: MembersView,
     lease_ms: u64,
 }
 
-/// What happens to a node that hands over, or to the one that leads.
+/// A fault that hits the leader or the node that is handing over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum HandOverFault {
     LosePower,
@@ -74,7 +76,7 @@ impl World {
         }
     }
 
-    /// At any moment from the request to the first lease of the successor.
+    /// Schedules a fault at a random time between the request and the successor's first lease.
     fn schedule_hand_over_fault(&mut self, node: NodeId) {
         use HandOverFault::{Isolate, KillService, LosePower, Stall};
         let leader = self.leader().unwrap_or(node);
@@ -87,7 +89,7 @@ impl World {
             2 => &[(node, KillService, delay_ms)],
             3 => &[(leader, KillService, delay_ms)],
             4 => &[(node, Stall, delay_ms)],
-            // The leader grants and cannot commit; then another one leads, and does not hear the node.
+            // The leader grants but cannot commit. Then another node becomes leader and cannot reach the node.
             _ => {
                 self.isolate_temporarily(leader, &[Channel::Links], Some(node));
                 let before_another_leads = self.random.between(150, 330);
@@ -136,7 +138,7 @@ impl World {
         self.schedule(until, Event::Thaw { node });
     }
 
-    /// After each round of the event loop.
+    /// Advances the hand-over. Called after each step of the event loop.
     pub(crate) fn advance_hand_over(&mut self, node: NodeId) {
         let Some((step, ready)) = self.hand_over_step(node) else { return };
         if let HandOverStep::GivenUp(awaited) = step {
@@ -151,14 +153,14 @@ impl World {
         };
     }
 
-    /// The step, and whether nothing is on its way to the disk as well.
+    /// Returns the hand-over step, and whether it is ready with no disk write in flight.
     fn hand_over_step(&mut self, node: NodeId) -> Option<(HandOverStep, bool)> {
         let computer = self.computers.get(&node)?;
         let step = computer.service.as_ref()?.node.hand_over_step(computer.boot(self.now));
         Some((step, step == HandOverStep::Ready && computer.disk.is_idle()))
     }
 
-    /// After each input of the lease machine.
+    /// Replaces the program once the awaited heartbeat has been sent. Called after each input of the lease machine.
     pub(crate) fn replace_after_heartbeat(&mut self, node: NodeId) {
         let Some(service) = self.service(node) else { return };
         if service.hand_over.ready_at_heartbeat.is_some_and(|number| service.lease_machine.last_sent() > number) {
@@ -169,7 +171,7 @@ impl World {
     }
 
     pub(crate) fn replace_program(&mut self, node: NodeId) {
-        // What came before counts: a report of the host, or the word that the service is to stop, after which it is not replaced.
+        // Handle queued inputs first: a host report or a stop request prevents the replacement.
         self.step_service(node);
         let Some((_, ready)) = self.hand_over_step(node) else { return };
         let Some(service) = self.service(node) else { return };
@@ -231,7 +233,7 @@ impl World {
         self.reset_links(node);
         self.counts.hand_overs += 1;
         let (low, high) = self.random.weighted(&[(6, (2, 40)), (3, (40, 800)), (2, (800, 8_000))]);
-        // A long one counts as a fault: without this voter, and one that is stopped, the others may have no majority.
+        // A slow start counts as a fault: without this voter and a stopped one, the rest may have no majority.
         let high = if self.profile.faults { high } else { 40 };
         let duration = self.random.between(low.min(high), high) * MS;
         self.log(format!("node {node} becomes another program, which takes {} ms to start", duration / MS));
@@ -246,7 +248,7 @@ impl World {
         }
     }
 
-    /// The connections to the host are the same ones: what is on its way comes to the successor.
+    /// Redirects messages in flight from the host to the successor, which inherits the connections.
     fn take_over_host(&mut self, node: NodeId, predecessor: &Service, service_id: u64) {
         if let Some(host) = self.host(node, predecessor.host) {
             host.service_id = service_id;
@@ -265,7 +267,7 @@ impl World {
         });
     }
 
-    /// Test-only fault: who is asked for a longer lease grants it before anybody has agreed.
+    /// Test-only fault: the leader grants the longer lease before the request is committed.
     pub(crate) fn grant_early(&mut self, node: NodeId, command: &LogCommand) {
         let LogCommand::Member(MemberCommand::HandOver { node: of, lease_ms, .. }) = command else { return };
         if self.canary != Canary::GrantBeforeApplied {
@@ -283,7 +285,7 @@ impl World {
         self.computers.values().find(leads).map(|computer| computer.node)
     }
 
-    /// Of what a service that leads itself asks.
+    /// Applies `grant_early` to the leader's own hand-over request.
     pub(crate) fn grant_itself_early(&mut self, node: NodeId) {
         let Some(service) = self.service(node) else { return };
         let (number, lease_ms) = (service.node.hand_over_count(), service.hand_over.lease_ms);
@@ -297,7 +299,7 @@ impl World {
     }
 }
 
-/// What a program that was just started, or has just become another one, is made of.
+/// Construction of a service, after a start or a hand-over.
 impl World {
     pub(crate) fn new_service(
         &mut self,

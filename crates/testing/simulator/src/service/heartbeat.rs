@@ -1,4 +1,5 @@
-//! The heartbeat thread of a service: the lease machine, its timer and its socket, in the order of service::heartbeat.
+//! The heartbeat thread of a simulated service: the lease machine, its timer and its socket, driven in the same order
+//! as in the daemon's `service::heartbeat`.
 
 use crate::canary::Canary;
 use crate::event::{Datagram, Event, HostEvent, ServiceEvent};
@@ -12,7 +13,8 @@ use model::{BootTime, NodeId};
 use node::Input;
 
 impl World {
-    /// The members before the view of the log, and both before anything else of the same effects.
+    /// Updates the lease machine: first the members, then the view of the log. Both must precede all other effects of
+    /// the same step.
     pub(crate) fn update_lease_machine(
         &mut self,
         node: NodeId,
@@ -40,7 +42,7 @@ impl World {
         }
     }
 
-    /// An input of the heartbeat thread, which looks at the news of the event loop before each one.
+    /// Handles an input on the heartbeat thread, which first picks up the latest commit index from the event loop.
     pub(crate) fn drive_lease_machine(&mut self, node: NodeId, input: membership::input::Input) {
         let Some(service) = self.service(node) else { return };
         let commit_index = service.node.status().commit_index;
@@ -86,7 +88,7 @@ impl World {
         }
     }
 
-    /// A program has just begun.
+    /// Wakes the lease machine of a program that has just started.
     pub(crate) fn wake_soon(&mut self, node: NodeId) {
         let now = self.now;
         let Some(service) = self.service(node) else { return };
@@ -95,7 +97,7 @@ impl World {
         self.schedule(now, Event::Service { node, service_id, what: ServiceEvent::Wake });
     }
 
-    /// The clock runs at another rate: the timers are set again.
+    /// Reschedules the timer after the clock rate has changed or the machine has resumed.
     pub(crate) fn reschedule_wake(&mut self, node: NodeId) {
         if let Some(service) = self.service(node) {
             service.wake_at = u64::MAX;
@@ -108,7 +110,7 @@ impl World {
         let now = self.now;
         let Some(service) = self.service(node) else { return };
         if service.wake_at > now && service.wake_at != u64::MAX {
-            return; // An earlier timer that was set again.
+            return; // A stale timer that has been rescheduled.
         }
         service.wake_at = u64::MAX;
         if service.lease_machine.next_wake() > boot {

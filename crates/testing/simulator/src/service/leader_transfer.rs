@@ -1,4 +1,4 @@
-//! A leader that had better not lead asks another node to, as `service::event_loop::leader_transfer` does.
+//! Transfers leadership away from an unhealthy leader, like the daemon's `service::event_loop::leader_transfer`.
 
 use crate::world::World;
 use model::{BootTime, NodeId};
@@ -6,7 +6,7 @@ use node::Input;
 use node::leader::health::HealthSample;
 
 impl World {
-    /// At each tick.
+    /// Checks the leader's health. Called at each tick.
     pub(crate) fn check_leader_health(&mut self, node: NodeId) {
         let computer = &self.computers[&node];
         let (now, unwritten_since) = (computer.boot(self.now), computer.disk.unwritten_since());

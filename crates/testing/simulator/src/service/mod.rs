@@ -1,5 +1,5 @@
-//! One life of a node's service: the node's core and the lease machine, driven in the order in which the real event loop and
-//! the real heartbeat thread drive them.
+//! A simulated service: the node's core and the lease machine, driven in the same order as by the real event loop and
+//! heartbeat thread.
 
 pub(crate) mod effects;
 pub(crate) mod hand_over;
@@ -26,7 +26,7 @@ use node::leader::health::LeaderHealth;
 use node::{ClientResponse, Input, Node, Ticket, timing};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// When a write that hangs is looked at again.
+/// Interval for polling a hung write.
 const HUNG_DISK_POLL_INTERVAL: u64 = 10 * MS;
 
 pub(crate) struct Service {
@@ -34,25 +34,26 @@ pub(crate) struct Service {
     pub incarnation: Incarnation,
     pub node: Node,
     pub lease_machine: membership::Machine,
-    /// The entries in the node's log, as it gave them out to be written.
+    /// The entries that the node has submitted to its log.
     pub log: LogMirror,
-    /// Index of the state that the witness has seen.
+    /// Index up to which the oracle has followed this node's state.
     pub observed_index: u64,
-    /// The newest grant that the node was told of.
+    /// The latest grant that the node's core has received.
     pub grant: Option<(BootTime, u64)>,
     pub host: HostNumber,
     pub host_finished: bool,
-    /// Of the host, said again at each tick until the state shows it, as service::host_end does.
+    /// The host's release message. It is proposed at each tick until it is applied, as in the daemon's
+    /// `service::event_loop::host_exit`.
     pub release_message: Option<Released>,
     pub stopping: bool,
-    /// It stops because the whole cluster does: it waits until the others have let go too.
+    /// The service stops as part of a cluster shutdown, and waits until the other nodes have released too.
     pub stops_with_cluster: bool,
     pub view: ConsensusView,
     inbox: Vec<Input>,
     step_scheduled: bool,
-    /// When the lease machine is woken, `u64::MAX` for never.
+    /// Time of the lease machine's next wake-up; `u64::MAX` if there is none.
     pub wake_at: u64,
-    /// What the heartbeat thread tells the event loop stays in order.
+    /// Arrival time of the last message from the heartbeat thread to the event loop, which keeps them in order.
     pub channel_busy_until: u64,
     pub host_busy_until: u64,
     pub tick_ms: u64,
@@ -60,29 +61,29 @@ pub(crate) struct Service {
     next_ticket: Ticket,
     pub hand_over: HandOverState,
     pub health: LeaderHealth,
-    /// Last words whose signature was found good.
+    /// Incarnations whose release message had a valid signature.
     pub verified_releases: BTreeSet<(NodeId, Incarnation)>,
     is_leader: bool,
     pub beat_tracker: BeatTracker,
-    /// How other services were heard last.
+    /// The path on which each peer's last datagram arrived.
     pub last_paths: BTreeMap<NodeId, ReceivePath>,
 }
 
-/// Who waits for a ticket.
+/// The client that waits for a ticket.
 #[derive(Clone, Copy)]
 pub(crate) struct TicketWaiter {
     pub client: usize,
     pub try_number: u64,
-    /// A read: the least index that its answer may show.
+    /// For a read, the lowest index that its response may reflect.
     pub floor: Option<u64>,
 }
 
-/// Stands for the key that only this incarnation's host can sign with.
+/// Returns a fake of the key with which only this incarnation's host can sign.
 pub(crate) fn release_key(incarnation: Incarnation) -> Bytes {
     Bytes::copy_from_slice(&incarnation.0.to_be_bytes())
 }
 
-/// As service::run makes it.
+/// Builds the node's configuration like the daemon's `service::lifecycle::run`.
 pub(crate) fn node_config(
     me: VoterId,
     incarnation: Incarnation,
@@ -144,14 +145,14 @@ impl Service {
         }
     }
 
-    /// The event loop takes it with its next step.
+    /// Queues an input for the event loop's next step, without waking it.
     pub(crate) fn queue_input(&mut self, input: Input) {
         self.inbox.push(input);
     }
 }
 
 impl World {
-    /// A new life of the service, on a computer where nothing of an earlier one is left.
+    /// Starts a new incarnation on a computer without leftovers of an earlier one.
     pub(crate) fn launch_service(&mut self, node: NodeId) {
         let service_id = self.new_number();
         let incarnation = Incarnation(self.random.number());
@@ -249,7 +250,7 @@ impl World {
         }
     }
 
-    /// Hands an input to the event loop, which takes it with the others that wait.
+    /// Queues an input and wakes the event loop, which handles all queued inputs together.
     pub(crate) fn feed(&mut self, node: NodeId, input: Input) {
         if let Some(service) = self.service(node) {
             service.inbox.push(input);
@@ -268,7 +269,7 @@ impl World {
         }
     }
 
-    /// How long a thread takes to see what waits for it.
+    /// Returns a random delay until a thread notices its input.
     pub(crate) fn thread_latency(&mut self) -> u64 {
         if self.chaos && self.random.chance(self.profile.busy_percent) {
             self.random.between(US, 40 * MS)
@@ -373,12 +374,12 @@ impl World {
         self.start_disk_write(node);
     }
 
-    /// These disks lose what was not synced, and never anything else.
+    /// Fails the run. Simulated disks only lose unsynced data, so a storage error is a bug.
     pub(crate) fn disk_failed(&mut self, node: NodeId, error: &raft_log::StorageError) {
         self.fail("starts_from_its_disk", format!("the storage of node {node} fails: {error}"));
     }
 
-    /// Over the pipe to the present host, in order.
+    /// Sends an event to the current host, in order.
     pub(crate) fn send_to_host(&mut self, node: NodeId, what: HostEvent) {
         let at = self.now + self.random.between(10 * US, 200 * US);
         let Some(service) = self.service(node) else { return };
@@ -394,7 +395,7 @@ impl World {
         }
     }
 
-    // Its end.
+    // Shutdown and exit of the service.
 
     pub(crate) fn stop_service(&mut self, node: NodeId) {
         let Some(service) = self.service(node) else { return };
@@ -409,7 +410,7 @@ impl World {
         self.schedule(limit, Event::Service { node, service_id, what: ServiceEvent::StopTimeout });
     }
 
-    /// The process ends by itself.
+    /// Handles a voluntary exit of the process and schedules its restart.
     pub(crate) fn exit_service(&mut self, node: NodeId, reason: &str) {
         self.log(format!("node {node}: the service ends: {reason}"));
         self.check_exit_is_justified(node, reason);
@@ -418,7 +419,7 @@ impl World {
         self.schedule_start(node, soon);
     }
 
-    /// The process is gone, whatever the reason; its host sees that, and so do its peers.
+    /// Removes the process, however it ended. Its host and its peers notice.
     pub(crate) fn remove_service(&mut self, node: NodeId) {
         let World { computers, network, .. } = self;
         let Some(computer) = computers.get_mut(&node) else { return };

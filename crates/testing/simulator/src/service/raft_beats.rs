@@ -1,4 +1,5 @@
-//! Heartbeats of the log as datagrams, as service::beats carries them: late by as much as they wait for another datagram, and lost like any.
+//! Sends Raft heartbeats as datagrams, like the daemon's `service::heartbeat::raft_beats`. They are delayed while they
+//! wait for another datagram, and can be lost like any other.
 
 use crate::event::Datagram;
 use crate::machine::clock::MS;
@@ -9,13 +10,13 @@ use membership::output::PathPolicy;
 use model::NodeId;
 use node::Input;
 
-/// Between voters, as service::beats has it.
+/// Longest delays between voters, the same as in `service::heartbeat::raft_beats`.
 const REQUEST_DELAY_MS_MAX: u64 = 60;
 const RESPONSE_DELAY_MS_MAX: u64 = 20;
 const UNANSWERED_MAX: u32 = 2;
 
 impl World {
-    /// Whether a datagram is enough.
+    /// Sends `message` as a datagram if it is a heartbeat. Returns true if it need not be sent over the link as well.
     pub(crate) fn send_beat(&mut self, node: NodeId, message: &Message) -> bool {
         let Some(beat) = Beat::from_message(message) else { return false };
         let to = beat.to.node;
@@ -38,7 +39,7 @@ impl World {
         let Some(service) = self.service(node) else { return };
         service.beat_tracker.record_received(beat.from.node);
         if beat.is_response {
-            // With the next step, which nobody hastens.
+            // A response does not wake the event loop. It is handled in the next step.
             service.queue_input(Input::Message(beat.into()));
         } else {
             self.feed(node, Input::Message(beat.into()));

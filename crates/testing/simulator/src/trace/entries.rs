@@ -1,15 +1,15 @@
-//! Entries in words, for the trace.
+//! Describes applied entries in the trace.
 
 use crate::world::World;
 use cluster_state::State;
 use cluster_state::command::{Entry, LogCommand, MemberCommand};
 use model::NodeId;
 
-/// Longest account of one entry.
+/// Longest description of one entry.
 const TEXT_BYTES_MAX: usize = 400;
 
 impl World {
-    /// Tells what an entry was and what the state says of it, and counts what it did.
+    /// Traces the events that an entry caused, and counts its moves and removals.
     pub(crate) fn trace_entry(&mut self, node: NodeId, index: u64, entry: &Entry, before: &State, after: &State) {
         for group in after.config().groups.keys() {
             let owner = |state: &State| state.group_runtime(*group).map(|group| group.owner);

@@ -1,4 +1,4 @@
-//! What happened, in words: the last lines are kept for the report of a failure, all are printed on request.
+//! The trace of a run. The last lines are retained for the failure report, and all lines are printed on request.
 
 pub(crate) mod entries;
 
@@ -10,7 +10,7 @@ const RETAINED_LINES: usize = 40;
 pub(crate) struct Trace {
     print: bool,
     last: VecDeque<String>,
-    /// Over all lines: two runs of one seed must agree in it.
+    /// Hash of all lines. Two runs of the same seed must have the same hash.
     hash: u64,
 }
 

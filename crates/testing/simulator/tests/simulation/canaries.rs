@@ -1,7 +1,7 @@
-//! Each canary breaks one rule, and the invariant of that rule has to catch it: no other one counts.
+//! Each canary breaks one rule, and must be caught by the invariant for that rule. No other invariant counts.
 //!
-//! `canary-seeds.txt` has a seed that catches each. When a change to the simulation outdates it, the test searches for another, which takes longer;
-//! `UPDATE_CASES=1` records what it finds.
+//! `canary-seeds.txt` has a seed that catches each canary. If a change to the simulation invalidates a seed, the test
+//! searches for another, which takes longer. `UPDATE_CASES=1` records the new seed.
 
 use crate::seeds::{CHAOS_MS, threads};
 use simulator::Canary;
@@ -10,9 +10,9 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 
 const SEEDS_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/simulation/canary-seeds.txt");
-/// Seeds that a broken rule may take to be seen here: failovers that count twice are rare in so short a time.
+/// Number of seeds to search. It is high because miscounted failovers are rare in such short runs.
 const CANARY_SEEDS: u64 = 500;
-/// Simulated milliseconds with faults, for the rules of the hand-over.
+/// Duration of the fault phase for the hand-over canaries.
 const HAND_OVER_CHAOS_MS: u64 = 15_000;
 
 /// Held while the file is read or written.
@@ -96,7 +96,7 @@ fn diverging_node_is_caught_by_the_cluster() {
     assert_caught(Canary::OneDecidesOtherwise);
 }
 
-/// Who is behind has some seconds, and what runs nowhere some more.
+/// A lagging node is allowed several seconds, and a dead application several more, so the run must be long.
 #[test]
 fn grant_to_lagging_node_is_caught() {
     assert_caught_within(simulator::run::CHAOS_MS, Canary::GrantToWhoIsBehind);
@@ -127,7 +127,7 @@ fn ignored_group_start_order_is_caught() {
     assert_caught(Canary::IgnoreStartOrder);
 }
 
-/// It takes several failovers of one group.
+/// Needs several failovers of one group.
 #[test]
 fn uncounted_failovers_are_caught() {
     assert_caught_within(simulator::run::CHAOS_MS, Canary::ForgetFailovers);
@@ -143,13 +143,13 @@ fn witness_counted_without_its_vote_is_caught() {
     assert_caught_within(simulator::run::CHAOS_MS, Canary::AnybodyCountsTheWitness);
 }
 
-/// Its groups move while it runs them.
+/// The node's groups move while it is running them.
 #[test]
 fn stale_fencing_report_is_caught() {
     assert_caught(Canary::EndAnyLife);
 }
 
-/// Its nodes run their groups beside the cluster that goes on without them.
+/// The nodes left behind run their groups alongside the forced cluster.
 #[test]
 fn left_behind_nodes_that_continue_are_caught() {
     assert_caught_within(simulator::run::CHAOS_MS, Canary::ForgetLeftBehind);
@@ -305,7 +305,7 @@ fn successor_forgetting_attempts_is_caught() {
     assert_caught_within(HAND_OVER_CHAOS_MS, Canary::ForgetAttempts);
 }
 
-/// It has forgotten what the first one acknowledged after it was forked off.
+/// The second process lacks what the first one acknowledged after the fork.
 #[test]
 fn second_service_process_is_caught() {
     assert_caught_within(HAND_OVER_CHAOS_MS, Canary::SecondProcess);

@@ -1,4 +1,4 @@
-//! Seeded runs of whole clusters, and the canaries that prove that such runs find faults.
+//! Seeded runs of whole clusters, and the canaries that prove that these runs detect bugs.
 
 mod canaries;
 mod rule_coverage;

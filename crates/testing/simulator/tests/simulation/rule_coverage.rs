@@ -1,9 +1,10 @@
-//! Each rule of the leases and of the witness is broken by a canary, or by a test elsewhere that fails without it.
+//! Checks that every lease rule and witness rule is covered, either by a canary or by a test elsewhere that fails
+//! without the rule.
 
 use simulator::CANARIES;
 use std::path::{Path, PathBuf};
 
-/// Rules without a canary: a file, and what of it fails when the rule is broken.
+/// Rules without a canary: page, rule number, file, and the test in that file that fails if the rule is broken.
 const COVERED_BY_TESTS: &[(&str, u32, &str, &str)] = &[
     ("leases", 10, "crates/core/cluster-state/cases/12-nodes/join.case", "leases 10"),
     (
@@ -53,7 +54,7 @@ fn read(path: &str) -> String {
     std::fs::read_to_string(root.join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
-/// "(leases 3, 6)" at the end of a canary's sentence.
+/// Returns true if a canary's description ends with a citation of the rule, such as "(leases 3, 6)".
 fn cites_rule(description: &str, page: &str, rule: u32) -> bool {
     let cited = description.rsplit_once('(').map_or("", |(_, cited)| cited.trim_end_matches(')'));
     let numbers = cited.strip_prefix(page).unwrap_or_default();

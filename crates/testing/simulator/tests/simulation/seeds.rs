@@ -1,10 +1,11 @@
-//! A fixed set of seeds, short enough for every run of the tests. More of them: `cargo run --release -p simulator -- --seeds 1000`.
+//! A fixed set of seeds, small enough for every test run. To run more: `cargo run --release -p simulator -- --seeds
+//! 1000`.
 
 use clap::ValueEnum;
 use simulator::run::{Conditions, Failure, run_seeds};
 use simulator::{Canary, Counts, Rare, World};
 
-/// Simulated milliseconds with faults.
+/// Duration of the fault phase, in simulated milliseconds.
 pub const CHAOS_MS: u64 = 12_000;
 const QUIET_SEEDS: u64 = 20;
 
@@ -51,7 +52,7 @@ fn check_seeds(seeds: u64) {
     assert!(counts.removals > seeds && counts.moves > 2 * seeds && counts.reads > 2 * seeds, "{counts:?}");
 }
 
-/// One of two networks, and the witness.
+/// Loses one of two networks, and the witness.
 #[test]
 fn loss_of_redundant_components_is_harmless() {
     let counts = run(QUIET_SEEDS, CHAOS_MS, &[Rare::Quiet, Rare::TwoNetworks, Rare::Witness]);

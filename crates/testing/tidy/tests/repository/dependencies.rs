@@ -1,9 +1,9 @@
-//! Which crate may know which. A new edge is a decision: it is made here, and in ARCHITECTURE.md.
+//! Allowed dependencies between crates. Adding one is a design decision, to be recorded here and in ARCHITECTURE.md.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
-/// Layer by layer, lower ones first; a crate may depend on what stands behind it and on nothing else of ours.
+/// Each crate with the only workspace crates that it may depend on, lower layers first.
 const ALLOWED: &[(&str, &[&str])] = &[
     ("model", &[]),
     ("api", &["model"]),
@@ -14,7 +14,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("consensus", &["model"]),
     ("raft-log", &["model", "consensus"]),
     ("proto-build", &[]),
-    // A client knows what it can ask for and how that travels, and nothing of how a cluster works inside.
+    // Clients know the commands and their wire format, but none of the cluster's internals.
     ("proto", &["model", "api"]),
     ("tls", &["model"]),
     ("quorate-client", &["model", "api", "proto", "tls"]),
@@ -102,11 +102,11 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "store-proto",
         ],
     ),
-    // For tests and benches only, so no crate may have it as more than a dev-dependency.
+    // For tests and benchmarks only, so other crates may use it only as a dev-dependency.
     ("lab", &[]),
     ("bench-chaos", &["quorate-client", "lab"]),
     ("state-fixture", &["model", "cluster-state"]),
-    // As a newcomer writes it.
+    // Examples use only the public crates, as a user would.
     ("roles", &["quorate-windows"]),
     ("greeter", &["quorate-resource"]),
     ("tidy", &["model", "resource-types", "cluster-state"]),

@@ -1,4 +1,5 @@
-//! Maps that are not checked drift: every crate, decision and case is where the documents say.
+//! Checks that the documentation matches the repository: crates, decisions and pages are listed, and links and paths
+//! resolve.
 
 #[test]
 fn architecture_names_every_crate() {
@@ -28,7 +29,7 @@ fn decision_numbers_are_unique() {
     }
 }
 
-/// Everything that people read: the manual, and the pages beside the code.
+/// Returns all documentation pages: the manual, and the Markdown files next to the code.
 fn pages() -> impl Iterator<Item = std::path::PathBuf> {
     let below = ["docs", "bench", "crates"].into_iter().flat_map(|directory| tidy::files_below(directory, "md"));
     below.chain(["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"].map(|page| tidy::root().join(page)))
@@ -55,7 +56,7 @@ fn links_between_documents_resolve() {
     assert!(errors.is_empty(), "broken links:\n{}", errors.join("\n"));
 }
 
-/// Code between backticks that begins with a folder of the repository is a path, unless it has a placeholder.
+/// A code span that starts with a top-level directory is treated as a path, unless it has a placeholder.
 #[test]
 fn paths_in_documents_exist() {
     const DIRECTORIES: &[&str] = &["bench/", "crates/", "docs/", "examples/", "fuzz/", "packaging/", "system-tests/"];
@@ -75,7 +76,8 @@ fn paths_in_documents_exist() {
     assert!(count > 50, "only {count} paths were found");
 }
 
-/// What GitHub makes of the headings of a page: lower case, hyphens for blanks, and no other punctuation.
+/// Returns the anchors that GitHub generates for a page's headings: lower case, hyphens for spaces, and no other
+/// punctuation.
 fn anchors(page: &std::path::Path) -> Vec<String> {
     let text = std::fs::read_to_string(page).unwrap_or_default();
     let headings = text.lines().filter(|line| line.starts_with('#')).map(|line| line.trim_start_matches('#').trim());
@@ -83,7 +85,6 @@ fn anchors(page: &std::path::Path) -> Vec<String> {
     headings.map(|heading| plain(heading).replace(|c: char| !c.is_alphanumeric() && c != '-' && c != '_', "")).collect()
 }
 
-/// Every page of the manual is in its table of pages.
 #[test]
 fn readme_lists_every_manual_page() {
     let (_, readme) = tidy::read(&tidy::root().join("README.md"));

@@ -1,4 +1,4 @@
-//! docs/events.md is made from the catalogue of events: `UPDATE_DOCS=1` writes it.
+//! Checks that docs/events.md matches the event catalogue. `UPDATE_DOCS=1` regenerates it.
 
 use model::message::EVENTS;
 use std::fmt::Write;

@@ -1,4 +1,4 @@
-//! The Rust of the protobuf schemas is in the repository: `UPDATE_DOCS=1` writes it.
+//! Checks that the generated protobuf code matches the schemas. `UPDATE_DOCS=1` regenerates it.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -1,6 +1,6 @@
-//! The project speaks of itself, in its own words (docs/glossary.md).
+//! Checks for vague module names and for markers of unfinished work. The terms of the project are in docs/glossary.md.
 
-/// Names that say nothing of what a module is for.
+/// Module names that do not say what the module is for.
 const VAGUE_NAMES: &[&str] = &["manager", "util", "utils", "common", "misc", "helper", "helpers"];
 
 #[test]
@@ -17,7 +17,7 @@ fn no_module_has_a_vague_name() {
 
 #[test]
 fn no_markers_of_unfinished_work() {
-    // Written in two parts, so that this file does not find itself.
+    // Each marker is split in two, so that the test does not match this file.
     let markers = [concat!("TO", "DO"), concat!("FIX", "ME"), concat!("todo", "!("), concat!("unimplemented", "!(")];
     let mut errors = Vec::new();
     for path in tidy::rust_sources() {

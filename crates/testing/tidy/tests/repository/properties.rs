@@ -1,4 +1,4 @@
-//! docs/properties.md is made from the property tables: `UPDATE_DOCS=1` writes it.
+//! Validates the property tables, and checks that docs/properties.md matches them. `UPDATE_DOCS=1` regenerates it.
 
 use model::ObjectKind;
 use model::fold;

@@ -1,4 +1,4 @@
-//! A resource type is one file and one row: nothing else in the repository has to know it.
+//! Checks that each resource type is one file and one table row, and that no other cluster code names it.
 
 use resource_types::BUILT_IN_TYPES;
 
@@ -14,7 +14,7 @@ fn every_type_file_has_a_table_row() {
     }
 }
 
-/// The code below `src`, without its tests, which type what users type.
+/// Returns the code below `src` without its tests, which may name types as users do.
 fn product_sources() -> Vec<(String, String)> {
     let sources = tidy::rust_sources().into_iter().map(|path| tidy::read(&path));
     let product =
@@ -24,14 +24,14 @@ fn product_sources() -> Vec<(String, String)> {
         .collect()
 }
 
-/// The files that have this text as a string literal.
+/// Returns the files that contain this string literal.
 fn files_with<'a>(sources: &'a [(String, String)], literal: &str) -> Vec<&'a str> {
     let literal = format!("\"{literal}\"");
     let has = |text: &str| text.lines().any(|line| !line.trim_start().starts_with("//") && line.contains(&literal));
     sources.iter().filter(|(_, text)| has(text)).map(|(name, _)| name.as_str()).collect()
 }
 
-/// Clients name types, as users do. Whatever decides or runs something takes the name from the file of the type.
+/// Clients may name types, as users do. Code that decides or runs anything must take the name from the type's own file.
 #[test]
 fn type_names_appear_only_in_their_own_file() {
     const CLIENTS: &[&str] = &[

@@ -1,9 +1,9 @@
-//! A file has one subject, a function fits on a screen.
+//! Size limits, so that a file has one subject and a function fits on a screen.
 
 const FILE_LINES_MAX: usize = 600;
 const FUNCTION_LINES_MAX: usize = 70;
 
-/// Tables that grow with what they list.
+/// Files that are exempt because they are tables.
 const TABLES: &[&str] =
     &["crates/model/src/code.rs", "crates/model/src/message/catalogue.rs", "crates/model/src/message/table.rs"];
 
@@ -34,7 +34,8 @@ fn files_and_functions_stay_short() {
     assert!(errors.is_empty(), "{}", errors.join("\n"));
 }
 
-/// Where functions start (from 1) and how many lines they take. Formatted code closes a function at the indentation of its `fn`.
+/// Returns the first line (from 1) and the length of each function. Relies on rustfmt, which closes a function at the
+/// indentation of its `fn`.
 fn functions(lines: &[&str]) -> Vec<(usize, usize)> {
     let mut found = Vec::new();
     for (start, line) in lines.iter().enumerate() {

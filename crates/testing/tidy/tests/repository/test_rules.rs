@@ -1,8 +1,10 @@
-//! The rules for tests: they wait for conditions, assert causes, skip in one way, and all of them are run.
+//! Rules for tests: wait for conditions instead of sleeping, assert causes instead of durations, skip through one
+//! function, and never be disabled by a manifest.
 
 use std::path::{Path, PathBuf};
 
-/// The lines of test code in a file, numbered from 1: all of a test file, and of another file what follows `#[cfg(test)] mod .. {`.
+/// Returns the lines of test code in a file, numbered from 1: all of a test file, otherwise everything from
+/// `#[cfg(test)] mod .. {` on.
 fn test_code(file: &str, text: &str) -> Vec<(usize, String)> {
     let lines: Vec<&str> = text.lines().collect();
     let is_test_file = file.contains("/tests/") || file.ends_with("/tests.rs");
@@ -11,7 +13,7 @@ fn test_code(file: &str, text: &str) -> Vec<(usize, String)> {
     (1..).zip(lines).skip(first).map(|(number, line)| (number, line.to_owned())).collect()
 }
 
-/// Fails with each line of test code that `is_wrong` finds. It gets the line, and those before it.
+/// Fails with every line of test code that `violates` matches. The predicate gets the line and all lines before it.
 fn assert_none(rule: &str, exempt: &[&str], violates: fn(&str, &[&str]) -> bool) {
     let mut errors = Vec::new();
     for path in
@@ -26,7 +28,8 @@ fn assert_none(rule: &str, exempt: &[&str], violates: fn(&str, &[&str]) -> bool)
     assert!(errors.is_empty(), "{rule}:\n{}", errors.join("\n"));
 }
 
-/// A sleep is a pause between two checks only in a `while` or `loop` of its own function. Formatted code shows that by its indentation.
+/// Detects a sleep that is not part of a polling loop, that is, not inside a `while` or `loop` of the same function.
+/// Nesting is inferred from the indentation.
 fn is_fixed_sleep(line: &str, before: &[&str]) -> bool {
     let indentation = |line: &str| line.len() - line.trim_start().len();
     let mut depth = indentation(line);
@@ -40,7 +43,7 @@ fn is_fixed_sleep(line: &str, before: &[&str]) -> bool {
     calls_sleep && !blocks.any(|outer| outer.trim_start().starts_with("while ") || outer.ends_with("loop {"))
 }
 
-/// An upper bound for a measured time. The deadline of a wait is none.
+/// Detects an assertion of an upper bound on elapsed time. The deadline of a wait does not count.
 fn bounds_wall_time(line: &str, _: &[&str]) -> bool {
     let is_measured = ["elapsed() <", "took <", "gap_ms < ", "lost_ms < "].iter().any(|bound| line.contains(bound));
     line.contains("assert!(") && is_measured && !line.contains("DEADLINE") && !line.contains("PATIENCE")
@@ -53,7 +56,7 @@ fn skips_manually(line: &str, _: &[&str]) -> bool {
 
 #[test]
 fn no_test_sleeps_for_a_fixed_time() {
-    // These sleeps are what is tested: a process that stands still, and a timer.
+    // In these files the sleep is the subject of the test: a stalled process, and a timer.
     let exempt = ["crates/client/src/connection/dial.rs", "crates/clusapi/src/ffi/runtime.rs"];
     assert_none("wait for a condition instead", &exempt, is_fixed_sleep);
 }
@@ -78,7 +81,7 @@ fn rules_detect_violations() {
     assert_eq!(test_code("crates/a/src/b.rs", "fn a() {}\n#[cfg(test)]\nmod tests {\n}").len(), 3);
 }
 
-/// A package without unit tests or doctests turns them off, which saves a build. It must not keep that setting when it gets some.
+/// A package without unit tests or doctests disables them to save a build. It must enable them again when it gets some.
 #[test]
 fn no_package_disables_tests_that_it_has() {
     for manifest in tidy::files_below("crates", "toml").iter().filter(|path| path.ends_with("Cargo.toml")) {

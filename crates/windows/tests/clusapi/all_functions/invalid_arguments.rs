@@ -1,5 +1,5 @@
-//! Every function of WSFC, called with handles and one text and nothing else. The calls are generated, so no function is left out.
-//! What a sweep leaves to be shown for single functions, `tests/witnessed` tells.
+//! Calls every WSFC function with only handles and one string; all other arguments are null or zero. The calls are
+//! generated, so none is missed. `tests/witnessed` reports the errors that still need a dedicated test.
 
 use crate::all_functions::scratch::{SCRATCH, deleted_handle, handle_of, open_read_only};
 use crate::fixture::*;
@@ -10,13 +10,13 @@ use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::w;
 
-/// A null handle stands for "here", or for nothing to be left out.
+/// Functions that accept a null handle, as "the local node" or "exclude nothing".
 const ACCEPT_NULL_HANDLE: &[&str] = &["GetClusterNodeId", "ResUtilEnumResources"];
 
-/// For which a null handle is a null argument.
+/// Functions that report a null handle as an invalid parameter.
 const NULL_IS_INVALID_PARAMETER: &[&str] = &["ClusterRegCreateBatch"];
 
-/// Functions that answer one thing, whatever they are given, as WSFC's.
+/// Functions that return the same error for any input, as in WSFC.
 const ALWAYS_REFUSED: &[&str] = &["SetClusterNetworkPriorityOrder"];
 
 fn calls() -> impl Iterator<Item = &'static BareCall> {
@@ -24,13 +24,13 @@ fn calls() -> impl Iterator<Item = &'static BareCall> {
 }
 
 fn call_status(call: &BareCall, handles: &dyn Fn(&str) -> isize, text: *const u16, number: u32) -> WIN32_ERROR {
-    // SAFETY: it takes a number.
+    // SAFETY: SetLastError has no preconditions.
     unsafe { SetLastError(WIN32_ERROR(0)) };
     (call.call)(&BareArgs { handles, texts: &|_| text, number });
     last_error()
 }
 
-/// Every function that is meant says with this handle that it is none.
+/// Asserts that every function selected by `filter` rejects `handle` with ERROR_INVALID_HANDLE.
 fn assert_invalid_handle(what: &str, handle: isize, filter: impl Fn(&BareCall) -> bool) {
     let calls = calls().filter(|call| !call.kinds.is_empty() && filter(call));
     let results = calls.map(|call| (call.name, call_status(call, &|_| handle, null(), 0)));
@@ -64,13 +64,13 @@ fn closed_handle_is_refused() {
 #[test]
 fn handle_of_wrong_type_is_refused() {
     let _objects = crate::all_functions::scratch::lock_objects();
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     let node = unsafe { OpenClusterNode(cluster(), w!("n1")) };
     assert_invalid_handle("a node", node.0, |call| call.kinds[0] != "HNODE");
     assert_invalid_handle("a cluster", cluster().0, |call| call.kinds[0] == "HNODE");
 }
 
-/// Which functions are documented to answer an error.
+/// Returns the functions that are documented to return `error`.
 fn documented(error: &str) -> impl Iterator<Item = &'static BareCall> {
     let lines = include_str!("../../witnessed/documented.txt").lines();
     let matching = lines.filter(move |line| line.split(' ').skip(1).any(|word| word == error));
@@ -78,7 +78,7 @@ fn documented(error: &str) -> impl Iterator<Item = &'static BareCall> {
     calls().filter(move |call| names.contains(call.name))
 }
 
-/// What they do is said by a code, and no code is none: they have tests of their own.
+/// Returns true for control functions. They need a valid control code, so they have their own tests.
 fn is_control(call: &BareCall) -> bool {
     call.name.contains("Control")
 }
@@ -86,7 +86,7 @@ fn is_control(call: &BareCall) -> bool {
 #[test]
 fn read_only_handle_is_denied_changes() {
     let _objects = crate::all_functions::scratch::lock_objects();
-    // They are refused at once for what they ask for, or need more than a text.
+    // Skip functions that check the requested access instead, or that need more arguments than one string.
     let skipped = [
         "Open",
         "Get",
@@ -96,7 +96,7 @@ fn read_only_handle_is_denied_changes() {
         "CreateAffinityRule",
         "CreateClusterNameAccount",
         "EnumResourcesEx2",
-        // It only checks.
+        // With these arguments it only runs the checks.
         "UpgradeFunctionalLevel",
     ];
     let calls = documented("ERROR_ACCESS_DENIED").filter(|call| !is_control(call));
@@ -124,10 +124,10 @@ fn null_table_or_output_is_bad_argument() {
     assert!(failures.is_empty(), "{failures:?}");
 }
 
-/// For which a null list is a buffer that is too small (functions.tsv).
+/// Functions that report a null list as a buffer that is too small (functions.tsv).
 const NULL_LIST_IS_SHORT_BUFFER: &[&str] = &["ResUtilSetPrivatePropertyList"];
 
-/// They look first for the rule, or the availability set, that is named.
+/// Functions that look up the rule or availability set before the group.
 const CHECK_GROUP_LAST: &[&str] = &[
     "ClusterAddGroupToAffinityRule",
     "ClusterAddGroupToGroupSetWithDomains",
@@ -146,7 +146,7 @@ fn deleted_object_is_not_available() {
             }
             let handles =
                 |of: &str| if of == kind { deleted_handle(kind).expect("it was deleted") } else { handle_of(of) };
-            // A number may be a count of nothing, or what is asked for.
+            // Try both 0 and 1: a numeric argument may be a count, or a mask of the object types to enumerate.
             let codes = [0, 1].map(|number| call_status(call, &handles, w!("Bare").0, number));
             if !codes.contains(&error) {
                 failures.push((call.name, codes));
@@ -156,7 +156,7 @@ fn deleted_object_is_not_available() {
     assert!(failures.is_empty(), "{failures:?}");
 }
 
-/// These act without any argument but their handle, on what other tests use.
+/// Prefixes of functions that need only a handle to succeed, and would disrupt the other tests.
 const DISRUPTIVE: &[&str] = &["Pause", "Resume", "Evict", "Destroy"];
 
 #[test]

@@ -1,5 +1,5 @@
-//! Every text that a function writes, into buffers of every size that can go wrong.
-//! The calls are generated, so no function is left out.
+//! Checks every string output of every function with buffers of all boundary sizes. The calls are generated, so none is
+//! missed.
 
 use crate::all_functions::scratch::{SCRATCH, handle_of, network_of};
 use crate::fixture::*;
@@ -11,13 +11,13 @@ use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, w};
 
-/// What no function writes.
+/// Fill pattern that no function writes.
 const UNTOUCHED: u16 = 0xabcd;
 
-/// Their lengths count the terminator.
+/// Functions whose returned length includes the terminator.
 const LENGTH_INCLUDES_NUL: &[&str] = &["ResUtilGetResourceDependentIPAddressProps"];
 
-/// How a call ended, the length of the text that it told, and its buffer.
+/// The status of a call, the string length that it reported, and its buffer.
 struct Written {
     code: u32,
     length: u32,
@@ -38,9 +38,9 @@ impl StringOutput {
     fn call(&self, buffer: *mut u16, length: *mut u32) -> u32 {
         let handles = |kind: &str| handle_for(self.0.name, kind);
         let texts = |argument: &str| text_for(self.0.name, argument);
-        // SAFETY: it takes a number.
+        // SAFETY: SetLastError has no preconditions.
         unsafe { SetLastError(WIN32_ERROR(0)) };
-        // An index, or the milliseconds to wait for news.
+        // An enumeration index, or the timeout for a notification in milliseconds.
         let number = if self.0.name.starts_with("GetClusterNotify") { 20_000 } else { 0 };
         (self.0.call)(&BareArgs { handles: &handles, texts: &texts, number }, buffer, length);
         last_error().0
@@ -58,7 +58,7 @@ impl StringOutput {
 
         let probe = self.read(0, 0);
         expect("no buffer", [0, ERROR_MORE_DATA.0].contains(&probe.code) && probe.length as usize == length)?;
-        // A text that is empty fits where there is room for its end.
+        // An empty string needs only the terminator, so skip capacities that are sufficient.
         for capacity in [0, 1, length] {
             let small = self.read(capacity, LARGE);
             if capacity > length {
@@ -70,7 +70,7 @@ impl StringOutput {
         }
         let exact = self.read(length + 1, length + 1);
         expect("just enough", exact.code == 0 && exact.length as usize == length)?;
-        // What a port tells of may be another node each time.
+        // Each notification may be about a different node.
         let same = exact.buffer[..length] == whole.buffer[..length] || self.0.name.starts_with("GetClusterNotify");
         expect("the same text", same)?;
         let mut buffer = [UNTOUCHED; 16];
@@ -80,13 +80,13 @@ impl StringOutput {
     }
 }
 
-/// A call that this file makes.
+/// One string output of one function.
 struct StringOutput(&'static WritingCall);
 
 #[test]
 fn string_outputs_respect_buffer_size() {
     let _objects = crate::all_functions::scratch::lock_objects();
-    // These need a shared volume or a disk: `c/shared_volume.c` and `searches.rs` have them.
+    // These need a shared volume or a disk. `c/shared_volume.c` and `resutils/dependency_search.rs` cover them.
     let others = ["ClusterPrepareSharedVolumeForBackup", "ResUtilFindDependentDiskResourceDriveLetter"];
     let calls: Vec<_> =
         WRITING_CALLS.iter().filter(|call| !others.iter().any(|other| call.name.starts_with(other))).collect();
@@ -95,7 +95,7 @@ fn string_outputs_respect_buffer_size() {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-/// What has an index says that nothing is there behind the last.
+/// Every function that takes an index returns ERROR_NO_MORE_ITEMS past the last item.
 #[test]
 fn enumerations_end_with_no_more_items() {
     let _objects = crate::all_functions::scratch::lock_objects();
@@ -103,7 +103,7 @@ fn enumerations_end_with_no_more_items() {
         let mut lines = include_str!("../../witnessed/documented.txt").lines();
         lines.any(|line| line.split(' ').next() == Some(name) && line.contains(" ERROR_NO_MORE_ITEMS"))
     };
-    // Searches say the same when they find nothing, and have no index.
+    // The ResUtil searches return the same error when they find nothing, but take no index.
     let is_enumeration = |call: &&WritingCall| documented(call.name) && !call.name.starts_with("ResUtil");
     let calls: Vec<_> = WRITING_CALLS.iter().filter(is_enumeration).collect();
     assert!(calls.len() > 6, "{}", calls.len());
@@ -121,9 +121,9 @@ fn enumerations_end_with_no_more_items() {
 
 static OPENED: Mutex<BTreeMap<(String, String), isize>> = Mutex::new(BTreeMap::new());
 
-/// An object of a kind that has the text which a function writes.
+/// Returns a handle of type `kind` for which `function` has a string to return.
 fn handle_for(function: &str, kind: &str) -> isize {
-    // SAFETY: handles are open, names are texts.
+    // SAFETY: handles are open, names are NUL-terminated.
     unsafe {
         match (function, kind) {
             ("ClusterRegEnumKey", "HKEY") => {
@@ -132,7 +132,7 @@ fn handle_for(function: &str, kind: &str) -> isize {
             ("GetClusterResourceNetworkName", "HRESOURCE") => named_resource(),
             ("ResUtilGetResourceDependentIPAddressProps", "HRESOURCE") => addressed_resource(),
             (name, "HCHANGE") if name.starts_with("GetClusterNotify") => port_with_notification(name),
-            // One snapshot for all calls: what others do meanwhile is not seen.
+            // Reuse one handle, so that all calls see the same snapshot despite concurrent tests.
             _ => {
                 let mut opened = OPENED.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
                 *opened.entry((function.to_owned(), kind.to_owned())).or_insert_with(|| handle_of(kind))
@@ -147,12 +147,12 @@ fn text_for(_function: &str, argument: &str) -> *const u16 {
     if argument == "lpsznetworkname" { NETWORK.as_ptr() } else { w!("n1").0 }
 }
 
-/// Depends on a network name, and is never changed.
+/// Returns a resource that depends on a network name and never changes.
 fn named_resource() -> isize {
     static NAMED: LazyLock<HRESOURCE> = LazyLock::new(|| {
         let group = group("Bare Names");
         let named = resource(group, "Bare Named");
-        // SAFETY: names are texts.
+        // SAFETY: names are NUL-terminated.
         unsafe {
             let name = CreateClusterResource(group, w!("Bare Name"), w!("Network Name"), 0);
             set_private(name, "Name", "BARE");
@@ -164,12 +164,12 @@ fn named_resource() -> isize {
     NAMED.0
 }
 
-/// Depends on an address, and is never changed.
+/// Returns a resource that depends on an IP address and never changes.
 fn addressed_resource() -> isize {
     static ADDRESSED: LazyLock<HRESOURCE> = LazyLock::new(|| {
         let group = group("Bare Addresses");
         let addressed = resource(group, "Bare Addressed");
-        // SAFETY: names are texts.
+        // SAFETY: names are NUL-terminated.
         unsafe {
             let address = CreateClusterResource(group, w!("Bare Address"), w!("IP Address"), 0);
             for (name, value) in [("Address", "192.0.2.9"), ("SubnetMask", "255.255.255.0"), ("Network", "Front")] {
@@ -182,7 +182,7 @@ fn addressed_resource() -> isize {
     ADDRESSED.0
 }
 
-/// A port that has something to tell, of a node: their names and ids have one length.
+/// Returns a port with a pending notification. It is about a node, because all node names and ids have the same length.
 unsafe fn port_with_notification(function: &str) -> isize {
     let cluster = SCRATCH.cluster;
     // SAFETY: as above.

@@ -1,4 +1,4 @@
-//! Handles of every kind, for calls that are generated.
+//! Opens handles of every type for the generated calls.
 
 use crate::fixture::*;
 use std::sync::LazyLock;
@@ -10,7 +10,7 @@ use windows::core::{HSTRING, PCWSTR, w};
 /// CLUS_CREATE_CRYPT_CONTAINER_NOT_FOUND.
 const CREATE_CONTAINER: u32 = 1;
 
-/// Objects of these tests' own, for what the calls do when they are not refused.
+/// Objects reserved for these tests, which a call may change if it is not refused.
 pub struct Scratch {
     pub cluster: HCLUSTER,
     pub group: HGROUP,
@@ -29,10 +29,10 @@ pub static SCRATCH: LazyLock<Scratch> = LazyLock::new(|| {
     Scratch { cluster, group, resource: resources.0 }
 });
 
-/// A new handle of a kind, of objects that are there.
+/// Opens a new handle of type `kind` to an existing object.
 pub fn handle_of(kind: &str) -> isize {
     let Scratch { cluster, group, resource } = *SCRATCH;
-    // SAFETY: names are texts, and nothing else is wanted.
+    // SAFETY: names are NUL-terminated, output pointers are valid.
     unsafe {
         let handle = match kind {
             "HCLUSTER" => GetClusterFromGroup(group).0,
@@ -100,10 +100,11 @@ pub fn handle_of(kind: &str) -> isize {
     }
 }
 
-/// The nodes speak to each other through the loopback of their machine, so each has an interface there, once it has told.
+/// Opens the loopback interface of n1, waiting until the node has reported it. Every node has one, because the nodes
+/// communicate over loopback.
 fn network_interface() -> HNETINTERFACE {
     let open = || {
-        // SAFETY: the name is a text.
+        // SAFETY: the name is NUL-terminated.
         let opened = unsafe { OpenClusterNetInterface(SCRATCH.cluster, w!("n1 - lo")) };
         (!opened.is_invalid()).then_some(opened)
     };
@@ -112,23 +113,23 @@ fn network_interface() -> HNETINTERFACE {
 
 fn network() -> HNETWORK {
     let name = network_of(network_interface());
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     unsafe { OpenClusterNetwork(SCRATCH.cluster, &HSTRING::from(name)) }
 }
 
-/// The id of an interface's network.
+/// Returns the name of an interface's network.
 pub fn network_of(interface: HNETINTERFACE) -> String {
     let (mut text, mut bytes) = ([0_u16; 128], 0);
     let (code, capacity) = (CLUSCTL_NETINTERFACE_GET_NETWORK.0.cast_unsigned(), size_of_val(&text) as u32);
     let output = Some(text.as_mut_ptr().cast());
-    // SAFETY: the buffer is as long as is said.
+    // SAFETY: the buffer length is correct.
     let status =
         unsafe { ClusterNetInterfaceControl(interface, None, code, None, 0, output, capacity, Some(&raw mut bytes)) };
     assert_eq!(status, 0);
     String::from_utf16_lossy(&text[..bytes as usize / 2 - 1])
 }
 
-/// Tells of the batches of the scratch group's key.
+/// Creates a batch notification port on the scratch group's key.
 fn batch_port() -> HREGBATCHPORT {
     let mut port = HREGBATCHPORT::default();
     // SAFETY: the key is open.
@@ -136,7 +137,7 @@ fn batch_port() -> HREGBATCHPORT {
     port
 }
 
-/// A new handle of a kind that may read and not change, where there is such a thing.
+/// Opens a new read-only handle of type `kind`, or returns `None` if that type has no read-only form.
 pub fn open_read_only(kind: &str) -> Option<isize> {
     let (read, granted) = (GENERIC_READ.0, None);
     let Scratch { cluster, group, .. } = *SCRATCH;
@@ -155,10 +156,10 @@ pub fn open_read_only(kind: &str) -> Option<isize> {
     Some(handle)
 }
 
-/// A handle of an object that was deleted since.
+/// Returns a handle of type `kind` whose object has been deleted. Only groups and resources are supported.
 pub fn deleted_handle(kind: &str) -> Option<isize> {
     static DELETED: LazyLock<(HGROUP, HRESOURCE)> = LazyLock::new(|| {
-        // SAFETY: handles are open, names are texts.
+        // SAFETY: handles are open, names are NUL-terminated.
         unsafe {
             let group = CreateClusterGroup(SCRATCH.cluster, w!("Bare Gone"));
             let resource = resource(group, "Bare Gone Resource");
@@ -174,7 +175,7 @@ pub fn deleted_handle(kind: &str) -> Option<isize> {
     }
 }
 
-/// Held by each sweep: they share these objects, and some of them change what others read.
+/// Serializes the sweeps: they share these objects, and some change what others read.
 pub fn lock_objects() -> std::sync::MutexGuard<'static, ()> {
     static OBJECTS: std::sync::Mutex<()> = std::sync::Mutex::new(());
     OBJECTS.lock().unwrap_or_else(std::sync::PoisonError::into_inner)

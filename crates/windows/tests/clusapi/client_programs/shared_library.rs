@@ -1,4 +1,4 @@
-//! The same program in C and in C++, linked to the library by each of its names.
+//! Runs client programs in C, C++ and Python against the shared library, which is linked under its different names.
 
 use crate::fixture::{cluster_dir, group, socket};
 use crate::services::programs::{LANGUAGES, compile, library_dir};
@@ -13,7 +13,7 @@ fn c_and_cpp_programs_manage_the_cluster() {
         run.env("LD_LIBRARY_PATH", &libraries).args([&cluster_dir().to_string(), &name]);
         let output = run.output().expect("it runs");
         assert!(output.status.success(), "{name}: {}", String::from_utf8_lossy(&output.stderr));
-        // It prints the letters of others' names as bytes.
+        // The program prints non-ASCII names from other tests as raw bytes, so the output may not be UTF-8.
         let stdout = String::from_utf8_lossy(&output.stdout);
         assert!(stdout.lines().any(|line| line == format!("0 {name}")), "{stdout}");
     }
@@ -27,7 +27,7 @@ fn forked_child_gets_its_own_connection() {
     assert_eq!(String::from_utf8_lossy(&output.stdout), "tested\n", "{}", String::from_utf8_lossy(&output.stderr));
 }
 
-/// What was saved there under the cluster's name says where it is.
+/// A file in the user's configuration directory maps the cluster's name to its address.
 #[test]
 fn non_member_finds_cluster_by_name_or_fqdn() {
     let libraries = library_dir("names");
@@ -46,7 +46,7 @@ fn non_member_finds_cluster_by_name_or_fqdn() {
     }
 }
 
-/// As it stands in the page.
+/// Runs the example from `docs/python.md` verbatim.
 #[test]
 fn the_program_in_python_lists_groups() {
     let Some(python) = lab::program_or_skip("python3") else { return };

@@ -1,4 +1,4 @@
-//! Consoles in the style of Windows, in C and in C++: they are compiled as they are, and manage the cluster.
+//! Compiles Windows-style console programs in C and C++ without changes, and runs them against the cluster.
 
 use crate::fixture::*;
 use crate::services::programs::{extra_cflags, windows_library_dir};
@@ -11,7 +11,7 @@ use windows::Win32::Foundation::ERROR_GROUP_NOT_FOUND;
 use windows::Win32::Networking::Clustering::{ClusterGroupOnline, DestroyClusterGroup, HGROUP, OpenClusterGroup};
 use windows::core::HSTRING;
 
-/// Builds a console with the headers of Windows, without a warning, and gives the folder that it is in.
+/// Builds a console program against the Windows headers, with warnings as errors. Returns the directory of the binary.
 fn build_console(source: &str, compiler: &str, standard: &str) -> PathBuf {
     let dir = windows_library_dir(source);
     let clusapi = Path::new(env!("CARGO_MANIFEST_DIR")).join("../clusapi");
@@ -26,7 +26,7 @@ fn build_console(source: &str, compiler: &str, standard: &str) -> PathBuf {
     dir
 }
 
-/// Temporary files are beside it.
+/// Returns a command that runs the program, with its own directory as TMPDIR.
 fn command(console: &Path) -> Command {
     let mut command = Command::new(console.join("console"));
     command.env("LD_LIBRARY_PATH", console).env("TMPDIR", console);
@@ -44,7 +44,7 @@ fn stdout_of(console: &Path, arguments: &[&str]) -> String {
 }
 
 fn destroy(group: HGROUP) {
-    // SAFETY: a handle.
+    // SAFETY: the handle is open.
     assert_eq!(unsafe { DestroyClusterGroup(group) }, 0);
 }
 
@@ -120,7 +120,7 @@ fn clinstall_creates_and_removes_a_role() {
     assert!(output.contains("It is online on n") && output.ends_with("Done.\n"), "{output}");
     let logged = read_to_string(console.join("clinstall.log")).expect("it is written");
     assert!(logged.lines().all(|line| line.starts_with("20")) && logged.ends_with("] Done.\r\n"), "{logged}");
-    // SAFETY: a handle and a text.
+    // SAFETY: the handle is open, the name is NUL-terminated.
     let group = unsafe { OpenClusterGroup(cluster(), &HSTRING::from("Installed ß")) };
     assert_eq!(group_state(group), ClusterGroupOnline);
     let resources = cli_list(&["resource", "list"]);
@@ -150,7 +150,7 @@ fn clqueue_installs_and_removes_a_resource_type() {
     assert!(!removed.status.success() && removed.stderr == b"the group: error 5013\n", "{removed:?}");
 }
 
-/// An agent that goes on until it is told to stop, and is killed when the test fails.
+/// A monitoring program that runs until it is stopped. It is killed if the test fails.
 struct Agent(Child);
 
 impl Agent {
@@ -176,7 +176,7 @@ impl Drop for Agent {
 #[test]
 fn clwatch_prints_all_objects_until_stopped() {
     let console = build_console("clwatch.cpp", "g++", "-std=c++17");
-    // A cluster of its own: each report lists every object, and other tests make thousands.
+    // Use a separate cluster: each report lists every object, and other tests create thousands.
     let services = crate::services::start_cluster("clusapi-watched", 3);
     services.text(1, &["group", "create", "Watched ß"]);
     services.text(1, &["resource", "create", "Watched Command", "--group", "Watched ß", "--type", TYPE]);

@@ -1,3 +1,5 @@
+//! Tests cluster-wide settings: the functional level, the quorum type, storage enclosures and the cluster name account.
+
 use crate::fixture::*;
 use core::ffi::c_void;
 use windows::Win32::Foundation::*;
@@ -5,19 +7,19 @@ use windows::Win32::Networking::Clustering::*;
 use windows::core::{BOOL, HSTRING, PCWSTR, w};
 
 fn reader() -> HCLUSTER {
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     unsafe { OpenClusterEx(&socket(1), GENERIC_READ.0, None) }
 }
 
 #[test]
 fn functional_level_upgrade_reports_its_phases() {
     unsafe extern "system" fn on_progress(argument: *mut c_void, phase: CLUSTER_UPGRADE_PHASE) -> BOOL {
-        // SAFETY: it is what this test gave.
+        // SAFETY: the argument is the tuple that this test passed.
         let phases = unsafe { &mut *argument.cast::<(Vec<i32>, i32)>() };
         phases.0.push(phase.0);
         BOOL::from(phase.0 != phases.1)
     }
-    // SAFETY: handles are numbers, and the callback gets what it asks for.
+    // SAFETY: the library validates handles, and the callback's argument has the type that it expects.
     unsafe {
         let cluster = cluster();
         let upgrade = |perform, stop| {
@@ -29,7 +31,7 @@ fn functional_level_upgrade_reports_its_phases() {
         assert_eq!(upgrade(false, 0), (0, vec![1, 2]));
         assert_eq!(upgrade(true, 1), (1223, vec![1]));
         assert_eq!(upgrade(true, 3), (1223, vec![1, 2, 3]));
-        // It is the highest that this program can run, which is no failure.
+        // The cluster is already at the highest level that this release supports, which is not an error.
         assert_eq!(upgrade(true, 5), (0, vec![1, 2, 3, 4, 5]));
         assert_eq!(ClusterUpgradeFunctionalLevel(cluster, true, None, None), 0);
         assert_eq!(ClusterUpgradeFunctionalLevel(reader(), true, None, None), ERROR_ACCESS_DENIED.0);
@@ -43,7 +45,7 @@ fn ordinary_resource_cannot_be_the_quorum_resource() {
     const LEGACY: u32 = 4_194_304;
     let group = group("Quorum");
     let resource = resource(group, "Witness");
-    // SAFETY: names are texts, handles are numbers.
+    // SAFETY: names are NUL-terminated, the library validates handles.
     unsafe {
         let nothing = PCWSTR::null();
         let core = OpenClusterResource(cluster(), w!("Cluster Name"));
@@ -70,7 +72,7 @@ fn ordinary_resource_cannot_be_the_quorum_resource() {
 
 #[test]
 fn storage_enclosures_are_added_and_removed() {
-    // SAFETY: names are texts, handles are numbers.
+    // SAFETY: names are NUL-terminated, the library validates handles.
     unsafe {
         let cluster = cluster();
         let (name, none) = (w!("Enclosure"), PCWSTR::null());
@@ -98,7 +100,7 @@ fn cluster_name_account_is_created_and_removed() {
         managementPointType: CLUSTER_MGMT_POINT_TYPE_DNS_ONLY,
         ..Default::default()
     };
-    // SAFETY: what the structures name lives until the end.
+    // SAFETY: everything that the structs point to outlives the calls.
     unsafe {
         let cluster = cluster();
         let create = |config: &CREATE_CLUSTER_NAME_ACCOUNT| CreateClusterNameAccount(cluster, config, None, None);

@@ -1,3 +1,5 @@
+//! Tests opening a cluster, access levels, handle validation and basic cluster information.
+
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
@@ -6,7 +8,7 @@ use windows::core::{HSTRING, PCWSTR, PWSTR, w};
 
 #[test]
 fn cluster_opens_by_socket_or_directory() {
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         for name in [socket(1), socket(3), cluster_dir()] {
             let cluster = OpenCluster(&name);
@@ -30,7 +32,7 @@ fn local_cluster_opens_by_cluster_or_node_name() {
     let addresses: Vec<String> =
         cli_list(&["node", "list"]).iter().map(|node| node["address"].as_str().expect("text").to_owned()).collect();
     let host = addresses[1].rsplit_once(':').map_or(&*addresses[1], |(host, _)| host);
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         for name in ["Tested", "tested.example.invalid", "N2", "n3.example.invalid", host] {
             let cluster = OpenCluster(&HSTRING::from(name));
@@ -58,7 +60,7 @@ fn access_is_granted_as_requested() {
         assert!(OpenClusterEx(&socket(1), 0, None).is_invalid());
         assert_eq!(last_error(), ERROR_INVALID_PARAMETER);
 
-        // What is opened for reading changes nothing; each handle has its own level.
+        // A read-only handle cannot change anything, and each handle has its own access level.
         let reader = OpenClusterEx(&socket(1), GENERIC_READ.0, None);
         assert!(CreateClusterGroup(reader, w!("Never")).is_invalid());
         assert_eq!(last_error(), ERROR_ACCESS_DENIED);
@@ -76,7 +78,7 @@ fn inaccessible_socket_is_access_denied() {
     let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("clusapi-forbidden.sock");
     let _listener = crate::services::forbidden_socket(&path);
     let name = HSTRING::from(path.to_str().expect("text"));
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     let opened = crate::services::as_unprivileged_user(|| unsafe {
         [
             (OpenCluster(&name).is_invalid(), last_error()),
@@ -106,7 +108,7 @@ fn cluster_information_includes_the_version() {
 
 #[test]
 fn cluster_name_never_overflows_the_buffer() {
-    // SAFETY: as above; the buffers are longer than is said.
+    // SAFETY: as above; the buffer is larger than every capacity passed.
     unsafe {
         let cluster = cluster();
         for (capacity, code) in [(7, 0), (8, 0), (6, 234), (1, 234), (0, 234)] {
@@ -121,7 +123,7 @@ fn cluster_name_never_overflows_the_buffer() {
 #[test]
 fn invalid_handles_are_refused() {
     let invalid = ERROR_INVALID_HANDLE.0;
-    // SAFETY: that is what is tested.
+    // SAFETY: the library validates handles, which is what this test checks.
     unsafe {
         let (open, group) = (cluster(), group("Handles"));
         let closed = cluster();
@@ -163,7 +165,7 @@ fn object_handle_keeps_its_connection_open() {
         assert!(!again.is_invalid() && again != cluster);
         let same = OpenClusterGroup(again, &HSTRING::from("keeper"));
         assert!(!same.is_invalid(), "names are compared without regard to case");
-        // A node of another connection does not go together with the group.
+        // A node handle from another connection cannot be combined with this group.
         let node = OpenClusterNode(crate::fixture::cluster(), PCWSTR::null());
         assert_eq!(MoveClusterGroup(group, Some(node)), ERROR_INVALID_PARAMETER.0);
         assert_eq!(DeleteClusterGroup(same), 0);
@@ -173,7 +175,7 @@ fn object_handle_keeps_its_connection_open() {
 
 #[test]
 fn default_quorum_is_node_majority() {
-    // SAFETY: buffers are as long as is said.
+    // SAFETY: buffer lengths are correct.
     unsafe {
         let (mut name, mut device, mut kind) = (9, 9, 9);
         let (nothing, device) = (PWSTR::null(), &raw mut device);

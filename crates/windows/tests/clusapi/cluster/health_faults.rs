@@ -1,3 +1,5 @@
+//! Tests adding, listing and removing cluster health faults.
+
 use crate::fixture::*;
 use std::ptr::{null, null_mut};
 use windows::Win32::Foundation::*;
@@ -17,9 +19,9 @@ fn fault(id: PCWSTR, description: PCWSTR, code: u32) -> CLUSTER_HEALTH_FAULT {
     }
 }
 
-/// Id, description and code of each fault whose id begins so; other tests have their own.
+/// Returns the id, description and code of each fault whose id starts with `prefix`. Each test uses its own prefix.
 fn faults(cluster: HCLUSTER, prefix: &str) -> Vec<(String, String, u32)> {
-    // SAFETY: the array is filled by the function and freed by its own.
+    // SAFETY: the library fills the array, and its own function frees it.
     unsafe {
         let mut array = CLUSTER_HEALTH_FAULT_ARRAY::default();
         assert_eq!(InitializeClusterHealthFaultArray(&raw mut array), 0);
@@ -44,7 +46,7 @@ fn faults(cluster: HCLUSTER, prefix: &str) -> Vec<(String, String, u32)> {
 
 #[test]
 fn faults_are_added_replaced_listed_and_removed() {
-    // SAFETY: texts are texts.
+    // SAFETY: strings are NUL-terminated.
     unsafe {
         let cluster = cluster();
         assert_eq!(faults(cluster, "Listed"), []);
@@ -52,7 +54,7 @@ fn faults_are_added_replaced_listed_and_removed() {
         assert_eq!(ClusAddClusterHealthFault(cluster, &fault(w!("Listed 2"), w!(""), 8), 0), 0);
         assert_eq!(ClusAddClusterHealthFault(cluster, &fault(w!("listed 1"), w!("again"), 9), 0), 0);
         let of = |id: &str, description: &str, code| (id.to_owned(), description.to_owned(), code);
-        // From another node too.
+        // Every node returns the same list.
         for node in [1, 2, 3] {
             let other = OpenCluster(&socket(node));
             let mut listed = faults(other, "Listed");
@@ -68,7 +70,7 @@ fn faults_are_added_replaced_listed_and_removed() {
 
 #[test]
 fn invalid_fault_and_read_only_handle_are_refused() {
-    // SAFETY: texts are texts, null is refused.
+    // SAFETY: strings are NUL-terminated, and null is rejected.
     unsafe {
         let cluster = cluster();
         let invalid = ERROR_INVALID_PARAMETER.0;
@@ -92,7 +94,7 @@ fn invalid_fault_and_read_only_handle_are_refused() {
 
 #[test]
 fn fault_is_initialized_and_freed() {
-    // SAFETY: the texts come from the allocator that frees them.
+    // SAFETY: the only string that is freed comes from LocalAlloc.
     unsafe {
         let mut one = fault(w!("x"), w!("y"), 1);
         assert_eq!(InitializeClusterHealthFault(&raw mut one), 0);

@@ -1,4 +1,5 @@
-//! States are read from the service that a program is connected to, and are never older than what the program did itself.
+//! Tests read-your-writes consistency: states come from the connected service, but are never older than the program's
+//! own changes.
 
 use crate::fixture::*;
 use crate::services::wait_until;
@@ -8,9 +9,9 @@ use windows::core::w;
 
 #[test]
 fn program_reads_its_own_writes() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
-        // One of the services does not lead, and learns of a change after it was answered.
+        // Try every service: a follower may learn of a change only after the leader has acknowledged it.
         for id in 1..=3 {
             let cluster = OpenCluster(&socket(id));
             let group = CreateClusterGroup(cluster, w!("Fresh"));

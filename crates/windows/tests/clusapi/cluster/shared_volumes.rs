@@ -1,10 +1,12 @@
+//! Tests the shared volume functions on a cluster without shared volumes. `c/shared_volume.c` covers real ones.
+
 use crate::fixture::*;
 use std::path::Path;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{BOOL, GUID, HSTRING, PCWSTR, PWSTR, w};
 
-/// What a function writes into a buffer of so many characters, or the last error.
+/// Returns the string that `call` writes into a buffer of `capacity` characters, or the last error.
 fn read_into(capacity: usize, call: impl FnOnce(PWSTR, u32) -> bool) -> Result<String, u32> {
     let mut buffer = vec![0_u16; capacity];
     if !call(PWSTR(buffer.as_mut_ptr()), capacity as u32) {
@@ -15,7 +17,7 @@ fn read_into(capacity: usize, call: impl FnOnce(PWSTR, u32) -> bool) -> Result<S
 }
 
 fn volume_path(path: &str, capacity: usize) -> Result<String, u32> {
-    // SAFETY: the name is a text, the buffer is as long as is said.
+    // SAFETY: the name is NUL-terminated, the buffer length is correct.
     read_into(capacity, |buffer, length| unsafe {
         ClusterGetVolumePathName(&HSTRING::from(path), buffer, length).is_ok()
     })
@@ -33,7 +35,7 @@ fn ordinary_path_is_not_on_a_shared_volume() {
     let file = std::env::current_exe().expect("a test is a program");
     let file = HSTRING::from(file.to_str().expect("text"));
     let (non_csv, missing) = (ERROR_NON_CSV_PATH.0, w!("/nowhere/at/all"));
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         for path in [PCWSTR(file.as_ptr()), missing] {
             assert!(!ClusterIsPathOnSharedVolume(path).as_bool());
@@ -72,7 +74,7 @@ fn ordinary_path_is_not_on_a_shared_volume() {
 fn application_cannot_become_a_shared_volume() {
     let group = group("Volumes");
     let resource = resource(group, "Volume");
-    // SAFETY: names are texts, handles are numbers.
+    // SAFETY: names are NUL-terminated, the library validates handles.
     unsafe {
         assert_eq!(AddResourceToClusterSharedVolumes(resource), ERROR_NOT_SUPPORTED.0);
         assert_eq!(RemoveResourceFromClusterSharedVolumes(resource), ERROR_CLUSTER_NOT_SHARED_VOLUME.0);
@@ -97,14 +99,14 @@ fn volume_path_is_the_mount_point() {
     assert_eq!(volume_path("/proc/self/status", 5), Err(ERROR_FILENAME_EXCED_RANGE.0));
     assert_eq!(volume_path("/nowhere/at/all", 300), Err(ERROR_FILE_NOT_FOUND.0));
     assert_eq!(volume_path("", 300), Err(ERROR_INVALID_PARAMETER.0));
-    // SAFETY: null pointers.
+    // SAFETY: the null buffer is rejected.
     unsafe { assert!(ClusterGetVolumePathName(w!("/proc"), PWSTR::null(), 9).is_err()) };
     assert_eq!(last_error(), ERROR_INVALID_PARAMETER);
 
     assert_eq!(volume_name("/proc/self", 300), Err(ERROR_INVALID_PARAMETER.0), "nothing is mounted there");
     assert_eq!(volume_name("/nowhere", 300), Err(ERROR_FILE_NOT_FOUND.0));
     assert_eq!(volume_name("/proc", 300), Err(ERROR_NOT_SUPPORTED.0), "it has no UUID");
-    // A file system that has one: in memory since Linux 6.9, or on a device that udev knows.
+    // Try file systems that may have a UUID: tmpfs since Linux 6.9, or one on a device that udev knows.
     let named =
         ["/dev/shm", "/", "/boot", "/run"].into_iter().filter_map(|point| Some((point, volume_name(point, 300).ok()?)));
     for (point, name) in named.collect::<Vec<_>>() {

@@ -1,4 +1,4 @@
-//! Functions of one line that no story of another file comes by.
+//! Tests trivial functions that no other scenario happens to call.
 
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
@@ -8,7 +8,7 @@ use windows::core::{HSTRING, w};
 
 #[test]
 fn handles_yield_their_cluster_and_close() {
-    // SAFETY: names are texts, handles are open.
+    // SAFETY: names are NUL-terminated, handles are open.
     unsafe {
         let group = group("Of One Line");
         let resource = resource(group, "Resource Of One Line");
@@ -31,7 +31,7 @@ fn handles_yield_their_cluster_and_close() {
 
 #[test]
 fn resource_type_is_watched_by_name() {
-    // SAFETY: names are texts, handles are open.
+    // SAFETY: names are NUL-terminated, handles are open.
     unsafe {
         let cluster = cluster();
         let filter = NOTIFY_FILTER_AND_TYPE {
@@ -50,7 +50,7 @@ fn resource_type_is_watched_by_name() {
 
 #[test]
 fn setting_the_same_cluster_name_succeeds() {
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     let code = unsafe { SetClusterName(cluster(), w!("tested")) };
     assert!([0, ERROR_RESOURCE_PROPERTIES_STORED.0].contains(&code), "{code}");
 }

@@ -1,10 +1,12 @@
+//! Tests the basic control codes: getting and setting properties, names and flags.
+
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::w;
 
 fn group_control(group: HGROUP, code: CLUSCTL_GROUP_CODES) -> Vec<u8> {
-    // SAFETY: buffers are as long as is said.
+    // SAFETY: buffer lengths are correct.
     read_output(|output, capacity, returned| unsafe {
         ClusterGroupControl(group, None, code.0.cast_unsigned(), None, 0, output, capacity, Some(returned))
     })
@@ -12,7 +14,7 @@ fn group_control(group: HGROUP, code: CLUSCTL_GROUP_CODES) -> Vec<u8> {
 
 #[test]
 fn group_properties_are_read_and_written() {
-    // SAFETY: lists are as long as is said.
+    // SAFETY: list lengths are correct.
     unsafe {
         let group = group("Controlled");
         let list = group_control(group, CLUSCTL_GROUP_GET_COMMON_PROPERTIES);
@@ -62,7 +64,7 @@ fn objects_report_names_and_refuse_unknown_codes() {
         };
         assert_eq!(query(CLUSCTL_RESOURCE_GET_NAME), utf16("Named Application"));
         assert_eq!(query(CLUSCTL_RESOURCE_GET_RESOURCE_TYPE), utf16(TYPE));
-        // Without the bits of the object, a code is for the one that it is given with.
+        // A code without object type bits applies to the type of the handle.
         assert_eq!(query(CLUSCTL_RESOURCE_CODES(CLCTL_GET_NAME.0)), utf16("Named Application"));
         assert_eq!(group_control(group, CLUSCTL_GROUP_CODES(CLCTL_GET_NAME.0)), utf16("Named"));
         let node = OpenClusterNode(cluster, w!("n2"));
@@ -83,7 +85,7 @@ fn objects_report_names_and_refuse_unknown_codes() {
         });
         assert!(types.len() > 4);
 
-        // A code of another kind, an unknown one, and one that changes through a handle for reading.
+        // A code for another object type, an unknown code, and a modifying code on a read-only handle.
         let call = |group, code: u32| ClusterGroupControl(group, None, code, None, 0, None, 0, None);
         assert_eq!(call(group, CLUSCTL_GROUP_UNKNOWN.0.cast_unsigned()), 0);
         assert_eq!(call(group, CLUSCTL_NODE_GET_NAME.0.cast_unsigned()), ERROR_INVALID_FUNCTION.0);

@@ -1,4 +1,4 @@
-//! What single control codes answer and do.
+//! Tests the output and effect of individual control codes.
 
 use crate::controls::common_rules::Target;
 use crate::fixture::*;
@@ -12,7 +12,7 @@ fn numbers(bytes: &[u8]) -> Vec<u32> {
     bytes.chunks_exact(4).map(|bytes| u32::from_le_bytes(bytes.try_into().expect("four"))).collect()
 }
 
-/// The texts of a MULTI_SZ.
+/// Splits a MULTI_SZ into its strings.
 fn texts(bytes: &[u8]) -> Vec<String> {
     let units: Vec<u16> =
         bytes.chunks_exact(2).map(|bytes| u16::from_le_bytes(bytes.try_into().expect("two"))).collect();
@@ -21,7 +21,7 @@ fn texts(bytes: &[u8]) -> Vec<String> {
     texts.map(String::from_utf16_lossy).filter(|text| !text.is_empty()).collect()
 }
 
-/// Of a FILETIME, in seconds since 1970.
+/// Converts a FILETIME to Unix seconds.
 fn unix_seconds(bytes: &[u8]) -> u64 {
     let ticks = u64::from_le_bytes(bytes.try_into().expect("eight"));
     ticks / 10_000_000 - 11_644_473_600
@@ -65,7 +65,7 @@ fn validate_reports_the_errors_of_set_without_changes() {
         assert_ne!(refused, 0, "{name}");
         assert_eq!(refused, target.send(CLUSCTL_GROUP_SET_COMMON_PROPERTIES.number(), &list), "{name}");
     }
-    // One that is wrong is enough.
+    // One invalid property fails the whole list.
     let both = [("FailoverPeriod", number_value(9)), ("FailoverThreshold", text_value("x"))];
     assert_ne!(target.send(validate, &property_list(&both)), 0);
     assert_eq!(target.query(get, &[]), before);
@@ -73,7 +73,7 @@ fn validate_reports_the_errors_of_set_without_changes() {
     assert_eq!(target.send(CLUSCTL_GROUP_VALIDATE_PRIVATE_PROPERTIES.number(), &private), 0);
     assert_eq!(target.query(CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES.number(), &[]), [0; 4]);
 
-    // What would only act at the next start is no refusal.
+    // A change that takes effect only at the next start is still valid.
     let resource = resource(group, "Validated Application");
     // SAFETY: the handle is open.
     unsafe { OnlineClusterResource(resource) };
@@ -106,7 +106,7 @@ fn registry_checkpoints_are_stored() {
         [0, ERROR_FILE_NOT_FOUND.0]
     );
     assert_eq!(list(), [0; 2]);
-    // SAFETY: handles.
+    // SAFETY: the handles are open.
     unsafe { assert_eq!((DeleteClusterResource(resource), DeleteClusterGroup(group)), (0, 0)) };
 }
 
@@ -120,7 +120,7 @@ fn resource_reports_class_and_dependencies() {
     assert_eq!(target.query(CLUSCTL_RESOURCE_IS_QUORUM_BLOCKED.number(), &[]), [1, 0, 0, 0]);
     assert_eq!(target.query(CLUSCTL_RESOURCE_GET_REGISTRY_CHECKPOINTS.number(), &[]), [0; 2]);
     assert_eq!(target.send(CLUSCTL_RESOURCE_RW_MODIFY_NOOP.number(), &[]), 0);
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     let address = unsafe { CreateClusterResource(group, w!("Told Address"), w!("IP Address"), 0) };
     let class = Target::Resource(address).query(CLUSCTL_RESOURCE_GET_CLASS_INFO.number(), &[]);
     assert_eq!(numbers(&class), [2, 0x8000_0000]);
@@ -139,7 +139,7 @@ fn resource_reports_class_and_dependencies() {
 
 #[test]
 fn network_name_reports_and_validates_names() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let group = group("Named on the Net");
         let resource = CreateClusterResource(group, w!("Net Name"), w!("Network Name"), 0);
@@ -197,13 +197,13 @@ fn maintenance_mode_has_short_and_extended_forms() {
 
 #[test]
 fn state_change_and_move_times_are_reported() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let started_at = now();
         let group = group("Timed");
         let resource = resource(group, "Timed Application");
         let (of_group, of_resource) = (Target::Group(group), Target::Resource(resource));
-        // A year around what the clocks say, so that a slow machine is no failure: the number is of the right kind.
+        // Allow ten minutes for slow machines. This only checks the unit and the epoch.
         let is_now = |bytes: &[u8]| assert!(unix_seconds(bytes).abs_diff(started_at) < 600, "{}", unix_seconds(bytes));
         let state_change = 0x0300_2D5D;
         is_now(&of_group.query(state_change, &[]));
@@ -241,7 +241,7 @@ fn state_change_and_move_times_are_reported() {
 
 #[test]
 fn failure_info_counts_remaining_attempts() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let group = group("Counted");
         let resource = resource(group, "Counted Application");
@@ -315,7 +315,7 @@ fn cluster_codes_report_voters_leader_and_timestamp() {
     let nodes = CLUSCTL_CLUSTER_GET_NODES_IN_FD.number();
     assert_eq!(texts(&target.query(nodes, &utf16("n2"))), ["n2"]);
     assert_eq!(target.send(nodes, &utf16("nowhere")), ERROR_FILE_NOT_FOUND.0);
-    // Other tests create rules meanwhile.
+    // Retry, because other tests create rules concurrently.
     let rules = [0x0940_2DDD, CLUSCTL_CLUSTER_ENUM_AFFINITY_RULE_NAMES.number()];
     crate::services::wait_until("both codes list the same rules", || {
         (target.query(rules[0], &[]) == target.query(rules[1], &[])).then_some(())
@@ -356,10 +356,10 @@ fn resource_type_reports_property_formats() {
     assert!(has(&private, "CommandLine", 3) && !has(&private, "RestartThreshold", 2));
 }
 
-/// A reason reaches the events of what a code changes.
+/// The `*ControlEx` functions take a reason, and otherwise behave like the plain ones.
 #[test]
 fn ex_variants_behave_like_plain_controls() {
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let group = group("Controlled for a Reason");
         let resource = resource(group, "Controlled for a Reason 2");
@@ -379,7 +379,7 @@ fn ex_variants_behave_like_plain_controls() {
         assert_eq!(ClusterNodeControlEx(node, None, set, data, bytes, None, 0, None, reason), 0);
         let set = CLUSCTL_RESOURCE_TYPE_SET_PRIVATE_PROPERTIES.number();
         assert_eq!(ClusterResourceTypeControlEx(cluster, of_type, None, set, data, bytes, None, 0, None, reason), 0);
-        // One that is refused is refused in the same way.
+        // They return the same errors.
         let unknown = ERROR_INVALID_FUNCTION.0;
         assert_eq!(ClusterGroupControlEx(group, None, 3, None, 0, None, 0, None, PCWSTR::null()), unknown);
         assert_eq!(ClusterNodeControlEx(node, None, 3, None, 0, None, 0, None, PCWSTR::null()), unknown);
@@ -393,10 +393,10 @@ fn ex_variants_behave_like_plain_controls() {
     }
 }
 
-/// The service learns who calls from the socket of its own machine alone.
+/// The service can identify the calling user only on its local socket.
 #[test]
 fn as_user_variants_need_a_local_connection() {
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let group = group("Delegated");
         let resource = resource(group, "Delegated Application");
@@ -431,7 +431,7 @@ fn as_user_variants_need_a_local_connection() {
             refused
         );
 
-        // Its errors are those of the call without a user.
+        // The errors are the same as those of the plain control functions.
         let reader = OpenClusterResourceEx(cluster(), w!("Delegated Application"), GENERIC_READ.0, None);
         let noop = CLUSCTL_RESOURCE_RW_MODIFY_NOOP.number();
         assert_eq!(ClusterResourceControlAsUser(reader, None, noop, None, 0, None, 0, None), ERROR_ACCESS_DENIED.0);

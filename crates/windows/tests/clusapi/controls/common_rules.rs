@@ -1,4 +1,4 @@
-//! What holds for every control code, tried with each code of each table.
+//! Checks the rules that hold for all control codes, against every code in every table.
 
 use crate::fixture::*;
 use clusapi::control::code::{CODES, Code, Support};
@@ -7,7 +7,7 @@ use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, PCWSTR, w};
 
-/// An object that takes control codes.
+/// An object that accepts control codes.
 #[derive(Clone, Copy)]
 pub enum Target {
     Cluster(HCLUSTER),
@@ -19,13 +19,13 @@ pub enum Target {
     Rule(HCLUSTER, PCWSTR),
 }
 
-/// What they ask for never changes.
+/// Suffixes of codes whose output never changes.
 const ID_CODES: &[&str] = &["_GET_ID", "_GET_CLASS_INFO"];
 
 type Output = Option<*mut c_void>;
 
 impl Target {
-    /// The place of its table.
+    /// Returns the index of this object type's table in `CODES`.
     fn table(self) -> usize {
         match self {
             Target::Resource(_) => 0,
@@ -42,7 +42,8 @@ impl Target {
         CODES[self.table()].codes
     }
 
-    /// Calls the function of its kind. What it refuses, its other forms refuse alike.
+    /// Calls the control function for this object type. If it fails, asserts that the Ex and AsUser variants fail in
+    /// the same way.
     pub fn call(
         self,
         host: Option<HNODE>,
@@ -53,7 +54,7 @@ impl Target {
         size: &mut u32,
     ) -> u32 {
         let status = self.call_plain(host, code, input, output, capacity, size);
-        // What is there may grow while it is asked for.
+        // ERROR_MORE_DATA is not compared, because the output may grow between two calls.
         let refused = ![0, ERROR_IO_PENDING.0, ERROR_RESOURCE_PROPERTIES_STORED.0, ERROR_MORE_DATA.0].contains(&status);
         if refused || code == self.id_code() {
             for (form, other) in self.call_variants(host, code, input, output, capacity) {
@@ -63,13 +64,13 @@ impl Target {
         status
     }
 
-    /// A code whose answer has the same size each time.
+    /// Returns a code whose output always has the same size.
     fn id_code(self) -> u32 {
         let id = self.codes().iter().find(|code| ID_CODES.iter().any(|end| code.name.ends_with(end)));
         id.map_or(u32::MAX, |code| code.value)
     }
 
-    /// With a reason, and in the name of the user.
+    /// Calls the variants that take a reason or act as the user. Returns the name and status of each.
     fn call_variants(
         self,
         host: Option<HNODE>,
@@ -85,7 +86,7 @@ impl Target {
                 vec![$((stringify!($form), $form($($of),*, host, code, data, bytes, output, capacity, None $(, $why)?))),*]
             };
         }
-        // SAFETY: buffers are as long as is said.
+        // SAFETY: buffer lengths are correct.
         unsafe {
             match self {
                 Target::Cluster(of) => forms! { ClusterControlEx(of), why; },
@@ -119,7 +120,7 @@ impl Target {
         let data = (!input.is_empty()).then_some(input.as_ptr().cast::<c_void>());
         let bytes = input.len() as u32;
         let size = Some(&raw mut *size);
-        // SAFETY: buffers are as long as is said.
+        // SAFETY: buffer lengths are correct.
         unsafe {
             match self {
                 Target::Cluster(of) => ClusterControl(of, host, code, data, bytes, output, capacity, size),
@@ -137,14 +138,15 @@ impl Target {
         }
     }
 
-    /// The code of a call that wants no answer.
+    /// Sends a code without an output buffer and returns the status.
     pub fn send(self, code: u32, input: &[u8]) -> u32 {
         self.call(None, code, input, None, 0, &mut 0)
     }
 
-    /// The bytes of an answer: how many there are, with too little room, with room for them, and in their own place.
+    /// Returns the output of a code. On the way it checks the size query, a buffer that is too small, and a buffer of
+    /// the exact size.
     pub fn query(self, code: u32, input: &[u8]) -> Vec<u8> {
-        // Other tests change the cluster meanwhile: then the answer has another size.
+        // Retry if a concurrent test changes the size of the output.
         let output = (0..20).find_map(|_| self.try_query(code, input));
         output.unwrap_or_else(|| panic!("{code:#010X} has another size each time"))
     }
@@ -153,7 +155,7 @@ impl Target {
         let mut size = u32::MAX;
         assert_eq!(self.call(None, code, input, None, 0, &mut size), 0, "{code:#010X}");
         let mut bytes = vec![0xEE_u8; size as usize + 1];
-        // The one code that has a shorter form, which is asked for by less room.
+        // This is the only code that answers a smaller buffer with a shorter form.
         if size > 0 && code != CLUSCTL_RESOURCE_QUERY_MAINTENANCE_MODE.0.cast_unsigned() {
             let (mut needed, output) = (0, Some(bytes.as_mut_ptr().cast()));
             let small = self.call(None, code, input, output, size - 1, &mut needed);
@@ -175,7 +177,7 @@ impl Target {
     }
 }
 
-/// What is given to codes that have to be told something: nothing else is missing in the call then.
+/// Returns valid input for a code, which is empty for codes that need none.
 fn input_of(code: &Code) -> Option<Vec<u8>> {
     let list = |name: &str, value| Some(property_list(&[(name, value)]));
     match code.name {
@@ -190,7 +192,8 @@ fn input_of(code: &Code) -> Option<Vec<u8>> {
     }
 }
 
-/// Codes that only some objects of the kind answer, and what the others say. Network Names are tried in `control_answers`.
+/// Codes that only some objects of a type support, with the error that the others return. `codes.rs` covers network
+/// names.
 const TYPE_SPECIFIC: &[(&str, WIN32_ERROR)] = &[
     ("RESOURCE_GET_NETWORK_NAME", ERROR_INVALID_FUNCTION),
     ("RESOURCE_GET_DNS_NAME", ERROR_INVALID_FUNCTION),
@@ -202,7 +205,7 @@ fn default_refusal(name: &str) -> Option<u32> {
     TYPE_SPECIFIC.iter().find(|(code, _)| *code == name).map(|(_, refusal)| refusal.0)
 }
 
-/// An object of each kind, deleted at the end.
+/// One object of each type. Those that were created are deleted on drop.
 struct Objects {
     targets: Vec<Target>,
     group: HGROUP,
@@ -225,7 +228,7 @@ fn objects(name: &str) -> Objects {
     let group = group(name);
     let resource = resource(group, &format!("{name} Application"));
     let (cluster, rule) = (cluster(), HSTRING::from(name));
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     let (node, set) = unsafe {
         let node = OpenClusterNode(cluster, w!("n2"));
         assert_eq!(ClusterCreateAffinityRule(cluster, &rule, CLUS_AFFINITY_RULE_DIFFERENT_NODE), 0);
@@ -244,7 +247,8 @@ fn objects(name: &str) -> Objects {
     Objects { targets, group, set, rule }
 }
 
-/// What only asks is answered by every kind of object, into buffers of every size; what is said to be absent is.
+/// Every read-only code succeeds with correct buffer handling, and every unsupported code returns
+/// ERROR_INVALID_FUNCTION.
 #[test]
 fn read_only_codes_succeed() {
     let objects = objects("Asked for Everything");
@@ -253,7 +257,7 @@ fn read_only_codes_succeed() {
         for code in target.codes() {
             let supported = matches!(code.support, Support::Handler(_));
             if !supported {
-                // Of two names with one number, one may be answered.
+                // Two names may share a value, and only one of them may be implemented.
                 let same = target.codes().iter().filter(|other| other.value == code.value);
                 let any = same.into_iter().any(|other| matches!(other.support, Support::Handler(_)));
                 assert!(any || target.send(code.value, &[]) == ERROR_INVALID_FUNCTION.0, "{}", code.name);
@@ -314,7 +318,7 @@ fn modifying_codes_are_denied_to_read_only_handles() {
     let group = group("Only Read");
     resource(group, "Only Read Application");
     let mut denied = 0;
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = OpenClusterEx(&socket(1), GENERIC_READ.0, None);
         let targets = [
@@ -360,17 +364,17 @@ fn malformed_property_list_is_refused() {
             }
         }
     }
-    // Sets and rules have their common ones only, which are not checked alone.
+    // Group sets and affinity rules have only common properties, and no code to validate them.
     assert_eq!(count, 5 * 4 + 2);
 }
 
-/// Null where there should be something, and buffers larger than any.
+/// Covers null pointers with a nonzero size, oversized buffers and invalid host nodes.
 #[test]
 fn invalid_arguments_are_refused() {
     let group = group("Senseless");
     let name = CLUSCTL_GROUP_GET_NAME.0.cast_unsigned();
     let mut byte = [0_u8; 1];
-    // SAFETY: what is said to be longer than it is, is refused for its length.
+    // SAFETY: the oversized lengths are rejected before the buffers are accessed.
     unsafe {
         let refused = ERROR_INVALID_PARAMETER.0;
         assert_eq!(ClusterGroupControl(group, None, name, None, 5, None, 0, None), refused);
@@ -378,7 +382,7 @@ fn invalid_arguments_are_refused() {
         assert_eq!(ClusterGroupControl(group, None, name, None, 0, output, 0x8000_0000, None), refused);
         let input = Some(byte.as_ptr().cast());
         assert_eq!(ClusterGroupControl(group, None, name, input, 0x8000_0000, None, 0, None), refused);
-        // The size need not be asked for.
+        // The pointer for the returned size is optional.
         assert_eq!(ClusterGroupControl(group, None, name, None, 0, None, 0, None), 0);
         assert_eq!(ClusterGroupControl(group, None, name, None, 0, output, 1, None), ERROR_MORE_DATA.0);
         let elsewhere = OpenClusterNode(cluster(), w!("n1"));
@@ -393,10 +397,10 @@ fn invalid_arguments_are_refused() {
     }
 }
 
-/// A node that is up may be named for every code, and the answer is the same.
+/// Any node that is up can be the host node of a call, with the same output.
 #[test]
 fn host_node_does_not_change_the_output() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = cluster();
         let group = OpenClusterGroup(cluster, w!("Cluster Group"));
@@ -420,7 +424,7 @@ fn host_node_does_not_change_the_output() {
 fn deleted_object_refuses_every_code() {
     let group = group("Soon Gone");
     let resource = resource(group, "Soon Gone Application");
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         assert_eq!((DeleteClusterResource(resource), DeleteClusterGroup(group)), (0, 0));
         let gone = [

@@ -1,16 +1,16 @@
-//! Enumerations of the second kind.
+//! Tests the `*EnumEx` functions, which return structs instead of names.
 
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{PCWSTR, PWSTR, w};
 
-/// A buffer for an item, aligned as any structure wants it.
+/// Allocates a buffer that is aligned for any item struct, and fills it with a known pattern.
 fn aligned_buffer(bytes: u32) -> Vec<u64> {
     vec![0xAAAA_AAAA_AAAA_AAAA; (bytes as usize).div_ceil(8)]
 }
 
-/// The buffer of an item, after it was asked for without one, and with one byte too little.
+/// Reads one item. It first queries the size, and checks that a buffer one byte too small is left untouched.
 fn read_item(mut call: impl FnMut(*mut u64, &mut u32) -> u32) -> Vec<u64> {
     let mut size = 0;
     assert_eq!(call(std::ptr::null_mut(), &mut size), 0);
@@ -24,7 +24,7 @@ fn read_item(mut call: impl FnMut(*mut u64, &mut u32) -> u32) -> Vec<u64> {
 }
 
 unsafe fn text(text: PWSTR, bytes: u32) -> String {
-    // SAFETY: it is in a buffer that the caller holds.
+    // SAFETY: the string lies in a buffer that the caller keeps alive.
     let text = unsafe { text.to_string() }.expect("text");
     assert_eq!(bytes as usize, (text.encode_utf16().count() + 1) * 2);
     text
@@ -32,7 +32,7 @@ unsafe fn text(text: PWSTR, bytes: u32) -> String {
 
 #[test]
 fn cluster_and_nodes_enumerate_items() {
-    // SAFETY: buffers are as long as is said, and held while they are read.
+    // SAFETY: buffer lengths are correct, and each buffer outlives the item read from it.
     unsafe {
         let cluster = cluster();
         let group = CreateClusterGroup(cluster, w!("Item"));

@@ -1,4 +1,5 @@
-//! Enumerations of more objects than one message of the service holds: each is of one moment, whatever happens meanwhile.
+//! Tests enumerations that span several messages from the service. Each must be a consistent snapshot despite
+//! concurrent changes.
 
 use crate::fixture::*;
 use crate::services::wait_until;
@@ -12,24 +13,23 @@ use windows::core::{HSTRING, PCWSTR, PWSTR};
 const GROUPS: usize = 40;
 const RESOURCES_IN_A_GROUP: usize = 30;
 const ALL: usize = GROUPS * RESOURCES_IN_A_GROUP;
-/// Makes names longer, so that fewer objects fill as many bytes: a list of all is several times as long as the pieces are in which the service
-/// answers (64 KB).
+/// Pads the names, so that fewer objects make the full list several times larger than one response chunk (64 KB).
 const PADDING: &str = "a name that is so long that a list of all of them has several pieces, although there are only a thousand: \
                     each has at least two hundred characters, and an item of the list has a little more than that in bytes";
-/// The group that goes from one end of the list to the other and back.
+/// The two names of the group that alternates between the start and the end of the list.
 const FIRST: &str = "!Many, the first group";
 const LAST: &str = "~Many, the last group";
 const MARKER: &str = "Many, of the group that wanders";
 const DEADLINE: Duration = Duration::from_secs(120);
 
-/// What one look at the cluster found of these tests' resources: how many, and whether the wanderer's group is the first or the last.
+/// The result of one enumeration: the names of this test's resources, and the current name of the alternating group.
 struct Snapshot {
     names: Vec<String>,
     group: Option<String>,
 }
 
 unsafe fn text(text: PWSTR) -> String {
-    // SAFETY: it is in a buffer that the caller holds.
+    // SAFETY: the string lies in a buffer that the caller keeps alive.
     unsafe { text.to_string() }.expect("text")
 }
 
@@ -37,7 +37,7 @@ fn is_ours(name: &str) -> bool {
     name.starts_with("Many,")
 }
 
-/// All items of an enumeration, each read once with room enough.
+/// Reads all items of an enumeration, with a buffer that is large enough for each.
 fn read<T>(mut next: impl FnMut(u32, *mut u64, &mut u32) -> u32, parse: impl Fn(*const u64) -> T) -> Vec<T> {
     let (mut seen, mut buffer) = (Vec::new(), vec![0_u64; 512]);
     loop {
@@ -54,7 +54,7 @@ fn read<T>(mut next: impl FnMut(u32, *mut u64, &mut u32) -> u32, parse: impl Fn(
 
 fn via_cluster_enum_ex(cluster: HCLUSTER) -> Snapshot {
     let types = (CLUSTER_ENUM_RESOURCE.0 | CLUSTER_ENUM_GROUP.0).cast_unsigned();
-    // SAFETY: the buffer is as long as is said.
+    // SAFETY: the buffer length is correct.
     unsafe {
         let opened = ClusterOpenEnumEx(cluster, types, None);
         assert!(!opened.is_invalid(), "{:?}", last_error());
@@ -72,7 +72,7 @@ fn via_cluster_enum_ex(cluster: HCLUSTER) -> Snapshot {
             of_kind(CLUSTER_ENUM_GROUP).into_iter().filter(|name| [FIRST, LAST].contains(&&**name)).collect();
         assert_eq!(ends.len(), 1, "the group has one of its names: {ends:?}");
         let names: Vec<_> = of_kind(CLUSTER_ENUM_RESOURCE).into_iter().filter(|name| is_ours(name)).collect();
-        // Resources stand in the order of their groups: by this the same moment is seen in both lists.
+        // Resources are sorted by group, so this checks that both lists come from the same snapshot.
         let is_first = names[0] == MARKER;
         assert_eq!(is_first, ends[0] == FIRST);
         Snapshot { names, group: ends.into_iter().next() }
@@ -85,7 +85,7 @@ fn via_resource_enum_ex(cluster: HCLUSTER) -> Snapshot {
     let [(common, common_bytes), (read_only, read_only_bytes)] =
         [common, read_only].map(|list| (PCWSTR(list.as_ptr()), list.len() as u32 * 2));
     let type_of = property_list(&[("Type", text_value(TYPE))]);
-    // SAFETY: the buffer and the lists are as long as is said.
+    // SAFETY: the lengths of the buffer and the lists are correct.
     unsafe {
         let opened = ClusterResourceOpenEnumEx(cluster, common, common_bytes, read_only, read_only_bytes, 0);
         assert!(!opened.is_invalid(), "{:?}", last_error());
@@ -112,7 +112,7 @@ fn via_resource_enum_ex(cluster: HCLUSTER) -> Snapshot {
 }
 
 fn via_cluster_enum(cluster: HCLUSTER) -> Snapshot {
-    // SAFETY: the buffer is as long as is said.
+    // SAFETY: the buffer length is correct.
     unsafe {
         let opened = ClusterOpenEnum(cluster, CLUSTER_ENUM_RESOURCE.0.cast_unsigned());
         assert!(!opened.is_invalid(), "{:?}", last_error());
@@ -129,7 +129,7 @@ fn via_cluster_enum(cluster: HCLUSTER) -> Snapshot {
 
 fn create_groups(cluster: HCLUSTER) -> Vec<HGROUP> {
     let create_group = |number: usize| {
-        // SAFETY: names are texts.
+        // SAFETY: names are NUL-terminated.
         unsafe {
             let group = CreateClusterGroup(cluster, &HSTRING::from(format!("Many {number}")));
             assert!(!group.is_invalid(), "{:?}", last_error());
@@ -153,7 +153,7 @@ fn enumeration_is_consistent_during_changes() {
     let cluster = cluster();
     let groups = create_groups(cluster);
     let alternating = group(FIRST);
-    // SAFETY: names are texts, handles are open.
+    // SAFETY: names are NUL-terminated, handles are open.
     unsafe {
         let marker = CreateClusterResource(alternating, &HSTRING::from(MARKER), &HSTRING::from(TYPE), 0);
         assert!(!marker.is_invalid(), "{:?}", last_error());
@@ -185,7 +185,7 @@ fn enumeration_is_consistent_during_changes() {
                         }
                         found.insert(at);
                     }
-                    // Both ends were seen, so there were changes between the looks at least.
+                    // The group was seen at both ends, so renames did happen between the enumerations.
                     if turn >= 10 && found.len() == 2 {
                         break;
                     }
@@ -199,12 +199,12 @@ fn enumeration_is_consistent_during_changes() {
         });
         assert_eq!(found, BTreeSet::from([0, ALL]));
 
-        // The command line lists them too.
+        // The CLI lists them too.
         let listed = cli_list(&["resource", "list"]);
         let names = listed.iter().filter_map(|resource| resource["name"].as_str());
         assert_eq!(names.filter(|name| is_ours(name)).count(), ALL + 1);
 
-        // What is opened stays as it was.
+        // An open enumeration is unaffected by later deletions.
         let opened = ClusterOpenEnumEx(cluster, CLUSTER_ENUM_RESOURCE.0.cast_unsigned(), None);
         for group in groups.into_iter().chain([alternating]) {
             assert!([0, 997].contains(&DestroyClusterGroup(group)));

@@ -1,3 +1,5 @@
+//! Tests the enumerations that return names: those of the cluster, of nodes, of resources and of resource types.
+
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
@@ -5,13 +7,13 @@ use windows::core::{HSTRING, PWSTR, w};
 
 #[test]
 fn cluster_enumerates_its_objects() {
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let cluster = cluster();
         let group = CreateClusterGroup(cluster, w!("Listed"));
         let resource = resource(group, "Listed Application");
         let opened = ClusterOpenEnum(cluster, CLUSTER_ENUM_ALL.0.cast_unsigned());
-        // What comes later is not in it.
+        // The enumeration is a snapshot, so later changes do not affect it.
         assert_eq!((DeleteClusterResource(resource), DeleteClusterGroup(group)), (0, 0));
         let count = ClusterGetEnumCount(opened);
         let items: Vec<(i32, String)> = (0..count)
@@ -93,7 +95,7 @@ fn nodes_resources_and_types_enumerate_their_objects() {
         assert!(names.iter().any(|name| name == "Theirs"), "{names:?}");
         assert_eq!(ClusterNodeCloseEnum(opened), 0);
 
-        // Groups that prefer a node are asked for by themselves: "all" is what the node has.
+        // Preferred groups must be requested explicitly: "all" covers only what the node owns.
         let preferring = |node: HNODE, kinds: CLUSTER_NODE_ENUM| {
             let opened = ClusterNodeOpenEnum(node, kinds.0.cast_unsigned());
             let mut kind = 0;

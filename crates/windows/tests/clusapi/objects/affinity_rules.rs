@@ -1,4 +1,4 @@
-//! Affinity rules.
+//! Tests creating affinity rules, their members and their control codes.
 
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
@@ -9,7 +9,7 @@ const NAME: PCWSTR = w!("Apart");
 
 #[test]
 fn affinity_rule_lifecycle() {
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let group = group("Ruled");
         let cluster = GetClusterFromGroup(group);

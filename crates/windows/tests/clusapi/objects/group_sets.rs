@@ -1,15 +1,15 @@
-//! Group sets, what groups and sets start after, and the control codes about both.
+//! Tests group sets, start-order dependencies of groups and sets, and their control codes.
 
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{PCWSTR, w};
 
-/// Not among the constants that are generated.
+/// The generated bindings do not include this constant.
 const RPC_S_SERVER_UNAVAILABLE: u32 = 1722;
 
 fn set(cluster: HCLUSTER, name: PCWSTR) -> HGROUPSET {
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     let set = unsafe { CreateClusterGroupSet(cluster, name) };
     assert!(!set.is_invalid(), "{:?}", last_error());
     set
@@ -18,7 +18,7 @@ fn set(cluster: HCLUSTER, name: PCWSTR) -> HGROUPSET {
 fn query_set(set: HGROUPSET, code: CLUSCTL_GROUPSET_CODES) -> Vec<u8> {
     read_output(|output, capacity, returned| {
         let code = code.0.cast_unsigned();
-        // SAFETY: the buffer is as long as is said.
+        // SAFETY: the buffer length is correct.
         unsafe { ClusterGroupSetControl(set, None, code, None, 0, output, capacity, Some(returned)) }
     })
 }
@@ -39,7 +39,7 @@ fn id(set: HGROUPSET) -> windows::core::HSTRING {
 
 #[test]
 fn group_set_lifecycle() {
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let group = group("Member");
         let cluster = GetClusterFromGroup(group);
@@ -212,7 +212,7 @@ fn set_depends_on_set() {
         assert_recorded("Second", "again", "First");
         assert_recorded("Second", "not again", "no longer");
 
-        // A global set starts after global ones only.
+        // A global set may depend only on other global sets.
         let global = property_list(&[("IsGlobal", number_value(1))]);
         let code = CLUSCTL_GROUPSET_SET_COMMON_PROPERTIES.0.cast_unsigned();
         let control = |reason| {
@@ -329,7 +329,7 @@ fn set_depends_on_set_of_another_cluster() {
     unsafe {
         let cluster = cluster();
         let (here, there) = (set(cluster, w!("Here")), set(cluster, w!("There")));
-        // The cluster itself, under a name by which it is found: the folder that its sockets are in.
+        // Use this cluster as the "other" one, addressed by the directory of its sockets.
         let elsewhere = cluster_dir();
         assert_eq!(AddCrossClusterGroupSetDependency(here, &elsewhere, w!("THERE")), 0);
         let again = AddCrossClusterGroupSetDependency(here, &elsewhere, w!("There"));

@@ -1,3 +1,5 @@
+//! Tests the lifecycle, type and preferred owners of groups.
+
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
@@ -5,7 +7,7 @@ use windows::core::{PCWSTR, w};
 
 #[test]
 fn group_lifecycle() {
-    // SAFETY: names are texts, lists are as long as is said.
+    // SAFETY: names are NUL-terminated, list lengths are correct.
     unsafe {
         let cluster = cluster();
         let group = CreateClusterGroup(cluster, w!("Life"));

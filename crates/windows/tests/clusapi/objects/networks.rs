@@ -1,5 +1,5 @@
-//! Networks and network interfaces. The nodes are on one machine and speak to each other through its loopback, so that is a network
-//! of theirs in any case; there may be others.
+//! Tests networks and network interfaces. The nodes run on one machine and communicate over loopback, so that network
+//! always exists. There may be others.
 
 use crate::fixture::*;
 use crate::services::wait_until;
@@ -12,15 +12,15 @@ const NODES: [&str; 3] = ["n1", "n2", "n3"];
 const NO_PORT: HCHANGE = HCHANGE(-1);
 const WAIT_MS: u32 = 20_000;
 
-/// These tests rename what the others read.
+/// Serializes the tests that use networks, because some rename what others read.
 pub fn lock_networks() -> std::sync::MutexGuard<'static, ()> {
     static NETWORKS: std::sync::Mutex<()> = std::sync::Mutex::new(());
     NETWORKS.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
 }
 
-/// Items of an enumeration of interfaces, which has no count.
+/// Returns the names in an interface enumeration, which has no count function.
 fn interfaces(cluster: HCLUSTER, node: PCWSTR, network: PCWSTR) -> Vec<String> {
-    // SAFETY: names are null or texts, buffers are as long as is said.
+    // SAFETY: names are null or NUL-terminated, buffer lengths are correct.
     unsafe {
         let opened = ClusterNetInterfaceOpenEnum(cluster, node, network);
         assert!(!opened.is_invalid(), "{:?}", last_error());
@@ -37,12 +37,12 @@ fn interfaces(cluster: HCLUSTER, node: PCWSTR, network: PCWSTR) -> Vec<String> {
     }
 }
 
-/// The network of the loopback, once every node has told of its adapters.
+/// Returns the loopback network and its name, waiting until every node has reported its adapters.
 fn loopback() -> (HNETWORK, String) {
     let network_name = wait_until("each node has an interface on the loopback", || {
         let cluster = cluster();
         let found = NODES.map(|node| HSTRING::from(format!("{node} - lo")));
-        // SAFETY: names are texts, buffers are as long as is said.
+        // SAFETY: names are NUL-terminated, buffer lengths are correct.
         unsafe {
             let opened = found.map(|name| OpenClusterNetInterface(cluster, &name));
             let up = opened.iter().all(|interface| GetClusterNetInterfaceState(*interface) == ClusterNetInterfaceUp);
@@ -54,12 +54,13 @@ fn loopback() -> (HNETWORK, String) {
             })
         }
     });
-    // SAFETY: the name is a text. Another test may have given it another one since.
+    // SAFETY: the name is NUL-terminated. Another test may have renamed the network in the meantime.
     let network = unsafe { OpenClusterNetwork(cluster(), &HSTRING::from(network_name.as_str())) };
     if network.is_invalid() { loopback() } else { (network, network_name) }
 }
 
-/// An answer asked for as it is asked by programs: the size, one byte too few, and then whole.
+/// Returns the output of a control call. It first queries the size, and checks that a buffer one byte too small yields
+/// ERROR_MORE_DATA.
 fn read_output(mut call: impl FnMut(Option<*mut core::ffi::c_void>, u32, *mut u32) -> u32) -> Vec<u8> {
     let mut size = 0;
     assert_eq!(call(None, 0, &raw mut size), 0);
@@ -77,7 +78,7 @@ fn text_in(bytes: &[u8]) -> String {
 }
 
 fn network_control(network: HNETWORK, code: CLUSCTL_NETWORK_CODES) -> Vec<u8> {
-    // SAFETY: buffers are as long as is said.
+    // SAFETY: buffer lengths are correct.
     read_output(|output, capacity, returned| unsafe {
         ClusterNetworkControl(network, None, code.0.cast_unsigned(), None, 0, output, capacity, Some(returned))
     })
@@ -90,11 +91,11 @@ fn interface_control(interface: HNETINTERFACE, code: CLUSCTL_NETINTERFACE_CODES)
     })
 }
 
-/// One property given to a code of a network. What is refused, is refused for a reason too.
+/// Sends one property to a network control code. If that fails, asserts that the Ex variant fails in the same way.
 fn send_network(network: HNETWORK, code: CLUSCTL_NETWORK_CODES, name: &str, value: ListValue) -> u32 {
     let list = property_list(&[(name, value)]);
     let (input, bytes, code) = (Some(list.as_ptr().cast()), list.len() as u32, code.0.cast_unsigned());
-    // SAFETY: the list is as long as is said.
+    // SAFETY: the list length is correct.
     unsafe {
         let status = ClusterNetworkControl(network, None, code, input, bytes, None, 0, None);
         if status != 0 {
@@ -127,7 +128,7 @@ fn has(list: &[u8], name: &str, value: &ListValue) -> bool {
 #[test]
 fn network_is_opened_and_lists_its_interfaces() {
     let _lock = lock_networks();
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let (network, _) = loopback();
         let cluster = cluster();
@@ -313,7 +314,7 @@ fn network_properties_are_read_and_written() {
         let formats = network_control(network, CLUSCTL_NETWORK_GET_COMMON_PROPERTY_FMTS);
         assert!(has(&formats, "Metric", &(0x0001_000B, vec![2, 0])), "{formats:?}");
 
-        // Setting the metric ends its being chosen, and choosing it again forgets it.
+        // Setting `Metric` turns `AutoMetric` off, and turning that on again discards the value.
         let set = CLUSCTL_NETWORK_SET_COMMON_PROPERTIES;
         assert_eq!(send_network(network, set, "Metric", number_value(77)), 0);
         let common = network_control(network, CLUSCTL_NETWORK_GET_COMMON_PROPERTIES);
@@ -426,7 +427,7 @@ fn interface_properties_are_read_and_written() {
     }
 }
 
-/// One test does everything that all networks take part in, and what changes names.
+/// Everything that involves all networks or changes their names is in this one test.
 #[test]
 fn network_rename_and_role_changes_are_validated() {
     let _lock = lock_networks();
@@ -446,7 +447,7 @@ fn network_rename_and_role_changes_are_validated() {
                 (name, network)
             })
             .collect();
-        // A name that is another's, or another's id; where there is no other, the name of the cluster's only one is its own.
+        // The name or id of another network is refused. With only one network, this loop is empty.
         for (other, of) in all.iter().filter(|(other, _)| *other != name) {
             assert_eq!(SetClusterNetworkName(network, &HSTRING::from(other.as_str())), ERROR_ALREADY_EXISTS.0);
             let id = read_string(|buffer, length| GetClusterNetworkId(*of, buffer, length));
@@ -468,7 +469,7 @@ fn network_rename_and_role_changes_are_validated() {
         let check = send_network(network, CLUSCTL_NETWORK_VALIDATE_COMMON_PROPERTIES, "Role", number_value(0));
         assert_eq!(check, ERROR_CLUSTER_LAST_INTERNAL_NETWORK.0);
 
-        // A resource that names the network has its clients there.
+        // A network that a resource refers to must stay open to clients.
         let group = group("Addressed");
         let address = CreateClusterResource(group, w!("Addressed Address"), w!("IP Address"), 0);
         set_private(address, "Network", "Loop");
@@ -529,11 +530,11 @@ fn network_and_interface_changes_are_notified() {
     }
 }
 
-/// Key, type, flag, name and parent of the next event of the second kind.
+/// Returns the key, object type, flags, name and parent of the next V2 notification.
 fn next_v2(port: HCHANGE) -> (usize, u32, i64, String, String) {
     let (mut key, mut notified) = (0, NOTIFY_FILTER_AND_TYPE::default());
     let (mut parent, mut parents, mut name, mut names) = ([0_u16; 64], 64, [0_u16; 64], 64);
-    // SAFETY: buffers are as long as is said.
+    // SAFETY: buffer lengths are correct.
     let code = unsafe {
         GetClusterNotifyV2(
             port,

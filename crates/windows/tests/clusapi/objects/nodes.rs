@@ -1,3 +1,5 @@
+//! Tests opening, pausing, draining and resuming nodes.
+
 use crate::fixture::*;
 use crate::services::wait_until;
 use crate::variants_with_reason::refused;
@@ -7,7 +9,7 @@ use windows::core::{PCWSTR, w};
 
 #[test]
 fn node_opens_by_name_id_or_null() {
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let cluster = cluster();
         for node in [
@@ -46,7 +48,7 @@ fn node_pauses_and_resumes() {
     }
 }
 
-/// A machine that takes its time to stop what it runs.
+/// A command that takes two seconds to stop.
 const SLOW: &str = "sh -c 'trap \"sleep 2; exit 0\" TERM; while :; do sleep 0.1; done'";
 
 #[test]
@@ -103,7 +105,7 @@ fn is_online_on(group: HGROUP, node: &str) -> Option<()> {
     (owner(group) == node && group_state(group) == ClusterGroupOnline).then_some(())
 }
 
-/// Tests that pause this node do so one after the other.
+/// Serializes the tests in this file that pause n3.
 fn lock_n3() -> std::sync::MutexGuard<'static, ()> {
     static LOCK: std::sync::Mutex<()> = std::sync::Mutex::new(());
     LOCK.lock().unwrap_or_else(std::sync::PoisonError::into_inner)

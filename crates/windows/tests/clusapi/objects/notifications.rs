@@ -1,3 +1,5 @@
+//! Tests V1 and V2 notification ports.
+
 use crate::fixture::*;
 use crate::registry::{create, root, set};
 use windows::Win32::Foundation::*;
@@ -9,10 +11,10 @@ use windows::core::{PWSTR, w};
 const NO_PORT: HCHANGE = HCHANGE(-1);
 const WAIT_MS: u32 = 20_000;
 
-/// Key, flag and name of the next event of the first kind.
+/// Returns the key, flag and name of the next V1 notification.
 fn next(port: HCHANGE, wait_ms: u32) -> Result<(usize, u32, String), u32> {
     let (mut key, mut flag, mut name, mut length) = (0, 0, [0_u16; 64], 64);
-    // SAFETY: the buffer is as long as is said.
+    // SAFETY: the buffer length is correct.
     let code = unsafe {
         let name = PWSTR(name.as_mut_ptr());
         GetClusterNotify(port, &mut key, &mut flag, name, &mut length, wait_ms)
@@ -21,7 +23,7 @@ fn next(port: HCHANGE, wait_ms: u32) -> Result<(usize, u32, String), u32> {
     if code == 0 { Ok((key, flag, name)) } else { Err(code) }
 }
 
-/// The first event that has one of these flags and this name.
+/// Skips notifications until one has this flag and name, and returns its key.
 fn wait_for(port: HCHANGE, flag: CLUSTER_CHANGE, name: &str) -> usize {
     loop {
         let (key, change, of) = next(port, WAIT_MS).unwrap_or_else(|code| panic!("{name}: {code}"));
@@ -34,7 +36,7 @@ fn wait_for(port: HCHANGE, flag: CLUSTER_CHANGE, name: &str) -> usize {
 #[test]
 fn earlier_changes_arrive_before_handle_close() {
     let filter = CLUSTER_CHANGE_GROUP_DELETED.0.cast_unsigned() | CLUSTER_CHANGE_HANDLE_CLOSE.0.cast_unsigned();
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         for round in 0..10 {
             let (cluster, name) = (cluster(), format!("Before {round}"));
@@ -55,7 +57,7 @@ fn earlier_changes_arrive_before_handle_close() {
 
 #[test]
 fn v1_port_reports_changes() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = cluster();
         let filter = CLUSTER_CHANGE_GROUP_ADDED.0
@@ -69,7 +71,7 @@ fn v1_port_reports_changes() {
         let resource = resource(group, "Told Application");
         assert_eq!(wait_for(port, CLUSTER_CHANGE_GROUP_ADDED, "Told"), 7);
         assert_eq!(wait_for(port, CLUSTER_CHANGE_RESOURCE_ADDED, "Told Application"), 7);
-        // An event of the resource alone, under another key.
+        // A second port watches only this resource, under a different key.
         let object = HANDLE(std::ptr::without_provenance_mut(resource.0.cast_unsigned()));
         let state = CLUSTER_CHANGE_RESOURCE_STATE.0.cast_unsigned();
         let own = CreateClusterNotifyPort(HCHANGE(0), HCLUSTER(-1), 0, 0);
@@ -127,7 +129,7 @@ const TIMED_OUT: WAIT_EVENT = WAIT_EVENT(258);
 
 #[test]
 fn v2_port_reports_details() {
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let cluster = cluster();
         let filters = [
@@ -140,7 +142,7 @@ fn v2_port_reports_details() {
         let resource = resource(group, "Told More Application");
         assert_eq!(OnlineClusterResource(resource), ERROR_IO_PENDING.0);
         wait_for_resource(resource, ClusterResourceOnline);
-        // Too small for the first: nothing is lost.
+        // Start with a name buffer that is too small: the notification must not be lost.
         let mut length = 1;
         let mut key = 0;
         loop {
@@ -189,11 +191,11 @@ fn v2_port_reports_details() {
     }
 }
 
-/// Name and new state of the next resource.
+/// Returns the resource name and new state from the next V2 notification.
 fn next_state(port: HCHANGE) -> (String, i32) {
     let (mut key, mut change) = (0, NOTIFY_FILTER_AND_TYPE::default());
     let (mut name, mut names, mut buffer, mut bytes) = ([0_u16; 64], 64, [0_u8; 64], 64);
-    // SAFETY: buffers are as long as is said.
+    // SAFETY: buffer lengths are correct.
     let code = unsafe {
         let (output, of_name) = (Some(buffer.as_mut_ptr()), Some(PWSTR(name.as_mut_ptr())));
         let (bytes, names, change) = (Some(&raw mut bytes), Some(&raw mut names), Some(&raw mut change));
@@ -227,12 +229,12 @@ fn all_ports_see_every_change_in_order() {
     const TURNS: usize = 5;
     // OnlinePending, Online, OfflinePending, Offline.
     const STATES: [i32; 4] = [129, 2, 130, 3];
-    // SAFETY: names are texts, handles are open.
+    // SAFETY: names are NUL-terminated, handles are open.
     unsafe {
         let writer = cluster();
         let group = CreateClusterGroup(writer, w!("Seen"));
         let resources: Vec<_> = (0..RESOURCES).map(|index| resource(group, &format!("Seen {index}"))).collect();
-        // Half of them over one connection, the others over one each.
+        // Half of the ports share one connection, and the others have one each.
         let shared = cluster();
         let filter = NOTIFY_FILTER_AND_TYPE { dwObjectType: 3, FilterFlags: 4 };
         let open = |index: usize| {
@@ -244,7 +246,7 @@ fn all_ports_see_every_change_in_order() {
         let ports: Vec<_> = (0..PORTS).map(open).collect();
         let expected = RESOURCES * TURNS * STATES.len();
         let read = move |port| -> Vec<(String, i32)> {
-            // Other tests change resources of theirs.
+            // Ignore the resources of concurrent tests.
             let mine = std::iter::repeat_with(|| next_state(port)).filter(|(name, _)| name.starts_with("Seen "));
             mine.take(expected).collect()
         };
@@ -263,7 +265,7 @@ fn all_ports_see_every_change_in_order() {
         }
         assert!(seen.iter().all(|other| *other == seen[0]), "two ports saw different things");
         ports.into_iter().for_each(|port| assert!(CloseClusterNotifyPort(port).as_bool()));
-        // Nothing has to be waited for.
+        // All resources are offline, so this completes synchronously.
         assert_eq!(DestroyClusterGroup(group), 0);
     }
 }

@@ -1,4 +1,4 @@
-//! What is done to groups and resources with flags and instructions.
+//! Tests the online, offline and move operations that take flags and an input property list.
 
 use crate::fixture::*;
 use crate::services::wait_until;
@@ -7,7 +7,7 @@ use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, PWSTR, w};
 
-/// It takes its time to stop.
+/// A command that takes two seconds to stop.
 const SLOW: &str = "sh -c 'trap \"sleep 2; exit 0\" TERM; while :; do sleep 0.1; done'";
 
 fn is_online_on(group: HGROUP, node: &str) -> Option<()> {
@@ -16,7 +16,7 @@ fn is_online_on(group: HGROUP, node: &str) -> Option<()> {
 
 #[test]
 fn group_operations_take_flags_and_input() {
-    // SAFETY: names are texts, lists are as long as is said.
+    // SAFETY: names are NUL-terminated, list lengths are correct.
     unsafe {
         let group = group("Operated");
         let cluster = GetClusterFromGroup(group);
@@ -94,7 +94,7 @@ fn move_can_be_cancelled() {
     }
 }
 
-/// It is queued while its owner is locked, and other requests have to wait for it or cancel it.
+/// A move is queued while the group is locked. Other requests are refused until it runs or is cancelled.
 #[test]
 fn queued_move_blocks_requests_until_cancelled() {
     // SAFETY: as above.
@@ -186,7 +186,7 @@ fn resource_operations_take_flags_and_input() {
         wait_for_resource(resource, ClusterResourceOffline);
         assert_eq!(OfflineClusterResourceEx(resource, 0, None), 0);
 
-        // What is on its way.
+        // A resource in a pending state refuses further operations.
         set_private(resource, "CommandLine", SLOW);
         assert_eq!(OnlineClusterResource(resource), ERROR_IO_PENDING.0);
         wait_for_resource(resource, ClusterResourceOnline);
@@ -232,7 +232,7 @@ fn resource_operations_take_flags_and_input() {
 }
 
 fn open_group(cluster: HCLUSTER, name: &str) -> HGROUP {
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     unsafe { OpenClusterGroup(cluster, &HSTRING::from(name)) }
 }
 

@@ -1,3 +1,5 @@
+//! Tests dependencies between resources, and dependency expressions.
+
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
@@ -5,7 +7,7 @@ use windows::core::w;
 
 #[test]
 fn dependencies_are_added_queried_and_removed() {
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let group = group("Depending");
         let [a, b, c] = ["Dep A", "Dep B", "Dep C"].map(|name| resource(group, name));

@@ -1,3 +1,5 @@
+//! Tests the lifecycle, group and possible owners of resources, and the registration of resource types.
+
 use crate::fixture::*;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
@@ -5,7 +7,7 @@ use windows::core::{HSTRING, PWSTR, w};
 
 #[test]
 fn resource_lifecycle() {
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let cluster = cluster();
         let group = CreateClusterGroup(cluster, w!("Resource Life"));

@@ -1,4 +1,4 @@
-//! Private properties without a table: a list is stored as it is, and told as it is stored.
+//! Tests private properties without a property table: a list is stored and returned unchanged.
 
 use crate::fixture::*;
 use crate::registry::{create, query, root};
@@ -10,7 +10,7 @@ use windows::core::{PWSTR, w};
 
 fn store(key: HKEY, list: &[u8]) -> u32 {
     let (start, size) = (list.as_ptr().cast(), list.len() as u32);
-    // SAFETY: the list is as long as is said.
+    // SAFETY: the list length is correct.
     let codes =
         unsafe { (ResUtilVerifyPrivatePropertyList(start, size), ResUtilSetPrivatePropertyList(key, start, size)) };
     assert_eq!(codes.0, codes.1, "what is checked is what is stored");
@@ -26,7 +26,7 @@ fn property_list_round_trips() {
     assert_eq!(query(create(key, "Sub\\Other").0, "Deep"), Ok((REG_SZ.0, utf16("y"))));
     let (mut output, mut returned, mut required) = (vec![0_u8; list.len()], 0, 0);
     let (start, size) = (output.as_mut_ptr(), list.len() as u32);
-    // SAFETY: buffers are as long as is said.
+    // SAFETY: buffer lengths are correct.
     unsafe {
         let code = ResUtilGetPrivateProperties(key, start.cast(), size - 1, &mut returned, &mut required);
         assert_eq!((code, returned, required), (ERROR_MORE_DATA.0, 0, size));
@@ -40,10 +40,10 @@ fn property_list_round_trips() {
         assert_eq!(buffer.iter().flat_map(|unit| unit.to_le_bytes()).collect::<Vec<u8>>(), names);
     }
 
-    // No data removes a value.
+    // An empty value deletes the property.
     let removed = property_list(&[("Number", (0x0001_0002, Vec::new())), ("Nothing", (0x0001_0002, Vec::new()))]);
     assert_eq!((store(key, &removed), query(key, "Number")), (0, Err(2)));
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     assert_eq!(unsafe { ResUtilsDeleteKeyTree(root(), w!("Private"), true) }, 0);
 }
 
@@ -53,7 +53,7 @@ fn invalid_property_list_is_refused() {
     for (name, value, code) in [
         ("\\x", text_value("x"), ERROR_INVALID_PARAMETER),
         ("x\\\\y", text_value("x"), ERROR_INVALID_PARAMETER),
-        // A list in a list, and a type of its user's own.
+        // A nested property list, and a user-defined format.
         ("x", (0x0001_000E, vec![0; 4]), ERROR_INVALID_PARAMETER),
         ("x", (0x8000_8000, vec![0; 4]), ERROR_INVALID_PARAMETER),
         ("x", (0x0001_0002, vec![0; 3]), ERROR_INVALID_DATA),
@@ -61,7 +61,7 @@ fn invalid_property_list_is_refused() {
         assert_eq!(store(key, &property_list(&[("First", number_value(1)), (name, value)])), code.0, "{name}");
     }
     assert_eq!(query(key, "First"), Err(2), "all of a list, or nothing");
-    // SAFETY: null.
+    // SAFETY: null pointers are rejected.
     unsafe {
         assert_eq!(ResUtilVerifyPrivatePropertyList(null(), 9), ERROR_INSUFFICIENT_BUFFER.0);
         assert_eq!(ResUtilSetPrivatePropertyList(key, null(), 9), ERROR_INSUFFICIENT_BUFFER.0);

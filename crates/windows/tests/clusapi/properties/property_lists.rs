@@ -1,4 +1,5 @@
-//! Reading property lists, as consoles do who ask a resource for its properties, and as implementations of resources do who are given some.
+//! Tests reading property lists, as management tools do with the output of a control code, and resource libraries with
+//! its input.
 
 use crate::fixture::*;
 use core::ffi::c_void;
@@ -7,10 +8,10 @@ use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, PCWSTR, PWSTR, w};
 
-/// A copy of what a function gave, which is given back.
+/// Copies a string that the library allocated, and frees the original.
 pub fn take_string(text: PWSTR) -> String {
     assert!(!text.is_null(), "{:?}", last_error());
-    // SAFETY: it is a text, of LocalAlloc.
+    // SAFETY: the string is NUL-terminated and comes from LocalAlloc.
     unsafe {
         let copy = text.to_string().expect("text");
         free(text.0);
@@ -18,22 +19,22 @@ pub fn take_string(text: PWSTR) -> String {
     }
 }
 
-/// Gives memory back.
+/// Frees memory that the library allocated.
 pub fn free<T>(memory: *mut T) {
-    // SAFETY: a function gave it, or it is null.
+    // SAFETY: the pointer is null or was allocated by the library.
     assert!(unsafe { LocalFree(Some(HLOCAL(memory.cast()))) }.0.is_null());
 }
 
-/// As bytes that are given back.
+/// Copies bytes that the library allocated, and frees the original.
 pub fn take_bytes(memory: *mut u8, size: u32) -> Vec<u8> {
     assert!(!memory.is_null());
-    // SAFETY: it has so many bytes.
+    // SAFETY: the allocation has `size` bytes.
     let copy = unsafe { std::slice::from_raw_parts(memory, size as usize) }.to_vec();
     free(memory);
     copy
 }
 
-/// One of each format, by the names of their formats.
+/// Builds a list with one property of each format, named after the format.
 fn list_of_all_formats() -> Vec<u8> {
     let many = [utf16("a"), utf16("bc"), vec![0, 0]].concat();
     let value = |format: i32, data: &[u8]| (0x0001_0000 + format.cast_unsigned(), data.to_vec());
@@ -47,7 +48,7 @@ fn list_of_all_formats() -> Vec<u8> {
         ("Long", value(CLUSPROP_FORMAT_LONG.0, &(-7_i32).to_le_bytes())),
         ("FileTime", value(CLUSPROP_FORMAT_FILETIME.0, &[1, 0, 0, 0, 2, 0, 0, 0])),
         ("dword", number_value(8)),
-        // Of a type of its user's own.
+        // A user-defined format.
         ("Own", (0x8000_8000, vec![1])),
         ("Last", text_value("")),
     ])
@@ -57,7 +58,7 @@ fn list_of_all_formats() -> Vec<u8> {
 fn properties_of_every_format_are_found_by_name() {
     let list = list_of_all_formats();
     let (start, size) = (list.as_ptr().cast::<c_void>(), list.len() as u32);
-    // SAFETY: the list is as long as is said; names are texts, places are there.
+    // SAFETY: the list length is correct; names are NUL-terminated, output pointers are valid.
     unsafe {
         let (mut text, mut bytes, mut length) = (PWSTR::null(), null_mut(), 0);
         let code = ResUtilFindBinaryProperty(start, size, w!("binary"), Some(&raw mut bytes), Some(&raw mut length));
@@ -82,10 +83,10 @@ fn properties_of_every_format_are_found_by_name() {
     }
 }
 
-/// Each function that finds something, without a place for it.
+/// A ResUtilFind*Property function, called without output pointers.
 type Find = fn(*const c_void, u32, &HSTRING) -> u32;
 
-// SAFETY: of each: the list is as long as is said, and null is a place.
+// SAFETY: in each call the list length is correct, and null is accepted as an output pointer.
 const FINDS: &[Find] = &[
     |list, size, name| unsafe { ResUtilFindBinaryProperty(list, size, name, None, None) },
     |list, size, name| unsafe { ResUtilFindDwordProperty(list, size, name, null_mut()) },
@@ -115,29 +116,29 @@ fn find_reports_missing_and_mistyped_properties() {
 fn private_property_is_found_in_control_output() {
     let resource = resource(group("Read By Consoles"), "Read By A Console");
     let get = CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES.0.cast_unsigned();
-    // SAFETY: places are as large as is said.
+    // SAFETY: buffer sizes are correct.
     let list = read_output(|output, size, needed| unsafe {
         ClusterResourceControl(resource, None, get, None, 0, output, size, Some(needed))
     });
     let mut text = PWSTR::null();
-    // SAFETY: the list is as long as is said.
+    // SAFETY: the list length is correct.
     let code = unsafe {
         ResUtilFindSzProperty(list.as_ptr().cast(), list.len() as u32, w!("CommandLine"), Some(&raw mut text))
     };
     assert_eq!((code, take_string(text).as_str()), (0, "sleep 1000"));
 }
 
-/// Where a program is in a list.
+/// A position in a property list.
 struct Cursor {
     pos: *mut u8,
     left: u32,
 }
 
 impl Cursor {
-    /// Over the name, to the value, which has to have this one.
+    /// Asserts that the next property is `name`, advances past the name, and returns a pointer to the value.
     fn value<T>(&mut self, name: &str) -> *const T {
         let (before, name) = (8, utf16(name));
-        // SAFETY: the list has a name there.
+        // SAFETY: the cursor points to a property name in the list.
         unsafe {
             assert_eq!(std::slice::from_raw_parts(self.pos.add(before), name.len()), name);
             let length = before + name.len().next_multiple_of(4);
@@ -153,7 +154,7 @@ fn list_is_read_value_by_value() {
     let mut list = list_of_all_formats();
     let mut at = Cursor { pos: list[4..].as_mut_ptr(), left: list.len() as u32 - 4 };
     let (none, nothing) = (FILETIME::default(), PCWSTR::null());
-    // SAFETY: the cursor is in the list; places hold null or what they were given.
+    // SAFETY: the cursor stays inside the list, and each output holds null or an earlier result.
     unsafe {
         let (mut bytes, mut length) = (null_mut(), 0);
         let value = at.value("Binary");
@@ -179,7 +180,7 @@ fn list_is_read_value_by_value() {
         at.left -= 8 + 20 + 4;
 
         let value = at.value("MultiSz");
-        // It takes the place of the text above, which is freed.
+        // The result replaces the string from above, which is freed.
         let code = ResUtilGetMultiSzProperty(&mut text, &mut length, value, nothing, 0, &mut at.pos, &mut at.left);
         assert_eq!((code, take_bytes(text.0.cast(), length).len()), (0, 12));
         let value = at.value::<CLUSPROP_FILETIME>("ULarge");
@@ -205,7 +206,7 @@ fn truncated_or_misplaced_value_is_refused() {
     let elsewhere = [0_u64; 4];
     let none = FILETIME::default();
     let (start, size) = (list.as_mut_ptr(), list.len() as u32);
-    // SAFETY: what is said of the list is not more than it has.
+    // SAFETY: no length passed exceeds the list.
     unsafe {
         let codes = |value: *const c_void, mut pos: *mut u8, mut left: u32| {
             let (mut text, mut bytes, mut length) = (PWSTR::null(), null_mut(), 0);
@@ -219,7 +220,7 @@ fn truncated_or_misplaced_value_is_refused() {
                 ResUtilGetSzProperty(&mut text, value.cast(), PCWSTR::null(), pos, left),
             ]
         };
-        // The first value, after the count and its name.
+        // The first value follows the property count and its name.
         let value = start.add(4 + 8 + 16);
         assert_eq!(codes(value.cast(), value, 15), [ERROR_INVALID_DATA.0; 6]);
         assert_eq!(codes(value.cast(), value, 0), [ERROR_INVALID_DATA.0; 6]);

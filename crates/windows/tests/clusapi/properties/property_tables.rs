@@ -1,5 +1,5 @@
-//! An implementation of resources that keeps its private properties as the SDK's samples do: a table says what they are, a parameter block has
-//! them, and a list of new ones is checked in a copy of that before it is stored.
+//! Tests property tables as the resource samples of the Windows SDK use them. A table describes the private properties,
+//! a parameter block holds their values, and a new list is validated in a copy of the block before it is stored.
 
 use crate::fixture::*;
 use crate::properties::property_lists::free;
@@ -34,12 +34,12 @@ impl Share {
     }
 
     fn path(&self) -> String {
-        // SAFETY: a text, or null.
+        // SAFETY: a non-null path is NUL-terminated.
         if self.path.is_null() { String::new() } else { unsafe { self.path.to_string() }.expect("text") }
     }
 
     fn free(&mut self) {
-        // SAFETY: the block is of this table.
+        // SAFETY: the block has the layout that `TABLE` describes.
         unsafe { ResUtilFreeParameterBlock(self.start(), null(), TABLE.0.as_ptr()) };
         assert!(self.path.is_null() && self.tags.is_null());
     }
@@ -47,7 +47,7 @@ impl Share {
 
 struct Table([RESUTIL_PROPERTY_ITEM; 6]);
 
-// SAFETY: what it points at is never written.
+// SAFETY: the table points only to immutable strings.
 unsafe impl Sync for Table {}
 
 const fn row(name: PCWSTR, format: CLUSTER_PROPERTY_FORMAT, flags: u32, offset: usize) -> RESUTIL_PROPERTY_ITEM {
@@ -80,11 +80,11 @@ static TABLE: Table = Table([
     row(PCWSTR::null(), CLUSPROP_FORMAT_UNKNOWN, 0, 0),
 ]);
 
-/// The answer to SET_PRIVATE_PROPERTIES.
+/// Handles SET_PRIVATE_PROPERTIES as a resource library would.
 fn set_private(key: HKEY, live: &mut Share, list: &[u8]) -> u32 {
     let (table, mut new) = (TABLE.0.as_ptr(), Share::new());
     let (start, size) = (list.as_ptr().cast(), list.len() as u32);
-    // SAFETY: blocks are of the table, the list is as long as is said.
+    // SAFETY: the blocks match the table, the list length is correct.
     unsafe {
         assert_eq!(ResUtilDupParameterBlock(new.start(), live.start(), table), 0);
         let mut code = ResUtilVerifyPropertyTable(table, None, true, start, size, Some(new.start()));
@@ -99,7 +99,7 @@ fn set_private(key: HKEY, live: &mut Share, list: &[u8]) -> u32 {
     }
 }
 
-/// A list that a function writes, which is asked first how long it is.
+/// Reads a list output in two calls: one for its size, and one for its content.
 fn read_list(call: impl Fn(*mut c_void, u32, *mut u32, *mut u32) -> u32) -> Vec<u8> {
     let (mut returned, mut required) = (9, 9);
     assert_eq!((call(null_mut(), 0, &raw mut returned, &raw mut required), returned), (ERROR_MORE_DATA.0, 0));
@@ -113,7 +113,7 @@ fn read_list(call: impl Fn(*mut c_void, u32, *mut u32, *mut u32) -> u32) -> Vec<
 fn table_validates_stores_and_loads_properties() {
     let (key, _) = create(root(), "Shares\\1\\Parameters");
     let (table, mut live, mut name) = (TABLE.0.as_ptr(), Share::new(), PWSTR::null());
-    // SAFETY: the block is of this table.
+    // SAFETY: the block has the layout that `TABLE` describes.
     let mut load = |live: &mut Share| unsafe {
         (ResUtilGetPropertiesToParameterBlock(key, table, live.start(), true, &mut name), name)
     };
@@ -133,7 +133,7 @@ fn table_validates_stores_and_loads_properties() {
     assert_eq!(query(create(key, "Limits").0, "Quota"), Ok((REG_QWORD.0, vec![0xFF; 8])));
     assert_eq!(query(create(key, "Owner").0, "Name"), Ok((REG_SZ.0, utf16("somebody"))));
 
-    // Nothing of a list is taken that has something wrong.
+    // One invalid property rejects the whole list.
     for (name, value, code) in [
         ("Path", text_value("srv"), ERROR_INVALID_DATA),
         ("MaxUsers", number_value(101), ERROR_INVALID_PARAMETER),
@@ -144,7 +144,7 @@ fn table_validates_stores_and_loads_properties() {
     }
     assert_eq!((live.path().as_str(), live.tags_size), ("/srv", 10));
 
-    // The next owner loads them.
+    // The next owner node loads the stored values.
     let mut next = Share::new();
     assert_eq!(load(&mut next), (0, PWSTR::null()));
     assert_eq!((next.path().as_str(), next.users, next.quota, next.tags_size), ("/srv", 10, -1, 10));
@@ -152,7 +152,7 @@ fn table_validates_stores_and_loads_properties() {
     assert_eq!(load(&mut next), (ERROR_INVALID_DATA.0, TABLE.0[1].Name));
     live.free();
     next.free();
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     assert_eq!(unsafe { ResUtilsDeleteKeyTree(root(), w!("Shares"), true) }, 0);
 }
 
@@ -160,7 +160,7 @@ fn table_validates_stores_and_loads_properties() {
 fn stored_properties_are_returned_as_a_list() {
     let (key, _) = create(root(), "Told Shares");
     let table = TABLE.0.as_ptr();
-    // SAFETY: of all below: buffers are as long as is said.
+    // SAFETY: in the calls below, buffer lengths are correct.
     let known =
         |list, size, returned, required| unsafe { ResUtilGetProperties(key, table, list, size, returned, required) };
     let all =
@@ -186,7 +186,7 @@ fn stored_properties_are_returned_as_a_list() {
 
     // SAFETY: as above.
     unsafe {
-        // As a program makes the list by itself: known ones one by one, then the others.
+        // Build the list as a program would: first each property of the table, then the unknown ones.
         let (mut size, mut count) = (4, 0);
         for row in &TABLE.0[..5] {
             assert_eq!(ResUtilGetPropertySize(key, row, &mut size, &mut count), 0);
@@ -228,7 +228,7 @@ fn table_reports_names_formats_and_block_values() {
     let (table, mut path) = (TABLE.0.as_ptr(), "/srv\0".encode_utf16().collect::<Vec<u16>>());
     let mut share = Share { path: PWSTR(path.as_mut_ptr()), users: 7, ..Share::new() };
     let start = share.start();
-    // SAFETY: of all below: buffers are as long as is said, and the block is of the table.
+    // SAFETY: in the calls below, buffer lengths are correct and the block matches the table.
     let names = read_list(|list, size, returned, required| unsafe {
         ResUtilEnumProperties(table, PWSTR(list.cast()), size, returned, required)
     });
@@ -245,7 +245,7 @@ fn table_reports_names_formats_and_block_values() {
     });
     assert!(has(&list, "Path", &text_value("/srv")) && has(&list, "MaxUsers", &number_value(7)));
     let invalid_table = [row(w!("X"), CLUSPROP_FORMAT_SECURITY_DESCRIPTOR, 0, 0), TABLE.0[5]];
-    // SAFETY: nothing is read of a block by a table with a format that none has.
+    // SAFETY: the table's format is invalid in a parameter block, so the block is not read.
     let code = unsafe { ResUtilDupParameterBlock(Share::new().start(), start, invalid_table.as_ptr()) };
     assert_eq!(code, ERROR_INVALID_PARAMETER.0);
 }
@@ -255,12 +255,12 @@ fn invalid_list_returns_a_specific_error() {
     let (key, _) = create(root(), "Refused Shares");
     let list = property_list(&[("Path", text_value("/srv"))]);
     let mut unterminated = list.clone();
-    // The NUL of the name.
+    // Overwrite the name's terminator.
     unterminated[20] = 1;
     let unknown = property_list(&[("Other", text_value("x"))]);
     let codes = |list: &[u8], size: usize| {
         let (table, start, size) = (TABLE.0.as_ptr(), list.as_ptr().cast(), size as u32);
-        // SAFETY: the list is not shorter than is said.
+        // SAFETY: `size` does not exceed the list.
         unsafe {
             [
                 ResUtilVerifyPropertyTable(table, None, false, start, size, None),
@@ -274,7 +274,7 @@ fn invalid_list_returns_a_specific_error() {
     assert_eq!(codes(&unknown, unknown.len()), [ERROR_INVALID_PARAMETER.0; 3]);
     assert_eq!((query(key, "Path"), query(key, "Other")), (Err(2), Err(2)));
     assert_eq!((codes(&list, list.len()), query(key, "Path")), ([0; 3], Ok((REG_SZ.0, utf16("/srv")))));
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     assert_eq!(unsafe { ResUtilsDeleteKeyTree(root(), w!("Refused Shares"), true) }, 0);
 }
 
@@ -286,7 +286,7 @@ fn block_is_written_only_where_it_differs() {
     let mut live = Share::new();
     let list = property_list(&[("Path", text_value("/of the list")), ("Other", text_value("x"))]);
     let (start, size) = (list.as_ptr().cast(), list.len() as u32);
-    // SAFETY: blocks are of the table, the list is as long as is said.
+    // SAFETY: the blocks match the table, the list length is correct.
     unsafe {
         let store = |source: &mut Share, live: *mut u8| {
             ResUtilSetPropertyParameterBlock(key, table, null_mut(), source.start(), start, size, live)
@@ -303,7 +303,7 @@ fn block_is_written_only_where_it_differs() {
             ResUtilSetPropertyParameterBlockEx(key, table, null_mut(), source, null(), 0, again, null_mut())
         };
         assert_eq!((force(false), last_write(key)), (0, changed));
-        // Until the time is another one.
+        // Retry until the timestamp has advanced.
         wait_until("what is there is written again", || (force(true) == 0 && last_write(key) != changed).then_some(()));
 
         source.state = 1;
@@ -316,10 +316,10 @@ fn block_is_written_only_where_it_differs() {
     }
 }
 
-/// When something in a key was changed.
+/// Returns the last write time of a key.
 fn last_write(key: HKEY) -> u64 {
     let time = FILETIME::default();
-    // SAFETY: it is the place for a time.
+    // SAFETY: the only non-null pointer refers to a FILETIME.
     let code = unsafe { ClusterRegQueryInfoKey(key, null(), null(), null(), null(), null(), null(), &raw const time) };
     assert_eq!(code, 0);
     u64::from(time.dwHighDateTime) << 32 | u64::from(time.dwLowDateTime)
@@ -332,11 +332,11 @@ fn corrupt_list_changes_nothing() {
         property_list(&[("Path", text_value("/srv")), ("MaxUsers", number_value(7)), ("Other", text_value("x"))]);
     let (table, mut live) = (TABLE.0.as_ptr(), Share::new());
     let private = |list, size, returned, required| {
-        // SAFETY: the buffer is as long as is said.
+        // SAFETY: the buffer length is correct.
         unsafe { ResUtilGetPrivateProperties(key, list, size, returned, required) }
     };
     let mut stored = read_list(private);
-    // SAFETY: the block is of the table, and the list is as long as is said.
+    // SAFETY: the block matches the table, and the list length is correct.
     let set = |list: &[u8], live: &mut Share| unsafe {
         let (start, size) = (list.as_ptr().cast(), list.len() as u32);
         let table_code = ResUtilSetPropertyTableEx(key, table, null_mut(), true, start, size, false, live.start());
@@ -366,6 +366,6 @@ fn corrupt_list_changes_nothing() {
     }
     assert!(refused > 50 && accepted > 10, "{refused} {accepted}");
     live.free();
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     assert_eq!(unsafe { ResUtilsDeleteKeyTree(root(), w!("Broken Lists"), true) }, 0);
 }

@@ -1,3 +1,5 @@
+//! Tests batch notification ports, which report each committed batch below a key.
+
 use crate::fixture::*;
 use crate::registry::batches::{add, begin};
 use crate::registry::{create, root, set};
@@ -9,16 +11,16 @@ use windows::core::w;
 
 fn port(key: HKEY) -> HREGBATCHPORT {
     let mut port = HREGBATCHPORT(0);
-    // SAFETY: the place is there.
+    // SAFETY: the output pointer is valid.
     assert_eq!(unsafe { ClusterRegCreateBatchNotifyPort(key, &mut port) }, 0);
     port
 }
 
-/// Command, type, name and data of each record of the next batch.
+/// Receives the next batch and returns the command, type, name and data of each record.
 fn next_batch(port: HREGBATCHPORT) -> Vec<(CLUSTER_REG_COMMAND, u32, String, Vec<u8>)> {
     let mut batch = HREGBATCHNOTIFICATION(0);
     let mut records = Vec::new();
-    // SAFETY: places are there, and records are read before their batch is closed.
+    // SAFETY: output pointers are valid, and records are read before their batch is closed.
     unsafe {
         assert_eq!(ClusterRegGetBatchNotification(port, &mut batch), 0);
         let mut record = CLUSTER_BATCH_COMMAND::default();
@@ -59,7 +61,7 @@ fn port_reports_whole_batches_but_not_single_writes() {
         let (key, _) = create(root, "Watched");
         commit(key, &[(CLUSREG_SET_VALUE, "Before", REG_DWORD, &[0; 4])]);
         let port = port(key);
-        // Single writes, a batch elsewhere, one that is refused and one that is discarded: none of them is told.
+        // None of these is reported: single writes, a batch on another key, a refused batch and a discarded one.
         assert_eq!(set(key, "Alone", REG_DWORD, &[1, 0, 0, 0]), 0);
         assert_eq!(ClusterRegDeleteValue(key, w!("Alone")), 0);
         let (elsewhere, _) = create(root, "Unwatched");
@@ -72,7 +74,7 @@ fn port_reports_whole_batches_but_not_single_writes() {
         assert_eq!(add(discarded, CLUSREG_SET_VALUE, "x", REG_DWORD, &[0; 4]), 0);
         assert_eq!(ClusterRegCloseBatch(discarded, false, None), 0);
 
-        // The example of the reference.
+        // The example from the WSFC reference.
         let (a, b) = (utf16("A"), utf16("B"));
         commit(
             key,
@@ -155,12 +157,12 @@ fn closing_the_port_wakes_a_waiter() {
     unsafe {
         let root = root();
         let (key, _) = create(root, "Woken");
-        // A thread may come only after its port was closed.
+        // Retry, because the thread may not start waiting until the port is closed.
         crate::services::wait_until("a waiter was there before its port was closed", || {
             let port = port(key);
             let waiting = std::thread::spawn(move || {
                 let mut batch = HREGBATCHNOTIFICATION(5);
-                // SAFETY: the place is there.
+                // SAFETY: the output pointer is valid.
                 let code = ClusterRegGetBatchNotification(port, &mut batch).cast_unsigned();
                 (code, batch.0)
             });
@@ -177,7 +179,7 @@ fn closing_the_port_wakes_a_waiter() {
 
 #[test]
 fn port_refuses_invalid_arguments() {
-    // SAFETY: handles are open or made up.
+    // SAFETY: the library validates handles.
     unsafe {
         let root = root();
         let (key, _) = create(root, "Ports");

@@ -1,3 +1,5 @@
+//! Tests write batches and read batches on the cluster database.
+
 use crate::fixture::utf16;
 use crate::registry::{create, query, root, set};
 use windows::Win32::Foundation::*;
@@ -7,13 +9,13 @@ use windows::core::{HSTRING, PCWSTR, w};
 
 pub fn add(batch: HREGBATCH, command: CLUSTER_REG_COMMAND, name: &str, kind: REG_VALUE_TYPE, data: &[u8]) -> i32 {
     let pointer = (!data.is_empty()).then_some(data.as_ptr().cast());
-    // SAFETY: the data is as long as is said.
+    // SAFETY: the data length is correct.
     unsafe { ClusterRegBatchAddCommand(batch, command, &HSTRING::from(name), kind.0, pointer, data.len() as u32) }
 }
 
 pub fn begin(key: HKEY) -> HREGBATCH {
     let mut batch = HREGBATCH(0);
-    // SAFETY: the place is there.
+    // SAFETY: the output pointer is valid.
     assert_eq!(unsafe { ClusterRegCreateBatch(Some(key), &mut batch) }, 0);
     batch
 }

@@ -1,3 +1,5 @@
+//! Tests the security descriptors of cluster database keys.
+
 use crate::fixture::*;
 use crate::registry::{create, root};
 use std::ptr::{null, null_mut};
@@ -13,11 +15,11 @@ const DACL: u32 = 4;
 const SACL: u32 = 8;
 const ACCESS_SYSTEM_SECURITY: u32 = 0x100_0000;
 
-/// S-1-5-18 and S-1-5-32-544
+/// The SIDs S-1-5-18 and S-1-5-32-544.
 const SYSTEM: [u8; 12] = [1, 1, 0, 0, 0, 0, 0, 5, 18, 0, 0, 0];
 const ADMINISTRATORS: [u8; 16] = [1, 2, 0, 0, 0, 0, 0, 5, 32, 0, 0, 0, 0x20, 2, 0, 0];
 
-/// A self-relative descriptor of these parts: owner, group, SACL, DACL.
+/// Builds a self-relative security descriptor from its parts: owner, group, SACL and DACL.
 fn descriptor(control: u16, parts: [&[u8]; 4]) -> Vec<u8> {
     let mut bytes = vec![0; 20];
     bytes[0] = 1;
@@ -30,7 +32,7 @@ fn descriptor(control: u16, parts: [&[u8]; 4]) -> Vec<u8> {
     bytes
 }
 
-/// One entry that allows reading, to the system.
+/// Builds an ACL with one entry, which grants read access to SYSTEM.
 fn acl() -> Vec<u8> {
     let mut acl = vec![2, 0, 28, 0, 1, 0, 0, 0, 0, 0, 20, 0, 0x19, 0, 2, 0];
     acl.extend(SYSTEM);
@@ -39,7 +41,7 @@ fn acl() -> Vec<u8> {
 
 fn get(key: HKEY, parts: u32) -> Result<Vec<u8>, u32> {
     let mut size = 0;
-    // SAFETY: places are as large as is said.
+    // SAFETY: buffer sizes are correct.
     unsafe {
         match ClusterRegGetKeySecurity(key, parts, PSECURITY_DESCRIPTOR(null_mut()), &raw mut size) {
             0 => {}
@@ -54,7 +56,7 @@ fn get(key: HKEY, parts: u32) -> Result<Vec<u8>, u32> {
 
 fn set(key: HKEY, parts: u32, descriptor: &[u8]) -> u32 {
     let pointer = PSECURITY_DESCRIPTOR(descriptor.as_ptr().cast_mut().cast());
-    // SAFETY: the descriptor has its header; those that say too much are refused before they are read.
+    // SAFETY: the descriptor has a complete header, and out-of-range offsets are rejected before they are followed.
     unsafe { ClusterRegSetKeySecurity(key, parts, pointer).cast_unsigned() }
 }
 
@@ -110,7 +112,7 @@ fn sacl_needs_its_own_access_right() {
 
 #[test]
 fn invalid_descriptor_and_missing_rights_are_refused() {
-    // SAFETY: handles are open, places are as large as is said.
+    // SAFETY: handles are open, buffer sizes are correct.
     unsafe {
         let root = root();
         let (key, _) = create(root, "Refused");

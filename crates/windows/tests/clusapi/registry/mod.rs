@@ -18,7 +18,7 @@ pub fn root() -> HKEY {
 pub fn create(root: HKEY, path: &str) -> (HKEY, u32) {
     let (mut key, mut disposition) = (HKEY::default(), 0);
     let path = HSTRING::from(path);
-    // SAFETY: names are texts, places are there.
+    // SAFETY: names are NUL-terminated, output pointers are valid.
     let code = unsafe {
         ClusterRegCreateKey(root, &path, 0, KEY_ALL_ACCESS.0, None, &raw mut key, Some(&raw mut disposition))
     };
@@ -27,15 +27,15 @@ pub fn create(root: HKEY, path: &str) -> (HKEY, u32) {
 }
 
 pub fn set(key: HKEY, name: &str, kind: REG_VALUE_TYPE, data: &[u8]) -> u32 {
-    // SAFETY: the data is as long as is said.
+    // SAFETY: the data length is correct.
     unsafe { ClusterRegSetValue(key, &HSTRING::from(name), kind.0, data.as_ptr(), data.len() as u32) }
 }
 
-/// Type and data, or the code.
+/// Returns the type and data of a value, or the error code.
 pub fn query(key: HKEY, name: &str) -> Result<(u32, Vec<u8>), i32> {
     let (mut kind, mut size) = (0, 0);
     let name = HSTRING::from(name);
-    // SAFETY: places are as large as is said.
+    // SAFETY: buffer sizes are correct.
     unsafe {
         let probe = ClusterRegQueryValue(key, &name, Some(&raw mut kind), None, Some(&raw mut size));
         if probe != 0 {
@@ -246,7 +246,7 @@ fn ex_variants_record_their_reasons() {
         assert_eq!(gone.cast_unsigned(), ERROR_FILE_NOT_FOUND.0);
         assert_eq!(ClusterRegDeleteKeyEx(root, w!("\\x"), PCWSTR::null()).cast_unsigned(), ERROR_INVALID_PARAMETER.0);
         for reason in ["a new program", "its setting", "no setting", "its owner", "the program is gone"] {
-            // About the cluster, whose name another test changes.
+            // Match only the reason: the event's subject is the cluster, which another test renames.
             let has_reason = |event: &serde_json::Value| event["reason"] == reason;
             assert!(events().iter().any(has_reason), "{reason}");
         }

@@ -1,4 +1,4 @@
-//! What belongs to the cluster itself, and functions that need no cluster.
+//! Tests the resutils functions for core objects and roles, and those that need no cluster.
 
 use crate::fixture::*;
 use crate::services::as_unprivileged_user;
@@ -11,7 +11,7 @@ use windows::core::{GUID, HSTRING, PCWSTR, w};
 #[test]
 fn cluster_id_core_group_and_core_resources_are_found() {
     use_as_local();
-    // SAFETY: names are texts, places are there.
+    // SAFETY: names are NUL-terminated, output pointers are valid.
     unsafe {
         let group = group("Not Of The Core");
         let cluster = GetClusterFromGroup(group);
@@ -56,7 +56,7 @@ fn cluster_id_core_group_and_core_resources_are_found() {
 
 #[test]
 fn role_is_clustered_while_it_has_a_resource() {
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = cluster();
         assert_eq!(ResUtilGetClusterRoleState(cluster, ClusterRoleNetworkName), ClusterRoleClustered);
@@ -78,7 +78,7 @@ fn directories_are_created_and_paths_validated() {
     let _ = std::fs::remove_dir_all(&dir);
     std::fs::create_dir_all(&dir).expect("the folder can be made");
     let text = |below: &str| HSTRING::from(format!("{}{below}", dir.to_str().expect("text")));
-    // SAFETY: paths are texts.
+    // SAFETY: paths are NUL-terminated.
     let create = |path: &HSTRING| unsafe { ResUtilCreateDirectoryTree(path) };
     assert_eq!([create(&text("/a/b")), create(&text("\\a\\b\\c\\")), create(&text("/a"))], [0; 3]);
     assert!(dir.join("a/b/c").is_dir());
@@ -101,7 +101,7 @@ fn directories_are_created_and_paths_validated() {
 fn paxos_tags_are_compared() {
     let old = PaxosTagCStruct { Epoch_Value: 1, Sequence: 9, ..Default::default() };
     let new = PaxosTagCStruct { Epoch_Value: 2, ..Default::default() };
-    // SAFETY: they are tags.
+    // SAFETY: both pointers refer to valid tags.
     unsafe {
         assert!(ResUtilLeftPaxosIsLessThanRight(&old, &new).as_bool());
         assert!(!ResUtilLeftPaxosIsLessThanRight(&new, &old).as_bool());

@@ -1,3 +1,5 @@
+//! Tests the cluster crypto providers: encryption, decryption and key rotation.
+
 use crate::fixture::*;
 use clusapi::boundary::{Fail, Win32Result};
 use clusapi::session::Cluster;
@@ -13,7 +15,7 @@ const CREATE: u32 = 1;
 fn open(resource: &str, key: Option<&str>, kind: u32, flags: u32) -> Result<HCLUSCRYPTPROVIDER, WIN32_ERROR> {
     use_as_local();
     let (resource, provider) = (HSTRING::from(resource), c"Any Provider".as_ptr().cast());
-    // SAFETY: texts are texts.
+    // SAFETY: strings are NUL-terminated.
     let opened = unsafe {
         match key {
             None => OpenClusterCryptProvider(&resource, provider, kind, flags),
@@ -23,7 +25,7 @@ fn open(resource: &str, key: Option<&str>, kind: u32, flags: u32) -> Result<HCLU
     if opened.0 == 0 { Err(last_error()) } else { Ok(opened) }
 }
 
-/// What a function allocated; it is freed here.
+/// Runs a call that allocates its output. Returns a copy of the output and frees the original.
 fn take_output(call: impl FnOnce(*mut *mut u8, *mut u32) -> u32) -> Result<Vec<u8>, u32> {
     let (mut output, mut size) = (null_mut(), 77);
     match call(&raw mut output, &raw mut size) {
@@ -33,7 +35,7 @@ fn take_output(call: impl FnOnce(*mut *mut u8, *mut u32) -> u32) -> Result<Vec<u
             return Err(code);
         }
     }
-    // SAFETY: it points at so many.
+    // SAFETY: the call returned an allocation of `size` bytes.
     unsafe {
         assert!(!output.is_null());
         let bytes = std::slice::from_raw_parts(output, size as usize).to_vec();
@@ -43,21 +45,21 @@ fn take_output(call: impl FnOnce(*mut *mut u8, *mut u32) -> u32) -> Result<Vec<u
 }
 
 fn encrypt(provider: HCLUSCRYPTPROVIDER, data: &[u8]) -> Result<Vec<u8>, u32> {
-    // SAFETY: the places are there.
+    // SAFETY: the output pointers are valid.
     take_output(|output, size| unsafe { ClusterEncrypt(provider, data, output, size) })
 }
 
 fn decrypt(provider: HCLUSCRYPTPROVIDER, data: &[u8]) -> Result<Vec<u8>, u32> {
-    // SAFETY: the places are there.
+    // SAFETY: the output pointers are valid.
     take_output(|output, size| unsafe { ClusterDecrypt(provider, data.as_ptr(), data.len() as u32, output, size) })
 }
 
-/// A connection to one node, for what no function of WSFC does.
+/// Connects to one node through the Rust client, for operations that WSFC has no function for.
 fn node(number: u32) -> Cluster {
     Cluster::connect(Some(&socket(number).to_string()), Access::All).expect("it is there")
 }
 
-/// Whether every node can open the new generation of the key.
+/// Rotates the cluster key. Returns true if every node can unseal the new generation.
 fn rotate() -> bool {
     let rotated = node(1).query(async |client| client.rotate_key().await).expect("rotated");
     rotated.missing.is_empty()
@@ -152,7 +154,7 @@ fn provider_needs_existing_resource_and_known_type() {
     }
     assert_eq!(open("Provided Resource", None, RSA_AES, 2), Err(ERROR_INVALID_PARAMETER));
     assert_eq!(open("Provided Resource", Some("a\\b"), RSA_AES, CREATE), Err(ERROR_INVALID_PARAMETER));
-    // SAFETY: texts are texts, null is refused or harmless.
+    // SAFETY: strings are NUL-terminated, and null is rejected or ignored.
     unsafe {
         assert_eq!(OpenClusterCryptProvider(PCWSTR::null(), null(), RSA_AES, CREATE).0, 0);
         assert_eq!(last_error(), ERROR_INVALID_PARAMETER);

@@ -1,4 +1,4 @@
-//! Searches among what a resource depends on.
+//! Tests the resutils functions that search a resource's dependencies.
 
 use crate::fixture::*;
 use core::ffi::c_void;
@@ -9,7 +9,8 @@ use windows::core::{HSTRING, PCWSTR, PWSTR, w};
 const ADDRESS_TYPE: PCWSTR = w!("IP Address");
 const NAME_TYPE: PCWSTR = w!("Network Name");
 
-/// An application that depends on a name, and on another application which depends on one of two addresses; and one that depends on the first.
+/// A dependency tree: `outer` depends on `app`, `app` on a network name and on `middle`, and `middle` on either of two
+/// addresses.
 struct Tree {
     cluster: HCLUSTER,
     outer: HRESOURCE,
@@ -21,7 +22,7 @@ struct Tree {
 unsafe fn tree(prefix: &str) -> Tree {
     let group = group(&format!("{prefix} Tree"));
     let named = |what: &str| HSTRING::from(format!("{prefix} {what}"));
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let of_type = |what: &str, of_type| CreateClusterResource(group, &named(what), of_type, 0);
         let [outer, app, middle] = ["Outer", "App", "Middle"].map(|what| resource(group, &format!("{prefix} {what}")));
@@ -41,17 +42,17 @@ unsafe fn tree(prefix: &str) -> Tree {
     }
 }
 
-/// As the searches take it.
+/// Converts a resource handle to the HANDLE that the search functions take.
 fn handle(resource: HRESOURCE) -> HANDLE {
     HANDLE(std::ptr::without_provenance_mut(resource.0.cast_unsigned()))
 }
 
-/// The name of what was found, whose handle is closed, or the code.
+/// Returns the name of a search result and closes its handle, or returns the last error.
 fn found(resource: HRESOURCE) -> Result<String, WIN32_ERROR> {
     if resource.is_invalid() {
         return Err(last_error());
     }
-    // SAFETY: the handle is open, the buffer is as long as is said.
+    // SAFETY: the handle is open, the buffer length is correct.
     unsafe {
         let name = read_string(|buffer, length| ResUtilGetResourceName(resource, buffer, length));
         assert!(CloseClusterResource(resource).is_ok());
@@ -62,7 +63,7 @@ fn found(resource: HRESOURCE) -> Result<String, WIN32_ERROR> {
 #[test]
 fn dependency_is_found_by_type() {
     use_as_local();
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let Tree { cluster, app, middle, .. } = tree("Found");
         let (read, all) = (GENERIC_READ.0, GENERIC_ALL.0);
@@ -140,7 +141,7 @@ fn dependency_is_found_by_class() {
 
 #[test]
 fn ip_address_properties_are_returned() {
-    // SAFETY: names are texts, buffers are as long as is said.
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
     unsafe {
         let Tree { cluster, app, middle, address, .. } = tree("Served");
         set_private(address, "SubnetMask", "255.255.255.0");
@@ -173,7 +174,7 @@ fn drive_letter_is_the_first_mount_point() {
     resource(group, "Lettered application");
     let disk = ["resource", "create", "Lettered disk", "--group", "Lettered", "--type", "Physical Disk"];
     quorate(&[&disk[..], &["MountPoints=/srv/lettered"]].concat());
-    // SAFETY: names are texts, and the buffer is as long as is said.
+    // SAFETY: names are NUL-terminated, and the buffer length is correct.
     unsafe {
         let cluster = cluster();
         let [application, disk] =
@@ -190,10 +191,10 @@ fn drive_letter_is_the_first_mount_point() {
     }
 }
 
-/// The entries of an environment block.
+/// Returns the entries of an environment block.
 unsafe fn entries(block: *const c_void) -> Vec<String> {
     let (mut at, mut entries) = (block.cast::<u16>(), Vec::new());
-    // SAFETY: every entry ends in a NUL, and the block in one more.
+    // SAFETY: every entry is NUL-terminated, and a further NUL ends the block.
     unsafe {
         while *at != 0 {
             let entry = PCWSTR(at);

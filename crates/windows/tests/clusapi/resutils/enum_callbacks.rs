@@ -1,4 +1,4 @@
-//! Enumerations that call the program back.
+//! Tests the resutils enumerations that invoke a callback for each object.
 
 use crate::fixture::*;
 use core::ffi::c_void;
@@ -6,7 +6,7 @@ use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, PCWSTR, PWSTR, w};
 
-/// What a callback is told: a handle that an enumeration does not give is 0.
+/// The arguments of one callback invocation. A handle that the enumeration does not pass is 0.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Visit {
     cluster: isize,
@@ -15,11 +15,11 @@ struct Visit {
     state: i32,
 }
 
-/// What hears of an object, and answers.
+/// A closure that receives each object and returns the callback's status.
 type Visitor<'a> = &'a mut dyn FnMut(Visit) -> u32;
 
 unsafe fn dispatch(parameter: *mut c_void, visit: Visit) -> u32 {
-    // SAFETY: it is what `listen` gave.
+    // SAFETY: the parameter is the `SessionUser` that `with_visitor` passed.
     unsafe { (*parameter.cast::<Visitor<'_>>())(visit) }
 }
 
@@ -48,16 +48,16 @@ unsafe extern "system" fn resource_alone(own: HRESOURCE, resource: HRESOURCE, co
     unsafe { dispatch(context, Visit { cluster: 0, own: own.0, current: resource.0, state: 0 }) }
 }
 
-/// The code of an enumeration whose callback is given this parameter.
+/// Runs `enumeration` with a callback parameter that forwards to `visitor`, and returns its status.
 fn with_visitor(mut visitor: impl FnMut(Visit) -> u32, enumeration: impl FnOnce(*mut c_void) -> u32) -> u32 {
     let mut visitor: Visitor<'_> = &mut visitor;
     enumeration((&raw mut visitor).cast())
 }
 
-/// By a call of the library, as a callback makes it; the code when it fails.
+/// Returns the name of a resource, or the error code as a string. It calls the library, as a real callback would.
 fn name(resource: isize) -> String {
     let (mut buffer, mut length) = ([0_u16; 64], 64);
-    // SAFETY: the buffer is as long as is said.
+    // SAFETY: the buffer length is correct.
     match unsafe { ResUtilGetResourceName(HRESOURCE(resource), PWSTR(buffer.as_mut_ptr()), &mut length) } {
         0 => String::from_utf16_lossy(&buffer[..length as usize]),
         code => code.to_string(),
@@ -66,17 +66,17 @@ fn name(resource: isize) -> String {
 
 fn id_of_node(node: isize) -> String {
     let (mut buffer, mut length) = ([0_u16; 8], 8);
-    // SAFETY: the buffer is as long as is said.
+    // SAFETY: the buffer length is correct.
     match unsafe { GetClusterNodeId(Some(HNODE(node)), PWSTR(buffer.as_mut_ptr()), &mut length) } {
         0 => String::from_utf16_lossy(&buffer[..length as usize]),
         code => format!("code {code}"),
     }
 }
 
-/// Resources of a type that no other test has, so that it is known which there are.
+/// Creates resources of a type that no other test uses, so that the result of an enumeration is predictable.
 unsafe fn create_with_new_type(of_type: PCWSTR, names: &[&str]) -> (HCLUSTER, Vec<HRESOURCE>) {
     let group = crate::fixture::group(&format!("Group of {}", names[0]));
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = GetClusterFromGroup(group);
         assert_eq!(CreateClusterResourceType(cluster, of_type, of_type, w!("own.so"), 0, 0), 0);
@@ -90,7 +90,7 @@ unsafe fn create_with_new_type(of_type: PCWSTR, names: &[&str]) -> (HCLUSTER, Ve
 #[test]
 fn resource_enumeration_skips_the_caller() {
     use_as_local();
-    // SAFETY: names are texts, callbacks are those of the functions.
+    // SAFETY: names are NUL-terminated, callbacks have the expected signatures.
     unsafe {
         let of_type = w!("Called Type");
         let (cluster, resources) = create_with_new_type(of_type, &["Called 1", "Called 2", "Called 3"]);
@@ -116,7 +116,7 @@ fn resource_enumeration_skips_the_caller() {
             let mut names = Vec::new();
             let visitor = |seen: Visit| {
                 names.push(name(seen.current));
-                // Closing a handle that was lent does no harm.
+                // Closing the borrowed handle is harmless.
                 u32::from(seen.own != own.0 || CloseClusterResource(HRESOURCE(seen.current)).is_err())
             };
             assert_eq!(
@@ -165,7 +165,7 @@ fn callback_can_stop_enumeration_and_delete_items() {
         let mut names = Vec::new();
         let visitor = |seen: Visit| {
             names.push(name(seen.current));
-            // The second is deleted before its turn, and enumerated within an enumeration.
+            // Delete the second resource before its turn, and run a nested enumeration.
             let inside = with_visitor(|_| ERROR_NO_MORE_ITEMS.0, enumerate);
             if names.len() == 1 { DeleteClusterResource(resources[1]) } else { inside }
         };
@@ -275,9 +275,9 @@ fn related_objects_are_enumerated_by_kind() {
     }
 }
 
-/// The handle of a cluster that a callback is given can be used.
+/// Returns true if the cluster handle that a callback received is usable.
 fn can_open_group(cluster: isize) -> bool {
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     let group = unsafe { OpenClusterGroup(HCLUSTER(cluster), w!("Related")) };
     group_state(group).0 >= 0
 }

@@ -1,4 +1,4 @@
-//! Single values of keys, as implementations of resources read and write them.
+//! Tests the resutils functions with which resource libraries read and write single registry values.
 
 use crate::fixture::*;
 use crate::properties::property_lists::{take_bytes, take_string};
@@ -13,7 +13,7 @@ use windows::core::{PCWSTR, PWSTR, w};
 fn setters_store_the_value_and_return_a_copy() {
     let (key, _) = create(root(), "Written Values");
     let (mut text, mut bytes, mut size) = (PWSTR::null(), null_mut(), 0);
-    // SAFETY: names are texts; places hold null or what they were given.
+    // SAFETY: names are NUL-terminated, and each output holds null or an earlier result.
     unsafe {
         assert_eq!(ResUtilSetSzValue(key, w!("Sz"), w!("old"), Some(&raw mut text)), 0);
         assert_eq!(ResUtilSetSzValue(key, w!("Sz"), w!("new"), Some(&raw mut text)), 0, "the old copy is freed");
@@ -57,7 +57,7 @@ fn getters_check_the_value_type() {
     ] {
         assert_eq!(set(key, name, kind, data), 0, "{name}");
     }
-    // SAFETY: names are texts, places are there.
+    // SAFETY: names are NUL-terminated, output pointers are valid.
     unsafe {
         for (name, expected) in [(w!("Sz"), "text"), (w!("ExpandSz"), "%PATH%"), (w!("MultiSz"), "a")] {
             assert_eq!(take_string(ResUtilGetSzValue(key, name)), expected);
@@ -94,7 +94,7 @@ fn getters_check_the_value_type() {
 fn key_tree_is_deleted_recursively() {
     let root = root();
     create(root, "Trees\\With\\Branches");
-    // SAFETY: names are texts.
+    // SAFETY: names are NUL-terminated.
     unsafe {
         assert_eq!(ClusterRegDeleteKey(root, w!("Trees")).cast_unsigned(), ERROR_ACCESS_DENIED.0);
         assert_eq!(ResUtilsDeleteKeyTree(root, w!("Trees"), true), 0);
@@ -108,7 +108,7 @@ fn key_tree_is_deleted_recursively() {
 
 #[test]
 fn strings_are_copied_and_expanded() {
-    // SAFETY: texts, or null.
+    // SAFETY: strings are null or NUL-terminated.
     unsafe {
         assert_eq!(take_string(ResUtilDupString(w!("Größe"))), "Größe");
         assert!(ResUtilDupString(PCWSTR::null()).is_null());

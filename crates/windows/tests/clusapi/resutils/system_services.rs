@@ -1,4 +1,4 @@
-//! Services of the system: those of a systemd that this test serves (`systemd::fake`), with real processes.
+//! Tests the resutils functions for system services against a fake systemd that runs real processes.
 
 use crate::fixture::*;
 use crate::services::wait_until;
@@ -14,7 +14,7 @@ use windows::core::{HSTRING, PCWSTR, w};
 
 static SYSTEMD: LazyLock<FakeSystemd> = LazyLock::new(|| {
     let systemd = FakeSystemd::start();
-    // SAFETY: the C library reads the environment nowhere in these tests.
+    // SAFETY: nothing in these tests reads the environment through libc.
     unsafe { std::env::set_var("DBUS_SYSTEM_BUS_ADDRESS", &systemd.address) };
     systemd.mask("masked.service");
     systemd.define("unfit.service", "sleep 1000\nAssertPathExists=/nowhere");
@@ -24,7 +24,7 @@ static SYSTEMD: LazyLock<FakeSystemd> = LazyLock::new(|| {
     systemd
 });
 
-/// A service that writes a variable that it has into a file, and runs on.
+/// Defines a service that writes `$COMPUTERNAME` to a file and keeps running. Returns the path of the file.
 fn define(name: &str) -> std::path::PathBuf {
     let file = SYSTEMD.root().join(format!("{name}.written"));
     let command = format!("sh -c 'echo \"$COMPUTERNAME\" >{}; exec sleep 1000'", file.display());
@@ -38,21 +38,21 @@ fn wait_for_line(file: &Path) -> String {
 
 fn start(name: &str) -> (u32, SC_HANDLE) {
     let mut service = SC_HANDLE::default();
-    // SAFETY: the name is a text, and there is a place for the handle.
+    // SAFETY: the name is NUL-terminated, and the output pointer is valid.
     let code = unsafe { ResUtilStartResourceService(&HSTRING::from(name), &mut service) };
     (code, service)
 }
 
 fn is_active(name: &str) -> u32 {
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     unsafe { ResUtilVerifyResourceService(&HSTRING::from(name)) }
 }
 
-/// How often functions have told why they failed.
+/// Counts the errors that the functions have logged.
 static LOGGED: AtomicU32 = AtomicU32::new(0);
 
 unsafe extern "system" fn log_event(handle: isize, level: LOG_LEVEL, text: PCWSTR) {
-    // SAFETY: it is a text.
+    // SAFETY: the library passes a NUL-terminated string.
     let text = unsafe { text.to_string() }.expect("a text");
     assert!(handle == 7 && level == LOG_ERROR && text.contains("1060"), "{text}");
     LOGGED.fetch_add(1, Ordering::SeqCst);
@@ -66,7 +66,7 @@ fn service_is_started_verified_and_stopped() {
     assert_eq!(is_active("plain"), ERROR_SERVICE_NOT_ACTIVE.0);
     let (code, service) = start("plain");
     assert_eq!((code, service.is_invalid(), is_active("plain.service")), (0, false, 0));
-    // SAFETY: names are texts, handles are open until they are closed.
+    // SAFETY: names are NUL-terminated, and the library rejects closed handles.
     unsafe {
         assert_eq!(ResUtilStartResourceService(w!("plain"), null_mut()), 0, "it runs already");
         assert_eq!(ResUtilVerifyService(service), 0);
@@ -87,7 +87,7 @@ fn service_is_started_verified_and_stopped() {
 fn service_failures_map_to_error_codes() {
     let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
     LazyLock::force(&SYSTEMD);
-    // SAFETY: names are texts or null, handles are open.
+    // SAFETY: names are null or NUL-terminated, handles are open.
     unsafe {
         let (unknown, denied) = (ERROR_SERVICE_DOES_NOT_EXIST.0, ERROR_ACCESS_DENIED.0);
         assert_eq!(start("unknown"), (unknown, SC_HANDLE::default()));
@@ -117,7 +117,7 @@ fn start_parameters_disable_autostart_and_restart() {
     define("manual");
     SYSTEMD.enable("manual.service");
     let set = |name, manager, service: &mut SC_HANDLE| {
-        // SAFETY: the name is a text, and there is a place for the handle.
+        // SAFETY: the name is NUL-terminated, and the output pointer is valid.
         unsafe { ResUtilSetResourceServiceStartParameters(name, manager, service, Some(log_event), 7) }
     };
     let (mut service, none) = (SC_HANDLE::default(), SC_HANDLE::default());
@@ -130,7 +130,7 @@ fn start_parameters_disable_autostart_and_restart() {
     let drop_ins = SYSTEMD.root().join("run/systemd/system/manual.service.d");
     assert_eq!(std::fs::read_to_string(drop_ins.join("quorate-start.conf")).unwrap(), "[Service]\nRestart=no\n");
     assert_eq!(set(w!("manual"), none, &mut service), ERROR_INVALID_PARAMETER.0, "the place is not empty");
-    // SAFETY: names are texts, handles are open, places are there or null.
+    // SAFETY: names are NUL-terminated, handles are open, output pointers are valid or null.
     unsafe {
         assert_eq!(ResUtilVerifyService(service), ERROR_SERVICE_NOT_ACTIVE.0);
         assert!(CloseServiceHandle(service).is_ok());
@@ -161,11 +161,11 @@ fn service_environment_has_the_network_name() {
     let group = group("Named Service");
     let dependent = resource(group, "Named Application");
     let set = |name, resource| {
-        // SAFETY: the name is a text, the handle is open.
+        // SAFETY: the name is NUL-terminated, the handle is open.
         unsafe { ResUtilSetResourceServiceEnvironment(name, resource, None, 0) }
     };
     assert_eq!(set(w!("named"), dependent), ERROR_DEPENDENCY_NOT_FOUND.0);
-    // SAFETY: names are texts, handles are open.
+    // SAFETY: names are NUL-terminated, handles are open.
     unsafe {
         let name = CreateClusterResource(group, w!("Name of the Service"), w!("Network Name"), 0);
         assert!(!name.is_invalid(), "{:?}", last_error());
@@ -177,12 +177,12 @@ fn service_environment_has_the_network_name() {
     assert_eq!(set(w!("unknown"), dependent), ERROR_SERVICE_DOES_NOT_EXIST.0);
     assert_eq!((set(w!("named"), dependent), start("named").0), (0, 0));
     assert_eq!(wait_for_line(&file), "web\n");
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     let remove = |name| unsafe { ResUtilRemoveResourceServiceEnvironment(name, None, 0) };
     assert_eq!(crate::services::as_unprivileged_user(|| remove(w!("named"))), ERROR_ACCESS_DENIED.0);
     assert_eq!([remove(w!("named")), remove(w!("named"))], [0; 2]);
     assert_eq!(remove(w!("unknown")), ERROR_SERVICE_DOES_NOT_EXIST.0);
-    // SAFETY: the name is a text.
+    // SAFETY: the name is NUL-terminated.
     assert_eq!(unsafe { ResUtilStopResourceService(w!("named")) }, 0);
     std::fs::remove_file(&file).unwrap();
     assert_eq!(start("named").0, 0);
@@ -197,7 +197,7 @@ fn only_service_processes_are_terminated() {
     SYSTEMD.define("ended.service", &format!("sh -c 'echo $$ >{}; exec sleep 1000'", file.display()));
     let terminate = |pid, offline: bool| {
         let mut state = 0;
-        // SAFETY: there is a place for the state.
+        // SAFETY: the pointer to `state` is valid.
         let code = unsafe { ResUtilTerminateServiceProcessFromResDll(pid, offline, &mut state, None, 0) };
         (code, CLUSTER_RESOURCE_STATE(state.cast_signed()))
     };

@@ -1,4 +1,4 @@
-//! Worker threads, as a resource library uses them.
+//! Tests the ClusWorker* threads as a resource library uses them.
 
 use crate::fixture::*;
 use core::ffi::c_void;
@@ -7,9 +7,9 @@ use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::Win32::System::Threading::{INFINITE, WaitForSingleObject};
 
-/// Counts until it is told to end.
+/// Increments the counter until termination is requested.
 unsafe extern "system" fn count(worker: *mut CLUS_WORKER, counter: *mut c_void) -> u32 {
-    // SAFETY: the test below gives both, and waits for this thread.
+    // SAFETY: the test below passes valid pointers and waits for this thread.
     unsafe {
         let counter = &*counter.cast::<AtomicU32>();
         while !ClusWorkerCheckTerminate(worker).as_bool() {
@@ -26,7 +26,7 @@ fn workers_run_until_terminated() {
     let parameter = (&raw const counter).cast_mut().cast::<c_void>();
     let mut blocks = [CLUS_WORKER::default(), CLUS_WORKER::default()];
     let [first, second] = blocks.each_mut().map(|block| &raw mut *block);
-    // SAFETY: blocks and counter live until the workers have ended.
+    // SAFETY: the blocks and the counter outlive the workers.
     unsafe {
         assert_eq!(ClusWorkerCreate(first, None, parameter), ERROR_INVALID_PARAMETER.0);
         for _ in 0..2 {

@@ -1,4 +1,4 @@
-//! What nodes say of their network adapters.
+//! Wire conversions of the network adapters that nodes report.
 
 use bytes::Bytes;
 use cluster_state::command::Adapter;
@@ -38,7 +38,7 @@ fn subnet_to_wire(subnet: &Subnet) -> wire::Subnet {
     wire::Subnet { address, prefix: subnet.prefix.into() }
 }
 
-/// Refuses an address of another length, and a prefix that is longer than its address.
+/// Decodes a subnet. Fails if the address is neither 4 nor 16 bytes long, or the prefix is longer than the address.
 fn subnet_from_wire(subnet: wire::Subnet) -> Result<Subnet, DecodeError> {
     let v4 = <[u8; 4]>::try_from(&subnet.address[..]).map(IpAddr::from).ok();
     let v6 = <[u8; 16]>::try_from(&subnet.address[..]).map(IpAddr::from).ok();

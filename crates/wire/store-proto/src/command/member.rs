@@ -1,4 +1,4 @@
-//! Who is a node, and who a member.
+//! Wire conversions of membership commands, and of the reports that nodes make about themselves.
 
 use super::adapters::{adapters_from_wire, adapters_to_wire};
 use super::version_from_wire;
@@ -124,7 +124,7 @@ fn released_to_wire(
     Released { node: node.0, incarnation: incarnation.0, cause, groups }
 }
 
-/// Requests of clients about nodes are of the same message.
+/// Decodes a node command. Client commands on nodes use the same protobuf message, so they are decoded here too.
 pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, DecodeError> {
     Ok(LogCommand::Member(match required(command.command, "node.command")? {
         Wire::Add(node) => MemberCommand::Add(new_node_from_wire(node)?),

@@ -1,4 +1,4 @@
-//! Entries of the replicated log: what clients ask for, as `proto` has it, and what services say.
+//! Encoding of log entries: client commands, in the format of `proto`, and the commands that only services issue.
 
 mod adapters;
 mod member;
@@ -16,7 +16,7 @@ use proto::command::{reason_to_wire, request_id_from_wire, request_id_to_wire};
 use proto::error::{decode_all, decode_guid, encode_guid, required};
 use proto::{DecodeError, log as wire};
 
-// Code that carries commands needs their type, and nothing else of the state machine.
+// Re-exported so that code that transports commands needs no dependency on the state machine.
 pub use cluster_state::command::{Entry, LogCommand};
 
 pub use adapters::{adapters_from_wire, adapters_to_wire};
@@ -24,7 +24,7 @@ pub(crate) use member::{missing_from_wire, missing_to_wire};
 pub use member::{new_node_from_wire, new_node_to_wire};
 pub use reports::{report_from_wire, report_to_wire};
 
-/// The bytes of a log entry.
+/// Encodes a log entry.
 pub fn encode_entry(entry: &Entry) -> Bytes {
     let (account, machine) = Requester::parts(entry.requester.as_ref());
     let wire = wire::Entry {
@@ -112,7 +112,7 @@ fn form_from_wire(form: wire::Form) -> Result<Form, DecodeError> {
     })
 }
 
-/// 0 stands in what was written before there were versions.
+/// Decodes a version. Data from before there were versions has 0, which means the first.
 fn version_from_wire(dword: u32) -> Version {
     if dword == 0 { Version::FIRST } else { Version::from_dword(dword) }
 }

@@ -1,4 +1,4 @@
-//! Every command survives the wire exactly, and nothing that is not a command is taken for one.
+//! Tests that every command round-trips exactly, and that invalid input is rejected.
 
 mod service_commands;
 
@@ -543,7 +543,7 @@ fn missing_or_unknown_fields_are_rejected() {
             .encode_to_vec()
     };
     assert_eq!(decode_entry(&entry(None)), Err(DecodeError::Missing("command")));
-    // A variant of a later version: field 99 of Command.
+    // An unknown variant from a later version: field 99 of Command.
     let later = [0x22, 0x03, 0x9a, 0x06, 0x00];
     assert_eq!(decode_entry(&later), Err(DecodeError::Missing("command")));
 

@@ -1,4 +1,4 @@
-//! The cluster's keys in their wrapped form.
+//! Wire conversions of vault commands, which store the cluster's encryption keys in wrapped form.
 
 use bytes::Bytes;
 use cluster_state::command::VaultCommand;

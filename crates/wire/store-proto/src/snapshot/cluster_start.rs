@@ -1,4 +1,4 @@
-//! A group's part in the start of the cluster, its failback, and the room that is made for it.
+//! Snapshot encoding of the state of cluster startup, failback and preemption.
 
 use super::wire;
 use cluster_state::runtime::{Failback, Preemption, StartStage, Starting, Startup};

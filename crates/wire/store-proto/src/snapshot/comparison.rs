@@ -1,4 +1,5 @@
-//! A state in numbers, made of the records of its snapshot, and the comparison that it is for.
+//! Checksums of a state, computed from its snapshot records, and the snapshot encoding of the comparison that uses
+//! them.
 
 use super::{Record, wire, write_records};
 use api::keys::{self, Object, PathKind};
@@ -8,12 +9,12 @@ use cluster_state::runtime::{Comparison, Digest};
 use model::{GroupId, GroupSetId, Guid, NodeId, ResourceId};
 use proto::error::decode_guid;
 
-/// Of a record that this program made.
+/// Decodes a GUID from a record that this program has just encoded.
 fn guid(bytes: &[u8]) -> Guid {
     decode_guid(bytes, "id").unwrap_or(Guid([0; 16]))
 }
 
-/// The parts of a [`Digest`]. Equal states give equal numbers on every machine.
+/// Computes the checksums of a [`Digest`]. Equal states give equal checksums on every machine.
 pub fn digest(image: &StateImage) -> Vec<u32> {
     let mut parts = vec![0_u32; PARTS];
     let mut key = 0;
@@ -23,7 +24,7 @@ pub fn digest(image: &StateImage) -> Vec<u32> {
                 key = part_of_key(&found.path);
                 key
             }
-            // Those of the key before them.
+            // Values belong to the preceding key.
             Record::Values(_) => key,
             Record::Node(node) => part_of(&Object::Node(NodeId(node.id)).path()),
             Record::Group(group) => part_of(&Object::Group(GroupId(guid(&group.id))).path()),
@@ -31,7 +32,7 @@ pub fn digest(image: &StateImage) -> Vec<u32> {
             Record::GroupSet(set) => part_of(&Object::GroupSet(GroupSetId(guid(&set.id))).path()),
             _ => 0,
         };
-        // The order within a part does not matter, and two equal records do not cancel each other out.
+        // With addition the order within a part does not matter, and two equal records do not cancel out.
         parts[part] = parts[part].wrapping_add(crc32fast::hash(bytes));
     });
     parts

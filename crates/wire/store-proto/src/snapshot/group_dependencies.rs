@@ -1,4 +1,4 @@
-//! The runtime parts of the start order: group sets, and groups that wait.
+//! Snapshot encoding of start ordering: the readiness of group sets, and groups that wait for a provider.
 
 use super::wire;
 use cluster_state::runtime::{GroupSetRuntime, Provider, ProviderWait, Readiness};

@@ -1,4 +1,4 @@
-//! Events, answered requests, and changes of the configuration.
+//! Snapshot encoding of events, stored replies to requests, and configuration changes.
 
 use super::message::{message_from_wire, message_to_wire};
 use super::wire;
@@ -17,7 +17,7 @@ use wire::answer::Answer as WireAnswer;
 
 const OUTCOMES_PER_RECORD: usize = 4_096;
 
-/// What was read so far.
+/// History records that have been decoded so far.
 #[derive(Default)]
 pub(super) struct History {
     pub(super) events: Vec<Event>,
@@ -42,7 +42,7 @@ impl History {
     }
 }
 
-/// In records of at most [`OUTCOMES_PER_RECORD`].
+/// Writes the outcomes of a period in records of at most [`OUTCOMES_PER_RECORD`].
 pub(super) fn outcomes_to_wire(period: &Period, mut write: impl FnMut(wire::Outcomes)) {
     let mut since_ms = Some(period.since.0);
     let mut outcomes = period.outcomes.iter().peekable();
@@ -93,7 +93,7 @@ pub(super) fn event_from_wire(event: wire::Event) -> Result<Event, DecodeError> 
         Ok(wire::Level::Error) => Level::Error,
         Ok(wire::Level::Unspecified) | Err(_) => return Err(DecodeError::Invalid("event.level")),
     };
-    // The same numbers: what can be told to a client can be read from a snapshot.
+    // Snapshots use the same numbers for object kinds as the client API.
     let kind = i32::try_from(event.subject_kind).ok().and_then(|kind| object_kind_from_wire(kind).ok());
     let kind = kind.ok_or(DecodeError::Invalid("event.subject_kind"))?;
     Ok(Event {

@@ -1,4 +1,4 @@
-//! What the cluster has said: words alone as a text, everything else as the number of a sentence and its facts.
+//! Snapshot encoding of messages: plain text as a string, any other message as its number and arguments.
 
 use super::wire;
 use model::ObjectKind;
@@ -8,7 +8,7 @@ use proto::DecodeError;
 use proto::error::required;
 use wire::fact::Fact as WireFact;
 
-/// Sentences inside of sentences; the state says none that is nearly as deep.
+/// Maximum nesting depth of messages, far above any that the state machine produces.
 const DEPTH_MAX: usize = 16;
 
 pub(super) fn message_to_wire(message: &Message) -> (String, Option<wire::Sentence>) {

@@ -1,4 +1,4 @@
-//! What nodes and groups remember of moves, drains and quarantine.
+//! Snapshot encoding of moves, drains, quarantines and live migrations.
 
 use super::wire;
 use cluster_state::runtime::{

@@ -1,4 +1,4 @@
-//! The runtime parts of nodes, groups and resources.
+//! Snapshot encoding of the runtime state of nodes, groups and resources.
 
 use super::group_dependencies::{wait_from_wire, wait_to_wire};
 use super::history::{phase_from_wire, phase_to_wire};

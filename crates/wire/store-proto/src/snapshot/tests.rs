@@ -44,19 +44,20 @@ fn resource(state: ResourceState, recovery: Recovery, hold: Option<Hold>) -> Arc
     })
 }
 
-/// One of everything. Its parts do not belong together: that is not the business of the bytes.
+/// Builds an image with one of everything. Its parts are inconsistent, which does not matter to the encoding.
 fn image(values_of_one_key: u32) -> StateImage {
     let mut image = StateImage { hive: hive(values_of_one_key), ..State::empty().to_image() };
     add_runtime(&mut image.runtime);
     add_events(&mut image);
-    // Of more than a record, where there are many values: all cuts of a small image are tried.
+    // Large images get several records of outcomes. Small ones stay small, because one test truncates them at every
+    // byte.
     add_replies(&mut image, u128::from(values_of_one_key) * 10);
     add_changes(&mut image);
     (image.index, image.time, image.wall) = (42, ClusterTime(43), WallTime(44));
     image
 }
 
-/// Every type of value, a name that is not ASCII, a security descriptor.
+/// Builds a hive with every value type, a non-ASCII name and a security descriptor.
 fn hive(values_of_one_key: u32) -> Hive {
     let mut hive = Hive::new(WallTime(1));
     hive.create_key("App\\Größe", WallTime(2)).unwrap();
@@ -88,7 +89,7 @@ fn adapter() -> Adapter {
     }
 }
 
-/// Every variant of what a node, a group and a resource can be in.
+/// Adds every variant of the runtime state of nodes, groups and resources.
 fn add_runtime(runtime: &mut Runtime) {
     let node = NodeRuntime {
         state: NodeState::Paused,
@@ -222,7 +223,7 @@ fn add_groups(runtime: &mut Runtime) {
     runtime.groups.insert(GroupId(id(1)), Arc::new(group));
 }
 
-/// Words alone, or a sentence with every kind of fact.
+/// Returns plain text for `Level::Error`, otherwise a message with every kind of argument.
 fn message(level: Level) -> Message {
     if level == Level::Error {
         return Message::from_text("moved");
@@ -368,7 +369,7 @@ fn trailing_data_and_huge_lengths_are_rejected() {
     assert!(decode_snapshot(&[]).is_err());
 }
 
-/// A snapshot is written by a thread of its own while the state goes on.
+/// A separate thread writes the snapshot while the state keeps changing.
 #[test]
 fn image_is_send() {
     fn assert_send<T: Send + 'static>(_: &T) {}

@@ -1,7 +1,7 @@
-//! How objects hang together: names, owners, members, dependencies.
+//! Builds the commands that restore the relationships between objects: names, owners, members and dependencies.
 //!
-//! First everything goes that the backup does not have, then everything comes that it has: so no step stands in the way of a
-//! later one, and no cycle is closed on the way (what is left after the first half is a part of what is to be reached).
+//! All removals come before all additions. What remains after the removals is a subset of the target, so no step blocks
+//! a later one and no dependency cycle forms along the way.
 
 use super::{IS_GLOBAL, group_of_resources, keys, list, pairs, text};
 use api::creation::creations;
@@ -15,7 +15,8 @@ use proto::command::types::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What makes the objects of the present hive hang together as those of the target, whose missing objects have new ids.
+/// Returns the commands that give `current` the objects and relationships of `target`. Objects that must be recreated
+/// already have their new ids in `target`.
 pub(in crate::database::backup) fn commands(current: &Hive, target: &Hive, owner: NodeId) -> Vec<Command> {
     let mut commands = creations(current, target, owner, crate::request::new_guid);
     commands.extend(renames(current, target));
@@ -45,7 +46,7 @@ fn renames(current: &Hive, target: &Hive) -> Vec<Command> {
     commands
 }
 
-/// What was added since.
+/// Returns the commands that remove dependencies and members added since the backup.
 fn removals(current: &Hive, target: &Hive) -> Vec<Command> {
     let mut commands = Vec::new();
     for (now, then) in existing(current, target, keys::RESOURCES) {
@@ -83,7 +84,7 @@ fn removals(current: &Hive, target: &Hive) -> Vec<Command> {
     commands
 }
 
-/// Resources that are in another group now. One that is moved takes along what it depends on and what depends on it.
+/// Returns the commands that move resources back to their groups. Moving one resource moves its whole dependency tree.
 fn group_changes(current: &Hive, target: &Hive) -> Vec<Command> {
     let (now, then) = (group_of_resources(current), group_of_resources(target));
     let mut moved: BTreeSet<String> = BTreeSet::new();
@@ -100,7 +101,7 @@ fn group_changes(current: &Hive, target: &Hive) -> Vec<Command> {
     commands
 }
 
-/// Of each resource those that hang together with it, once the dependencies that were added since are gone.
+/// Maps each resource to its dependency tree, ignoring dependencies that were added since the backup.
 fn trees(current: &Hive, target: &Hive) -> BTreeMap<String, BTreeSet<String>> {
     let mut trees: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for (now, then) in existing(current, target, keys::RESOURCES) {
@@ -115,7 +116,7 @@ fn trees(current: &Hive, target: &Hive) -> BTreeMap<String, BTreeSet<String>> {
     trees
 }
 
-/// What was taken away since.
+/// Returns the commands that restore fault domain parents, owners, members and dependencies.
 fn additions(current: &Hive, target: &Hive) -> Vec<Command> {
     let mut commands = fault_domain_moves(current, target);
     let nodes: BTreeSet<String> = ids(current.key(keys::NODES));
@@ -129,7 +130,7 @@ fn additions(current: &Hive, target: &Hive) -> Vec<Command> {
         }
     }
     let sets = pairs(current, target, keys::GROUP_SETS);
-    // A dependency joins sets that have groups.
+    // Members come first, because a dependency needs sets that have groups.
     commands.extend(sets.iter().flat_map(|(now, then)| new_members(*now, then)).map(Command::GroupSet));
     commands.extend(sets.iter().flat_map(|(now, then)| new_providers(*now, then)).map(Command::GroupSet));
     for (now, then) in pairs(current, target, keys::GROUPS) {
@@ -148,7 +149,7 @@ fn additions(current: &Hive, target: &Hive) -> Vec<Command> {
             commands.push(depend(then, GroupDependency::AddSet { set: set.into() }));
         }
     }
-    // Rules that are made again were made with their groups.
+    // Recreated rules already got their groups when they were created.
     for (now, then) in existing(current, target, keys::AFFINITY_RULES) {
         let add = |group| Command::Affinity(AffinityCommand::AddGroup { rule: then.name().into(), group });
         commands.extend(only_in(&members(then), &members(now)).into_iter().map(add));
@@ -156,7 +157,7 @@ fn additions(current: &Hive, target: &Hive) -> Vec<Command> {
     commands
 }
 
-/// Fault domains in others. The topmost ones come first.
+/// Returns the commands that move fault domains back under their parents.
 fn fault_domain_moves(current: &Hive, target: &Hive) -> Vec<Command> {
     let moved = existing(current, target, keys::FAULT_DOMAINS).filter_map(|(now, then)| {
         let parent = text(then, keys::PARENT_ID);
@@ -167,7 +168,8 @@ fn fault_domain_moves(current: &Hive, target: &Hive) -> Vec<Command> {
     moved.collect()
 }
 
-/// In the order of the backup, so that those that have no domain of their own get the same.
+/// Adds the missing groups in the order of the backup, so that groups without an explicit domain are assigned the same
+/// one again.
 fn new_members(now: Option<&Key>, then: &Key) -> Vec<GroupSetCommand> {
     let had = now.map(members).unwrap_or_default();
     let listed = list(then, keys::CONTAINS).unwrap_or_default().iter().filter(|group| !had.contains(*group));
@@ -191,7 +193,8 @@ fn new_providers(now: Option<&Key>, then: &Key) -> Vec<GroupSetCommand> {
     commands
 }
 
-/// Without a list every node is one. First those that come: the last one cannot go.
+/// Returns the commands that restore a resource's possible owners. Without a list, every node is an owner. Additions
+/// come first, because the last owner cannot be removed.
 fn possible_owners(now: Option<&Key>, then: &Key, nodes: &BTreeSet<String>) -> Vec<Command> {
     let of = |key: &Key| -> BTreeSet<String> {
         let listed = list(key, keys::POSSIBLE_OWNERS).map(|owners| owners.iter().cloned().collect());
@@ -212,7 +215,7 @@ fn depend(group: &Key, change: GroupDependency) -> Command {
     Command::Group(GroupCommand::Depend { group: group.name().into(), change })
 }
 
-/// The objects that both hives have.
+/// Returns the objects that exist in both hives.
 fn existing<'a>(current: &'a Hive, target: &'a Hive, class: &str) -> impl Iterator<Item = (&'a Key, &'a Key)> {
     pairs(current, target, class).into_iter().filter_map(|(now, then)| Some((now?, then)))
 }
@@ -229,17 +232,17 @@ fn members(key: &Key) -> BTreeSet<String> {
     list(key, keys::CONTAINS).unwrap_or_default().iter().cloned().collect()
 }
 
-/// Of a resource.
+/// Returns the resources that a resource depends on.
 fn resource_providers(key: &Key) -> BTreeSet<String> {
     parse(text(key, keys::DEPENDS_ON)).map(|expression| expression.providers().cloned().collect()).unwrap_or_default()
 }
 
-/// What a group or a set depends on.
+/// Returns the groups or sets that a group or set depends on.
 fn group_providers(key: &Key) -> BTreeSet<String> {
     parse_all(text(key, keys::DEPENDS_ON), "provider").unwrap_or_default().into_iter().collect()
 }
 
-/// Sets of other clusters, each behind the name of its cluster.
+/// Returns the dependencies on sets of other clusters, as (cluster, set).
 fn remote_providers(key: &Key) -> BTreeSet<(String, String)> {
     let listed = list(key, keys::DEPENDS_ON_REMOTE).unwrap_or_default().iter();
     listed.filter_map(|text| text.split_once('\\')).map(|(cluster, set)| (cluster.into(), set.into())).collect()

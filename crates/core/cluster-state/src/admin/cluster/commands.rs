@@ -1,4 +1,4 @@
-//! The cluster itself: its name and its properties.
+//! Dispatches commands on the cluster object and implements renaming the cluster.
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -23,8 +23,8 @@ impl Apply<'_> {
         }
     }
 
-    /// The new name is also that of the core Network Name, which serves it from its next online on: then the reply is
-    /// ERROR_RESOURCE_PROPERTIES_STORED (policies 24.6).
+    /// Renames the cluster and its core Network Name resource. The resource serves the new name from its next start, so
+    /// if it is online the reply is ERROR_RESOURCE_PROPERTIES_STORED (policies 24.6).
     fn rename_cluster(&mut self, new_name: &str) -> Result<Reply, Refused> {
         name::check_cluster_name(new_name)?;
         let mut nodes = self.state.config.nodes.values();

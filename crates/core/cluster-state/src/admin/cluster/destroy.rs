@@ -1,5 +1,5 @@
-//! The end of a cluster: once it is decided, nothing is changed any more, and each node that learns of it ends what it runs and forgets
-//! that it was one (policies 19.14 to 19.16, node "Add, create, destroy").
+//! Destroys the cluster. After that the configuration is frozen, and each node that learns of it stops its resources
+//! and forgets its membership (policies 19.14 to 19.16, node "Add, create, destroy").
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -9,7 +9,7 @@ use api::keys::{self, Object};
 use model::{Refused, Value, Win32Code, message};
 
 impl Apply<'_> {
-    /// Refused while there is a group other than the cluster's own: ERROR_NONCORE_GROUPS_FOUND.
+    /// Marks the cluster as destroyed. Fails with ERROR_NONCORE_GROUPS_FOUND while any non-core group exists.
     pub(crate) fn destroy_cluster(&mut self) -> Result<Reply, Refused> {
         self.check_formed()?;
         if let Some(group) = self.state.config.groups.values().find(|group| !group.core) {
@@ -24,7 +24,8 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// After that only what ends something is taken note of. To destroy it again is to be told the same.
+    /// Returns the reply for a command that a destroyed cluster does not execute, or `None` if the command may proceed.
+    /// Only reports, ticks and node departures proceed; destroying again succeeds.
     pub(crate) fn check_not_destroyed(&self, command: &LogCommand) -> Option<Result<Reply, Refused>> {
         if !self.state.config.cluster.destroyed {
             return None;

@@ -1,4 +1,5 @@
-//! Forced quorum: one node goes on with its own state, as another cluster of the same name, when the majority is gone for good (policies 14).
+//! Forced quorum: when the majority is permanently lost, one node continues from its own state as a new cluster
+//! instance with the same name (policies 14).
 
 use super::super::Draft;
 use crate::admin::vault::generation_path;
@@ -11,18 +12,19 @@ use model::{Guid, NodeId, Refused, Value, Version, WallTime, message};
 
 const RULE: &str = "policies 14";
 
-/// What the node makes of its state, offline.
+/// Parameters for forcing quorum, which the node applies to its state offline.
 pub struct ForcedQuorum {
     pub node: NodeId,
-    /// The identity of the new cluster: what is left of the old one does not know it, and can never be taken for a part of it.
+    /// Id of the new cluster instance. Survivors of the old cluster do not know it, so they can never be mistaken for
+    /// members.
     pub instance: Guid,
-    /// The generations of the cluster's key, encrypted to this node again.
+    /// The generations of the cluster key, wrapped again for this node.
     pub wraps: Vec<(u32, Bytes)>,
     pub wall: WallTime,
 }
 
 impl State {
-    /// Not by an entry of the log: there is no majority that could decide it.
+    /// Forces quorum directly on the state. It bypasses the log, because there is no majority to commit an entry.
     pub fn force_quorum(&mut self, forced: &ForcedQuorum) -> Result<(), Refused> {
         self.index += 1;
         self.wall = forced.wall;
@@ -36,12 +38,12 @@ impl State {
         }
     }
 
-    /// The identities that the cluster had before quorum was forced.
+    /// Returns the instance ids that the cluster had before quorum was forced.
     pub fn forced_from(&self) -> Vec<Guid> {
         self.superseded_instances().iter().filter_map(|superseded| superseded.parse().ok()).collect()
     }
 
-    /// Quorum was forced out of the cluster with that identity: what is left of it must not run anything any more.
+    /// Returns whether quorum was forced out of that cluster instance. Its surviving nodes must not run anything.
     pub fn supersedes(&self, instance: Guid) -> bool {
         self.forced_from().contains(&instance)
     }
@@ -53,14 +55,14 @@ impl Apply<'_> {
         let mut draft = Draft::new(self.state);
         let root = Object::Cluster;
         draft.set(&root, keys::CLUSTER_INSTANCE_ID, Value::Sz(forced.instance.to_string()))?;
-        // Nodes of the first level would not know that it is over.
+        // Nodes at functional level 1 would not know when forced quorum ends.
         if !others.is_empty() && self.state.version() >= Version::SECOND {
             draft.set(&root, keys::FIX_QUORUM, Value::Dword(1))?;
             let mut superseded = self.state.superseded_instances().to_vec();
             superseded.push(self.state.config.cluster.instance.to_string());
             draft.set(&root, keys::LEFT_BEHIND, Value::MultiSz(superseded))?;
         }
-        // A witness of the old cluster knows nothing of this one.
+        // The old cluster's witness knows nothing about the new instance.
         draft.change(&root, keys::QUORUM_RESOURCE, None)?;
         if let Some(witness) = self.state.config.cluster.witness {
             draft.change(&Object::Resource(witness.resource), keys::FLAGS, None)?;
@@ -80,7 +82,7 @@ impl Apply<'_> {
         Ok(())
     }
 
-    /// A majority of the nodes is there again.
+    /// Clears forced quorum once a majority of the nodes is active again.
     pub(crate) fn end_forced_quorum(&mut self) {
         let nodes = self.state.config.nodes.keys();
         let active = nodes.filter(|node| self.state.active_incarnation(**node).is_some()).count();

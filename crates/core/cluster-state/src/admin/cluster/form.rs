@@ -1,4 +1,4 @@
-//! The first command of a cluster's life: its core objects.
+//! Forms a cluster: its first command, which creates the nodes and the core objects.
 
 use super::super::Draft;
 use super::node::NODES_MAX;
@@ -100,7 +100,8 @@ fn write_cluster(draft: &mut Draft, form: &Form) -> Result<(), Refused> {
     Ok(())
 }
 
-/// How nodes speak to each other is not chosen: in the clear at the first functional level, encrypted from the second one on.
+/// Writes SecurityLevel, which is not configurable: traffic between nodes is cleartext at functional level 1 and
+/// encrypted from level 2 on.
 pub(crate) fn write_security_level(draft: &mut Draft, version: Version) -> Result<(), Refused> {
     const ENCRYPT: u32 = 2;
     if version < Version::SECOND {
@@ -117,7 +118,7 @@ pub(crate) fn write_node(draft: &mut Draft, node: &NewNode) -> Result<(), Refuse
     draft.set(&object, keys::ADDRESS, Value::Sz(node.address.clone()))
 }
 
-/// `Cluster Group` with `Cluster Name`, and `Available Storage`; both groups are wanted online.
+/// Creates `Cluster Group` with `Cluster Name`, and `Available Storage`. Both groups have the persistent state online.
 fn write_core_objects(draft: &mut Draft, form: &Form) -> Result<(), Refused> {
     let groups = [
         (form.cluster_group, "Cluster Group", group_type::CORE_CLUSTER),

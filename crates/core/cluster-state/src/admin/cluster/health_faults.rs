@@ -1,4 +1,4 @@
-//! Health faults of the cluster (policies 27.7): added, replaced and removed by their ids.
+//! Adds, replaces and removes the cluster's health faults by id (policies 27.7).
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -10,13 +10,14 @@ use api::keys::{self, Object};
 use model::health::{self, HealthFault};
 use model::{Message, Refused, Value, Version, Win32Code, fold, message};
 
-/// What events about faults cite. Programs of the first functional level have written another name into the state.
+/// Returns the rule that health fault events cite. Functional level 1 keeps the label that older releases write into
+/// the state.
 fn rule(state: &State) -> &'static str {
     if state.config.cluster.version >= Version::SECOND { "policies 27.7" } else { "functions/crypto-health-worker" }
 }
 
 impl Apply<'_> {
-    /// One with the same id is replaced.
+    /// Adds a fault, replacing any with the same id.
     pub(crate) fn add_health_fault(&mut self, fault: &HealthFault) -> Result<Reply, Refused> {
         check_fault(fault)?;
         let mut faults = self.state.health_faults();
@@ -60,7 +61,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// In the order in which they were added.
+    /// Returns the faults in the order in which they were added.
     pub fn health_faults(&self) -> Vec<HealthFault> {
         health::decode(self.hive.value(keys::PARAMETERS, health::PROPERTY))
     }

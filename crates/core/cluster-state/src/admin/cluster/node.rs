@@ -1,4 +1,4 @@
-//! Nodes as configuration: added and evicted.
+//! Adds and evicts nodes.
 
 use super::super::Draft;
 use super::form::{check_new_node, write_node};
@@ -13,7 +13,7 @@ use crate::state::State;
 use api::keys::{self, Object};
 use model::{NodeId, NodeState, Refused, Value, Win32Code, fold, message};
 
-/// Nodes of one cluster (policies 12.38).
+/// Maximum number of nodes in a cluster (policies 12.38).
 pub(crate) const NODES_MAX: usize = 64;
 
 impl Apply<'_> {
@@ -48,8 +48,8 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// Removes the node and every reference to it in owner lists (policies 12, Evict). Only a node that is Down, and never
-    /// the last one.
+    /// Removes the node and every reference to it in owner lists (policies 12, Evict). The node must be Down and must
+    /// not be the last one.
     pub(crate) fn evict_node(&mut self, node: &str) -> Result<Reply, Refused> {
         let id = self.state.resolve_node(node)?;
         let name = self.state.config.node(id).name.clone();
@@ -65,7 +65,7 @@ impl Apply<'_> {
             );
         }
         let subject = self.state.subject(&Object::Node(id));
-        // One that never was a member has left nothing behind.
+        // A node that never joined has left nothing behind.
         let has_joined = self.state.config.node(id).versions.is_some();
         let storage = self.state.config.node(id).storage;
         let places = self.state.describe_owner_positions(id);
@@ -94,7 +94,7 @@ impl Apply<'_> {
         Ok(reply)
     }
 
-    /// The configuration without a node, and the objects whose owner lists had it.
+    /// Drafts the removal of a node. Also returns the objects whose owner lists contained it.
     fn draft_eviction(&self, id: NodeId) -> Result<(Draft, Vec<Object>), Refused> {
         let mut draft = Draft::new(self.state);
         let mut changed = Vec::new();
@@ -158,7 +158,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Nothing can be made in a cluster that was not formed.
+    /// Fails if the cluster has not been formed yet.
     pub(crate) fn check_formed(&self) -> Result<(), Refused> {
         match self.state.config.nodes.is_empty() {
             false => Ok(()),
@@ -179,8 +179,8 @@ impl State {
         Err(Refused::new(Win32Code::ERROR_CLUSTER_MAX_NODES_IN_CLUSTER, message).next("quorate node list"))
     }
 
-    /// The storage generation of a node that is added: the next one of its id, or one that is stated and was not used yet. A node that
-    /// is evicted, wiped and added again is another voter.
+    /// Returns the storage generation for a new node: the next one for its id, or the requested one if it is higher
+    /// than any used before. A node that is evicted, wiped and added again is a different voter.
     fn next_storage_generation(&self, node: &NewNode) -> Result<u32, Refused> {
         let used = self.runtime.used_storage.get(&node.id).copied().unwrap_or(0);
         match node.storage {
@@ -197,7 +197,8 @@ impl State {
         }
     }
 
-    /// What the evicted node left in the cluster has to have ended before another one comes (policies 12.34).
+    /// Enforces AddEvictDelay: whatever the evicted node left behind must have ended before another node is added
+    /// (policies 12.34).
     fn check_evict_delay(&self) -> Result<(), Refused> {
         let Some(evicted) = self.runtime.last_eviction else { return Ok(()) };
         let delay_ms = u64::from(self.config.cluster.add_evict_delay_s) * 1_000;

@@ -1,4 +1,4 @@
-//! A node's machine has another address: the others look for it where the state has it (policies 12.37).
+//! Changes a node's address. The other nodes connect to it at the address in the state (policies 12.37).
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -10,8 +10,8 @@ use api::keys::{self, Object};
 use model::{Message, NodeId, Refused, Value, Version, Win32Code, fold, message};
 
 impl State {
-    /// Whether the request is about the address of a node, which no list of properties has. At the first functional level there is no such
-    /// property.
+    /// Returns whether the request changes a node's Address, which is in no property table. The property does not exist
+    /// at functional level 1.
     pub(crate) fn changes_address(&self, scope: PropertyScope, changes: &[PropertyChange]) -> bool {
         self.config.cluster.version >= Version::SECOND
             && scope == PropertyScope::Common

@@ -1,6 +1,7 @@
-//! What an eviction takes from owner lists, kept for the node that is added under the same name (policies 12.36, functional level 2).
+//! Saves an evicted node's positions in owner lists, and restores them when a node with the same name is added
+//! (policies 12.36, functional level 2).
 //!
-//! The database has it below `EvictedNodes\<name>`: a value for each list, named after the object's key, with the place in the list.
+//! They are stored under `EvictedNodes\<name>`: one value per list, named after the object's key, holding the position.
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -11,12 +12,12 @@ use model::Message;
 use model::hive::join;
 use model::{NodeId, Refused, Value, Version, message};
 
-/// Evicted nodes whose places are kept; the one that was evicted first is forgotten first.
+/// Maximum number of evicted nodes whose positions are retained. The oldest is dropped first.
 const EVICTED_NODES_MAX: usize = 64;
-/// Lists that one event names.
+/// Maximum number of lists named in one event.
 const LISTS_SHOWN: usize = 5;
 
-/// A list of owners that names nodes.
+/// A list of preferred or possible owners.
 struct OwnerList {
     object: Object,
     property: &'static str,
@@ -24,7 +25,7 @@ struct OwnerList {
 }
 
 impl Apply<'_> {
-    /// The node of this name takes the places that an evicted one had.
+    /// Gives a new node the owner list positions of an evicted node with the same name.
     pub(crate) fn restore_owner_positions(&mut self, id: NodeId, name: &str) {
         let drafted = self.state.draft_restored_positions(id, name);
         let (draft, objects) = drafted.unwrap_or_else(|refusal| panic!("the hive refused owner lists: {refusal}"));
@@ -42,7 +43,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Lists that an administrator made; those that follow from the nodes have nothing to give back.
+    /// Returns the explicitly configured owner lists. Implicit lists (all nodes) need no restoring.
     fn owner_lists(&self) -> impl Iterator<Item = OwnerList> {
         let groups = self.config.groups.values().map(|group| OwnerList {
             object: Object::Group(group.id),
@@ -59,7 +60,7 @@ impl State {
         groups.chain(resources).chain(types)
     }
 
-    /// Notes in the draft which places the node had.
+    /// Saves the node's positions in the draft.
     pub(crate) fn save_owner_positions(&self, draft: &mut Draft, id: NodeId) -> Result<(), Refused> {
         if self.config.cluster.version < Version::SECOND {
             return Ok(());
@@ -89,7 +90,8 @@ impl State {
         Ok(())
     }
 
-    /// Puts the node into the lists that are still there, at its place or at their end. `None`: no node of that name was evicted.
+    /// Inserts the node into the lists that still exist, at its old position or at the end. The draft is `None` if
+    /// nothing was saved under this name.
     fn draft_restored_positions(&self, id: NodeId, name: &str) -> Result<(Option<Draft>, Vec<Object>), Refused> {
         let path = join(EVICTED_NODES, name);
         let Some(key) = self.hive.key(&path) else { return Ok((None, Vec::new())) };
@@ -112,7 +114,8 @@ impl State {
         Ok((Some(draft), objects))
     }
 
-    /// What is said of an eviction: the lists from which it takes the node, and that it gets them back; empty when there are none.
+    /// Describes, for the eviction event, which lists lose the node and that it will get them back. `None` if there are
+    /// none.
     pub(crate) fn describe_owner_positions(&self, id: NodeId) -> Option<Message> {
         let objects: Vec<Object> =
             self.owner_lists().filter(|list| list.owners.contains(&id)).map(|list| list.object).collect();

@@ -1,4 +1,4 @@
-//! The functional level: what nodes can run, and how the cluster goes up (policies 18, decision 0008).
+//! Functional levels: tracks the versions that nodes support and upgrades the cluster (policies 18, decision 0008).
 
 use super::super::Draft;
 use super::form::write_security_level;
@@ -14,16 +14,16 @@ use model::Message;
 use model::flags::UpgradeAction;
 use model::{NodeId, Refused, Value, Version, VersionRange, Win32Code, message};
 
-/// What the nodes leave open to the cluster.
+/// The upgrade that the versions of the nodes allow.
 enum UpgradePath {
-    /// No node can go a level up. The revision is the highest that all can run at this one.
+    /// No node supports the next level. Holds the highest revision of the current level that all nodes support.
     SameLevel(Version),
-    /// Every node can run it.
+    /// All nodes support this version of the next level.
     NextLevel(Version),
 }
 
 impl Apply<'_> {
-    /// Asks whether the cluster can go a level up, or does so. Refuses 87, 5973, 5974, 5976.
+    /// Checks or performs an upgrade to the next level. Fails with 87, 5973, 5974 or 5976.
     pub(crate) fn upgrade(&mut self, action: u32) -> Result<Reply, Refused> {
         self.check_formed()?;
         let Some(action) = UpgradeAction::from_number(action) else {
@@ -53,7 +53,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// The requester of the upgrade marks it as complete (policies 18.12).
+    /// Marks the upgrade as complete, at the request of whoever started it (policies 18.12).
     pub(crate) fn clear_upgrade(&mut self) -> Result<Reply, Refused> {
         self.check_formed()?;
         if !self.state.config.cluster.upgrade_in_progress {
@@ -84,7 +84,7 @@ impl Apply<'_> {
         self.announce_cluster(cluster_flag::UPGRADED, String::new(), String::new(), "", operating);
     }
 
-    /// The phases that WSFC tells the caller of an upgrade (policies 18.15).
+    /// Records one of the phases that WSFC reports to the caller of an upgrade (policies 18.15).
     fn record_phase(&mut self, number: u32, name: &str, what: Message) {
         let text = message!(UpgradePhase { number, phase: name, what });
         self.record(Level::Information, self.state.subject(&Object::Cluster), "policies 18.15", text, Vec::new());
@@ -111,7 +111,7 @@ impl Apply<'_> {
         });
     }
 
-    /// What the program of a node can run, as it said when it joined; kept while the node is down (policies 18.2).
+    /// Stores the versions that a node reported when it joined. They are retained while it is down (policies 18.2).
     pub(crate) fn write_node_versions(&mut self, node: NodeId, versions: VersionRange) {
         let config = self.state.config.node(node);
         if config.versions == Some(versions) {
@@ -129,7 +129,7 @@ impl Apply<'_> {
         }
     }
 
-    /// A node that cannot run what the cluster runs is no member of it (policies 18.7).
+    /// Rejects a node that does not support the cluster's version (policies 18.7).
     pub(crate) fn check_version(&self, node: NodeId, versions: VersionRange) -> Result<(), Refused> {
         let version = self.state.config.cluster.version;
         if versions.contains(version) {
@@ -142,12 +142,13 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// A command of a form that older programs cannot read does not go into the log before the cluster is at its level.
+    /// Keeps a command that older releases cannot decode out of the log until the cluster has reached its functional
+    /// level.
     pub fn check_command_supported(&self, command: &LogCommand) -> Result<(), Refused> {
         self.check_level(command.min_version())
     }
 
-    /// Refuses what there is only since a later level.
+    /// Fails if the cluster has not reached version `since`.
     pub(crate) fn check_level(&self, since: Version) -> Result<(), Refused> {
         let version = self.version();
         if since <= version || !self.is_formed() {
@@ -158,12 +159,13 @@ impl State {
             .next("quorate cluster upgrade --check"))
     }
 
-    /// By which version of the rules the cluster runs.
+    /// Returns the version of the rules that the cluster runs at.
     pub fn version(&self) -> Version {
         self.config.cluster.version
     }
 
-    /// Whether a program that can run these may go on with this state; otherwise a sentence for the administrator.
+    /// Checks that a program which supports the versions `program` can run this state. The error is a message for the
+    /// administrator.
     pub fn check_runnable(&self, program: VersionRange) -> Result<(), String> {
         let version = self.version();
         if !self.is_formed() || program.contains(version) {
@@ -176,14 +178,14 @@ impl State {
         ))
     }
 
-    /// Nodes that differ in what they can run (policies 18.3).
+    /// Returns whether the nodes support different versions, known as mixed mode (policies 18.3).
     pub fn is_mixed(&self) -> bool {
         let mut known = self.config.nodes.values().filter_map(|node| node.versions);
         known.next().is_some_and(|first| known.any(|other| other != first))
     }
 
-    /// The version to which an upgrade would take the cluster; its own when no node can go higher, and `None` when some
-    /// can and others cannot.
+    /// Returns the version that an upgrade would reach: one of the current level if no node supports the next, and
+    /// `None` if only some do.
     pub fn upgrade_target(&self) -> Option<Version> {
         match self.upgrade_path() {
             Ok(UpgradePath::SameLevel(version) | UpgradePath::NextLevel(version)) => Some(version),
@@ -191,7 +193,8 @@ impl State {
         }
     }
 
-    /// Refuses 5973 when some nodes can go a level up and others cannot. A node that has never joined has not said.
+    /// Determines the possible upgrade. Fails with 5973 if only some nodes support the next level. A node that has
+    /// never joined counts as not supporting it.
     fn upgrade_path(&self) -> Result<UpgradePath, Refused> {
         let current = self.version();
         let next = Version { level: current.level.saturating_add(1), revision: 0 };
@@ -199,7 +202,7 @@ impl State {
         let nodes = || self.config.nodes.values();
         let unable: Vec<_> = nodes().filter(|node| !supports_next(node.versions)).collect();
         let common_revision = |level: u16| {
-            // Where a node can run a later level, every revision of this one is behind it.
+            // A node that supports a later level supports every revision of this one.
             let highest = nodes().map(|node| match node.versions.map(|versions| versions.highest) {
                 Some(highest) if highest.level > level => u16::MAX,
                 Some(highest) if highest.level == level => highest.revision,

@@ -1,4 +1,5 @@
-//! The witness as configuration: a resource that stands for it. Only the log's own configuration says which nodes vote.
+//! Configures the witness, which a resource represents. Only the log's own membership configuration determines who
+//! votes.
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -12,24 +13,25 @@ use resource_types::{CAN_BE_QUORUM, CLOUD_WITNESS, DISK_ID, PHYSICAL_DISK, SHARE
 
 const RULE: &str = "policies 14";
 const ACCOUNT_NAME: &str = "AccountName";
-/// With others it is the same witness.
+/// Properties that can change without changing the identity of the witness.
 const CREDENTIALS: &[&str] = &["PrimaryKey", "PrimaryToken"];
-/// Their numbers are a part of the numbers of voters.
+/// Maximum location number. It is limited because it is part of the voter id.
 const LOCATIONS_MAX: u32 = 32_767;
 
-/// Where the record of a witness lies.
+/// Location of a witness's record.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WitnessLocation<'a> {
-    /// The same path on every node.
+    /// A directory with the same path on every node.
     Directory(&'a str),
-    /// The private properties of this resource say where.
+    /// Cloud storage, specified by the private properties of this resource.
     Cloud(ResourceId),
-    /// The id that it has on every node.
+    /// A disk, by the id that it has on every node.
     Disk(&'a str),
 }
 
 impl Apply<'_> {
-    /// `resource`: empty for none. The one before is an ordinary resource again.
+    /// Makes `resource` the witness; an empty name removes the witness. The previous one becomes an ordinary resource
+    /// again.
     pub(crate) fn set_witness(&mut self, resource: &str) -> Result<Reply, Refused> {
         let old = self.state.config.cluster.witness;
         let new = if resource.is_empty() { None } else { Some(self.resolve_witness_resource(resource)?) };
@@ -41,7 +43,7 @@ impl Apply<'_> {
         let root = Object::Cluster;
         draft.change(&root, keys::QUORUM_RESOURCE, new.map(|new| Value::Sz(new.to_string())))?;
         if let Some(location) = location {
-            // Never one that was in use: its record may still be there.
+            // Never reuse a location number: its record may still exist.
             let place = u32::from(self.state.config.cluster.witness_location_count) + 1;
             if place > LOCATIONS_MAX {
                 return Err(Refused::new(
@@ -69,7 +71,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// The length of leases follows it.
+    /// Stores the measured witness latency, which affects the lease length.
     pub(crate) fn set_witness_latency(&mut self, ms: u32) -> Result<Reply, Refused> {
         self.state.check_level(Version::THIRD)?;
         let before_ms = self.state.config.cluster.leases.near_ms;
@@ -117,7 +119,7 @@ impl State {
         }
     }
 
-    /// As the database keeps it.
+    /// Validates a new witness and returns its location in the form that the database stores.
     fn location_of_new_witness(&self, id: ResourceId) -> Result<String, Refused> {
         let config = self.config.resource(id);
         let refuse = |message| {
@@ -139,7 +141,8 @@ impl State {
         path.map_or_else(|| refuse(message), Ok)
     }
 
-    /// What a disk has to know that is there for the witness: it is in the cluster's own group. Users cannot set that.
+    /// Sets the property that tells a disk it is for the witness, which it is if it is in the core cluster group. Users
+    /// cannot set it.
     pub(crate) fn add_witness_disk_property(&self, resource: ResourceId, properties: &mut Vec<(String, Value)>) {
         let config = self.config.resource(resource);
         if fold::equals(&config.type_name, PHYSICAL_DISK) {
@@ -150,7 +153,8 @@ impl State {
         }
     }
 
-    /// Refuses 5019 for a disk that runs, and comes to the cluster's own group or leaves it: it would go on as what it was.
+    /// Fails with 5019 for a running disk that would enter or leave the core cluster group, because it would keep
+    /// running in its old role.
     pub(crate) fn check_witness_disk_move(
         &self,
         resource: ResourceId,
@@ -173,7 +177,7 @@ impl State {
         Refused::new(Win32Code::ERROR_DEPENDENCY_NOT_ALLOWED, message).next(resource_command("show", resource))
     }
 
-    /// A private property as a text, as it is set.
+    /// Returns a private string property that is set on the resource or its type.
     pub fn private_sz(&self, resource: ResourceId, name: &str) -> Option<String> {
         match self.explicit_private(resource, name) {
             Some(Value::Sz(text) | Value::ExpandSz(text)) => Some(text.clone()),
@@ -181,7 +185,8 @@ impl State {
         }
     }
 
-    /// At another place it would be another voter, of which the log knows nothing.
+    /// Refuses changes to the witness's private properties, except credentials: at another location it would be another
+    /// voter, unknown to the log.
     pub(crate) fn check_witness_location_unchanged(
         &self,
         object: &Object,

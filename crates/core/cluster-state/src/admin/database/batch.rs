@@ -1,4 +1,4 @@
-//! Batches of registry commands: all or nothing (policies 26.3 to 26.5).
+//! Atomic batches of registry commands (policies 26.3 to 26.5).
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -17,7 +17,7 @@ impl Apply<'_> {
             let message = message!(NoSuchKey { key: crate::config::shorten(root) });
             return Err(Refused::new(Win32Code::ERROR_FILE_NOT_FOUND, message));
         }
-        // Cleared by DELETE_KEY: there is no current key then.
+        // The current key. DELETE_KEY clears it.
         let mut current = Some(root.to_owned());
         let mut batch = CommittedBatch::default();
         for (index, step) in steps.iter().enumerate() {
@@ -32,7 +32,7 @@ impl Apply<'_> {
     }
 }
 
-/// The value that a step puts an end to.
+/// Returns the value that a step overwrites or deletes.
 fn replaced_value(hive: &Hive, current: Option<&str>, step: &BatchStep) -> Option<Value> {
     match step {
         BatchStep::SetValue { name, .. } | BatchStep::DeleteValue { name } => hive.value(current?, name).cloned(),
@@ -40,7 +40,7 @@ fn replaced_value(hive: &Hive, current: Option<&str>, step: &BatchStep) -> Optio
     }
 }
 
-/// What a step did, as watchers of batches are told: conditions are not.
+/// Records a step's change for batch watchers. Conditions are not recorded.
 fn record_step(batch: &mut CommittedBatch, root: &str, before: (Option<String>, Option<Value>), step: &BatchStep) {
     let (key, old) = before;
     let change = match step {
@@ -118,7 +118,7 @@ fn change_value(
 
 fn check_value_condition(hive: &Hive, path: &str, condition: &BatchStep) -> Result<(), Refused> {
     let value_of = |name: &str| hive.value(path, name);
-    // A missing value and one of another type is not equal, not greater and not less.
+    // A missing value, or a value of another type, is neither equal, greater nor less.
     let order = |name: &str, value: &Value| value_of(name).and_then(|stored| compare(stored, value));
     match condition {
         BatchStep::ValueExists { name } => require(value_of(name).is_some(), message!(ValueDoesNotExist)),
@@ -149,8 +149,8 @@ fn require(condition: bool, otherwise: Message) -> Result<(), Refused> {
     }
 }
 
-/// Numbers compare as unsigned, strings by UTF-16 code units with regard to case, bytes one by one; a shorter prefix is
-/// less. Values of different types have no order.
+/// Compares numbers as unsigned, strings case-sensitively by UTF-16 code unit, and binary data bytewise; a prefix is
+/// less than the longer value. Values of different types are unordered.
 fn compare(a: &Value, b: &Value) -> Option<Ordering> {
     match (a, b) {
         (Value::Dword(a), Value::Dword(b)) => Some(a.cmp(b)),
@@ -180,7 +180,8 @@ mod tests {
         assert_eq!(compare(&sz("a"), &Value::ExpandSz("a".into())), None);
         assert_eq!(compare(&sz("a"), &sz("B")), Some(Ordering::Greater), "with regard to case");
         assert_eq!(compare(&sz("ab"), &sz("abc")), Some(Ordering::Less));
-        // U+FF5E is one unit 0xFF5E, U+1F642 begins with 0xD83D: units order them otherwise than code points.
+        // U+FF5E is the single unit 0xFF5E and U+1F642 starts with 0xD83D, so code unit order differs from code point
+        // order.
         assert_eq!(compare(&sz("\u{ff5e}"), &sz("\u{1f642}")), Some(Ordering::Greater));
         let multi = |list: &[&str]| Value::MultiSz(list.iter().map(|s| s.to_string()).collect());
         assert_eq!(compare(&multi(&["a", "b"]), &multi(&["a"])), Some(Ordering::Greater));

@@ -1,6 +1,6 @@
-//! Setting properties of any object, by the property commands and through the registry.
+//! Sets properties of any object, for both the property commands and the registry.
 //!
-//! All changes of one request are checked before the first is made: the request is atomic for every kind of object.
+//! All changes of a request are validated before any is committed, so the request is atomic for every kind of object.
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -14,7 +14,7 @@ use model::security::{Descriptor, access};
 use model::{Refused, ResourceId, ResourceState, Value, Version, Win32Code, message, near_name};
 use resource_types::ocf::{AgentName, RELOADABLE, can_reload};
 
-/// Common properties of a resource that its host reads when an attempt starts: a change acts at the next start.
+/// Common resource properties that the host reads when an attempt starts. A change takes effect at the next start.
 const READ_AT_START: &[&str] = &["LooksAlivePollInterval", "IsAlivePollInterval", "DeadlockTimeout", "SeparateMonitor"];
 
 impl Apply<'_> {
@@ -48,7 +48,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Whether a client may change the property so; answers the name under which the hive has it.
+    /// Validates a client's change to a property. Returns the name under which the hive stores it.
     pub(crate) fn check_property(
         &self,
         object: &Object,
@@ -89,7 +89,7 @@ impl State {
         Ok(row.name.into())
     }
 
-    /// The command for what looks like a property but has rules of its own.
+    /// Returns the command to use instead, for a value that looks like a property but has its own rules.
     fn dedicated_command(&self, object: &Object, name: &str) -> Option<String> {
         let renamed =
             matches!(object, Object::Group(_) | Object::Resource(_) | Object::Network(_)) && name == keys::NAME;
@@ -108,19 +108,19 @@ impl State {
         let next = || self.suggest_properties(object, PropertyScope::Private);
         match self.private_row(object, name) {
             Some(row) => check_row(row, value, next).map(|()| row.name.into()),
-            // A property of the caller's own invention may be of any type.
+            // A user-defined property may have any type.
             None => Ok(name.into()),
         }
     }
 
-    /// The private properties that the object's type defines at the level of the cluster. Programs of an earlier one take what came later for a
-    /// property of the user's own.
+    /// Returns the private properties that the object's type defines at the cluster's functional level. Later ones
+    /// count as user-defined, because that is how older releases treat them.
     pub(crate) fn private_rows(&self, object: &Object) -> impl Iterator<Item = &'static Property> + use<> {
         let level = u32::from(self.version().level);
         self.private_table(object).iter().filter(move |row| row.level <= level)
     }
 
-    /// One of [`State::private_rows`] by its name, in any case.
+    /// Looks up one of [`State::private_rows`] by name, ignoring case.
     pub(crate) fn private_row(&self, object: &Object, name: &str) -> Option<&'static Property> {
         let row = property::find(self.private_table(object), name);
         row.filter(|row| row.level <= self.version().level.into())
@@ -156,7 +156,8 @@ impl State {
 }
 
 impl State {
-    /// An OCF agent may take changed parameters while its resource is online, and so do some types that are built in.
+    /// Returns whether all changed properties take effect while the resource is online. OCF agents and some built-in
+    /// types support that.
     fn applies_while_online(&self, resource: ResourceId, changed: &[String]) -> bool {
         let Some(config) = self.config.resources.get(&resource).filter(|_| self.version() >= Version::SECOND) else {
             return false;
@@ -181,7 +182,7 @@ fn check_row(row: &Property, value: Option<&Value>, next: impl FnOnce() -> Strin
         None => Ok(()),
     };
     result.map_err(|mut refusal| {
-        // A wrong vote has a code of its own.
+        // An invalid NodeWeight has its own error code.
         if row.name == "NodeWeight" && refusal.code == Win32Code::ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS {
             refusal.code = Win32Code::ERROR_CLUSTER_INVALID_NODE_WEIGHT;
         }
@@ -189,7 +190,7 @@ fn check_row(row: &Property, value: Option<&Value>, next: impl FnOnce() -> Strin
     })
 }
 
-/// An empty one is none.
+/// Validates a security descriptor. An empty one counts as unset.
 fn check_descriptor(value: Option<&Value>) -> Result<(), Refused> {
     match value {
         Some(Value::Binary(bytes)) if !bytes.is_empty() => {

@@ -1,4 +1,4 @@
-//! How a change of properties reads in the history.
+//! Builds the event text for property changes.
 
 use crate::admin::draft::ChangedProperty;
 use crate::command::PropertyScope;
@@ -11,17 +11,17 @@ use model::property::{self, Property};
 use model::security::access::{self, AccessList};
 use model::{MessageArg, Value, Version, message};
 
-/// Characters of a value that are shown.
+/// Maximum number of characters shown of a value.
 const VALUE_SHOWN: usize = 60;
 
-/// Characters of an access list that are shown.
+/// Maximum number of characters shown of an access list.
 const LIST_SHOWN: usize = 200;
 
-/// Properties of one change that are named; a list may have thousands.
+/// Maximum number of properties named in one event; a request may change thousands.
 const PROPERTIES_SHOWN: usize = 8;
 
 impl State {
-    /// One sentence about what one request changed of one object. `None`: not set any more.
+    /// Describes in one message what a request changed on one object.
     pub(crate) fn describe_property_changes(
         &self,
         object: &Object,
@@ -32,7 +32,7 @@ impl State {
         let describe = |change: &ChangedProperty| {
             let describe = |value: Option<&Value>| self.describe_value(object, scope, &change.name, value);
             let before = match &change.before {
-                // Programs of the first level do not tell what was there before.
+                // Functional level 1 does not report the previous value.
                 _ if self.version() < Version::SECOND => None,
                 Some(before) => describe(Some(before)),
                 None => {
@@ -43,7 +43,7 @@ impl State {
             (MessageArg::Text(name_text(&change.name)), describe(change.value.as_ref()), before)
         };
         if let [change] = changed {
-            // Without `message!`, which would copy every fact: this is said for each change of a value.
+            // Avoids `message!`, which would copy every argument: this runs for every value change.
             let message = match describe(change) {
                 (property, Some(to), Some(before)) => MessageKind::PropertyWasSetFrom { property, of, to, before },
                 (property, Some(to), None) => MessageKind::PropertyWasSet { property, of, to },
@@ -65,7 +65,7 @@ impl State {
         message!(PropertiesWereChanged { of, changes })
     }
 
-    /// `None` when it is not set, and has no default.
+    /// Describes a value. Returns `None` if it is unset and has no default.
     fn describe_value(
         &self,
         object: &Object,
@@ -74,7 +74,7 @@ impl State {
         value: Option<&Value>,
     ) -> Option<MessageArg> {
         match value {
-            // The accounts in the list say more than a number of bytes.
+            // The accounts in the list are more useful than a byte count.
             Some(Value::Binary(bytes)) if scope == PropertyScope::Common && name == access::PROPERTY => {
                 let list = AccessList::of_property(bytes);
                 Some(list.map_or_else(
@@ -90,7 +90,7 @@ impl State {
         }
     }
 
-    /// What the tables say of the property.
+    /// Looks up the property's definition in the tables.
     fn property_row(&self, object: &Object, scope: PropertyScope, name: &str) -> Option<&'static Property> {
         match scope {
             PropertyScope::Common => property::find(property::table(object.kind()), name),
@@ -99,7 +99,7 @@ impl State {
     }
 }
 
-/// A name of the tables stands as it is; one that a user has chosen may need quotes.
+/// Formats a property name. Alphanumeric names, such as all predefined ones, are shown as is; others are quoted.
 fn name_text(name: &str) -> String {
     match name.bytes().all(|c| c.is_ascii_alphanumeric()) {
         true => shorten(name),

@@ -1,14 +1,14 @@
-//! Commands on the cluster database itself.
+//! Registry commands, which access the cluster database directly.
 //!
-//! Applications keep data anywhere outside the object classes. Under them the hive is the configuration, so:
-//! - keys directly under a class are objects: only the object commands create and delete them;
-//! - values that hold the structure (names, lists of ids, types, dependencies) are changed only by the object commands;
-//! - values that are properties, common or private, are checked as the property commands check them, and the typed objects
-//!   follow them; so are the possible owners and the characteristics of a resource type, which no other command sets;
-//! - everything else is data: other values, and keys deeper down, which go with their object.
+//! Applications may store data anywhere outside the object classes. Below those, the hive is the configuration, so:
+//! - keys directly under a class are objects, which only the object commands create and delete;
+//! - structural values (names, id lists, types, dependencies) are changed only by the object commands;
+//! - common and private properties are validated as by the property commands, and update the typed objects; so do the
+//!   possible owners and characteristics of a resource type, which no other command sets;
+//! - everything else is plain data: other values, and deeper keys, which are deleted with their object.
 //!
-//! What is not allowed is refused with ERROR_ACCESS_DENIED and the command to use. A write to plain data touches no object:
-//! its cost does not depend on the size of the cluster.
+//! Forbidden changes fail with ERROR_ACCESS_DENIED and name the command to use. Writing plain data touches no object,
+//! so its cost does not depend on the size of the cluster.
 
 use super::super::Draft;
 use crate::admin::groups::group_set::IS_GLOBAL;
@@ -57,7 +57,7 @@ impl Apply<'_> {
             }
             RegistryCommand::Batch { root, steps } => self.batch = Some(self.apply_batch(root, steps)?),
         }
-        // Data has no events, but who gives a reason wants it on record.
+        // Plain data changes record no event, unless the caller gave a reason.
         if self.reason.is_some() && self.state.next_event == before {
             let subject = self.state.subject(&Object::Cluster);
             self.record(Level::Information, subject, "", describe_data_change(command), Vec::new());
@@ -65,7 +65,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// The path that has to be fast: plain data is written in place, without a draft.
+    /// Sets or deletes a value. Hot path: plain data is written in place, without a draft.
     fn change_registry_value(&mut self, path: &str, name: &str, value: Option<&Value>) -> Result<(), Refused> {
         match self.state.classify_value(path, name, value)? {
             ValueKind::Data => {
@@ -89,7 +89,7 @@ impl Apply<'_> {
     }
 }
 
-/// What was done to data.
+/// Describes a change to plain data for the event log.
 fn describe_data_change(command: &RegistryCommand) -> Message {
     let key = |path: &str, what: Message| message!(KeyWas { key: shorten(path), what });
     match command {
@@ -107,7 +107,7 @@ fn describe_data_change(command: &RegistryCommand) -> Message {
 }
 
 impl Draft {
-    /// Changes a value as what it is.
+    /// Changes a value according to its kind.
     pub(crate) fn change_classified(
         &mut self,
         kind: ValueKind,
@@ -123,7 +123,7 @@ impl Draft {
     }
 }
 
-/// What a value is to the cluster.
+/// The role of a registry value in the cluster.
 pub(crate) enum ValueKind {
     Data,
     Property {
@@ -131,7 +131,7 @@ pub(crate) enum ValueKind {
         scope: PropertyScope,
         name: String,
     },
-    /// The nodes that have a resource type, or its characteristics: known to the cluster only from here.
+    /// The possible owners or characteristics of a resource type, which can be set only through the registry.
     TypeAttribute {
         object: Object,
         name: &'static str,
@@ -139,23 +139,25 @@ pub(crate) enum ValueKind {
 }
 
 impl State {
-    /// The descriptor that holds for a key: its own, that of the nearest key above that has one, or the default.
+    /// Returns a key's effective security descriptor: its own, that of the nearest ancestor that has one, or the
+    /// default.
     pub fn key_security(&self, path: &str) -> Bytes {
         let stored = self.hive.effective_security(path);
         stored.cloned().unwrap_or_else(|| security::default_descriptor().encode())
     }
 
-    /// These parts of a new descriptor in place of those that hold for the key. Bytes that say all there is to say are kept
-    /// as they came.
+    /// Merges `parts` of a new descriptor into the key's effective one. If the result equals the new descriptor, its
+    /// bytes are returned unchanged.
     fn merge_descriptor(&self, path: &str, bytes: &Bytes, parts: u32) -> Result<Bytes, Refused> {
         let new = Descriptor::parse(bytes)?;
-        // What is kept was checked when it was set.
+        // The stored descriptor was validated when it was set.
         let old = Descriptor::parse(&self.key_security(path)).unwrap_or_else(|_| security::default_descriptor());
         let merged = old.merge(&new, parts)?;
         Ok(if merged == new { bytes.clone() } else { merged.encode() })
     }
 
-    /// What it means to set (`Some`) or delete (`None`) a value through the registry, when that is allowed.
+    /// Classifies a value that is being set (`Some`) or deleted (`None`) through the registry, and checks that the
+    /// change is allowed.
     pub(crate) fn classify_value(&self, path: &str, name: &str, value: Option<&Value>) -> Result<ValueKind, Refused> {
         let (object, scope) = match keys::classify_path(path) {
             PathKind::Free | PathKind::Class(_) | PathKind::Below { .. } => return Ok(ValueKind::Data),
@@ -165,7 +167,7 @@ impl State {
             PathKind::Object { class, key } => (self.object_at(class, key), PropertyScope::Common),
             PathKind::Parameters { class, key } => (self.object_at(class, key), PropertyScope::Private),
         };
-        // A key that is not there: the hive says so.
+        // The key does not exist; let the hive report that.
         let Some(object) = object else {
             return Ok(ValueKind::Data);
         };
@@ -194,7 +196,7 @@ impl State {
         Ok(ValueKind::Property { object, scope, name })
     }
 
-    /// A list of ids of nodes.
+    /// Validates the possible owners of a type: a list of ids of existing nodes.
     fn check_type_owners(&self, value: Option<&Value>) -> Result<(), Refused> {
         let is_node = |text: &String| {
             let id = text.parse().ok().map(model::NodeId);
@@ -259,7 +261,7 @@ impl State {
                     let verb = match object {
                         Object::Node(_) => "evict",
                         Object::FaultDomain(_) => "remove",
-                        // They come and go with what the nodes have.
+                        // Node reports create and remove these, so there is no delete command.
                         Object::Network(_) | Object::NetInterface(_) => "show",
                         _ => "delete",
                     };
@@ -277,7 +279,7 @@ impl State {
         format!("{} --private --reset PROPERTY", self.object_command("set", object))
     }
 
-    /// The object whose key this is.
+    /// Returns the object that the key represents, if it exists.
     fn object_at(&self, class: &str, key: &str) -> Option<Object> {
         let object = match class {
             keys::NODES => Object::Node(model::NodeId(key.parse().ok()?)),
@@ -314,12 +316,13 @@ impl State {
         exists.then_some(object)
     }
 
-    /// The command that changes a structural value, empty when there is none; `None` for a value that has no structure in it.
+    /// For a structural value, returns the command that changes it (empty if there is none). Returns `None` for other
+    /// values.
     fn command_for_structural_value(&self, object: &Object, name: &str) -> Option<String> {
         if *object == Object::Cluster && self.version() >= Version::THIRD && fold::equals(name, keys::WITNESS_LATENCY) {
             return Some(String::new());
         }
-        // The verb, and what stands behind the object's name.
+        // Value name, command verb, and the arguments after the object's name.
         let rows: &[(&str, &str, &str)] = match object {
             Object::Cluster => &[
                 (keys::CLUSTER_NAME, "rename", " NAME"),
@@ -358,7 +361,7 @@ impl State {
             ],
             Object::ResourceType(_) => &[(keys::DLL_NAME, "", "")],
             Object::GroupSet(_) => {
-                // The last two are properties with rules that look at other sets: one request changes one set.
+                // The last two are properties whose validation reads other sets, so a request may change only one set.
                 &[
                     (keys::CONTAINS, "add", " GROUP"),
                     (keys::DEPENDS_ON, "depend", " --on EXPRESSION"),

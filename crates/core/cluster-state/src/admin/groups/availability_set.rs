@@ -1,5 +1,5 @@
-//! Availability sets: group sets that say for each of their groups which fault and update domain it counts for.
-//! The numbers are properties of the groups; where a group runs does not follow from them.
+//! Availability sets: group sets that assign each member a fault domain and an update domain. The numbers are stored as
+//! group properties and do not affect placement.
 
 use super::super::Draft;
 use crate::admin::resources::resource::id_list;
@@ -13,16 +13,16 @@ use api::keys::{self, Object};
 use model::{GroupId, GroupSetId, Refused, Value, Win32Code, message};
 use std::collections::BTreeMap;
 
-/// Properties of a set.
+/// Property names of a set.
 const IS_AVAILABILITY_SET: &str = "IsAvailabilitySet";
 const FAULT_DOMAINS: &str = "FaultDomains";
 const UPDATE_DOMAINS: &str = "UpdateDomains";
 const RESERVE_SPARE_NODE: &str = "ReserveSpareNode";
-/// Properties of a group in it, from 0.
+/// Property names of a member group. Domains are numbered from 0.
 const FAULT_DOMAIN: &str = "FaultDomain";
 const UPDATE_DOMAIN: &str = "UpdateDomain";
 
-/// How many domains a set has, or in which ones a group is.
+/// The domain counts of a set, or the domain numbers of a group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Domains {
     pub(crate) fault: u32,
@@ -30,7 +30,8 @@ pub(crate) struct Domains {
 }
 
 impl Apply<'_> {
-    /// Refuses 87 without a domain of each kind, and what the creation of any set refuses.
+    /// Creates an availability set. Fails with 87 unless it has at least one domain of each kind, and for the same
+    /// reasons as creating any group set.
     pub(crate) fn create_availability_set(
         &mut self,
         id: GroupSetId,
@@ -62,8 +63,8 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// Puts a group into named domains. Refuses 50 for a set that is no availability set, 87 for a domain that it does not have, and what
-    /// adding to any set refuses.
+    /// Adds a group to the set in the given domains. Fails with 50 if the set is not an availability set, with 87 if a
+    /// domain is out of range, and for the same reasons as adding to any set.
     pub(crate) fn add_to_domains(&mut self, set: &str, group: &str, domains: Domains) -> Result<Reply, Refused> {
         let id = self.state.resolve_group_set(set)?;
         let name = self.state.config.group_set(id).name.clone();
@@ -81,7 +82,7 @@ impl Apply<'_> {
         self.join_group_set(id, group, Some(domains))
     }
 
-    /// Makes a group a member, checked before; `domains` are its own in an availability set.
+    /// Adds an already validated group to the set. `domains` are the group's domains if this is an availability set.
     pub(crate) fn write_member(
         &mut self,
         set: GroupSetId,
@@ -111,7 +112,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// `None` for a set that spreads nothing.
+    /// Returns the set's domain counts, or `None` if it is not an availability set.
     fn domains_of_set(&self, set: GroupSetId) -> Option<Domains> {
         let number = |name| self.dword_property(&Object::GroupSet(set), name);
         let is_availability_set = number(IS_AVAILABILITY_SET) != 0;
@@ -119,7 +120,8 @@ impl State {
         (is_availability_set && domains.fault > 0 && domains.update > 0).then_some(domains)
     }
 
-    /// The domains that a group would get that is added without any: of each kind the first of those that have the fewest groups.
+    /// Chooses domains for a group added without explicit ones: for each kind, the lowest-numbered domain with the
+    /// fewest groups.
     pub(crate) fn choose_member_domains(&self, set: GroupSetId) -> Option<Domains> {
         let counts = self.domains_of_set(set)?;
         let members = &self.config.group_set(set).groups;
@@ -128,7 +130,7 @@ impl State {
             for group in members {
                 *usage.entry(self.dword_property(&Object::Group(*group), property)).or_default() += 1;
             }
-            // More domains than there will be groups are not looked at: one of those before is empty.
+            // With n members, one of the first n + 1 domains is empty, so later ones need not be checked.
             let candidates = 0..count.min(members.len() as u32 + 1);
             candidates.min_by_key(|domain| usage.get(domain).copied().unwrap_or(0)).unwrap_or(0)
         };
@@ -146,7 +148,7 @@ impl State {
     }
 }
 
-/// `None`: of no set any more, or of one without domains.
+/// Writes a group's domain properties. `None` clears them: the group left its set, or the set has no domains.
 pub(crate) fn write_domains(draft: &mut Draft, group: &Object, domains: Option<Domains>) -> Result<(), Refused> {
     for (property, number) in
         [(FAULT_DOMAIN, domains.map(|domains| domains.fault)), (UPDATE_DOMAIN, domains.map(|domains| domains.update))]

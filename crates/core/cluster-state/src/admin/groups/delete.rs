@@ -1,7 +1,7 @@
-//! Deleting groups (policies 19).
+//! Deletes groups (policies 19).
 //!
-//! A forced deletion takes the resources offline first: the group is marked as being deleted, nothing may be asked of it any
-//! more, and it goes when nothing of it can be running.
+//! A forced deletion takes the resources offline first. The group is marked as being deleted, refuses further requests,
+//! and is removed once none of its resources can still be running.
 
 use super::super::Draft;
 use super::dependencies::expression_value;
@@ -24,7 +24,7 @@ impl Apply<'_> {
         }
         if !config.resources.is_empty() && !force {
             let (group, resources) = (&config.name, resource_count_text(config.resources.len()));
-            // Programs of the first level keep another answer.
+            // Functional level 1 must keep its original reply, which older releases also store.
             let (message, next) = match self.state.version() < Version::SECOND {
                 true => (
                     message!(GroupHoldsResources { group, resources }),
@@ -48,7 +48,7 @@ impl Apply<'_> {
         Ok(Reply::Pending)
     }
 
-    /// Deletes the groups that were waiting for their resources to stop and have nothing left.
+    /// Completes the pending deletions of groups whose resources have all stopped.
     pub(crate) fn finish_deletions(&mut self) {
         for group in self.state.config.deleting.clone() {
             if self.state.all_resources_stopped(group) {
@@ -93,7 +93,7 @@ impl Apply<'_> {
             self.resource_deleted(*resource);
         }
         self.group_deleted(id);
-        // Perhaps no group starts after them any more.
+        // Its providers may have lost their last dependent.
         config.depends_on.iter().for_each(|provider| self.refresh_provider_status(*provider));
         notifications.into_iter().for_each(|notification| self.notify(notification));
         let text = match config.resources.len() {
@@ -108,7 +108,8 @@ impl Apply<'_> {
         }
     }
 
-    /// No group starts after a deleted one, and its set is without it (policies 11.21).
+    /// Removes a deleted group from its set and from the dependencies of other groups (policies 11.21). Returns its
+    /// former dependents.
     fn remove_from_start_order(&self, draft: &mut Draft, id: GroupId) -> Vec<GroupId> {
         let fail = |refusal| -> () { panic!("the hive kept a deleted group: {refusal}") };
         self.state.remove_member(draft, id).unwrap_or_else(fail);
@@ -125,12 +126,12 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Every resource is Offline or Failed and nothing of it is left.
+    /// Returns whether all resources of the group are stopped.
     fn all_resources_stopped(&self, group: GroupId) -> bool {
         self.config.group(group).resources.iter().all(|resource| self.is_resource_stopped(*resource))
     }
 
-    /// Offline or Failed, and nothing of it can be running.
+    /// Returns whether the resource is Offline, Failed or Initializing, and nothing of it can still be running.
     pub(crate) fn is_resource_stopped(&self, resource: ResourceId) -> bool {
         self.runtime.resources.get(&resource).is_none_or(|runtime| {
             matches!(runtime.state, ResourceState::Offline | ResourceState::Failed | ResourceState::Initializing)
@@ -149,7 +150,7 @@ impl State {
         }
     }
 
-    /// Told after the deletion, made before it.
+    /// Builds the deletion notification. Call it before the deletion and send the result afterwards.
     pub(crate) fn resource_deleted_notification(&self, id: ResourceId) -> Notification {
         let resource = self.config.resource(id);
         Notification {

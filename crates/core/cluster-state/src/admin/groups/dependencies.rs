@@ -1,8 +1,9 @@
-//! What a group or a group set depends on when it starts (policies 11).
+//! Start-order dependencies of groups and group sets (policies 11).
 //!
-//! What waits for what makes a graph: a group waits for the groups and the set it depends on and for the sets that its own set
-//! depends on, and a set is ready by its groups. A cycle would be a start that never comes, so it is refused. The global sets, for which every group
-//! waits without being told, are not walked: a rule of its own keeps them from waiting for anything that is not global.
+//! They form a wait graph: a group waits for its provider groups, its provider set and the providers of its own set,
+//! and a set waits for its members. A cycle would deadlock the start, so it is refused. The implicit edges from every
+//! group to the global sets are not traversed: a separate rule keeps global sets from waiting for anything that is not
+//! global.
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -145,7 +146,7 @@ impl Apply<'_> {
         self.write_set_providers(id, sets)
     }
 
-    /// Replaces all; the empty expression clears.
+    /// Replaces all dependencies of a set; the empty expression clears them.
     pub(crate) fn set_dependencies_of_set(&mut self, set: &str, expression: &str) -> Result<Reply, Refused> {
         let id = self.state.resolve_group_set(set)?;
         let sets =
@@ -206,7 +207,7 @@ fn invalid(message: Message) -> Refused {
 }
 
 impl State {
-    /// The objects that an expression names, each once.
+    /// Parses an expression and resolves its providers. Rejects duplicates.
     fn parse_providers<T: PartialEq>(
         &self,
         expression: &str,
@@ -224,7 +225,7 @@ impl State {
         Ok(providers)
     }
 
-    /// Whether the group may start after these.
+    /// Checks that the group may depend on `providers`.
     fn check_group_waits_for(
         &self,
         id: GroupId,
@@ -246,7 +247,7 @@ impl State {
         }
     }
 
-    /// Whether the set may start after these sets.
+    /// Checks that the set may depend on `providers`.
     fn check_set_waits_for(&self, id: GroupSetId, providers: &[GroupSetId]) -> Result<(), Refused> {
         let config = self.config.group_set(id);
         let empty = |set: &GroupSetId| self.config.group_set(*set).groups.is_empty();
@@ -274,7 +275,8 @@ impl State {
         }
     }
 
-    /// Whether the group may be in the set.
+    /// Checks that adding the group to the set creates no cycle and does not make a global set wait for a non-global
+    /// provider.
     pub(crate) fn check_member(&self, set: GroupSetId, group: GroupId) -> Result<(), Refused> {
         let (of_set, group_config) = (self.config.group_set(set), self.config.group(group));
         let own = self.direct_providers(group);
@@ -302,7 +304,7 @@ impl State {
         }
     }
 
-    /// Whether IsGlobal of a set may become this.
+    /// Checks that the set's IsGlobal may be changed to `global`.
     pub(crate) fn check_global(&self, id: GroupSetId, global: bool) -> Result<(), Refused> {
         let config = self.config.group_set(id);
         if config.is_global == global {
@@ -326,7 +328,7 @@ impl State {
                         .flatten()
                         .map(|group| Provider::Group(*group)),
                 );
-            // Its own groups may depend on each other.
+            // The set's own members may depend on each other.
             let stays_global = |dependent: &Provider| match dependent {
                 Provider::Set(set) => self.config.group_set(*set).is_global,
                 Provider::Group(group) => self.config.set_of(*group) != Some(id) && self.is_global(*dependent),
@@ -355,7 +357,7 @@ impl State {
         }
     }
 
-    /// What the group itself was told to depend on.
+    /// Returns the group's explicitly configured providers.
     fn direct_providers(&self, group: GroupId) -> Vec<Provider> {
         let config = self.config.group(group);
         let groups = config.depends_on.iter().map(|group| Provider::Group(*group));
@@ -370,8 +372,7 @@ impl State {
         set.is_some_and(|set| self.config.group_dependencies.global.contains(&set))
     }
 
-    /// Everything that has to be ready before these are, and these. Walks with a stack of its own: the length of a way is
-    /// the user's.
+    /// Returns `start` and everything it transitively waits for. Iterative, because the user controls the path length.
     fn transitive_providers(&self, start: impl IntoIterator<Item = Provider>) -> BTreeSet<Provider> {
         let mut reached = BTreeSet::new();
         let mut stack: Vec<Provider> = start.into_iter().collect();

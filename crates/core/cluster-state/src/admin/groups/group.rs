@@ -1,4 +1,4 @@
-//! Groups as configuration: created, renamed, given preferred owners. Deletion is in [`super::group_delete`].
+//! Creates and renames groups and sets their preferred owners. Deletion is in [`super::delete`].
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -12,7 +12,8 @@ use api::keys::{self, Object};
 use model::group_type::SHARED_VOLUME;
 use model::{GroupId, NodeId, NodeState, Refused, ResourceId, Value, Version, Win32Code, message, name};
 
-/// CLUSGROUP_TYPE values that only the cluster itself uses. That of shared volumes is one of them at level 1.
+/// CLUSGROUP_TYPE values reserved for the cluster itself. The shared volume type is reserved only at functional
+/// level 1.
 const RESERVED_TYPES: &[u32] = &[1, 2, 4, 5];
 
 impl Apply<'_> {
@@ -60,7 +61,7 @@ impl Apply<'_> {
         self.rename(&Object::Group(id), &old, new_name)
     }
 
-    /// Writes a checked name. Renaming is told as a change of the common property Name.
+    /// Writes an already validated name. Watchers see a change of the common property Name.
     pub(crate) fn rename(&mut self, object: &Object, old: &str, new_name: &str) -> Result<Reply, Refused> {
         if old == new_name {
             return Ok(Reply::Done);
@@ -73,13 +74,13 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// Replaces the whole list; an empty one clears it (policies 9, Lists).
+    /// Replaces the list of preferred owners; an empty list clears it (policies 9, Lists).
     pub(crate) fn set_preferred_owners(&mut self, group: &str, nodes: &[String]) -> Result<Reply, Refused> {
         let id = self.available_group(group)?;
         let mut owners: Vec<NodeId> = Vec::new();
         for node in nodes {
             let owner = self.state.resolve_node(node).map_err(|refusal| Refused {
-                // An unknown id in the list has a code of its own.
+                // An unknown node in this list has its own error code.
                 code: Win32Code::ERROR_ASSERTION_FAILURE,
                 ..refusal
             })?;
@@ -107,14 +108,14 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// The group of this name, unless it is being deleted: ERROR_GROUP_NOT_AVAILABLE.
+    /// Resolves a group. Fails with ERROR_GROUP_NOT_AVAILABLE if it is being deleted.
     pub(crate) fn available_group(&self, group: &str) -> Result<GroupId, Refused> {
         let id = self.state.resolve_group(group)?;
         self.check_not_deleting(&Object::Group(id))?;
         Ok(id)
     }
 
-    /// The resource of this name, unless its group is being deleted: ERROR_RESOURCE_NOT_AVAILABLE.
+    /// Resolves a resource. Fails with ERROR_RESOURCE_NOT_AVAILABLE if its group is being deleted.
     pub(crate) fn available_resource(&self, resource: &str) -> Result<ResourceId, Refused> {
         self.state.available_resource(resource)
     }
@@ -125,14 +126,14 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// The resource of this name, unless its group is being deleted: ERROR_RESOURCE_NOT_AVAILABLE.
+    /// Resolves a resource. Fails with ERROR_RESOURCE_NOT_AVAILABLE if its group is being deleted.
     pub(crate) fn available_resource(&self, resource: &str) -> Result<ResourceId, Refused> {
         let id = self.resolve_resource(resource)?;
         self.check_not_being_deleted(&Object::Resource(id))?;
         Ok(id)
     }
 
-    /// Refuses what is about an object of a group that is being deleted.
+    /// Fails if the object is a group that is being deleted, or a resource in one.
     fn check_not_being_deleted(&self, object: &Object) -> Result<(), Refused> {
         let (group, code) = match object {
             Object::Group(id) => (*id, Win32Code::ERROR_GROUP_NOT_AVAILABLE),
@@ -149,7 +150,8 @@ impl State {
 }
 
 impl State {
-    /// The node that serves the call, when it is Up; else any Up node, else the named one (policies 19).
+    /// Chooses the first owner: the node that serves the call if it is Up, else any Up node, else the requested node
+    /// anyway (policies 19).
     fn owner_for_new_group(&self, requested: NodeId) -> NodeId {
         let is_up = |id: &NodeId| self.runtime.nodes.get(id).is_some_and(|node| node.state == NodeState::Up);
         if is_up(&requested) {

@@ -1,4 +1,5 @@
-//! Group sets: created, renamed, filled, deleted (policies 11). What depends on what is in [`super::group_dependencies`].
+//! Creates, renames and deletes group sets and changes their members (policies 11). Dependencies are in
+//! [`super::dependencies`].
 
 use super::super::Draft;
 use super::availability_set::{Domains, write_domains};
@@ -72,7 +73,7 @@ impl Apply<'_> {
         self.rename(&Object::GroupSet(id), &old, new_name)
     }
 
-    /// Its groups stay, and are in no set any more.
+    /// Deletes a set. Its groups remain and belong to no set.
     fn delete_group_set(&mut self, set: &str) -> Result<Reply, Refused> {
         let id = self.state.resolve_group_set(set)?;
         let config = self.state.config.group_set(id).clone();
@@ -109,7 +110,7 @@ impl Apply<'_> {
         self.join_group_set(id, group, self.state.choose_member_domains(id))
     }
 
-    /// `domains`: those that the group has in an availability set.
+    /// Validates and adds a group to the set. `domains` are the group's domains if this is an availability set.
     pub(crate) fn join_group_set(
         &mut self,
         id: GroupSetId,
@@ -151,7 +152,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// About a set that is in the configuration.
+    /// Sends a notification about a set, which must exist in the configuration.
     pub(crate) fn announce_group_set(&mut self, id: GroupSetId, flag: u64, buffer: Vec<u8>) {
         let name = self.state.config.group_set(id).name.clone();
         self.announce_object(object_type::GROUP_SET, id, String::new(), name, flag, buffer);
@@ -159,13 +160,13 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// A name that this set may have.
+    /// Checks that `name` is valid and not used by another set.
     pub(crate) fn check_group_set_name(&self, name: &str, id: GroupSetId) -> Result<(), Refused> {
         name::check_group_set_name(name)?;
         self.check_group_set_name_free(name, id, Win32Code::ERROR_ALREADY_EXISTS)
     }
 
-    /// The core groups have to come up whatever else does: nothing holds them back, so they are in no set.
+    /// Rejects core groups. They must start regardless of other groups, so they can have no set and no dependencies.
     pub(crate) fn check_not_core(&self, group: GroupId) -> Result<(), Refused> {
         let config = self.config.group(group);
         if !config.core {
@@ -175,7 +176,7 @@ impl State {
         Err(Refused::new(Win32Code::ERROR_NOT_SUPPORTED, message))
     }
 
-    /// Takes a group out of the list of its set, if it is in one.
+    /// Removes a group from its set, if it is in one.
     pub(crate) fn remove_member(&self, draft: &mut Draft, group: GroupId) -> Result<(), Refused> {
         let Some(set) = self.config.set_of(group) else { return Ok(()) };
         let mut groups = self.config.group_set(set).groups.clone();
@@ -184,7 +185,7 @@ impl State {
         draft.change(&Object::GroupSet(set), keys::CONTAINS, value)
     }
 
-    /// A group or set that was told to depend on the set, and the command that ends it.
+    /// Returns a group or set that explicitly depends on the set, and the command that removes the dependency.
     fn dependent_of_set(&self, set: GroupSetId) -> Option<(String, String)> {
         let (order, name) = (&self.config.group_dependencies, shell_word(&self.config.group_set(set).name));
         if let Some(dependent) = order.set_dependent_sets.get(&set).and_then(|sets| sets.get_min()) {
@@ -197,7 +198,7 @@ impl State {
         Some((format!("The group \"{dependent}\""), undo))
     }
 
-    /// Property names of a set whose value other rules look at.
+    /// Validates the set properties that have additional rules: Name and IsGlobal.
     pub(crate) fn check_set_property(&self, id: GroupSetId, name: &str, value: Option<&Value>) -> Result<(), Refused> {
         match (name, value) {
             (keys::NAME, Some(Value::Sz(new_name))) => self.check_group_set_name(new_name, id),

@@ -1,5 +1,5 @@
-//! Group sets that are told to start after sets of other clusters (AddCrossClusterGroupSetDependency). They are kept and shown; the order
-//! of starts does not follow them, because nothing here knows what another cluster does (docs/divergences.md).
+//! Dependencies of group sets on sets of other clusters (AddCrossClusterGroupSetDependency). They are stored and shown
+//! but do not affect the start order, because the state of other clusters is unknown here (docs/divergences.md).
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -12,7 +12,8 @@ use model::Message;
 use model::{GroupSetId, Refused, Value, Win32Code, fold, message};
 
 impl Apply<'_> {
-    /// Refuses 5003 for one that is there already, 87 for a name that is empty or has a backslash.
+    /// Adds a remote dependency. Fails with 5003 if it exists, and with 87 for an empty name or a backslash in the
+    /// cluster name.
     pub(crate) fn add_remote_dependency(&mut self, set: &str, cluster: &str, provider: &str) -> Result<Reply, Refused> {
         let id = self.state.resolve_group_set(set)?;
         if cluster.is_empty() || provider.is_empty() || cluster.contains('\\') {
@@ -30,7 +31,7 @@ impl Apply<'_> {
         self.write_remote(id, &providers, message!(StartsAfterRemote { provider, cluster }))
     }
 
-    /// Refuses 5002 for one that is not there.
+    /// Removes a remote dependency. Fails with 5002 if it does not exist.
     pub(crate) fn remove_remote_dependency(
         &mut self,
         set: &str,
@@ -71,7 +72,7 @@ fn position(providers: &[(String, String)], cluster: &str, provider: &str) -> Op
 }
 
 impl State {
-    /// The sets of other clusters that a set was told to start after: cluster and set, by name, in the order in which they were added.
+    /// Returns the set's remote providers as (cluster, set) names, in the order in which they were added.
     pub fn remote_providers(&self, set: GroupSetId) -> Vec<(String, String)> {
         let list = match self.hive.value(&Object::GroupSet(set).path(), keys::DEPENDS_ON_REMOTE) {
             Some(Value::MultiSz(list)) => list.as_slice(),

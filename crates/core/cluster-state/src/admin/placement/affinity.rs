@@ -1,7 +1,7 @@
-//! Affinity rules: which groups are kept together and which apart (policies 9, affinity rules).
+//! Affinity rules, which keep groups together or apart (policies 9, affinity rules).
 //!
-//! A rule may be written down with anything in it. Only the enabled rules have to agree with one another: two groups are not
-//! kept on one node and on different ones. That is asked whenever a rule is enabled or an enabled one changes.
+//! A disabled rule may contain anything. Enabled rules must not conflict, for example by requiring two groups to be
+//! both on the same node and on different nodes. This is checked whenever a rule is enabled or an enabled rule changes.
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -32,8 +32,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Refuses 87 for an empty name and for a type other than 1 to 4, 5010 for a name that is taken, 5971 for an enabled rule
-    /// that contradicts another one.
+    /// Creates a rule. Fails with 87 for an empty name or a type outside 1 to 4, with 5010 if the name is taken, and
+    /// with 5971 if the rule is enabled and conflicts with another.
     fn create_rule(
         &mut self,
         rule: &str,
@@ -76,7 +76,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// Its groups stay as they are.
+    /// Deletes a rule. Its groups are not affected.
     fn delete_rule(&mut self, rule: &str) -> Result<Reply, Refused> {
         let rule = self.state.resolve_rule(rule)?;
         let object = Object::AffinityRule(rule.name.clone());
@@ -132,7 +132,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Takes a group that is deleted out of the rules that name it.
+    /// Removes a deleted group from every rule that lists it.
     pub(crate) fn remove_group_from_rules(&self, draft: &mut Draft, group: GroupId) -> Result<(), Refused> {
         for key in self.config.rules_by_group.get(&group).into_iter().flatten() {
             let Some(rule) = self.config.affinity_rules.get(key) else { continue };
@@ -167,8 +167,8 @@ impl State {
         groups.iter().map(|group| message!(Quoted { text: self.config.group(*group).name })).collect()
     }
 
-    /// What has to hold of a draft as a whole: 5971 when the rules that it changes would contradict others, and
-    /// [`State::check_roles`]. Costs nothing when it changes none.
+    /// Validates the constraints that span a whole draft: network roles ([`State::check_roles`]) and conflicts between
+    /// affinity rules (5971). Cheap if the draft changes no rule.
     pub(crate) fn check_rules(&self, draft: &mut Draft) -> Result<(), Refused> {
         self.check_roles(draft)?;
         let is_rule = |object: &&Object| matches!(object, Object::AffinityRule(_));
@@ -201,7 +201,8 @@ fn ids(groups: &[GroupId]) -> Value {
     Value::MultiSz(groups.iter().map(GroupId::to_string).collect())
 }
 
-/// An enabled rule that keeps two groups apart which others keep together, however long the chain between them is.
+/// Finds an enabled rule that separates two groups which other rules keep together, directly or transitively. Returns
+/// the rule's name and the two groups.
 fn find_conflict(config: &Config) -> Option<(String, GroupId, GroupId)> {
     let (mut by_node, mut by_domain) = (DisjointSets::default(), DisjointSets::default());
     let enabled = || config.affinity_rules.values().filter(|rule| rule.enabled);
@@ -234,7 +235,7 @@ fn find_conflict(config: &Config) -> Option<(String, GroupId, GroupId)> {
     None
 }
 
-/// Which groups are kept together: each points at another of its kind, and the last at itself.
+/// Union-find over groups that must stay together. Each group points to its parent; a root points to itself.
 #[derive(Default)]
 struct DisjointSets(BTreeMap<GroupId, GroupId>);
 
@@ -247,7 +248,8 @@ impl DisjointSets {
         current
     }
 
-    /// The smaller root stays, and the group itself points straight at it: chains stay short.
+    /// Merges the sets of `a` and `b`. The smaller root wins and both groups point straight at it, which keeps paths
+    /// short.
     fn union(&mut self, a: GroupId, b: GroupId) {
         let (x, y) = (self.root(a), self.root(b));
         let root = x.min(y);

@@ -1,6 +1,6 @@
-//! Fault domains: the tree of sites, racks and chassis that the nodes stand in (policies 9.40 to 9.48).
+//! Fault domains: the tree of sites, racks and chassis that contains the nodes (policies 9.40 to 9.48).
 //!
-//! A node is the leaf of the tree under its own name: it can be put elsewhere, and is neither removed nor renamed here.
+//! A node is a leaf of the tree under its own name. These commands can move it, but not remove or rename it.
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -16,7 +16,7 @@ use model::{FaultDomainId, FaultDomainType, NodeId, Refused, Value, Win32Code, f
 
 const PREFERRED_SITE: &str = "PreferredSite";
 
-/// A fault domain as requests name it.
+/// The object that a fault domain name in a request resolves to.
 enum DomainOrNode {
     Domain(FaultDomainId),
     Node(NodeId),
@@ -38,8 +38,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Refuses 87 for a type that cannot be made, 5010 for a name or id that is taken, 5994 for a missing parent, 5995 for one
-    /// that cannot hold it.
+    /// Creates a fault domain. Fails with 87 for a type that cannot be created, 5010 if the name or id is taken, 5994
+    /// if the parent does not exist, and 5995 if the parent cannot contain this type.
     fn create_domain(
         &mut self,
         id: FaultDomainId,
@@ -72,7 +72,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// Refuses 145 while something is in it, 50 for a node.
+    /// Removes a fault domain. Fails with 145 if it is not empty and with 50 for a node.
     fn remove_domain(&mut self, domain: &str) -> Result<Reply, Refused> {
         let id = self.state.resolve_domain(domain, message!(RemovedEvictInstead))?;
         let config = self.state.config.fault_domains[&id].clone();
@@ -95,7 +95,8 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// PreferredSite follows. Refuses 50 for a node, 5010 for a name that is taken.
+    /// Renames a fault domain and updates PreferredSite references. Fails with 50 for a node and with 5010 if the name
+    /// is taken.
     fn rename_domain(&mut self, domain: &str, new_name: &str) -> Result<Reply, Refused> {
         let id = self.state.resolve_domain(domain, message!(Renamed))?;
         name::check_key_name("fault domain", new_name)?;
@@ -113,7 +114,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// Puts a fault domain or a node into another fault domain, with everything that is in it (policies 9.40).
+    /// Moves a fault domain, with its subtree, or a node to another parent (policies 9.40).
     fn move_domain(&mut self, domain: &str, parent: Option<&str>) -> Result<Reply, Refused> {
         let target = self.state.resolve_domain_or_node(domain)?;
         let (object, kind, value_name, current_parent) = match target {
@@ -143,7 +144,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// A node's FaultDomainId as it may be set: an id of a fault domain, or nothing. Refuses 5994.
+    /// Validates a node's FaultDomainId: the id of a fault domain, or empty. Fails with 5994.
     pub(crate) fn check_fault_domain_id(&self, value: Option<&Value>) -> Result<(), Refused> {
         let known = match value {
             None => true,
@@ -163,7 +164,7 @@ impl State {
         }
     }
 
-    /// PreferredSite as it may be set: the name of a site, or nothing. Refuses 87.
+    /// Validates PreferredSite: the name of a site, or empty. Fails with 87.
     pub(crate) fn check_preferred_site(&self, value: Option<&Value>) -> Result<(), Refused> {
         match value {
             Some(Value::Sz(text)) if !text.is_empty() && self.config.site_named(text).is_none() => {
@@ -185,7 +186,7 @@ impl State {
         Ok(())
     }
 
-    /// Names of fault domains and of nodes are one space (policies 9.43).
+    /// Checks that the name is unused. Fault domains and nodes share one namespace (policies 9.43).
     pub(crate) fn check_domain_name_free(&self, name: &str, except: Option<FaultDomainId>) -> Result<(), Refused> {
         let used_by_node = self.config.node_names.contains_key(&fold::fold(name));
         let used_by_domain =
@@ -208,7 +209,7 @@ impl State {
         }
     }
 
-    /// Refuses 50 for a node: `what` is done to it nowhere.
+    /// Resolves a fault domain. Fails with 50 for a node; `what` names the unsupported operation in the message.
     fn resolve_domain(&self, name: &str, what: Message) -> Result<FaultDomainId, Refused> {
         match self.resolve_domain_or_node(name)? {
             DomainOrNode::Domain(id) => Ok(id),
@@ -219,7 +220,7 @@ impl State {
         }
     }
 
-    /// The fault domain that is to hold one of this type. Refuses 5994 and 5995.
+    /// Resolves `parent` and checks that it can contain a domain of type `kind`. Fails with 5994 or 5995.
     fn resolve_parent(&self, kind: FaultDomainType, parent: &str) -> Result<FaultDomainId, Refused> {
         let found = self
             .resolve_domain_or_node(parent)

@@ -53,7 +53,7 @@ impl Apply<'_> {
         self.write_possible_owners(id, owners, message!(HasPossibleOwnerNoLonger { node: node_name }))
     }
 
-    /// A list of every node is written as no list: it then holds nodes that come later as well.
+    /// Writes the possible owners. A list of all nodes is stored as no list, so that it also covers nodes added later.
     fn write_possible_owners(&mut self, id: ResourceId, owners: Vec<NodeId>, text: Message) -> Result<Reply, Refused> {
         let object = Object::Resource(id);
         let all = self.state.config.nodes.keys().all(|node| owners.contains(node));
@@ -69,7 +69,8 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// The resource's possible owners as an administrator sees them: the list, or every node where there is none.
+    /// Returns the resource's possible owners as an administrator sees them: the configured list, or all nodes if there
+    /// is none.
     pub fn possible_owners(&self, resource: ResourceId) -> Vec<NodeId> {
         match self.config.resources.get(&resource).map(|resource| &resource.possible_owners) {
             Some(Some(owners)) => owners.clone(),
@@ -78,7 +79,7 @@ impl State {
         }
     }
 
-    /// The nodes that may run each resource of the group.
+    /// Returns the nodes that may run every resource of the group.
     pub fn possible_owners_of_group(&self, group: GroupId) -> Vec<NodeId> {
         let can_run_all =
             |node: &NodeId| self.resources_of(group).iter().all(|id| self.possible_owners(*id).contains(node));

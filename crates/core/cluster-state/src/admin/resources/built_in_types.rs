@@ -1,4 +1,5 @@
-//! The resource types that every cluster has: those of the first level from its creation, others once it is at their level.
+//! Registers the built-in resource types: at cluster creation for the initial functional level, and on upgrade for
+//! later levels.
 
 use crate::admin::draft::Draft;
 use crate::config::Config;
@@ -8,13 +9,14 @@ use resource_types::{BUILT_IN_TYPES, BuiltInType};
 use std::ops::RangeInclusive;
 
 impl Config {
-    /// Programs that do not know a type decide as if it was the user's own, until the cluster is at its level.
+    /// Looks up a built-in type that exists at the cluster's functional level. A type from a later level counts as
+    /// user-defined, because that is how older releases treat it.
     pub fn built_in_type(&self, name: &str) -> Option<&'static BuiltInType> {
         resource_types::find(name).filter(|built_in| built_in.level <= self.cluster.version.level)
     }
 }
 
-/// Writes the types that came with these levels. A type of the user's own that has the name of one becomes that one.
+/// Registers the types introduced at `levels`. A user-defined type with the same name becomes the built-in one.
 pub(crate) fn write_built_in_types(draft: &mut Draft, levels: &RangeInclusive<u16>) -> Result<(), Refused> {
     BUILT_IN_TYPES
         .iter()

@@ -1,4 +1,4 @@
-//! Moving a resource to another group: its whole dependency tree goes with it (policies 19, change group).
+//! Moves a resource, with its whole dependency tree, to another group (policies 19, change group).
 
 use super::super::Draft;
 use super::resource::id_list;
@@ -59,7 +59,8 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// The resource with everything that depends on it or that it depends on, in the order of the group's list.
+    /// Returns the resource and everything connected to it by dependencies in either direction, in the order of the
+    /// group's resource list.
     fn dependency_tree(&self, start: ResourceId) -> Vec<ResourceId> {
         let group = self.config.group(self.config.resource(start).group);
         let mut tree = BTreeSet::from([start]);
@@ -80,7 +81,8 @@ impl State {
         }
     }
 
-    /// Refuses ERROR_INVALID_STATE 5023: the resource would start in its new group.
+    /// Fails with ERROR_INVALID_STATE (5023) while the group waits for leftovers of an earlier run: the resource would
+    /// start in its new group regardless.
     fn check_no_leftovers(&self, group: GroupId) -> Result<(), Refused> {
         let Some(leftovers) = self.runtime.groups.get(&group).and_then(|runtime| runtime.leftover_wait) else {
             return Ok(());
@@ -112,7 +114,7 @@ impl State {
             let obstacle = if !same_owner {
                 message!(GroupsHaveDifferentOwners)
             } else if self.runtime.groups.get(&to).is_some_and(|runtime| runtime.parked) {
-                // What runs would run in a group that is kept offline.
+                // A running resource would end up in a group that is kept offline.
                 message!(GroupIsKeptOffline { group: self.config.group(to).name })
             } else {
                 continue;

@@ -11,19 +11,19 @@ use model::dependency::{self, Expression};
 use model::{GroupId, Refused, ResourceId, ResourceState, Value, Version, Win32Code, message, shell_word};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Relations on the longest way through a dependency tree.
+/// Maximum number of edges on any path through a dependency tree.
 const DEPTH_MAX: usize = 100;
 
-/// What speaks against a change of what a resource that runs depends on.
+/// Reason why the dependencies of a running resource cannot be changed.
 enum Blocker {
-    /// The state of this one.
+    /// The state of this provider prevents the change.
     Provider(ResourceId),
-    /// These are not Online.
+    /// These providers are not Online.
     Missing(Expression<ResourceId>),
 }
 
 impl Apply<'_> {
-    /// Adds a simple dependency: an OR set of one.
+    /// Adds a simple dependency: an OR set with one member.
     pub(crate) fn add_dependency(&mut self, resource: &str, provider: &str) -> Result<Reply, Refused> {
         let id = self.available_resource(resource)?;
         let provider = self.state.resolve_resource(provider)?;
@@ -103,8 +103,8 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Whether `resource` could be made dependent on `provider` now (CanResourceBeDependent): refuses what adding the dependency
-    /// would refuse, with the same codes, and changes nothing.
+    /// Checks whether `resource` could depend on `provider` now (CanResourceBeDependent). Fails with the same codes as
+    /// adding the dependency, and changes nothing.
     pub fn can_depend(&self, resource: &str, provider: &str) -> Result<(), Refused> {
         let id = self.available_resource(resource)?;
         let checked = self.check_addition(id, self.resolve_resource(provider)?);
@@ -114,7 +114,7 @@ impl State {
         })
     }
 
-    /// The expression with the provider as a further simple dependency.
+    /// Validates adding `provider` as a simple dependency and returns the resulting expression.
     fn check_addition(&self, id: ResourceId, provider: ResourceId) -> Result<Expression<ResourceId>, Refused> {
         let mut sets = self.config.resource(id).dependencies.sets().to_vec();
         sets.push(vec![provider]);
@@ -128,7 +128,7 @@ impl State {
         Ok(desired)
     }
 
-    /// The direct dependents, in the order of the group's list.
+    /// Returns the direct dependents, in the order of the group's resource list.
     pub fn dependents(&self, id: ResourceId) -> Vec<ResourceId> {
         let Some(group) = self.config.resources.get(&id).map(|resource| resource.group) else {
             return Vec::new();
@@ -139,7 +139,7 @@ impl State {
         self.config.group(group).resources.iter().filter(is_dependent).copied().collect()
     }
 
-    /// The direct dependents of every provider of the group: one pass, where asking for each would take as many as there are.
+    /// Returns the direct dependents of every provider in the group, in one pass instead of one pass per provider.
     pub(crate) fn dependents_in(&self, group: GroupId) -> BTreeMap<ResourceId, Vec<ResourceId>> {
         let mut found: BTreeMap<ResourceId, Vec<ResourceId>> = BTreeMap::new();
         for member in &self.config.group(group).resources {
@@ -178,7 +178,8 @@ impl State {
         Refused::new(Win32Code::ERROR_RESOURCE_ONLINE, message).next(next)
     }
 
-    /// The rules that hold whatever runs: one group, not itself, each provider once, no cycle, depth.
+    /// Validates the rules that do not depend on resource states: same group, no self-dependency, no duplicate
+    /// provider, no cycle, and limited depth.
     fn check_dependencies(&self, id: ResourceId, desired: &Expression<ResourceId>) -> Result<(), Refused> {
         let dependent = self.config.resource(id);
         let is_witness = |resource| self.config.cluster.witness.is_some_and(|witness| witness.resource == resource);
@@ -191,7 +192,7 @@ impl State {
         for provider in desired.providers() {
             let provider = self.config.resource(*provider);
             if provider.id == id {
-                // The shortest of circles; to programs of the first level a wrong parameter.
+                // The shortest possible cycle. Functional level 1 reports it as an invalid parameter.
                 let code = match self.config.cluster.version >= Version::SECOND {
                     true => Win32Code::ERROR_CIRCULAR_DEPENDENCY,
                     false => Win32Code::ERROR_INVALID_PARAMETER,
@@ -220,7 +221,7 @@ impl State {
         self.check_tree(id, &seen)
     }
 
-    /// No cycle, and no way of more than [`DEPTH_MAX`] relations through the resource.
+    /// Rejects cycles, and paths through the resource with more than [`DEPTH_MAX`] edges.
     fn check_tree(&self, id: ResourceId, providers: &BTreeSet<ResourceId>) -> Result<(), Refused> {
         let group = self.config.group(self.config.resource(id).group);
         let mut edges: BTreeMap<ResourceId, Vec<ResourceId>> = BTreeMap::new();
@@ -247,8 +248,8 @@ impl State {
     }
 }
 
-/// Relations on the longest way from `start`; `None` when a way comes back to a resource that it came through. Walks with
-/// a stack of its own: the length of a way is the user's.
+/// Returns the number of edges on the longest path from `start`, or `None` if it reaches a cycle. Iterative, because
+/// the user controls the path length.
 fn longest_path(start: ResourceId, edges: &BTreeMap<ResourceId, Vec<ResourceId>>) -> Option<usize> {
     let none = Vec::new();
     let next_of = |id: &ResourceId| edges.get(id).unwrap_or(&none);

@@ -1,4 +1,5 @@
-//! What a Network Name has registered in the DNS outlives its resource: the cluster keeps a list until a service has removed it there.
+//! DNS records of a Network Name outlive the resource, so the cluster lists them until a service has removed them from
+//! DNS.
 
 use super::super::Draft;
 use crate::state::State;
@@ -7,7 +8,8 @@ use model::{Refused, ResourceId, Value, fold};
 use resource_types::{DNS_RECORDS, NETWORK_NAME};
 
 impl State {
-    /// Before the resource is taken from the draft. Without records nothing is kept: clusters of the first level have none.
+    /// Queues the resource's DNS records for removal. Call it before removing the resource from the draft. Writes
+    /// nothing if there are no records, which is always so at functional level 1.
     pub(crate) fn queue_dns_cleanup(&self, draft: &mut Draft, id: ResourceId) {
         let config = self.config.resource(id);
         if let Some(records @ Value::MultiSz(names)) = self.explicit_private(id, DNS_RECORDS)
@@ -18,7 +20,7 @@ impl State {
                 draft.create_key(keys::DELETED_NAMES)?;
                 draft.change_value(keys::DELETED_NAMES, &id.to_string(), Some(records.clone()))
             };
-            // A resource is deleted even if its names cannot be noted.
+            // The resource is deleted even if its records cannot be queued.
             drop(store());
         }
     }

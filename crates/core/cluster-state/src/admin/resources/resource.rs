@@ -1,4 +1,4 @@
-//! Resources as configuration: created, deleted, renamed.
+//! Creates, deletes and renames resources.
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -16,7 +16,8 @@ const SINGLE_CLUSTER_INSTANCE: u32 = 0x40;
 const SINGLE_GROUP_INSTANCE: u32 = 0x80;
 
 impl Apply<'_> {
-    /// Offline, persistent state offline, possible owners all nodes, default settings (policies 19).
+    /// Creates a resource: offline, with persistent state offline, all nodes as possible owners and default settings
+    /// (policies 19).
     pub(crate) fn create_resource(
         &mut self,
         id: ResourceId,
@@ -38,7 +39,7 @@ impl Apply<'_> {
         draft.create(&object)?;
         draft.set(&object, keys::NAME, Value::Sz(name.into()))?;
         draft.set(&object, keys::TYPE, Value::Sz(of_type.name.clone()))?;
-        // Its own, so that it does not start at once in a group that is online.
+        // Set explicitly, so that the resource does not start at once in an online group.
         draft.set(&object, "PersistentState", Value::Dword(0))?;
         if separate_monitor {
             draft.set(&object, "SeparateMonitor", Value::Dword(1))?;
@@ -54,7 +55,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// RESOURCE_ADDED is about the resource, RESOURCE_GAINED about the group.
+    /// Sends RESOURCE_ADDED for the resource and RESOURCE_GAINED for the group.
     fn notify_gained(&mut self, id: ResourceId, group: GroupId) {
         let notification = Notification {
             object_type: crate::notifications::object_type::GROUP,
@@ -69,7 +70,7 @@ impl Apply<'_> {
         self.announce_group(group, group_flag::RESOURCE_GAINED, text_buffer(&id.to_string()));
     }
 
-    /// Must be Offline or Failed, without dependents, and not core (policies 19).
+    /// Deletes a resource. It must be Offline or Failed, have no dependents, and not be a core resource (policies 19).
     pub(crate) fn delete_resource(&mut self, resource: &str) -> Result<Reply, Refused> {
         let id = self.available_resource(resource)?;
         let config = self.state.config.resource(id).clone();
@@ -110,7 +111,7 @@ impl Apply<'_> {
     }
 }
 
-/// Ids as a MULTI_SZ.
+/// Encodes ids as a MULTI_SZ.
 pub(crate) fn id_list<T: ToString>(ids: &[T]) -> Value {
     Value::MultiSz(ids.iter().map(T::to_string).collect())
 }
@@ -133,7 +134,7 @@ impl State {
         self.check_nodes_up_for_delete(id)
     }
 
-    /// DELETE_REQUIRES_ALL_NODES (policies 19.6).
+    /// Enforces DELETE_REQUIRES_ALL_NODES (policies 19.6).
     pub(crate) fn check_nodes_up_for_delete(&self, id: ResourceId) -> Result<(), Refused> {
         let config = self.config.resource(id);
         let all_active = || self.runtime.nodes.values().all(|node| node.incarnation.is_some());

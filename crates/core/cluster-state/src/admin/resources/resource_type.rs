@@ -1,4 +1,4 @@
-//! Resource types: the name is the key, so it is never changed.
+//! Creates and deletes resource types. A type's name is its key, so it cannot be renamed.
 
 use super::super::Draft;
 use crate::apply::Apply;
@@ -25,7 +25,7 @@ impl Apply<'_> {
         }
     }
 
-    /// An interval of 0 is the default. No node needs to have the implementation.
+    /// Creates a type. An interval of 0 selects the default. The implementation need not be installed on any node.
     fn create_type(
         &mut self,
         type_name: &str,

@@ -1,8 +1,9 @@
-//! Whether all nodes have the same state (policies 23).
+//! Detects nodes whose state has diverged (policies 23).
 //!
-//! Every node decides by itself what follows from the log, so one that is damaged, or has another program, can come to run what others
-//! run. Now and then the leader has them compared: each sums up its state as it is after one and the same entry, in parts, and says so in
-//! the log. The state of a majority is right; a node with another one ends its life. The parts tell which objects differ.
+//! Every node applies the log independently, so one with damaged data or a different binary could start what others
+//! already run. The leader therefore requests a comparison periodically: each node checksums its state as of the same
+//! entry, in parts, and reports the result through the log. The majority is taken to be correct, and a node that
+//! differs restarts. The parts narrow down which objects differ.
 
 use crate::apply::Apply;
 use crate::hash::StableHash;
@@ -13,42 +14,42 @@ use api::keys::Object;
 use imbl::{OrdMap, OrdSet};
 use model::{Incarnation, Message, NodeId, Refused, fold, message};
 
-/// Objects are spread over all parts but the first, which sums up everything else.
+/// Number of checksums in a digest. Objects are spread over all parts except the first, which covers everything else.
 pub const PARTS: usize = 256;
-/// Objects that the event names.
+/// Maximum number of objects named in the event.
 const NAMED_OBJECTS_MAX: usize = 5;
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Comparison {
-    /// The entry after which the states are compared.
+    /// Index of the entry as of which the states are compared.
     pub index: u64,
     pub digests: OrdMap<NodeId, Digest>,
-    /// Nodes whose state is not that of the majority.
+    /// Nodes whose state differs from the majority's.
     pub differing: OrdSet<NodeId>,
 }
 
-/// A state in numbers.
+/// The checksums of one node's state.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Digest {
-    /// Of the program that made it: two programs may keep one and the same thing differently.
+    /// Release that computed the digest. Different releases may encode the same state differently.
     pub version: String,
     pub parts: Vec<u32>,
 }
 
-/// In which part an object is, by its key in the cluster database.
+/// Returns the part that covers an object, given its key in the cluster database.
 pub fn part_of(path: &str) -> usize {
     1 + (StableHash::new(fold::fold_text(path).as_bytes()).raw() % (PARTS as u64 - 1)) as usize
 }
 
 impl Apply<'_> {
-    /// The leader asks every node for its state after this entry.
+    /// Starts a comparison of the states as of this entry.
     pub(crate) fn start_comparison(&mut self) -> Result<Reply, Refused> {
         let comparison = Comparison { index: self.state.index, digests: OrdMap::new(), differing: OrdSet::new() };
         self.state.runtime.comparison = Some(comparison);
         Ok(Reply::Done)
     }
 
-    /// What comes too late, or of an earlier life, is of no use.
+    /// Stores a node's digest. Ignores one for an earlier comparison or from an earlier incarnation.
     pub(crate) fn compare_state(
         &mut self,
         node: NodeId,
@@ -91,7 +92,7 @@ impl Apply<'_> {
         }
     }
 
-    /// A new life has read its state again.
+    /// Drops a node's result when it rejoins, because the new incarnation has reloaded its state.
     pub(crate) fn forget_comparison(&mut self, node: NodeId) {
         if let Some(comparison) = &mut self.state.runtime.comparison {
             comparison.digests.remove(&node);
@@ -101,17 +102,17 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// The state of this node is not that of the majority: its life is to end.
+    /// Returns whether the node's state differs from the majority's, in which case it must restart.
     pub fn has_diverged(&self, node: NodeId) -> bool {
         self.runtime.comparison.as_ref().is_some_and(|comparison| comparison.differing.contains(&node))
     }
 
-    /// After which entry the latest comparison is.
+    /// Returns the entry index of the latest comparison.
     pub fn compared_at(&self) -> Option<u64> {
         self.runtime.comparison.as_ref().map(|comparison| comparison.index)
     }
 
-    /// The first objects that these parts sum up.
+    /// Returns the first few objects covered by these parts.
     fn objects_in(&self, parts: &[usize]) -> Vec<Message> {
         let groups = self.config.groups.keys().map(|id| Object::Group(*id));
         let resources = self.config.resources.keys().map(|id| Object::Resource(*id));

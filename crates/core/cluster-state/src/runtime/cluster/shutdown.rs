@@ -1,5 +1,5 @@
-//! The cluster is shut down: every active node takes offline what it runs, and its service stops. Nothing is moved and nothing that is
-//! kept is changed, so the next start of the cluster brings back what was wanted online (policies 12.35).
+//! Cluster shutdown: every active node takes its groups offline and stops its service. No group is moved and no
+//! persistent state changes, so the next startup brings the same groups back online (policies 12.35).
 
 use crate::apply::Apply;
 use crate::outcome::{Level, Reply};
@@ -8,7 +8,7 @@ use api::keys::Object;
 use model::{NodeId, Refused, Win32Code, message};
 
 impl Apply<'_> {
-    /// Decided for all nodes in one entry: where no node takes groups any more, no group is given to a node that stops next.
+    /// Marks all nodes as stopping in a single entry, so that no group fails over to a node that is about to stop.
     pub(crate) fn shut_down_cluster(&mut self) -> Result<Reply, Refused> {
         self.check_formed()?;
         let active = self.state.runtime.nodes.iter().filter(|(_, node)| node.incarnation.is_some() && !node.shut_down);
@@ -26,7 +26,8 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// A node that joined now would take what the others let go of, and lose the quorum with the last of them.
+    /// Refuses a join during shutdown. The node would take over the released groups, then lose quorum when the last
+    /// other node stops.
     pub(crate) fn check_not_shutting_down(&self) -> Result<(), Refused> {
         match self.runtime.nodes.values().any(|node| node.shut_down) {
             false => Ok(()),
@@ -37,7 +38,7 @@ impl State {
         }
     }
 
-    /// The life that the node has now is to end, because the cluster was shut down.
+    /// Returns whether the node's current incarnation must stop because the cluster is shutting down.
     pub fn is_shut_down(&self, node: NodeId) -> bool {
         self.runtime.nodes.get(&node).is_some_and(|node| node.shut_down)
     }

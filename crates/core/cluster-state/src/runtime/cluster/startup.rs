@@ -1,12 +1,12 @@
-//! The start of the cluster: which groups start by themselves, where, in which order, and after which waits (policies 8, 7.10).
+//! Cluster startup: which groups start automatically, where, in which order and after which delays (policies 8, 7.10).
 //!
-//! It begins with the first node that joins while no other is active. Each group that is to start gets a [`Starting`], which takes it
-//! through the stages: it may wait for a node that it prefers, then for the groups of higher priority, then for its own
-//! GroupStartDelay; then it begins, and holds back those of lower priority until it is online or has failed. A group without
-//! a `Starting` waits for nothing of this: what happens later (failovers, moves, requests) is not held back by a start.
+//! Startup begins when a node joins while no other is active. Each group to be started gets a [`Starting`], which
+//! tracks its stages: it may wait for a preferred node, then for groups of higher priority, then for its own
+//! GroupStartDelay. Then it starts, and blocks groups of lower priority until it is online or has failed. A group
+//! without a `Starting` waits for none of this, so startup never delays later failovers, moves or requests.
 //!
-//! Only groups that are being started hold others back, not those that wait for something else: a node that never comes, or a
-//! provider of lower priority, must not stop the rest.
+//! Only groups that are actually starting block others. A group that waits for a node that never joins, or for a
+//! provider of lower priority, must not hold up the rest.
 
 use super::super::{GroupRuntime, Hold, Timer};
 use crate::apply::Apply;
@@ -21,55 +21,56 @@ use model::message::CountUnit;
 use model::{ClusterTime, GroupId, GroupState, Guid, NodeId, NodeState, ResourceId, Version, message};
 use std::cmp::Reverse;
 
-/// How long the groups of one level of priority hold back the lower ones: the default of PendingTimeout (policies 8.11).
+/// Maximum time for which one priority level blocks the lower ones. Equals the default PendingTimeout (policies 8.11).
 const LEVEL_TIMEOUT_MS: u64 = 180_000;
 
-/// How long groups wait for a node after leases were lost (policies 7.15). Nodes that lost them together join within this time.
+/// Maximum wait for a preferred node after leases were lost (policies 7.15). Nodes that lost them together rejoin
+/// within this time.
 const RECOVERY_WAIT_MS: u64 = 5_000;
 
-/// What the first node says about the start.
+/// Startup options from the first node to join.
 #[derive(Clone, Copy)]
 pub(crate) struct StartOptions {
-    /// Nothing is brought online (policies 8.8).
+    /// Bring nothing online (policies 8.8).
     pub ignore_persistent_state: bool,
-    /// Its previous life lost its lease, so the machines are not just booting.
+    /// The node's previous incarnation lost its lease, so this is not a cold boot.
     pub lost_lease: bool,
 }
 
-/// What the start as a whole waits for.
+/// Cluster-wide progress of the startup.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Startup {
-    /// Until then groups wait for nodes that they prefer: ClusterGroupWaitDelay after the first node joined.
+    /// Deadline for preferred nodes to join: ClusterGroupWaitDelay after the first node joined.
     pub preferred_until: Option<ClusterTime>,
-    /// The cluster starts again after leases were lost, so that wait is shorter.
+    /// The cluster is restarting after leases were lost, which shortens that wait.
     pub is_recovery: bool,
-    /// The level that began latest.
+    /// The priority level that started most recently.
     pub level: Option<u32>,
-    /// From then on that level holds no other back.
+    /// The time at which that level stops blocking lower ones.
     pub level_until: Option<ClusterTime>,
 }
 
-/// A group's part in the start.
+/// One group's progress in the startup.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Starting {
-    /// Its Priority when the cluster started.
+    /// The group's Priority when the cluster started.
     pub level: u32,
     pub stage: StartStage,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StartStage {
-    /// Waits for the best of the nodes that it prefers (policies 7.10).
+    /// Waiting for its most preferred node (policies 7.10).
     ForNode,
-    /// Waits for groups of higher priority (policies 8.11).
+    /// Waiting for groups of higher priority (policies 8.11).
     ForTurn,
-    /// Waits for its GroupStartDelay (policies 8.12).
+    /// Waiting for its GroupStartDelay (policies 8.12).
     Delayed(ClusterTime),
-    /// Is being started, and holds back the groups of lower priority.
+    /// Starting, and blocking groups of lower priority.
     InProgress,
 }
 
-/// The stages as an index has them.
+/// [`StartStage`] without its data, for use as an index key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum StartKind {
     ForNode,
@@ -79,7 +80,7 @@ pub(crate) enum StartKind {
 }
 
 impl Starting {
-    /// Where the index has the group.
+    /// Returns the group's key in the startup index.
     pub(crate) fn index_key(self, group: GroupId) -> (StartKind, Reverse<u32>, GroupId) {
         let kind = match self.stage {
             StartStage::ForNode => StartKind::ForNode,
@@ -90,7 +91,7 @@ impl Starting {
         (kind, Reverse(self.level), group)
     }
 
-    /// It takes no place on its owner yet.
+    /// Returns whether the group is still waiting, and so has no allocation on its owner yet.
     pub(crate) fn waits(self) -> bool {
         self.stage != StartStage::InProgress
     }
@@ -111,8 +112,8 @@ impl GroupRuntime {
 }
 
 impl Apply<'_> {
-    /// The first node of a start: every group comes to its persistent state, but for those that may not start by
-    /// themselves (policies 8).
+    /// Starts the cluster when its first node joins: every group is brought to its persistent state, unless it may not
+    /// start automatically (policies 8).
     pub(crate) fn start_cluster(&mut self, first: NodeId, options: StartOptions) {
         let is_recovery = options.lost_lease && self.state.version() >= Version::THIRD;
         let wait_ms = self.state.preferred_wait_ms(is_recovery);
@@ -142,7 +143,7 @@ impl Apply<'_> {
         self.drop_preferred_wait();
     }
 
-    /// Without a group that waits for a node nothing is due.
+    /// Cancels the preferred-node timer if no group is waiting for a node.
     fn drop_preferred_wait(&mut self) {
         let startup = self.state.runtime.startup;
         if startup.preferred_until.is_some() && self.state.highest_level(StartKind::ForNode).is_none() {
@@ -150,7 +151,8 @@ impl Apply<'_> {
         }
     }
 
-    /// What a start holds back, it holds back until the next one at most (policies 8.9).
+    /// Replaces the holds on the group's resources. A hold from one startup lasts until the next one at most (policies
+    /// 8.9).
     fn hold_at_start(&mut self, group: GroupId, ignore: bool) {
         for id in self.state.resources_of(group).to_vec() {
             if self.state.resource(id).hold.is_some() {
@@ -171,12 +173,12 @@ impl Apply<'_> {
         }
     }
 
-    /// Policies 8.3.
+    /// Holds a group with Priority 0 offline (policies 8.3).
     pub(crate) fn hold_no_automatic_start(&mut self, group: GroupId) {
         self.hold_offline(group, Hold::NoAutomaticStart, "policies 8.3", message!(ItsPriorityIsZero));
     }
 
-    /// Keeps what is wanted online from starting by itself.
+    /// Prevents the resources that should be online from starting automatically.
     fn hold_offline(&mut self, group: GroupId, hold: Hold, rule: &str, why: Message) {
         let held = |id: &ResourceId| self.state.desired_online(*id) && self.state.resource(*id).hold != Some(hold);
         let wanted: Vec<ResourceId> = self.state.resources_of(group).iter().copied().filter(held).collect();
@@ -191,7 +193,7 @@ impl Apply<'_> {
         self.record_group(Level::Information, group, rule, text, Vec::new());
     }
 
-    /// The core groups are there before all others and wait for nothing.
+    /// Enrolls a group in the startup. Core groups start before all others and wait for nothing.
     fn enter_start(&mut self, group: GroupId) {
         let config = self.state.config.group(group).clone();
         if config.core || !self.state.should_auto_start(group) {
@@ -212,7 +214,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Levels of priority are news only where there are several.
+    /// Records the start order, if there is more than one priority level.
     fn record_start_order(&mut self) {
         let mut levels: Vec<u32> = self.state.runtime.starting.iter().map(|(_, Reverse(level), _)| *level).collect();
         levels.sort_unstable_by_key(|level| Reverse(*level));
@@ -224,8 +226,8 @@ impl Apply<'_> {
         }
     }
 
-    /// To the first suitable one of the nodes that the group prefers. Where there is none, it stays with its owner if that is
-    /// active, and reconciliation finds another one if not.
+    /// Moves the group to its first suitable preferred node. If there is none, it stays on an active owner; otherwise
+    /// reconciliation finds a new one.
     fn place_for_start(&mut self, group: GroupId) {
         let owner = self.state.group(group).owner;
         let suitable = |node: &NodeId| self.state.obstacle(group, *node, false).is_none();
@@ -248,7 +250,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Nothing can start on a paused owner: the group goes to a node that can run it, or waits for one.
+    /// Moves the group off a paused owner, where nothing can start, or parks it until a node can run it.
     fn leave_paused_owner(&mut self, group: GroupId) {
         let runtime = self.state.group(group);
         if runtime.parked {
@@ -257,7 +259,8 @@ impl Apply<'_> {
         let because = message!(NodeIsPaused { node: name_of_node(self.state, runtime.owner) });
         let Placement { node, refused } = self.state.plan_placement(group, PlacementTrigger::Failure);
         match node {
-            // A running resource can be moved into a group that waits. The group then stays where that runs (R0).
+            // A running resource can be moved into a waiting group. The group must then stay where that resource runs
+            // (R0).
             Some(_) if self.state.group_may_be_running(group) => {}
             Some(to) => {
                 let reason = MoveReason { level: Level::Warning, rule: "policies 9", because, refused };
@@ -267,7 +270,7 @@ impl Apply<'_> {
         }
     }
 
-    /// The last node is gone: the next start is a new one.
+    /// Resets the startup after the last node has left. The next join starts over.
     pub(crate) fn abandon_start(&mut self) {
         let groups: Vec<GroupId> = self.state.runtime.starting.iter().map(|(.., group)| *group).collect();
         for group in groups {
@@ -276,7 +279,8 @@ impl Apply<'_> {
         self.set_startup(Startup::default());
     }
 
-    /// Looks whether the group still has a part in the start, and whether the node it waits for is there.
+    /// Checks whether the group is still part of the startup and whether its wait for a node is over. Returns whether
+    /// anything changed.
     pub(crate) fn advance_group_start(&mut self, group: GroupId) -> bool {
         let Some(starting) = self.state.group(group).starting else { return false };
         if !self.state.should_auto_start(group) {
@@ -297,22 +301,22 @@ impl Apply<'_> {
         true
     }
 
-    /// A request ends what the start holds the group back with.
+    /// Cancels all of the group's startup waits, because a request overrides them.
     pub(crate) fn end_start_waits(&mut self, group: GroupId) {
         if self.state.group(group).starting.is_some() {
             self.set_starting(group, None);
         }
     }
 
-    /// A request has said where the group is to be.
+    /// Cancels the wait for a preferred node, because a request has chosen the node.
     pub(crate) fn end_node_wait(&mut self, group: GroupId) {
         if let Some(starting) = self.state.group(group).starting.filter(|it| it.stage == StartStage::ForNode) {
             self.set_starting(group, Some(Starting { stage: StartStage::ForTurn, ..starting }));
         }
     }
 
-    /// Lets the groups of the next level begin, if no group of a higher one holds them back (policies 8.11). Answers
-    /// whether there is something to reconcile.
+    /// Starts the next priority level unless a higher one still blocks it (policies 8.11). Returns whether there is
+    /// anything to reconcile.
     pub(crate) fn advance_start(&mut self) -> bool {
         if self.state.runtime.starting.is_empty() && self.state.runtime.startup == Startup::default() {
             return false;
@@ -357,14 +361,15 @@ impl Apply<'_> {
         self.record_group(Level::Information, group, "policies 8.12", text, Vec::new());
     }
 
-    /// GroupStartDelay is over.
+    /// Handles the expiry of GroupStartDelay.
     pub(crate) fn start_delay_expired(&mut self, group: GroupId) {
         if let Some(starting) = self.state.group(group).starting {
             self.set_in_progress(group, starting);
         }
     }
 
-    /// Only now the group takes its place on the owner: what else that has is looked at again.
+    /// Marks the group as starting. It only now gets its allocation, so the other groups on its owner are checked
+    /// again.
     fn set_in_progress(&mut self, group: GroupId, starting: Starting) {
         self.change_group(group, |group| {
             group.starting = Some(Starting { stage: StartStage::InProgress, ..starting });
@@ -372,13 +377,13 @@ impl Apply<'_> {
         });
     }
 
-    /// ClusterGroupWaitDelay is over: every group that waits for a node is looked at again.
+    /// Handles the expiry of ClusterGroupWaitDelay: rechecks every group that waits for a node.
     pub(crate) fn preferred_wait_expired(&mut self) {
         self.set_startup(Startup { preferred_until: None, ..self.state.runtime.startup });
         self.dirty.extend(self.state.groups_in(StartKind::ForNode));
     }
 
-    /// Some group takes too long: it goes on, and no longer holds others back.
+    /// Handles the timeout of a priority level. Its slow groups keep starting but no longer block others.
     pub(crate) fn level_wait_expired(&mut self) {
         self.set_level_wait(None);
         let Some(next) = self.state.highest_level(StartKind::ForTurn) else { return };
@@ -393,11 +398,11 @@ impl Apply<'_> {
         let text = message!(PriorityStartsLate { next, late, wait: duration(LEVEL_TIMEOUT_MS) });
         let subject = self.state.subject(&Object::Cluster);
         self.record(Level::Warning, subject, "policies 8.16", text, Vec::new());
-        // The account above stands for the ordinary one.
+        // The event above replaces the usual one for the next level.
         self.set_startup(Startup { level: None, ..self.state.runtime.startup });
     }
 
-    /// Ends the part of a group in the start when it has come online, has failed, or waits for something else.
+    /// Removes a group from the startup once it is online, has failed, or waits for something else.
     pub(crate) fn finish_group_start(&mut self, group: GroupId) {
         if self.state.runtime.starting.is_empty() {
             return;
@@ -423,7 +428,7 @@ impl Apply<'_> {
         self.move_timer(Timer::StartLevel, before.level_until, startup.level_until);
     }
 
-    /// Keeps the index and the timer that follow from the group's part in the start.
+    /// Updates the startup index and the delay timer after a group's stage has changed.
     pub(crate) fn index_starting(&mut self, group: GroupId, from: Option<Starting>, to: Option<Starting>) {
         if from == to {
             return;
@@ -439,26 +444,26 @@ impl Apply<'_> {
     }
 }
 
-/// Comes before every group in an index.
+/// The lowest group id, used as a range bound in the index.
 const MIN_GROUP_ID: GroupId = GroupId(Guid([0; 16]));
 
-/// The rule of a group that goes by its DefaultOwner.
+/// The rule cited when a group is placed by its DefaultOwner.
 const DEFAULT_OWNER_RULE: &str = "policies 9.14";
 
 impl State {
-    /// How long groups wait for a node that they prefer.
+    /// Returns how long groups wait for a preferred node.
     fn preferred_wait_ms(&self, is_recovery: bool) -> u64 {
         let wait_ms = u64::from(self.config.cluster.group_wait_delay_s) * 1_000;
         if is_recovery { wait_ms.min(RECOVERY_WAIT_MS) } else { wait_ms }
     }
 
-    /// Whether anything of the group is wanted online and may start by itself.
+    /// Returns whether any resource of the group should be online and may start automatically.
     pub(crate) fn should_auto_start(&self, group: GroupId) -> bool {
         self.members_of(self.config.group(group)).any(|member| member.desired_online && member.runtime.hold.is_none())
     }
 
-    /// The nodes that a group prefers at a start, the best first: its preferred owners, or without any its DefaultOwner (policies
-    /// 9.14). Only those that may own it.
+    /// Returns the nodes that a group prefers at startup, best first: its preferred owners, or else its DefaultOwner
+    /// (policies 9.14). Only possible owners are included.
     fn start_preferences(&self, group: GroupId) -> Vec<NodeId> {
         let config = self.config.group(group);
         let default = config.default_owner.filter(|node| self.config.nodes.contains_key(node));
@@ -469,7 +474,7 @@ impl State {
         nodes.into_iter().filter(|node| self.not_possible_owner(group, *node).is_none()).collect()
     }
 
-    /// How a group comes to prefer nodes at a start: a relative clause, and the rule.
+    /// Returns why the group prefers a node at startup, as a relative clause, and the rule.
     fn describe_start_preference(&self, group: GroupId) -> (Message, &'static str) {
         match self.config.group(group).preferred_owners.is_empty() {
             true => (message!(WhereItWasLastMovedTo), DEFAULT_OWNER_RULE),
@@ -477,8 +482,8 @@ impl State {
         }
     }
 
-    /// The node that the group waits for: one that is down and that it prefers to all that are Up. `None` when the time for
-    /// such waits is over.
+    /// Returns the node that the group waits for: one that is Down and preferred over all nodes that are Up. `None`
+    /// after the deadline.
     pub(crate) fn awaited_node(&self, group: GroupId) -> Option<NodeId> {
         self.runtime.startup.preferred_until?;
         let preferences = self.start_preferences(group);
@@ -487,12 +492,12 @@ impl State {
         better.iter().copied().find(|node| self.node_state(*node) == NodeState::Down)
     }
 
-    /// Whether the group waits for a node at the start of the cluster; then it stays with its owner, even one that is down.
+    /// Returns whether the group waits for a node during startup. It then keeps its owner, even one that is down.
     pub(crate) fn waits_for_node(&self, group: GroupId) -> bool {
         self.group(group).waits_for_node()
     }
 
-    /// The highest level of priority among the groups in a stage.
+    /// Returns the highest priority among the groups in a stage.
     pub(crate) fn highest_level(&self, kind: StartKind) -> Option<u32> {
         let first = self.runtime.starting.range((kind, Reverse(u32::MAX), MIN_GROUP_ID)..).next();
         first.filter(|(found, ..)| *found == kind).map(|(_, Reverse(level), _)| *level)

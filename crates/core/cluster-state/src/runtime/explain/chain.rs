@@ -1,29 +1,29 @@
-//! How it came to this: from an event back to the first sign, as far as the events go.
+//! Builds the causal chain that led to an event, as far back as events are retained.
 //!
-//! An event names in its facts what it follows from. The step before it is the latest earlier event about that. What was recorded at
-//! functional level 1 is words alone, and names nothing: there a chain ends.
+//! The arguments of an event name its cause, and its predecessor is the latest earlier event about that cause. Events
+//! recorded at functional level 1 are plain text without arguments, so a chain ends there.
 
 use crate::outcome::{Event, Level, ObjectKind};
 use crate::state::State;
 use model::message::MessageKind;
 use model::{GroupId, Message, MessageArg, NetworkId, NodeId, ResourceId};
 
-/// A chain that is longer tells no more.
+/// Maximum length of a chain. A longer one would not help the reader.
 const STEPS_MAX: usize = 12;
 
 type Matcher = fn(&MessageKind) -> bool;
 
-/// What an event may follow from.
+/// A possible cause of an event.
 enum Cause {
-    /// An event of this kind about the object.
+    /// A matching event about the named object.
     Event(ObjectKind, String, Matcher),
-    /// Whatever happened to the group of this name.
+    /// Any event of the named group, except changes of state or settings.
     Group(String),
-    /// An earlier restart in place of the same resource that still counted.
+    /// An earlier restart in place of the same resource within its restart period.
     Restart { within_ms: u64 },
 }
 
-/// Whose events tell about a group: its own, and those of its resources.
+/// The event subjects that belong to a group: the group itself and its resources.
 struct GroupSubjects {
     group: String,
     resources: Vec<String>,
@@ -51,7 +51,7 @@ impl State {
         self.chain_to(self.latest_event(|event| subjects.has(event)))
     }
 
-    /// With what became of its groups.
+    /// Returns the chain of a node's latest event, followed by what happened to its groups.
     pub(super) fn chain_of_node(&self, id: NodeId) -> Vec<Event> {
         let (name, id) = (self.node_name(id), id.to_string());
         let of_node = |event: &Event| event.subject.kind == ObjectKind::Node && event.subject.id == id;
@@ -70,7 +70,8 @@ impl State {
         chain
     }
 
-    /// All that is told of a network is that its state changes, and those of its interfaces.
+    /// Returns the latest events of a network and its interfaces. These are only state changes, so there are no causes
+    /// to follow.
     pub(super) fn chain_of_network(&self, id: NetworkId) -> Vec<Event> {
         const EVENTS_SHOWN: usize = 6;
         let interfaces: Vec<String> = self.config.interfaces_of_network(id).map(|it| it.id.to_string()).collect();
@@ -84,7 +85,7 @@ impl State {
         events
     }
 
-    /// To the latest event that is no mere information.
+    /// Returns the chain of the latest warning or error.
     pub(super) fn chain_of_last_problem(&self) -> Vec<Event> {
         self.chain_to(self.latest_event(|event| event.level > Level::Information))
     }
@@ -96,12 +97,12 @@ impl State {
         }
     }
 
-    /// Changes of settings lead to nothing by themselves.
+    /// Returns the latest matching event. Settings changes are skipped, because they cause nothing on their own.
     fn latest_event(&self, is_match: impl Fn(&Event) -> bool) -> Option<&Event> {
         self.events.iter().rev().find(|event| is_match(event) && !event.text.is_settings_change())
     }
 
-    /// From the first sign to this event.
+    /// Returns the chain from the root cause to `last`.
     pub(super) fn chain_to(&self, last: Option<&Event>) -> Vec<Event> {
         let (mut chain, mut next) = (Vec::new(), last);
         while let Some(event) = next.filter(|_| chain.len() < STEPS_MAX) {
@@ -112,7 +113,7 @@ impl State {
         chain
     }
 
-    /// What the event follows from.
+    /// Returns the event that caused this one.
     pub(super) fn cause_of(&self, event: &Event) -> Option<&Event> {
         causes(event).into_iter().find_map(|cause| self.find_before(event, &cause))
     }
@@ -135,7 +136,7 @@ impl State {
     }
 }
 
-/// The group came to its node by it.
+/// Returns whether the message reports a group's arrival on a node.
 pub(super) fn is_arrival(text: &Message) -> bool {
     match text.id() {
         MessageKind::GroupMoved { .. } | MessageKind::GroupWentAndWaits { .. } => true,
@@ -148,7 +149,7 @@ pub(super) fn is_arrival(text: &Message) -> bool {
     }
 }
 
-/// It says in which state a group is, and not why.
+/// Returns whether the message only reports a group's state, without a cause.
 pub(super) fn is_state(text: &Message) -> bool {
     match text.id() {
         MessageKind::GroupIsOnline { .. }
@@ -191,7 +192,7 @@ fn event_about(kind: ObjectKind, name: &MessageArg, is_match: Matcher) -> Vec<Ca
     vec![Cause::Event(kind, name.to_string(), is_match)]
 }
 
-/// The likeliest first.
+/// Returns the possible causes of an event, most likely first.
 fn causes(event: &Event) -> Vec<Cause> {
     use ObjectKind::{Group, Node, Resource};
     let subject = &event.subject;
@@ -247,7 +248,7 @@ fn causes(event: &Event) -> Vec<Cause> {
     }
 }
 
-/// A resource that is not restarted in place any more was so as often as it may.
+/// Traces a resource that is no longer restarted in place back to the restarts that used up its budget.
 fn causes_of_failure(why: &MessageArg) -> Vec<Cause> {
     let MessageArg::Nested(why) = why else { return Vec::new() };
     match why.id() {
@@ -259,7 +260,8 @@ fn causes_of_failure(why: &MessageArg) -> Vec<Cause> {
     }
 }
 
-/// `because`: the reason in the event. `way`: from which node to which one the group went.
+/// Returns the possible causes for `because`, the reason given in the event. `route` is the source and target node of a
+/// move.
 fn causes_of_reason(event: &Event, because: &MessageArg, route: Option<(&MessageArg, &MessageArg)>) -> Vec<Cause> {
     use ObjectKind::{Node, Resource};
     let MessageArg::Nested(reason) = because else { return Vec::new() };

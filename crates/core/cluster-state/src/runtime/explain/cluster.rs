@@ -1,4 +1,4 @@
-//! What is wrong in the cluster, with a command that explains each part of it.
+//! Explains the cluster: lists its problems, each with the command that explains it further.
 
 use super::{Explanation, Statement};
 use crate::runtime::groups::waiting::WaitReason;
@@ -6,7 +6,7 @@ use crate::state::State;
 use api::keys::Object;
 use model::{GroupState, NodeState};
 
-/// More are left to `quorate status`.
+/// Maximum number of groups listed. `quorate status` shows the rest.
 const GROUPS_MAX: usize = 20;
 
 impl State {

@@ -1,4 +1,4 @@
-//! Why a group is in its state, and why on its node and on no other.
+//! Explains a group: why it is in its state, and why it is on its node rather than another.
 
 use super::{Explanation, Statement, chain, rounded_duration, with_period};
 use crate::config::{FailbackWindow, GroupConfig};
@@ -20,7 +20,7 @@ impl State {
         let summary = self.group_summary(id, waiting.as_ref());
         let has_failed = |resource: &&ResourceId| self.resource(**resource).state == ResourceState::Failed;
         let log = self.resources_of(id).iter().find(has_failed).and_then(|resource| self.log_command(*resource));
-        // Whatever its state is, its node may fail.
+        // A running group always depends on its node, so suggest simulating the loss of that node.
         let runs = matches!(state, GroupState::Online | GroupState::PartialOnline);
         let node_loss_command = runs.then(|| format!("quorate plan node-loss {}", shell_word(&owner)));
         Explanation {
@@ -57,13 +57,13 @@ impl State {
             return format!("{prefix}, as it was asked to be.");
         }
         let cause = self.group_cause(id, &self.group_causes(Some(id)));
-        // That it is offline is not why it is.
+        // A cause that only repeats the state explains nothing.
         let is_redundant = cause.is_empty() || cause.starts_with(&format!("Group \"{}\" is {state}", config.name));
         let cause = if is_redundant { String::new() } else { format!(" {}", self.to_sentence(&cause)) };
         format!("{prefix}.{cause}")
     }
 
-    /// By the event that brought it there.
+    /// Explains why the group is on its node, using the event that brought it there.
     pub(super) fn explain_placement(&self, id: GroupId) -> Statement {
         let owner = self.node_name(self.group(id).owner);
         let arrival = self.latest_about(ObjectKind::Group, &id.to_string(), |event| chain::is_arrival(&event.text));
@@ -78,7 +78,7 @@ impl State {
         Statement { node: owner, possible: true, ..statement }
     }
 
-    /// The move of a group that goes with another one was not requested itself.
+    /// Returns the event by which the group was moved along with another one. Such a move was not requested itself.
     fn companion_move(&self, arrival: &Event) -> Option<&Event> {
         self.cause_of(arrival).filter(|event| matches!(event.text.id(), MessageKind::GroupGoesWith { .. }))
     }
@@ -88,7 +88,7 @@ impl State {
         self.events.iter().rev().filter(about).find(|event| is_match(event))
     }
 
-    /// What speaks against each node but the owner; of a group that is only kept there, also against that.
+    /// Assesses each node other than the owner as a target. For a parked group the owner is included.
     pub(super) fn assess_nodes(&self, id: GroupId) -> Vec<Statement> {
         let first = self.plan_placement(id, PlacementTrigger::Failure).node;
         let assess = |node: NodeId| {
@@ -197,7 +197,7 @@ impl State {
         upcoming
     }
 
-    /// What ends a wait by time.
+    /// Describes the timeout that ends a wait, if there is one.
     fn wait_timeout_statement(&self, id: GroupId, waiting: &WaitReason) -> Option<Statement> {
         let at = |until: ClusterTime, text: &str, rule: &str| {
             Some(Statement::new(text).with_rule(rule).due_in(until.since_ms(self.time)))
@@ -222,7 +222,7 @@ impl State {
         }
     }
 
-    /// To a node that it prefers to its owner.
+    /// Describes the group's failback to a node that it prefers to its owner.
     fn failback_statement(&self, config: &GroupConfig) -> Option<Statement> {
         let runtime = self.group(config.id);
         if let Some(description) = self.describe_failback(config.id) {
@@ -243,7 +243,7 @@ impl State {
         Some(Statement::new(text).with_rule("policies 7.1").next(next.unwrap_or_default()))
     }
 
-    /// Until it begins the next time.
+    /// Returns the milliseconds until the failback window next opens.
     fn until_window(&self, window: FailbackWindow) -> u64 {
         let local = self.runtime.local;
         let full_hours = (window.start + 23 - local.hour()) % 24;

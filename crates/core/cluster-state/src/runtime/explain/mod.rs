@@ -1,8 +1,8 @@
-//! Why something is as it is, for people: what keeps it from running, why it runs where it does, what speaks against every other node,
-//! what comes next by itself, how it came to this, and a command that helps.
+//! Builds the output of `quorate explain`: what keeps an object from running, why it runs where it does, why other
+//! nodes were not chosen, what happens next, what led to this, and which command helps.
 //!
-//! Nothing is decided here and nothing is kept for it: the policies are asked again what they would say now, and [`chain`] reads the
-//! events. A command is named only if the state would accept it ([`remedy`]).
+//! Nothing is decided or stored here. The policies are evaluated again on the current state, and `chain` reads the
+//! events. A remedy is suggested only if the state would accept it (`remedy`).
 
 mod chain;
 mod cluster;
@@ -25,11 +25,11 @@ use model::{
     near_name,
 };
 
-/// What can be explained. A name that several of them have is that of the first.
+/// The kinds of objects that can be explained. An ambiguous name resolves to the first kind that has it.
 pub const KINDS: [ObjectKind; 5] =
     [ObjectKind::Group, ObjectKind::Resource, ObjectKind::Node, ObjectKind::Network, ObjectKind::Cluster];
 
-/// Commands that are worth a try, at most.
+/// Maximum number of suggested commands.
 const SUGGESTIONS_MAX: usize = 4;
 
 #[derive(Clone, PartialEq, Debug)]
@@ -37,43 +37,43 @@ pub struct Explanation {
     pub kind: ObjectKind,
     pub id: String,
     pub name: String,
-    /// Empty when it is not known.
+    /// The object's state; empty if unknown.
     pub state: String,
-    /// Name of the node that owns it.
+    /// Name of the owner node.
     pub owner: String,
-    /// The moment of which it speaks.
+    /// The time that the explanation refers to.
     pub wall: WallTime,
     pub summary: String,
-    /// Why it is on its node.
+    /// Why the object is on its node.
     pub placed: Option<Statement>,
-    /// One for each other node, in the order in which they would be asked.
+    /// One statement for each other node, in placement order.
     pub nodes: Vec<Statement>,
-    /// What keeps it from running as wanted, what matters most first.
+    /// What keeps the object from its desired state, most important first.
     pub obstacles: Vec<Statement>,
     pub upcoming: Vec<Statement>,
-    /// From the first sign to the last effect.
+    /// The causal chain, from root cause to latest effect.
     pub chain: Vec<Event>,
-    /// The best first.
+    /// Suggested commands, best first.
     pub next: Vec<String>,
-    /// What cannot be said of that moment.
+    /// For a past time, the information that was not recorded.
     pub not_recorded: Vec<String>,
-    /// Other kinds of objects with this name.
+    /// Other kinds of objects that have the same name.
     pub others: Vec<ObjectKind>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Statement {
-    /// A sentence.
+    /// One sentence.
     pub text: String,
-    /// The rule that decides; may be empty.
+    /// The deciding rule; may be empty.
     pub rule: String,
-    /// A command that helps, or shows more; may be empty.
+    /// A command that helps or shows details; may be empty.
     pub next: String,
-    /// Name of the node that it is about.
+    /// Name of the node that the statement is about.
     pub node: String,
-    /// The node could run it.
+    /// That node could run the object.
     pub possible: bool,
-    /// How long until then; `None` when that depends on something else.
+    /// Time until it happens; `None` if that depends on something else.
     pub in_ms: Option<u64>,
 }
 
@@ -103,13 +103,13 @@ fn with_period(text: &str) -> String {
     format!("{}.", text.trim_end_matches('.'))
 }
 
-/// As a person says it, in whole seconds.
+/// Returns a duration for display, rounded up to whole seconds.
 fn rounded_duration(ms: u64) -> MessageArg {
     MessageArg::Milliseconds(ms.div_ceil(1_000) * 1_000)
 }
 
 impl State {
-    /// Half a sentence, as a whole one. The name of a node at its beginning stays as it is.
+    /// Turns a clause into a sentence. A leading node name is not capitalized.
     fn to_sentence(&self, text: &str) -> String {
         let (first, _) = text.split_once([' ', '\'', ',']).unwrap_or((text, ""));
         match self.config.nodes.values().any(|node| node.name == first) {
@@ -118,7 +118,7 @@ impl State {
         }
     }
 
-    /// `kind`: for a name that several objects have. Refuses what there is not.
+    /// Explains the named object. `kind` disambiguates a name that several objects share. Refuses an unknown name.
     pub fn explain(&self, kind: Option<ObjectKind>, name: &str) -> Result<Explanation, Refused> {
         let (object, others) = self.resolve_explained(kind, name)?;
         let explained = match object {
@@ -153,7 +153,8 @@ impl State {
         Ok((object, found))
     }
 
-    /// The kinds of objects that have the name or id, in the order of [`KINDS`]. Looks for no similar names, as a refusal does.
+    /// Returns the kinds of objects that have this name or id, in the order of [`KINDS`]. Unlike a refusal, it does not
+    /// search for similar names.
     fn kinds_named(&self, name: &str) -> Vec<ObjectKind> {
         let (config, probe) = (&self.config, Probe::new(name));
         let has = |kind: &ObjectKind| match kind {
@@ -215,7 +216,7 @@ impl State {
 }
 
 impl Explanation {
-    /// Those of what stands in the way come first.
+    /// Collects the suggested commands without duplicates. Those for obstacles come first.
     fn with_suggestions(mut self) -> Explanation {
         let of_statements = self.obstacles.iter().chain(&self.upcoming).map(|statement| &statement.next);
         let mut next: Vec<String> = Vec::new();

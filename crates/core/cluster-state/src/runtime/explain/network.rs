@@ -1,4 +1,4 @@
-//! Why a network is in its state: what each node says of its interface there.
+//! Explains a network's state from what each node reports about its interface.
 
 use super::{Explanation, Statement};
 use crate::config::NetInterfaceConfig;
@@ -50,7 +50,7 @@ impl State {
         Statement { node, possible: state == NetInterfaceState::Up, ..statement }
     }
 
-    /// Addresses of resources that clients cannot reach because of it.
+    /// Lists the failed address resources in this network.
     fn failed_addresses(&self, id: NetworkId) -> Vec<Statement> {
         let failed = self.config.resources.values().filter(|resource| {
             self.resource(resource.id).state == ResourceState::Failed && self.network_of_address(resource) == Some(id)

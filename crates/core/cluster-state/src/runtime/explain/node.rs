@@ -1,4 +1,4 @@
-//! Why a node is in its state, and what keeps it from taking groups.
+//! Explains a node's state, and what keeps it from accepting groups.
 
 use super::{Explanation, Statement};
 use crate::next_command::node_command;

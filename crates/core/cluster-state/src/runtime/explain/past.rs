@@ -1,5 +1,5 @@
-//! The same of an earlier moment, from the events alone. They tell what was decided and why, not everything that there was, and an
-//! explanation says what is missing.
+//! Explains an object at an earlier time, from the events alone. Events record decisions and their reasons rather than
+//! the full state, so the explanation lists what is missing.
 
 use super::{Explanation, Statement, chain};
 use crate::outcome::{Event, Level, ObjectKind, Subject};
@@ -8,10 +8,10 @@ use api::keys::Object;
 use model::message::MessageKind;
 use model::{Message, NodeId, Refused, WallTime};
 
-/// Events that tell what came next, or what stood in the way.
+/// Maximum number of events shown as obstacles, and as what happened next.
 const EVENTS_SHOWN: usize = 3;
 
-/// What an object was, as far as events tell.
+/// An object's state and owner, as reconstructed from events.
 #[derive(Default)]
 struct PastStatus {
     state: String,
@@ -19,7 +19,7 @@ struct PastStatus {
 }
 
 impl State {
-    /// As [`State::explain`], of that moment. What was deleted since is known too, as long as an event tells of it.
+    /// Like [`State::explain`], for the time `at`. Also works for a deleted object while an event still mentions it.
     pub fn explain_past(&self, kind: Option<ObjectKind>, name: &str, at: WallTime) -> Result<Explanation, Refused> {
         let (subject, object, others) = match self.resolve_explained(kind, name) {
             Ok((object, others)) => (self.subject(&object), Some(object), others),
@@ -57,7 +57,7 @@ impl State {
         })
     }
 
-    /// Of an object that is gone, from the latest event about it.
+    /// Finds a deleted object in the latest event about it.
     fn subject_of_events(&self, kind: Option<ObjectKind>, name: &str) -> Option<Subject> {
         let has_name = |subject: &&Subject| {
             kind.is_none_or(|kind| subject.kind == kind)
@@ -66,7 +66,7 @@ impl State {
         self.events.iter().rev().map(|event| &event.subject).find(has_name).cloned()
     }
 
-    /// Whose events tell of the object: its own, and those of what belongs to it.
+    /// Returns the subjects whose events concern the object: itself, plus a group's resources or a resource's group.
     fn related_subjects(&self, subject: &Subject, object: Option<&Object>) -> Vec<(ObjectKind, String)> {
         let mut subjects = vec![(subject.kind, subject.id.clone())];
         match object {
@@ -120,7 +120,7 @@ fn summary(subject: &Subject, status: &PastStatus) -> String {
     }
 }
 
-/// The latest word about its state, and about where it was.
+/// Replays the events to find the object's last known state and owner.
 fn past_status(before: &[&Event], kind: ObjectKind) -> PastStatus {
     let mut found = PastStatus::default();
     for event in before {
@@ -139,7 +139,7 @@ fn past_status(before: &[&Event], kind: ObjectKind) -> PastStatus {
         };
         match state {
             Some(state) if event.subject.kind == kind => found.state = state.into(),
-            // All resources of such a group are so.
+            // All resources of an Online or Offline group are assumed to be in the same state.
             Some(state @ ("Online" | "Offline")) if kind == ObjectKind::Resource => found.state = state.into(),
             Some(_) if kind == ObjectKind::Resource => found.state = String::new(),
             _ => {}

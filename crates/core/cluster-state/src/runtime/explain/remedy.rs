@@ -1,4 +1,5 @@
-//! Commands that help. Each is tried on a copy of the state first, so that none is shown that would be refused.
+//! Suggests commands that resolve an obstacle. The `suggest_*` functions try their command on a copy of the state and
+//! return `None` if it would be refused.
 
 use crate::command::{Command, GroupCommand, NodeCommand, ResourceCommand};
 use crate::next_command::{group_command, group_set_command, node_command, resource_command};
@@ -58,7 +59,8 @@ impl State {
         self.if_accepted(next, Command::Resource(request))
     }
 
-    /// What explains another object: with its kind where others have the name too.
+    /// Returns the `quorate explain` command for an object, with `--kind` if the name alone would resolve to another
+    /// object.
     pub(super) fn explain_command(&self, kind: ObjectKind, name: &str) -> String {
         let is_unambiguous = self.kinds_named(name).first() == Some(&kind);
         let kind = if is_unambiguous { String::new() } else { format!(" --kind {}", kind.name()) };
@@ -73,7 +75,7 @@ impl State {
         self.explain_command(ObjectKind::Group, &self.config.group(group).name)
     }
 
-    /// What would let the node take the group, or shows why it does not.
+    /// Returns a command that lets the node accept the group, or shows why it cannot.
     pub(super) fn remedy_for_node(&self, node: NodeId, obstacle: &Unsuitable) -> String {
         let remedy = match obstacle {
             Unsuitable::Down if self.quarantine_of(node).is_some() => {
@@ -87,7 +89,7 @@ impl State {
         remedy.unwrap_or_else(|| suggest_for_obstacle(obstacle, &self.node_name(node)))
     }
 
-    /// What ends the wait of a group, or shows more of it.
+    /// Returns a command that ends a group's wait, or shows details about it.
     pub(super) fn remedy_for_wait(&self, group: GroupId, waiting: &WaitReason) -> String {
         let remedy = match waiting {
             WaitReason::ForNode { .. } | WaitReason::ForTurn | WaitReason::StartDelay(_) | WaitReason::Held(_) => {
@@ -115,7 +117,7 @@ impl State {
         })
     }
 
-    /// What wins over the node that is easiest to win, of all but one.
+    /// Returns the remedy for the node, other than `except`, whose obstacle is easiest to remove.
     pub(super) fn easiest_remedy(&self, group: GroupId, except: Option<NodeId>) -> Option<String> {
         let effort = |node: NodeId, obstacle: &Unsuitable| match obstacle {
             _ if self.not_possible_owner(group, node).is_some() => 5,

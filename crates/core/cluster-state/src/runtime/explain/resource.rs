@@ -1,4 +1,4 @@
-//! Why a resource is in its state. Where it runs is a matter of its group.
+//! Explains a resource's state. Its placement is that of its group.
 
 use super::{Explanation, Statement, rounded_duration, with_period};
 use crate::next_command::resource_command;
@@ -18,7 +18,7 @@ impl State {
         let mut summary = format!("Resource \"{name}\" of group \"{group}\" is {} on {owner}.", runtime.state);
         let status = runtime.status_string();
         match obstacles.first() {
-            // What follows from it stands below.
+            // The consequences of the failure are listed among the obstacles.
             _ if runtime.state == ResourceState::Failed && !status.is_empty() => {
                 summary = format!("{summary} {}", self.to_sentence(&status));
             }
@@ -42,7 +42,7 @@ impl State {
         }
     }
 
-    /// What it has printed, if it ever ran.
+    /// Returns the command that shows the resource's output, if it has ever run.
     pub(super) fn log_command(&self, id: ResourceId) -> Option<String> {
         (self.resource(id).attempt.0 > 0).then(|| resource_command("log", &self.config.resource(id).name))
     }
@@ -50,7 +50,7 @@ impl State {
     fn obstacles_of_resource(&self, id: ResourceId) -> Vec<Statement> {
         let (config, runtime) = (self.config.resource(id), self.resource(id));
         let is_idle = matches!(runtime.state, ResourceState::Offline | ResourceState::Failed);
-        // What holds back the group holds back each of its resources.
+        // Whatever blocks the group blocks each of its resources.
         let waiting = self.waiting(config.group).filter(|_| is_idle && self.desired_online(id));
         let mut found: Vec<Statement> =
             waiting.iter().map(|waiting| self.wait_statement(config.group, waiting)).collect();
@@ -68,7 +68,7 @@ impl State {
         found
     }
 
-    /// Why it does not run although its group could; `None` while it runs or is on its way.
+    /// Explains why the resource is not running although its group could; `None` if it is online or pending.
     pub(super) fn resource_obstacle(&self, id: ResourceId) -> Option<Statement> {
         let (config, runtime) = (self.config.resource(id), self.resource(id));
         let name = &config.name;
@@ -96,7 +96,7 @@ impl State {
         let (name, owner) = (&config.name, self.group(config.group).owner);
         let next = match runtime.recovery {
             Recovery::AfterMaintenance => Some(format!("{} off", resource_command("maintenance", name))),
-            // It would fail again.
+            // Starting it again would fail the same way.
             _ if runtime.status_code == Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR.number() => {
                 Some(format!("{} --private", resource_command("properties", name)))
             }
@@ -115,7 +115,7 @@ impl State {
         statement.next(next.unwrap_or_else(|| resource_command("show", name)))
     }
 
-    /// One that it needs and that neither runs nor is on its way.
+    /// Returns a required provider that is neither online nor pending.
     fn missing_provider(&self, id: ResourceId) -> Option<ResourceId> {
         let serves = |id: &ResourceId| {
             let state = self.resource(*id).state;
@@ -158,7 +158,7 @@ impl State {
         upcoming
     }
 
-    /// What its next failure would lead to.
+    /// Describes what the resource's next failure would lead to.
     fn restart_budget_statement(&self, id: ResourceId) -> Option<Statement> {
         let (config, runtime) = (self.config.resource(id), self.resource(id));
         if runtime.state != ResourceState::Online {

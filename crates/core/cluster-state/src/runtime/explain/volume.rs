@@ -1,11 +1,11 @@
-//! Why programs cannot use a shared volume, or wait for it.
+//! Explains why applications cannot use a shared volume, or are blocked on it.
 
 use super::{Statement, with_period};
 use crate::state::State;
 use model::{GroupId, shell_word};
 
 impl State {
-    /// Nothing of a group that has no shared volume.
+    /// Returns the obstacles of the group's shared volume; empty if it has none.
     pub(super) fn volume_obstacles(&self, group: GroupId) -> Vec<Statement> {
         let mut disks = self.resources_of(group).iter().copied().filter(|disk| self.is_shared_volume(*disk));
         let Some(disk) = disks.next() else { return Vec::new() };

@@ -1,10 +1,10 @@
-//! A group starts after what it depends on (policies 11): which providers are ready, and which groups wait for them.
+//! Start order between groups (policies 11): tracks which providers are ready and which groups wait for them.
 //!
-//! The state that each provider offers, and how many groups of a set offer it, is counted with every change of state, so that a report about one
-//! group costs the same in a set of two and of thousands. A waiting group is indexed under the one provider that it waits for; when a provider becomes
-//! ready, only the groups under it are looked at.
+//! Each provider's status, and the counts per set, are updated on every state change, so a report costs the same in a
+//! set of two groups as in one of thousands. A waiting group is indexed under the single provider that it waits for,
+//! and only those groups are rechecked when the provider becomes ready.
 //!
-//! The order is one of starts: nothing here ever stops a group.
+//! Dependencies only order starts. Nothing here ever stops a group.
 
 use super::super::{GroupRuntime, Timer};
 use super::waiting::WaitReason;
@@ -19,26 +19,26 @@ use model::message::NamedObject;
 use model::{ClusterTime, GroupId, GroupSetId, GroupState, Message, message};
 use std::sync::Arc;
 
-/// StartupSetting: a group counts when it is at least on its way online. The other values count what is online.
+/// The StartupSetting under which a group counts as soon as it is pending. With any other value it must be online.
 const STARTUP_SETTING_DELAY: u32 = 1;
 
-/// What a group can wait for.
+/// A group or group set that a group can wait for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Provider {
     Group(GroupId),
     Set(GroupSetId),
 }
 
-/// A group that is held back by its providers, or was until GroupDependencyTimeout.
+/// The wait of a group that is blocked by its providers, or was until GroupDependencyTimeout expired.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ProviderWait {
-    /// When it began; whatever it waits for meanwhile, the time-out counts from here.
+    /// Start of the wait. The timeout counts from here, even if the awaited provider changes.
     pub since: ClusterTime,
-    /// The first that is not ready.
+    /// The first provider that is not ready.
     pub provider: Provider,
-    /// When it starts in spite of it; `None` = never, or over already.
+    /// The time at which the group starts regardless; `None` if there is no timeout or it has expired.
     pub until: Option<ClusterTime>,
-    /// It has waited long enough, and starts as soon as nothing else is in the way.
+    /// The timeout has expired, and the group starts as soon as nothing else blocks it.
     pub timed_out: bool,
 }
 
@@ -47,12 +47,12 @@ pub struct GroupSetRuntime {
     pub readiness: Readiness,
 }
 
-/// Whether those that depend on a set may start.
+/// Whether the dependents of a set may start.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Readiness {
-    /// Not enough of its groups meet StartupSetting.
+    /// Too few of its groups meet StartupSetting.
     No,
-    /// Enough do, and StartupDelay is over then.
+    /// Enough groups do, and StartupDelay ends at this time.
     At(ClusterTime),
     Yes,
 }
@@ -66,24 +66,24 @@ impl Readiness {
     }
 }
 
-/// What groups offer to those that wait. Derived.
+/// The status of all providers, and the groups that wait for them. Derived.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct ProviderIndex {
-    /// Groups with dependents, their own or those of their set, that offer something.
+    /// Status of each pending or online group that has dependents, directly or through its set.
     by_group: OrdMap<GroupId, ProviderStatus>,
     by_set: OrdMap<GroupSetId, SetCounts>,
-    /// Groups that wait.
+    /// Waiting groups by provider.
     pub(crate) waiting: OrdMap<Provider, OrdSet<GroupId>>,
 }
 
-/// In order: the more, the more may start.
+/// A provider's progress. A greater value lets more dependents start.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum ProviderStatus {
     Pending,
     Online,
 }
 
-/// Numbers of groups of a set.
+/// Number of groups in a set that have reached each status.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 struct SetCounts {
     at_least_pending: usize,
@@ -101,7 +101,7 @@ impl ProviderStatus {
 }
 
 impl ProviderIndex {
-    /// From the objects, as after a snapshot was read.
+    /// Builds the index from the groups, for example after loading a snapshot.
     pub(crate) fn derive(config: &Config, groups: &OrdMap<GroupId, Arc<GroupRuntime>>) -> ProviderIndex {
         let mut index = ProviderIndex::default();
         for (id, group) in groups {
@@ -115,7 +115,7 @@ impl ProviderIndex {
         index
     }
 
-    /// Answers whether it was another offer before.
+    /// Sets a group's status. Returns whether it changed.
     fn change(&mut self, config: &Config, group: GroupId, status: Option<ProviderStatus>) -> bool {
         let old = match status {
             Some(status) => self.by_group.insert(group, status),
@@ -138,7 +138,7 @@ impl ProviderIndex {
         true
     }
 
-    /// The group waits for another provider, or for none.
+    /// Re-indexes a group that now waits for another provider, or for none.
     pub(crate) fn move_waiting(&mut self, group: GroupId, from: Option<Provider>, to: Option<Provider>) {
         if from == to {
             return;
@@ -158,7 +158,7 @@ impl ProviderIndex {
 }
 
 impl Config {
-    /// The group, or its set, may have dependents.
+    /// Returns whether the group or its set may have dependents.
     fn is_provider(&self, group: GroupId) -> bool {
         self.group_dependencies.group_dependents.contains_key(&group)
             || self.group_dependencies.set_of.contains_key(&group)
@@ -166,8 +166,8 @@ impl Config {
 }
 
 impl Apply<'_> {
-    /// Before the groups of an entry are reconciled: no group starts on what was there before the entry. What has come counts when its
-    /// own group was taken as far as it can go, which may start more of it or move it away.
+    /// Lowers the status of dirty providers before reconciliation, so that no group starts on stale information. A
+    /// higher status counts only after the provider itself is reconciled, which may start more of it or move it away.
     pub(crate) fn downgrade_dirty_providers(&mut self) {
         if self.state.config.group_dependencies.is_empty() {
             return;
@@ -180,13 +180,13 @@ impl Apply<'_> {
         }
     }
 
-    /// What the group offers now, whatever has changed it: its state, or who depends on it.
+    /// Recomputes the group's provider status after a change of its state or its dependents.
     pub(crate) fn refresh_provider_status(&mut self, group: GroupId) {
         let status = self.state.provider_status(group);
         self.set_provider_status(group, status);
     }
 
-    /// The group is about to leave its set, or to be deleted.
+    /// Clears the provider status of a group that is about to leave its set or be deleted.
     pub(crate) fn clear_provider_status(&mut self, group: GroupId) {
         self.set_provider_status(group, None);
     }
@@ -204,7 +204,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Those that wait for it are looked at again.
+    /// Marks the groups that wait for this provider as dirty.
     fn wake(&mut self, provider: Provider) {
         self.dirty.extend(self.state.runtime.providers.waiting.get(&provider).into_iter().flatten().copied());
     }
@@ -248,22 +248,22 @@ impl Apply<'_> {
         }
     }
 
-    /// StartupDelay is over (policies 11.15).
+    /// Handles the expiry of StartupDelay (policies 11.15).
     pub(crate) fn set_ready_due(&mut self, id: GroupSetId) {
         self.change_readiness(id, Readiness::Yes);
     }
 
     pub(crate) fn group_set_created(&mut self, id: GroupSetId) {
-        // An empty set holds no group back.
+        // An empty set blocks no group.
         self.state.runtime.group_sets.insert(id, GroupSetRuntime { readiness: Readiness::Yes });
     }
 
-    /// Its settings, its groups or what it depends on changed.
+    /// Handles a change of a set's settings, members or dependencies.
     pub(crate) fn group_set_changed(&mut self, old: &GroupSetConfig) {
         let set = self.state.config.group_set(old.id).clone();
         let counting = matches!(self.state.group_set_runtime(set.id).readiness, Readiness::At(_));
         if counting && set.startup_delay_s != old.startup_delay_s {
-            // The wait starts again with the new length.
+            // Restart the delay with its new length.
             self.change_readiness(set.id, Readiness::No);
         }
         self.refresh_readiness(set.id);
@@ -273,7 +273,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Called after it has left the configuration; it has no dependents any more, unless it was global.
+    /// Called after the set was removed from the configuration. It has no dependents left, unless it was global.
     pub(crate) fn group_set_deleted(&mut self, old: &GroupSetConfig) {
         if let Some(runtime) = self.state.runtime.group_sets.remove(&old.id) {
             self.move_timer(Timer::SetReady(old.id), runtime.readiness.due(), None);
@@ -285,7 +285,7 @@ impl Apply<'_> {
         self.dirty.extend(old.groups.iter().copied());
     }
 
-    /// GroupDependencyTimeout changed: it counts from the beginning of each wait.
+    /// Applies a new GroupDependencyTimeout, counted from the start of each wait.
     pub(crate) fn dependency_timeout_changed(&mut self) {
         let waiting: Vec<GroupId> = self.state.runtime.providers.waiting.values().flatten().copied().collect();
         for id in waiting {
@@ -298,7 +298,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Keeps the account of a group's wait after the group was taken as far as it can go.
+    /// Starts, updates or ends a group's provider wait after the group was reconciled.
     pub(crate) fn update_provider_wait(&mut self, group: GroupId) {
         let current = self.state.group(group).provider_wait;
         if current.is_none() && self.state.unready_provider(group).is_none() {
@@ -324,12 +324,13 @@ impl Apply<'_> {
         }
     }
 
-    /// A wait goes on, and one that is over is remembered, while something else is in the way of a group that is to start.
+    /// Ends the wait, unless something else still blocks a group that should start. In that case a running wait
+    /// continues and an expired one is remembered.
     fn end_provider_wait(&mut self, group: GroupId, wait: ProviderWait) {
         let started = self.state.group(group).started;
         let provider = self.state.provider_obstacle(group);
         if (wait.timed_out || provider.is_some()) && !started && self.state.group_desired_online(group) {
-            // What it waited for first may be ready meanwhile, or deleted: then it waits for the next one from here on.
+            // The original provider may be ready or deleted by now. If so, wait for the next one.
             if let Some(provider) = provider.filter(|provider| *provider != wait.provider) {
                 self.change_group(group, |group| group.provider_wait = Some(ProviderWait { provider, ..wait }));
             }
@@ -342,7 +343,7 @@ impl Apply<'_> {
         }
     }
 
-    /// GroupDependencyTimeout is over (policies 11.19).
+    /// Handles the expiry of GroupDependencyTimeout (policies 11.19).
     pub(crate) fn provider_wait_due(&mut self, group: GroupId) {
         let Some(wait) = self.state.group(group).provider_wait else { return };
         let what = self.state.describe_provider_wait(wait.provider);
@@ -362,14 +363,14 @@ impl Apply<'_> {
     }
 }
 
-/// Groups of the set that have to meet StartupSetting (policies 11.14).
+/// Returns how many groups of the set must meet StartupSetting (policies 11.14).
 fn needed(set: &GroupSetConfig) -> usize {
     set.startup_count.map_or(set.groups.len(), |count| set.groups.len().min(count as usize))
 }
 
 impl State {
-    /// The first of the group's providers that is not ready: its groups, its set, the sets that its own set depends on,
-    /// and the global sets (policies 11.1, 11.11).
+    /// Returns the group's first provider that is not ready. The order is: the groups it depends on, the set it depends
+    /// on, the sets that its own set depends on, and the global sets (policies 11.1, 11.11).
     pub(crate) fn unready_provider(&self, id: GroupId) -> Option<Provider> {
         let order = &self.config.group_dependencies;
         if order.is_empty() || self.injected_faults.ignore_start_order {
@@ -396,7 +397,7 @@ impl State {
         if provider { ProviderStatus::of(self.group_state(group)) } else { None }
     }
 
-    /// What holds the start of the group back, unless it has waited long enough.
+    /// Returns the provider that blocks the group's start, unless the timeout has expired.
     pub(crate) fn provider_obstacle(&self, id: GroupId) -> Option<Provider> {
         if self.config.cluster.group_dependency_timeout_s == Some(0) {
             return None;
@@ -414,18 +415,18 @@ impl State {
         *self.runtime.group_sets.get(&id).unwrap_or_else(|| panic!("{id:?} has no runtime part"))
     }
 
-    /// Groups of the set that meet its StartupSetting (policies 11.16, 11.17).
+    /// Returns how many groups of the set meet its StartupSetting (policies 11.16, 11.17).
     fn ready_count(&self, set: &GroupSetConfig) -> usize {
         let counts = self.runtime.providers.by_set.get(&set.id).copied().unwrap_or_default();
         if set.startup_setting == STARTUP_SETTING_DELAY { counts.at_least_pending } else { counts.online }
     }
 
-    /// Whether those that depend on the set may start, and how it came to that.
+    /// Returns whether the dependents of the set may start, or when they may.
     pub fn group_set_readiness(&self, id: GroupSetId) -> Option<Readiness> {
         self.runtime.group_sets.get(&id).map(|set| set.readiness)
     }
 
-    /// StatusInformation of a set: bits of CLUSGROUPSET_STATUS.
+    /// Returns a set's StatusInformation, as CLUSGROUPSET_STATUS bits.
     pub fn group_set_status_information(&self, id: GroupSetId) -> u64 {
         const GROUPS_PENDING: u64 = 1;
         const GROUPS_ONLINE: u64 = 2;
@@ -435,7 +436,7 @@ impl State {
         bit(counts.at_least_pending, GROUPS_PENDING) | bit(counts.online, GROUPS_ONLINE)
     }
 
-    /// `1 of its 3 groups is online, and it takes 2`.
+    /// Describes a set's progress, such as `1 of its 3 groups is online, and it takes 2`.
     fn progress_of(&self, set: &GroupSetConfig) -> Message {
         let what =
             if set.startup_setting == STARTUP_SETTING_DELAY { message!(AtLeastPending) } else { message!(Online) };
@@ -451,7 +452,7 @@ impl State {
         if needed == groups { progress } else { message!(AndItTakes { progress, needed }) }
     }
 
-    /// Why the provider is not ready, as half a sentence.
+    /// Returns a clause that says why the provider is not ready.
     pub(crate) fn describe_provider_wait(&self, provider: Provider) -> Message {
         match provider {
             Provider::Group(id) => {

@@ -1,9 +1,9 @@
-//! Failback: a group goes back to a node that it prefers (policies 7).
+//! Failback: a group returns to a preferred node (policies 7).
 //!
-//! Two things bring it about: a node that the group prefers to its owner becomes Up, or the group's window begins while such a
-//! node is Up. Then the group is *due*, and moves as soon as it is at rest. Being due, and waiting for the window, are facts of
-//! the group; reconciliation drops them when the group has nowhere better to go. Hours are those of the clock and zone
-//! of the leader; a clock that jumps is noticed at the next full hour that it was to show, at the latest.
+//! There are two triggers: a node that the group prefers to its owner comes Up, or the group's window opens while such
+//! a node is Up. The group is then *due*, and moves as soon as it is idle. Being due and waiting for the window are
+//! stored with the group; reconciliation clears them when there is no better node. Hours follow the leader's clock and
+//! time zone. A clock jump is noticed at the latest when the next full hour was expected.
 
 use super::super::{MoveCause, Timer};
 use crate::apply::Apply;
@@ -15,14 +15,15 @@ use model::Message;
 use model::flags::MoveFlags;
 use model::{GroupId, GroupState, LocalTime, NodeId, NodeState, message};
 
-/// That a group is to go back.
+/// A pending failback.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Failback {
-    /// As soon as it is at rest.
+    /// Fail back as soon as the group is idle.
     Due,
-    /// When its window begins the next time.
+    /// Fail back when the window next opens.
     AtWindow {
-        /// Full hours of local time since 1970 when the wait began: a window that had begun by then does not count.
+        /// Start of the wait, in whole hours of local time since 1970. A window that was already open then does not
+        /// count.
         since: u64,
     },
 }
@@ -34,13 +35,13 @@ impl Failback {
 }
 
 impl FailbackWindow {
-    /// The window from an hour until another one: past midnight when its end is before its start, the whole day when they
-    /// are the same.
+    /// Returns whether the time is inside the window. The window spans midnight if its end is before its start, and the
+    /// whole day if they are equal.
     fn contains(self, local: LocalTime) -> bool {
         self.hours_since_start(local) < self.length()
     }
 
-    /// When the window last began, in full hours of local time since 1970.
+    /// Returns when the window last opened, in whole hours of local time since 1970.
     fn last_start(self, local: LocalTime) -> u64 {
         local.hours().saturating_sub(u64::from(self.hours_since_start(local)))
     }
@@ -58,19 +59,20 @@ impl FailbackWindow {
 }
 
 impl Apply<'_> {
-    /// The node has become Up by joining: groups that prefer it to their owners go back, now or in their windows (policies 7.4
-    /// to 7.6).
+    /// Schedules the failback of groups that prefer a newly joined node to their owners, now or in their windows
+    /// (policies 7.4 to 7.6).
     pub(crate) fn fail_back_to_joined(&mut self, node: NodeId) {
         for group in self.state.groups_failing_back_to(node) {
             self.change_group(group, |group| group.failback = Some(Failback::Due));
         }
     }
 
-    /// Drops a failback that has no more reason, waits for windows, and begins what is due.
+    /// Drops an obsolete failback, waits for the window, or starts a failback that is due. Returns whether a move was
+    /// started.
     pub(crate) fn advance_failback(&mut self, group: GroupId) -> bool {
         let (config, runtime) = (self.state.config.group(group), self.state.group(group));
         let failback = runtime.failback;
-        // What is on its way, also back to a node that is resumed, is looked at when it has arrived.
+        // A moving group, including one that returns to a resumed node, is checked once it has arrived.
         let moving = runtime.moving.is_some_and(|moving| failback.is_none() || moving.why == MoveCause::Resumed);
         if moving || (failback.is_none() && !config.failback_allowed) {
             return false;
@@ -86,7 +88,7 @@ impl Apply<'_> {
             (None, None) | (Some(Failback::AtWindow { .. }), Some(_)) => false,
             (None, Some(window)) => self.wait_for_window(group, to, window),
             (Some(Failback::Due), Some(window)) if !window.contains(local) => self.wait_for_window(group, to, window),
-            // By now the node that it prefers is Up, and only the window was missing.
+            // The preferred node is Up, and no window is in the way any more.
             (Some(Failback::Due), _) | (Some(Failback::AtWindow { .. }), None) => {
                 let may = self.state.may_fail_back(group);
                 if may {
@@ -127,7 +129,7 @@ impl Apply<'_> {
         self.start_move(group, to, MoveCause::Failback, MoveFlags::NONE);
     }
 
-    /// The leader's clock shows a full hour. Groups whose windows have begun are due.
+    /// Handles a full hour on the leader's clock: groups whose windows have opened become due.
     pub(crate) fn handle_full_hour(&mut self) {
         self.set_next_hour(None);
         let local = self.state.runtime.local;
@@ -156,7 +158,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Sees to it that the next full hour is noticed, while a group waits for one.
+    /// Sets a timer for the next full hour while any group waits for its window.
     fn schedule_next_hour(&mut self) {
         if self.state.runtime.next_hour.is_none() && !self.state.runtime.window_waits.is_empty() {
             let left_ms = self.state.runtime.local.ms_to_next_hour();
@@ -171,13 +173,14 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Where the group would fail back to now: the best node of its preferred list that can take it, if it prefers that node to its
-    /// owner and AutoFailbackType allows it (policies 7.2 to 7.4). The window and the state of the group are not looked at.
+    /// Returns the current failback target: the best preferred owner that can accept the group, if it ranks above the
+    /// current owner and AutoFailbackType allows failback (policies 7.2 to 7.4). Ignores the window and the group's
+    /// state.
     pub fn failback_target(&self, group: GroupId) -> Option<NodeId> {
         if self.config.group(group).failback_allowed { self.preferred_target(group) } else { None }
     }
 
-    /// As [`State::failback_target`], whatever AutoFailbackType says.
+    /// Like [`State::failback_target`], regardless of AutoFailbackType.
     pub fn preferred_target(&self, group: GroupId) -> Option<NodeId> {
         let owner = self.group(group).owner;
         let preferred = &self.config.group(group).preferred_owners;
@@ -185,14 +188,15 @@ impl State {
         better.into_iter().find(|node| self.is_good_target(group, *node))
     }
 
-    /// The groups whose failback would lead them to the node. Looks at every group: for events as rare as a join.
+    /// Returns the groups whose failback target is this node. Scans all groups, so use it only for rare events such as
+    /// a join.
     pub(crate) fn groups_failing_back_to(&self, node: NodeId) -> Vec<GroupId> {
         let prefers = |group: &GroupConfig| group.failback_allowed && group.preferred_owners.contains(&node);
         let groups = self.config.groups.values().filter(|group| prefers(group)).map(|group| group.id);
         groups.filter(|group| !self.waits_for_node(*group) && self.failback_target(*group) == Some(node)).collect()
     }
 
-    /// Whether the group is at rest and well: what fails, moves, or is on its way is left alone, and goes back afterwards.
+    /// Returns whether the group is idle and healthy. A failed, moving or pending group fails back later.
     fn may_fail_back(&self, group: GroupId) -> bool {
         let runtime = self.group(group);
         let is_idle =
@@ -206,7 +210,7 @@ impl State {
             && self.check_may_be_moved(group).is_ok()
     }
 
-    /// Where and when the group goes back, as the end of a sentence about it; `None` for one that does not.
+    /// Describes where and when the group fails back, as the end of a sentence; `None` if no failback is pending.
     pub fn describe_failback(&self, group: GroupId) -> Option<Message> {
         let to = name_of_node(self, self.failback_target(group)?);
         match (self.group(group).failback?, self.config.group(group).failback_window) {
@@ -215,7 +219,7 @@ impl State {
         }
     }
 
-    /// NodeFailbackStatus: 1 while a group is on its way back to the node, else 0.
+    /// Returns NodeFailbackStatus: 1 while a group is failing back to the node, else 0.
     pub(crate) fn failback_status(&self, node: NodeId) -> u32 {
         let comes_back = |moving: super::super::Moving| moving.to == node && moving.why == MoveCause::Failback;
         u32::from(self.runtime.groups.values().any(|group| group.moving.is_some_and(comes_back)))

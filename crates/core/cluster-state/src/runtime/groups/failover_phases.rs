@@ -1,26 +1,25 @@
-//! How a group came to be online where it is: the phases of a failover or a move, each with its time, told in the event that ends
-//! it.
+//! Times the phases of a failover or move. The timings are reported in the event that shows the group Online again.
 
 use crate::apply::Apply;
 use crate::command::ReportAges;
 use model::{ClusterTime, GroupId, ResourceId};
 
-/// In the order in which they come.
+/// The phases of a failover or move, in chronological order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Phase {
-    /// The leader heard the owner for the last time.
+    /// The leader last saw the owner.
     LastContact,
-    /// The last lease that the owner can have had was over by its own clock.
+    /// The last lease that the owner could have held expired by its own clock.
     LeaseEnd,
-    /// A move was asked for, or a failed resource has its group moved.
+    /// A move was requested, or was triggered by a failed resource.
     Requested,
-    /// The leader proposed to give the group to another node.
+    /// The leader proposed giving the group to another node.
     Decided,
-    /// The new owner knew it.
+    /// The new owner learned of the decision.
     Committed,
-    /// The new owner's resource host was told to start the first resource.
+    /// The new owner's resource host was instructed to start the first resource.
     Started,
-    /// The group was Online.
+    /// The group came Online.
     Online,
 }
 
@@ -35,7 +34,7 @@ impl Phase {
         Phase::Online,
     ];
 
-    /// As in JSON.
+    /// Returns the name used in JSON.
     pub fn name(self) -> &'static str {
         match self {
             Phase::LastContact => "last_contact",
@@ -49,11 +48,12 @@ impl Phase {
     }
 }
 
-/// The phases so far; empty for a group that is not on its way.
+/// The phases reached so far; empty unless the group is failing over or moving.
 pub type PhaseTimes = Vec<(Phase, ClusterTime)>;
 
 impl Apply<'_> {
-    /// The owner's incarnation is over. `silent_ms`: how long the leader had not heard it, 0 when it said so itself.
+    /// Starts timing a failover after the owner's incarnation has ended. `silent_ms` is the time since the leader last
+    /// saw the owner; 0 if the owner reported its own end.
     pub(crate) fn start_failover_timing(&mut self, group: GroupId, silent_ms: u32) {
         let (now, lease_ms) = (self.state.time, self.state.runtime.lease.current_ms);
         let mut phases = Vec::new();
@@ -71,7 +71,7 @@ impl Apply<'_> {
         self.change_group(group, |group| group.phase_times = vec![(Phase::Requested, now)]);
     }
 
-    /// The group has left its owner; a failover has decided that before.
+    /// Records the owner change of a move. A failover has already recorded this phase.
     pub(crate) fn time_owner_change(&mut self, group: GroupId) {
         let now = self.state.time;
         if self.state.group(group).phase_times.last().is_some_and(|(phase, _)| *phase == Phase::Requested) {
@@ -79,7 +79,7 @@ impl Apply<'_> {
         }
     }
 
-    /// The first resource of a group on its way came online.
+    /// Records the Committed and Started phases when the first resource comes online on the new owner.
     pub(crate) fn time_first_start(&mut self, resource: ResourceId, ages: ReportAges) {
         let (now, group) = (self.state.time, self.state.config.resource(resource).group);
         if self.state.group(group).phase_times.last().is_none_or(|(phase, _)| *phase != Phase::Decided) {
@@ -92,7 +92,7 @@ impl Apply<'_> {
         });
     }
 
-    /// Ends the course of a group that has come online; each phase in milliseconds after the first.
+    /// Ends the timing of a group that has come online. Returns each phase in milliseconds after the first.
     pub(crate) fn finish_timing(&mut self, group: GroupId) -> Vec<(Phase, u32)> {
         let now = self.state.time;
         let mut phases = self.state.group(group).phase_times.clone();

@@ -1,8 +1,12 @@
-//! What a node may have left running when its life ended: services that a resource had others start, as with `systemctl start`
-//! (leases 20). Only the resource's own `terminate` ends them. So the group goes to another node and waits there, until `terminate` has
-//! had its time on the old one, or the remains are known to be gone. A file system that may still be mounted there is waited for however long it
-//! takes: the kernel writes its cache after all processes are gone, and two nodes that write to one disk destroy what is on it. Where a disk takes
-//! reservations its next owner keeps the old node from it, and no group waits (leases 25).
+//! Delays the start of a failed-over group while it may have leftovers on its previous node.
+//!
+//! Services that a resource started indirectly, as with `systemctl start`, outlive the incarnation, and only the
+//! resource's own `terminate` stops them (leases 20). The group therefore waits on its new owner until the time allowed
+//! for `terminate` has passed, or the leftovers are known to be gone.
+//!
+//! A file system that may still be mounted is waited for indefinitely: the kernel flushes its cache after all processes
+//! are gone, and two nodes that write to one disk corrupt it. If the disk supports reservations, the next owner fences
+//! the old node off and no group waits (leases 25).
 
 use crate::apply::Apply;
 use crate::next_command::node_command;
@@ -17,18 +21,20 @@ use model::{
 };
 use resource_types::{Leftover, ResourceSettings};
 
-/// Something of the group may still run on this node, outside the processes of its resource host.
+/// The wait of a group that may still have something running on `node`, outside the processes of its resource host.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LeftoverWait {
     pub node: NodeId,
-    /// `terminate` has had its time by then. `None`: only the node's next life or an administrator ends the wait.
+    /// End of the time allowed for `terminate`. With `None`, only the node's next incarnation or an administrator ends
+    /// the wait.
     pub until: Option<ClusterTime>,
-    /// The node fell silent with something exclusive of the group, such as a mounted file system, and `terminate` may never have been called.
+    /// The node went silent while it held something exclusive, such as a mounted file system, and `terminate` may never
+    /// have been called.
     pub mounted: bool,
 }
 
 impl Apply<'_> {
-    /// The group has left the node whose life ended, and is not to start anywhere yet.
+    /// Blocks the start of a group that has left a dead node, and records why.
     pub(crate) fn wait_for_leftovers(&mut self, group: GroupId, wait: LeftoverWait) {
         self.change_group(group, |group| group.leftover_wait = Some(wait));
         let (name, node) = (name_of_group(self.state, group), name_of_node(self.state, wait.node));
@@ -56,7 +62,8 @@ impl Apply<'_> {
         self.change_group(group, |group| group.leftover_wait = None);
     }
 
-    /// A node joins only when its resource host has ended what an earlier life left (leases 21).
+    /// Ends all waits for leftovers on the node. A join implies this, because the resource host first cleans up after
+    /// earlier incarnations (leases 21).
     pub(crate) fn clear_leftovers_on(&mut self, node: NodeId, why: Message) {
         for group in self.state.groups_with_leftovers_on(node) {
             self.change_group(group, |group| group.leftover_wait = None);
@@ -65,7 +72,8 @@ impl Apply<'_> {
         }
     }
 
-    /// What another life of the node saw is old news, and of a resource that is gone none at all.
+    /// Records that a resource's service ran outside the cluster's control. Ignores a report from another incarnation
+    /// or for a deleted resource.
     pub(crate) fn record_run_outside_cluster(
         &mut self,
         node: NodeId,
@@ -83,7 +91,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// An administrator says that the machine is off. Refuses 5056 for a node that is a member.
+    /// Handles an administrator's confirmation that the machine is off. Refuses with 5056 if the node is active.
     pub(crate) fn confirm_node_off(&mut self, node: NodeId) -> Result<Reply, Refused> {
         let Some(runtime) = self.state.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
         let name = name_of_node(self.state, node);
@@ -97,7 +105,8 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// What the end of its owner's life leaves of a group. `released`: the last words of the resource host, if it had any.
+    /// Returns the wait that a group needs after its owner's incarnation has ended. `released` is the group list from
+    /// the host's release message, if any.
     pub(crate) fn leftover_wait_for(
         &self,
         group: GroupId,
@@ -119,16 +128,16 @@ impl State {
             return Some(LeftoverWait { node, until: None, mounted: true });
         }
         let waited_for = running().filter(|id| self.leftover(**id) == Leftover::Service);
-        // One resource after the other (leases 20).
+        // Resources are terminated one after another (leases 20).
         let limit_ms: u64 = waited_for.map(|id| u64::from(self.terminate_limit_ms(*id))).sum();
         (limit_ms > 0).then(|| LeftoverWait { node, until: Some(self.time.plus_ms(limit_ms)), mounted: false })
     }
 
-    /// How long `terminate` may take for what the resource had others start; 0 when nothing can be left.
+    /// Returns the time allowed for `terminate` to stop the resource's leftovers; 0 if it cannot have any.
     pub(crate) fn terminate_limit_ms(&self, resource: ResourceId) -> u32 {
         let config = self.config.resource(resource);
         let leftover = self.leftover(resource);
-        // Asked of every resource of a node: most leave nothing.
+        // Fast path: this is called for every resource of a node, and most leave nothing.
         if leftover == Leftover::Nothing {
             return 0;
         }
@@ -139,7 +148,7 @@ impl State {
         self.leftover_at(resource, self.version())
     }
 
-    /// What the resource may leave, by the rules of a functional level.
+    /// Returns what the resource may leave behind under the rules of a functional level.
     pub fn leftover_at(&self, resource: ResourceId, version: Version) -> Leftover {
         let config = self.config.resource(resource);
         if !config.of_type.starts_elsewhere {
@@ -149,7 +158,7 @@ impl State {
         ResourceSettings { type_name: &config.type_name, level: version.level.into(), property: &property }.leftover()
     }
 
-    /// Whether a group waits for more than `ms` until what it may have left on the node is gone.
+    /// Returns whether any group must wait more than `ms` for leftovers on the node.
     pub fn waits_for_leftovers_on(&self, node: NodeId, ms: u64) -> bool {
         let left =
             self.runtime.groups.values().filter_map(|group| group.leftover_wait).filter(|left| left.node == node);
@@ -162,7 +171,8 @@ impl State {
         left.map(|(id, _)| *id).collect()
     }
 
-    /// Refuses ERROR_INVALID_STATE 5023: once the node is gone it could not be confirmed any more that it is off.
+    /// Refuses an eviction with ERROR_INVALID_STATE (5023) while a group waits indefinitely: an evicted node could no
+    /// longer be confirmed off.
     pub(crate) fn check_node_has_no_leftovers(&self, node: NodeId) -> Result<(), Refused> {
         let indefinite = |group: GroupId| self.group(group).leftover_wait.filter(|wait| wait.is_indefinite());
         let groups = self.groups_with_leftovers_on(node);

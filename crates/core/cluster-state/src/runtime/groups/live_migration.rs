@@ -1,7 +1,8 @@
-//! Virtual machines that go to another node while they run (policies 31, docs/decisions/0027-live-migration.md).
+//! Live migration of virtual machines (policies 31, docs/decisions/0027-live-migration.md).
 //!
-//! A move of their group begins with a copy of their memory, and until that is over everything of the group stays as it is. Then it goes on like any
-//! other move. Only the last memory goes with the `offline` of a machine, and its next attempt goes on with all of it, if that is on the target.
+//! A move of the group starts by copying the machine's memory, while the whole group keeps running. It then proceeds
+//! like any other move. The machine's `offline` transfers only the remaining memory, and its next attempt resumes from
+//! that state if it is on the target.
 
 use super::super::MoveCause;
 use crate::apply::Apply;
@@ -13,32 +14,34 @@ use model::{
 };
 use resource_types::{ResourceClass, Start};
 
-/// One machine on its way.
+/// The migration of one virtual machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Migration {
     pub to: NodeId,
-    /// That runs on the source.
+    /// The attempt that runs on the source node.
     pub attempt: Attempt,
     pub stage: MigrationStage,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MigrationStage {
-    /// Its memory is copied while it runs.
+    /// Memory is being copied while the machine runs.
     Copying,
-    /// It is paused, and the rest goes with its `offline`.
+    /// The machine is paused, and its `offline` transfers the rest.
     Copied,
-    /// Nothing of it is left on the source, and the target has everything.
+    /// Nothing is left on the source, and the target has the entire state.
     HandedOver,
 }
 
 use MigrationStage::{Copied, Copying, HandedOver};
 
-/// The parameter of a move that names this type says what becomes of its machines (CLUSTER_VM_MOVE_TYPE); all other numbers stop them.
+/// The CLUSTER_VM_MOVE_TYPE value for live migration, passed in the move parameter named after the resource type. Any
+/// other value stops the machines.
 const LIVE_MIGRATION: Value = Value::Dword(4);
 
 impl Apply<'_> {
-    /// With each move. What an earlier one has begun is over. Of several machines each would stand still until the last one is copied.
+    /// Starts a migration for a new move, replacing any earlier one. Only a single machine is migrated: with several,
+    /// each would be frozen until the last one is copied.
     pub(crate) fn start_migrations(&mut self, group: GroupId, to: NodeId, why: MoveCause) {
         self.end_migrations(group);
         let resources = self.state.resources_of(group).iter().copied();
@@ -49,7 +52,7 @@ impl Apply<'_> {
         }
     }
 
-    /// The machines of the group stay, or are shut down.
+    /// Cancels the group's migrations. Its machines stay where they are, or are shut down for the move.
     pub(crate) fn end_migrations(&mut self, group: GroupId) {
         if !self.state.runtime.migrations.is_empty() {
             for resource in self.state.resources_of(group).to_vec() {
@@ -58,7 +61,7 @@ impl Apply<'_> {
         }
     }
 
-    /// A client may want the machines to be stopped instead.
+    /// Cancels the migration if the client's move parameters request a stop instead.
     pub(crate) fn apply_move_parameters(&mut self, group: GroupId, parameters: &[(String, Value)]) {
         let stops = |(name, value): &(String, Value)| {
             resource_types::find(name).is_some_and(|known| known.migrates) && *value != LIVE_MIGRATION
@@ -68,7 +71,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Its memory is on the target, or cannot get there: then it is shut down, and starts there. If the target takes it no more, it just stays.
+    /// Handles the end of the memory copy. If the copy failed, the machine is shut down and started on the target. If
+    /// the target can no longer accept the group, the move is abandoned.
     pub(crate) fn memory_copied(
         &mut self,
         node: NodeId,
@@ -105,7 +109,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// By the word of the host on the source, where nothing of the attempt is left.
+    /// Records the source host's report that the machine is handed over and nothing of the attempt is left.
     pub(crate) fn mark_handed_over(&mut self, resource: ResourceId) {
         let attempt = self.state.resource(resource).attempt;
         let migration = self.state.runtime.migrations.get_mut(&resource);
@@ -114,7 +118,8 @@ impl Apply<'_> {
         }
     }
 
-    /// It is online. `start_ms`: how long a start takes; to go on is none.
+    /// Ends the migration when the machine is online. Restores `start_ms`, the last measured start time, because
+    /// resuming does not count as a start.
     pub(crate) fn finish_migration(&mut self, resource: ResourceId, start_ms: Option<u32>) {
         let (attempt, group) = (self.state.resource(resource).attempt, self.state.config.resource(resource).group);
         if self.state.resumes_migration(resource, attempt, self.state.group(group).owner) {
@@ -123,7 +128,7 @@ impl Apply<'_> {
         self.forget_migration(resource);
     }
 
-    /// A later move begins anew.
+    /// Removes the resource's migration, so that a later move starts afresh.
     pub(crate) fn forget_migration(&mut self, resource: ResourceId) {
         if !self.state.runtime.migrations.is_empty() {
             self.state.runtime.migrations.remove(&resource);
@@ -132,7 +137,8 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// What lies on a disk of its group moves with that disk, and not before.
+    /// Returns whether the resource can be live-migrated. It cannot if it depends on a disk of its group, because the
+    /// disk cannot move ahead of it.
     fn can_migrate(&self, resource: ResourceId, why: MoveCause) -> bool {
         let type_of = |id: ResourceId| resource_types::find(&self.config.resource(id).type_name);
         self.version() >= Version::SECOND
@@ -145,7 +151,8 @@ impl State {
                 .any(|provider| type_of(provider).is_some_and(|known| known.class == ResourceClass::Storage))
     }
 
-    /// The migration of what runs now, with its source; not of what has arrived or will not.
+    /// Returns the source node and the migration of the running attempt; `None` if it has already been handed over or
+    /// will not be.
     fn migration_from(&self, resource: ResourceId) -> Option<(NodeId, Migration)> {
         let migration = *self.runtime.migrations.get(&resource)?;
         let runtime = self.runtime.resources.get(&resource)?;
@@ -156,12 +163,12 @@ impl State {
         is_current.then_some((group.owner, migration))
     }
 
-    /// The way of what runs now to another node.
+    /// Returns the migration of the running attempt.
     pub fn migration(&self, resource: ResourceId) -> Option<Migration> {
         self.migration_from(resource).map(|(_, migration)| migration)
     }
 
-    /// Whether the group still runs as it is, because a machine of it is being copied to the target of its move.
+    /// Returns whether the group keeps running on its owner because a machine's memory is being copied to the target.
     pub(crate) fn is_being_copied(&self, group: GroupId) -> bool {
         let is_copied = |resource: &ResourceId| {
             let found = self.migration_from(*resource).is_some_and(|(_, migration)| migration.stage == Copying);
@@ -170,7 +177,7 @@ impl State {
         !self.runtime.migrations.is_empty() && self.resources_of(group).iter().any(is_copied)
     }
 
-    /// The machines whose memory is being copied, each with the node on which it runs.
+    /// Returns the machines whose memory is being copied, each with its source node.
     pub(crate) fn memory_copies(&self) -> Vec<(NodeId, ResourceId, Attempt)> {
         let found = self.runtime.migrations.keys().filter_map(|id| Some((*id, self.migration_from(*id)?)));
         let copying = found.filter(|(_, (_, migration))| migration.stage == Copying);
@@ -181,7 +188,7 @@ impl State {
         self.migration_from(resource).is_some_and(|(_, migration)| migration.stage == Copied)
     }
 
-    /// Whether a machine of the group is between two nodes: then the move cannot be undone any more.
+    /// Returns whether a machine of the group is between two nodes, after which the move cannot be undone.
     pub(crate) fn is_being_handed_over(&self, group: GroupId) -> bool {
         let is_between = |resource: &ResourceId| {
             let (migration, runtime) = (self.runtime.migrations.get(resource), self.resource(*resource));
@@ -193,13 +200,15 @@ impl State {
         !self.runtime.migrations.is_empty() && self.resources_of(group).iter().any(is_between)
     }
 
-    /// Whether this attempt on this node goes on with what was handed over to it. It is the next one after that, so nothing ran in between.
+    /// Returns whether this attempt on this node resumes from handed-over state. It must directly follow the migrated
+    /// attempt, so that nothing ran in between.
     pub(crate) fn resumes_migration(&self, resource: ResourceId, attempt: Attempt, node: NodeId) -> bool {
         let migration = self.runtime.migrations.get(&resource).filter(|found| found.stage == HandedOver);
         migration.is_some_and(|found| found.to == node && found.attempt.next() == attempt)
     }
 
-    /// The machines that this node brings to others now: at most MaximumParallelMigrations at one time, but all that are paused.
+    /// Returns the node's outgoing migrations: all paused machines, plus at most MaximumParallelMigrations that are
+    /// being copied.
     pub fn migrations_from(&self, node: NodeId) -> Vec<(ResourceId, Migration)> {
         let parallel_max = match self.hive.value("", "MaximumParallelMigrations") {
             Some(Value::Dword(number)) => (*number).max(1) as usize,
@@ -212,7 +221,8 @@ impl State {
         found
     }
 
-    /// What the host of the target needs to receive the machine that `from` brings there; `None` when it does not come.
+    /// Returns what the target's host needs to receive the machine from `from`; `None` if no such migration is
+    /// expected.
     pub fn incoming_migration(
         &self,
         resource: ResourceId,
@@ -226,7 +236,7 @@ impl State {
         is_expected.then(|| self.start_spec_on(resource, to, Epoch(epoch.0 + 1), attempt.next())).flatten()
     }
 
-    /// Whether the machine may still come to that node.
+    /// Returns whether the machine may still migrate to this node.
     pub fn expects_migration(&self, resource: ResourceId, attempt: Attempt, node: NodeId) -> bool {
         let migration = self.runtime.migrations.get(&resource);
         !self.is_owned_by(resource, node) && migration.is_some_and(|found| found.to == node && found.attempt == attempt)

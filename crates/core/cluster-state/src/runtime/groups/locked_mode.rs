@@ -1,5 +1,5 @@
-//! Locked mode: a group is not operated on while one of its resources is locked by its type, and is not moved on request
-//! while its property LockedFromMoving says so (policies 10.9).
+//! Locked mode (policies 10.9). A group refuses requests while one of its resources is locked by its type, and refuses
+//! moves while its LockedFromMoving property is set.
 
 use crate::apply::Apply;
 use crate::next_command::{group_command, resource_command};
@@ -8,7 +8,7 @@ use crate::state::State;
 use model::{GroupId, Refused, ResourceId, Win32Code, message};
 
 impl Apply<'_> {
-    /// The type's own word about what runs. A locked resource is free again when its attempt is over.
+    /// Applies a lock or unlock reported by the resource type. The lock also ends with the attempt.
     pub(crate) fn set_resource_locked(&mut self, resource: ResourceId, locked: bool) {
         if self.state.resource(resource).locked == locked {
             return;
@@ -24,23 +24,23 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// A resource of the group that its type has locked.
+    /// Returns a resource of the group that is locked by its type.
     pub(crate) fn locked_resource(&self, group: GroupId) -> Option<ResourceId> {
         self.config.group(group).resources.iter().copied().find(|id| self.resource(*id).locked)
     }
 
-    /// Whether the group is in locked mode, as its StatusInformation says.
+    /// Returns whether the group is in locked mode, as shown in its StatusInformation.
     pub fn is_locked(&self, group: GroupId) -> bool {
         self.config.groups.get(&group).is_some_and(|config| config.locked_from_moving)
             || self.config.groups.contains_key(&group) && self.locked_resource(group).is_some()
     }
 
-    /// Refuses ERROR_CLUSTER_RESOURCE_LOCKED_STATUS 5960 while a resource of the group is locked.
+    /// Refuses with ERROR_CLUSTER_RESOURCE_LOCKED_STATUS (5960) while a resource of the group is locked.
     pub(crate) fn check_group_not_locked(&self, group: GroupId) -> Result<(), Refused> {
         self.locked_resource(group).map_or(Ok(()), |locked| Err(self.locked_refusal(locked)))
     }
 
-    /// As [`State::check_group_not_locked`], and also while the group's LockedFromMoving is 1.
+    /// Like [`State::check_group_not_locked`], and also refuses while LockedFromMoving is 1.
     pub(crate) fn check_may_be_moved(&self, group: GroupId) -> Result<(), Refused> {
         self.check_group_not_locked(group)?;
         let config = self.config.group(group);
@@ -52,7 +52,7 @@ impl State {
         Err(Refused::new(Win32Code::ERROR_CLUSTER_RESOURCE_LOCKED_STATUS, message).next(next))
     }
 
-    /// Refuses 5960 when one of the resources is locked.
+    /// Refuses with 5960 if any of the resources is locked.
     pub(crate) fn check_none_locked(&self, mut resources: impl Iterator<Item = ResourceId>) -> Result<(), Refused> {
         resources.find(|id| self.resource(*id).locked).map_or(Ok(()), |locked| Err(self.locked_refusal(locked)))
     }

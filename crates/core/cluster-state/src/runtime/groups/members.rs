@@ -1,5 +1,6 @@
-//! A group's resources with all that is known about each, looked up once. Finding objects among a hundred thousand is most of
-//! what a small decision costs: code that asks several things about each resource of a group uses its members.
+//! Looks up the configuration and runtime state of a group's resources in one pass. Lookups among 100,000 objects
+//! dominate the cost of a small decision, so code that needs several attributes of each resource iterates over the
+//! members.
 
 use super::super::{Hold, ResourceRuntime};
 use crate::config::{GroupConfig, ResourceConfig};
@@ -11,12 +12,13 @@ use model::{GroupId, ResourceId};
 pub(crate) struct Member<'a> {
     pub config: &'a ResourceConfig,
     pub runtime: &'a ResourceRuntime,
-    /// It is to be online now: what was last asked for, which is the persistent state unless the request left that alone.
+    /// The resource should be online now. This is its persistent state, unless the last request overrode that
+    /// temporarily.
     pub desired_online: bool,
 }
 
 impl State {
-    /// In the order they were added.
+    /// Returns the group's members in the order in which they were added.
     pub(crate) fn members_of<'a>(&'a self, group: &'a GroupConfig) -> impl Iterator<Item = Member<'a>> {
         group.resources.iter().map(|id| {
             let (config, runtime) = (&**self.config.resource(*id), self.resource(*id));
@@ -28,28 +30,28 @@ impl State {
         })
     }
 
-    /// The resources of a group, in the order they were added.
+    /// Returns the group's resources in the order in which they were added.
     pub(crate) fn resources_of(&self, group: GroupId) -> &[ResourceId] {
         self.config.groups.get(&group).map_or(&[], |group| &group.resources)
     }
 
-    /// Whether anything of the group may be running.
+    /// Returns whether anything of the group may be running.
     pub(crate) fn group_may_be_running(&self, group: GroupId) -> bool {
         self.resources_of(group).iter().any(|id| self.resource(*id).may_be_running)
     }
 
-    /// Whether any resource of the group is wanted online, and not held back until a request.
+    /// Returns whether any resource of the group should be online and is not held until a request.
     pub(crate) fn group_desired_online(&self, group: GroupId) -> bool {
         let free = |hold: Option<Hold>| hold.is_none_or(|hold| hold == Hold::Restarting);
         self.members_of(self.config.group(group)).any(|member| member.desired_online && free(member.runtime.hold))
     }
 
-    /// As [`Member::desired_online`], of one resource.
+    /// Returns [`Member::desired_online`] for one resource.
     pub(crate) fn desired_online(&self, resource: ResourceId) -> bool {
         self.resource(resource).requested_online.unwrap_or_else(|| self.persistent_online(resource))
     }
 
-    /// What the database wants of the resource (policies 2): its own persistent state, else the group's.
+    /// Returns whether the resource's persistent state is online (policies 2): its own if set, else its group's.
     pub fn persistent_online(&self, resource: ResourceId) -> bool {
         let resource = self.config.resource(resource);
         resource.persistent_online.unwrap_or_else(|| self.config.group(resource.group).persistent_online)
@@ -57,7 +59,7 @@ impl State {
 }
 
 impl ResourceConfig {
-    /// What the database wants of a resource of this group.
+    /// Returns whether the persistent state of this resource of `group` is online.
     fn persistent_online_in(&self, group: &GroupConfig) -> bool {
         self.persistent_online.unwrap_or(group.persistent_online)
     }

@@ -1,5 +1,5 @@
-//! Moves on request (policies 10): asked for, queued while something stands against them, cancelled, and what follows when
-//! the group does not come to its state at the target.
+//! Requested moves (policies 10): starts them, queues them while they are blocked, cancels them, and reverts them if
+//! the group fails on the target.
 
 use super::super::{Arrival, MoveCause, Moving, QueuedMove, Recovery};
 use crate::apply::Apply;
@@ -12,15 +12,16 @@ use model::Message;
 use model::flags::MoveFlags;
 use model::{GroupId, NodeId, Refused, ResourceId, Value, Win32Code, message};
 
-/// What stands against a move.
+/// The reason why a move is blocked.
 struct MoveObstacle {
     refusal: Refused,
-    /// It may go by itself or by an administrator's hand, so that a queued move waits for that.
+    /// The obstacle may clear, on its own or through an administrator, so a queued move waits for it.
     is_temporary: bool,
 }
 
 impl Apply<'_> {
-    /// To the named node, or to the best other one (policies 9.1, 9.2). Refuses 87, 5012, 5908, 5959, 5023, 5960, 5005, 70, 5071.
+    /// Moves the group to the given node, or to the best other one (policies 9.1, 9.2). Refuses with 87, 5012, 5908,
+    /// 5959, 5023, 5960, 5005, 70, 5071.
     pub(crate) fn move_group(
         &mut self,
         group: GroupId,
@@ -69,7 +70,7 @@ impl Apply<'_> {
         Reply::Pending
     }
 
-    /// Something has changed that may have stood against the group's queued move.
+    /// Retries the group's queued move. Returns whether it was started or dropped.
     pub(crate) fn try_queued_move(&mut self, group: GroupId) -> bool {
         let Some(QueuedMove { to, flags }) = self.state.group(group).queued else { return false };
         if self.state.injected_faults.forget_queue || self.state.check_group_may_move(group).is_err() {
@@ -102,7 +103,8 @@ impl Apply<'_> {
         true
     }
 
-    /// CancelClusterGroupOperation: the group stays, or goes back, where it was, in its persistent state. Refuses 87, 5012, 5023.
+    /// Implements CancelClusterGroupOperation: the group stays on, or returns to, its source node in its persistent
+    /// state. Refuses with 87, 5012, 5023.
     pub(crate) fn cancel_group_operation(&mut self, group: GroupId, flags: u32) -> Result<Reply, Refused> {
         if flags != 0 {
             let message = message!(CancellationHasNoFlags { flags });
@@ -138,8 +140,9 @@ impl Apply<'_> {
         Ok(Reply::Pending)
     }
 
-    /// A resource failed before the group had come to its state at the target of a move: back to the source, or to the most
-    /// preferred node, if the request said so. `false`: the failure is like any other.
+    /// Handles a resource that failed before its group finished starting on the target of a move. If the request's
+    /// flags say so, moves the group back to the source or to its most preferred node. Returns `false` if normal
+    /// recovery applies.
     pub(crate) fn move_failed(&mut self, resource: ResourceId, what: &Message) -> bool {
         let group = self.state.config.resource(resource).group;
         let Some(Arrival { from, flags }) = self.state.group(group).arrival else { return false };
@@ -164,7 +167,7 @@ impl Apply<'_> {
         true
     }
 
-    /// The group has come to its state at the target, or as near as it can.
+    /// Ends the arrival once the group has reached its desired state on the target, or cannot get any closer.
     pub(crate) fn end_arrival(&mut self, group: GroupId) {
         if self.state.group(group).arrival.is_some() && !self.state.is_arriving(group) {
             self.change_group(group, |group| group.arrival = None);
@@ -173,13 +176,13 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Whether the group starts before all others at the target of a move (policies 10, HIGH_PRIORITY_START).
+    /// Returns whether the group starts before all others on the target of its move (policies 10, HIGH_PRIORITY_START).
     pub fn starts_first(&self, group: GroupId) -> bool {
         let arrival = self.runtime.groups.get(&group).and_then(|group| group.arrival);
         arrival.is_some_and(|arrival| arrival.flags.has(MoveFlags::HIGH_PRIORITY_START))
     }
 
-    /// Where a move goes, or what stands against it.
+    /// Returns the target of a move, or the obstacle that blocks it.
     fn move_target(&self, group: GroupId, node: Option<NodeId>, flags: MoveFlags) -> Result<NodeId, MoveObstacle> {
         if !flags.has(MoveFlags::IGNORE_RESOURCE_STATUS) {
             self.check_may_be_moved(group).map_err(|refusal| MoveObstacle { refusal, is_temporary: true })?;
@@ -201,14 +204,15 @@ impl State {
         }
     }
 
-    /// What the queued move of the group waits for; `None` without one, or when it begins at the next look.
+    /// Returns what blocks the group's queued move; `None` if there is no such move, or if it starts at the next
+    /// reconciliation.
     pub(crate) fn queue_obstacle(&self, group: GroupId) -> Option<Refused> {
         let QueuedMove { to, flags } = self.group(group).queued?;
         let busy = self.check_group_may_move(group).err();
         busy.or_else(|| self.move_target(group, to, flags).err().map(|obstacle| obstacle.refusal))
     }
 
-    /// Some resource is on its way, or will be when it is its turn.
+    /// Returns whether any resource is pending or still waiting for its turn to start.
     fn is_arriving(&self, group: GroupId) -> bool {
         self.config.group(group).resources.iter().any(|id| {
             let resource = self.resource(*id);
@@ -218,8 +222,8 @@ impl State {
         })
     }
 
-    /// A move's parameters are named after resource types. Refuses ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, and 87 for a name
-    /// that comes twice.
+    /// Checks that each move parameter is named after a resource type. Refuses with
+    /// ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, or with 87 for a duplicate name.
     fn check_parameters(&self, parameters: &[(String, Value)]) -> Result<(), Refused> {
         for (position, (name, _)) in parameters.iter().enumerate() {
             self.resolve_type(name)?;
@@ -231,7 +235,7 @@ impl State {
         Ok(())
     }
 
-    /// The best node for a group that is to be online, its owner among them (BEST_POSSIBLE_NODE).
+    /// Returns the best node on which to bring the group online, which may be its owner (BEST_POSSIBLE_NODE).
     pub(crate) fn best_node(&self, group: GroupId) -> NodeId {
         let owner = self.group(group).owner;
         let can_run = |node: &NodeId| self.obstacle(group, *node, false).is_none();
@@ -240,7 +244,7 @@ impl State {
         preferred.or_else(|| can_run(&owner).then_some(owner)).or_else(other).unwrap_or(owner)
     }
 
-    /// The resource whose failure ended a move, for its event.
+    /// Returns the event clause that names the resource whose failure reverted a move.
     pub(crate) fn describe_failed_move(&self, resource: ResourceId) -> Message {
         message!(MoveFailedBecauseOf { resource: name_of_resource(self, resource) })
     }

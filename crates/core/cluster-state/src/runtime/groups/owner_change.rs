@@ -1,7 +1,7 @@
-//! Changes of a group's owner.
+//! Changes a group's owner: moves, failover from a dead or evicted node, and parking.
 //!
-//! R0: [`Apply::change_owner`] is the only writer of an owner after the group's creation, and it panics when something of
-//! the group may still be running. Everything else here decides when and where to.
+//! R0: [`Apply::change_owner`] is the only writer of an owner after the group's creation, and it panics if anything of
+//! the group may still be running. The rest of this module decides when and where to move.
 
 use super::super::{Arrival, GroupRuntime, Hold, MoveCause, Moving, QueuedMove, Recovery, Starting};
 use crate::apply::Apply;
@@ -13,24 +13,24 @@ use imbl::Vector;
 use model::flags::MoveFlags;
 use model::{Attempt, Epoch, GroupId, Message, NodeId, NodeState, ResourceId, ResourceState, message};
 
-/// Candidates that were not taken, each with its reason.
+/// Rejected candidate nodes, each with the reason.
 type RejectedNodes = Vec<(NodeId, Message)>;
 
-/// Why a group goes to another node, in the words and with the rule of its event.
+/// Why a group changes its owner: the level, rule and text of the event.
 pub(crate) struct MoveReason {
     pub level: Level,
     pub rule: &'static str,
-    /// The half of a sentence after "because"; empty for a move that needs no reason.
+    /// The clause after "because"; empty for a move that needs no reason.
     pub because: Message,
     pub refused: Vec<(NodeId, Message)>,
 }
 
-/// More than a cluster gives in its life.
+/// Epoch increment on forced quorum: more than a cluster uses in its lifetime.
 const FORCED_QUORUM_EPOCH_STEP: u64 = 1 << 32;
 
 impl Apply<'_> {
-    /// Gives the group to another node. Nothing of it may be running (R0). Its resources begin there again: what failed on
-    /// the old owner is forgotten (policies 6, step 4). Without a reason the history says nothing of it.
+    /// Gives the group to another node. Nothing of it may be running (R0). Its resources start afresh there: failures
+    /// on the old owner are forgotten (policies 6, step 4). Without a reason, no event is recorded.
     pub(crate) fn change_owner(&mut self, group: GroupId, to: NodeId, parked: bool, reason: Option<MoveReason>) {
         let resources = self.state.resources_of(group).to_vec();
         for id in &resources {
@@ -42,8 +42,8 @@ impl Apply<'_> {
         let on_request = moving.is_some_and(|moving| moving.why.is_on_request() || moving.why.is_drain());
         for id in resources {
             self.change_resource(id, |resource| {
-                // What was offline stays so when an administrator moves the group (policies 10.10); else each resource has its
-                // persistent state again.
+                // A temporarily offline resource stays offline when an administrator moves the group (policies 10.10).
+                // Otherwise each resource returns to its persistent state.
                 resource.requested_online = resource.requested_online.filter(|online| on_request && !online);
                 resource.state = ResourceState::Offline;
                 resource.recovery = Recovery::Free;
@@ -75,7 +75,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Quorum was forced: whatever epochs were given where this state does not know of it, those to come are higher.
+    /// Raises all epochs after forced quorum, above any that may have been issued in entries that this state lacks.
     pub(crate) fn raise_epochs(&mut self) {
         if self.state.injected_faults.forget_epochs {
             return;
@@ -98,14 +98,14 @@ impl Apply<'_> {
         self.record_group(reason.level, group, reason.rule, text, reason.refused);
     }
 
-    /// Begins a move: everything of the group is taken offline first (policies 6, step 1). Groups that a SameNode rule keeps with it
-    /// move too (policies 9.29), unless the request ignores affinity rules.
+    /// Starts a move, which first takes the whole group offline (policies 6, step 1). Its SameNode companions move too
+    /// (policies 9.29), unless the request ignores affinity rules.
     pub(crate) fn start_move(&mut self, group: GroupId, to: NodeId, why: MoveCause, flags: MoveFlags) {
-        // The node where a group is kept offline was chosen for that group alone; a drain handles each group by itself.
+        // A parking node was chosen for this group alone, and a drain handles each group separately.
         let alone = flags.has(MoveFlags::IGNORE_AFFINITY_RULE) || why == MoveCause::Parked;
         let companions = if alone { Vec::new() } else { self.state.companions(group) };
         self.start_single_move(group, to, why, flags);
-        // A drain, resume or failback of the group is one of its companions too.
+        // Companions inherit the cause of a drain, resume or failback.
         let why = if why.is_on_request() { why } else { MoveCause::Requested };
         for companion in companions {
             let (name, with) = (name_of_group(self.state, companion), name_of_group(self.state, group));
@@ -116,7 +116,7 @@ impl Apply<'_> {
         }
     }
 
-    /// As [`Apply::start_move`], without companions.
+    /// Like [`Apply::start_move`], without companions.
     fn start_single_move(&mut self, group: GroupId, to: NodeId, why: MoveCause, flags: MoveFlags) {
         self.start_move_timing(group);
         self.change_group(group, |group| {
@@ -126,14 +126,14 @@ impl Apply<'_> {
         self.start_migrations(group, to, why);
     }
 
-    /// Ends a move once nothing of the group is left on its owner. The target is looked at again, because it may have gone
-    /// meanwhile.
+    /// Completes a move once the group has fully stopped on its owner. The target is checked again, because it may have
+    /// become unsuitable. Returns whether anything changed.
     pub(crate) fn finish_move(&mut self, group: GroupId) -> bool {
         let Some(moving) = self.state.group(group).moving else { return false };
         if self.state.group_may_be_running(group) {
             return false;
         }
-        // Meanwhile a better one may have come up; but what has been handed over is where it is.
+        // A better node may have come up meanwhile, but a machine that was handed over is tied to its target.
         let may_change = moving.why == MoveCause::Failback && !self.state.is_being_handed_over(group);
         let better = if may_change { self.state.failback_target(group) } else { None };
         let to = better.unwrap_or(moving.to);
@@ -167,7 +167,8 @@ impl Apply<'_> {
         true
     }
 
-    /// The target cannot take the group any more: another node does, or all that were refused are given back.
+    /// Moves the group to another node because the target can no longer accept it. If there is none, returns all
+    /// rejected nodes.
     fn move_elsewhere(
         &mut self,
         group: GroupId,
@@ -182,7 +183,7 @@ impl Apply<'_> {
         Ok(())
     }
 
-    /// The group stays on its owner, and comes online there again.
+    /// Abandons the move. The group stays on its owner and comes online there again.
     pub(crate) fn abandon_move(&mut self, group: GroupId, to: NodeId, obstacle: &Unsuitable, refused: RejectedNodes) {
         self.change_group(group, |group| group.moving = None);
         self.end_migrations(group);
@@ -192,7 +193,7 @@ impl Apply<'_> {
         self.record_group(Level::Warning, group, "policies 9.5", text, refused);
     }
 
-    /// A drain leaves nothing behind: the group is kept offline on another node.
+    /// Parks the group on another node, so that a drain leaves nothing behind.
     pub(crate) fn park_elsewhere(&mut self, group: GroupId, to: NodeId, because: Message, refused: RejectedNodes) {
         let reason = MoveReason { level: Level::Warning, rule: "policies 12.10", because, refused };
         self.change_owner(group, to, true, Some(reason));
@@ -227,8 +228,8 @@ impl Apply<'_> {
         }
     }
 
-    /// The owner's incarnation has ended: whatever of the group was running is gone, and it goes to another node at once
-    /// (policies 6). A move that was under way goes on to its target.
+    /// Fails the group over after its owner's incarnation has ended: its resources count as stopped, and it gets a new
+    /// owner immediately (policies 6). A requested move that was in progress continues to its target.
     pub(crate) fn leave_dead_owner(&mut self, group: GroupId, end: &IncarnationEnd) {
         for id in self.state.resources_of(group).to_vec() {
             self.change_resource(id, |resource| {
@@ -271,8 +272,8 @@ impl Apply<'_> {
         }
     }
 
-    /// The owner leaves the cluster for good. Without any active node another one becomes the owner, where the group waits
-    /// until a node joins.
+    /// Moves the group off an evicted owner. If no node is active, any other node becomes the owner, and the group
+    /// waits there until one joins.
     pub(crate) fn leave_evicted_owner(&mut self, group: GroupId) {
         let owner = self.state.group(group).owner;
         let because = message!(NodeIsEvicted { node: name_of_node(self.state, owner) });
@@ -288,7 +289,8 @@ impl Apply<'_> {
         self.change_group(group, |group| group.settled = false);
     }
 
-    /// Moves the group to the chosen node, or parks it on another one. Without any active node it stays where it is.
+    /// Moves the group to the chosen node, or parks it on another one. Returns `false`, leaving it in place, if no node
+    /// is available.
     fn move_or_park(&mut self, group: GroupId, chosen: Option<NodeId>, reason: Option<MoveReason>) -> bool {
         let parking = || self.state.plan_parking(group).map(|node| (node, true));
         let Some((to, parked)) = chosen.map(|node| (node, false)).or_else(parking) else { return false };
@@ -296,8 +298,8 @@ impl Apply<'_> {
         true
     }
 
-    /// Looks whether the owner can run the group at all, and finds another one if not (policies 9, parking). A group that
-    /// was not parked stays on an owner that is paused or about to stop.
+    /// Checks that the owner can run the group, and otherwise finds another node or parks it (policies 9, parking). A
+    /// group that is not parked stays on an owner that is paused or about to stop.
     pub(crate) fn settle_owner(&mut self, group: GroupId) -> bool {
         let runtime = self.state.group(group);
         if runtime.waits_for_node() {
@@ -332,7 +334,8 @@ impl Apply<'_> {
         true
     }
 
-    /// The owner is one that may start what is wanted of the group: company is not asked about again (policies 9.27).
+    /// Accepts the owner for a group that should run, so that affinity and capacity are not checked again (policies
+    /// 9.27).
     fn mark_settled(&mut self, group: GroupId) -> bool {
         let runtime = self.state.group(group);
         let waits = runtime.starting.is_some_and(Starting::waits);
@@ -342,7 +345,7 @@ impl Apply<'_> {
         false
     }
 
-    /// Keeps the group offline where it is.
+    /// Keeps the group offline on its current owner.
     pub(crate) fn park(&mut self, group: GroupId, because: Message, refused: Vec<(NodeId, Message)>) {
         self.park_with_rule(group, "policies 9.16", because, refused);
     }
@@ -376,8 +379,9 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// What has come to speak against the target of a move. A group that a drain moved although no node could take it is not started
-    /// against a rule (policies 12.10); any other target was chosen with everything in view, or by the request.
+    /// Returns what now makes the target of a move unsuitable. A group that a drain moved although no node could accept
+    /// it must not start in violation of a rule (policies 12.10). Any other target was already checked against all
+    /// filters, or chosen by the request.
     pub(crate) fn target_obstacle(&self, group: GroupId, moving: Moving) -> Option<Unsuitable> {
         match moving.why {
             MoveCause::Drained | MoveCause::Parked => self.obstacle(group, moving.to, false),
@@ -385,8 +389,8 @@ impl State {
         }
     }
 
-    /// What speaks against the owner: what it is, and while the group has yet to be started there also what else it has. A group
-    /// that was started stays in bad company (policies 9.27).
+    /// Returns what makes the owner unsuitable. Conflicts with other groups count only until the group has started
+    /// there; after that it stays (policies 9.27).
     fn owner_unsuitable(&self, group: GroupId, runtime: &GroupRuntime) -> Option<Unsuitable> {
         self.unsuitable(group, runtime.owner).or_else(|| {
             let waits = runtime.starting.is_some_and(Starting::waits);
@@ -397,8 +401,8 @@ impl State {
         })
     }
 
-    /// Nothing of the group has ever been started, and it has never moved. That such a group begins its life on another node
-    /// than the one it was written down with is no news.
+    /// Returns whether the group has never been started or moved. No event is recorded when such a group leaves its
+    /// initial owner.
     pub(crate) fn is_new(&self, group: GroupId) -> bool {
         let never_started = |id: &ResourceId| self.resource(*id).attempt == Attempt(0);
         self.group(group).epoch == Epoch(1) && self.resources_of(group).iter().all(never_started)

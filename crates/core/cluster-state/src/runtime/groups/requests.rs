@@ -1,7 +1,7 @@
-//! Requests about groups: online and offline (policies 2, 9, 10). Moves are in [`super::moves`].
+//! Handles requests to bring a group online or take it offline (policies 2, 9, 10). Moves are in [`super::moves`].
 //!
-//! A request checks, writes what is wanted and marks the group; the steps are reconciliation's. `Done` means that nothing
-//! is left to do, `Pending` (ERROR_IO_PENDING) that it goes on.
+//! A handler validates the request, writes the desired state and marks the group dirty; reconciliation does the work.
+//! `Done` means that nothing is left to do, `Pending` (ERROR_IO_PENDING) that work continues.
 
 use super::super::Recovery;
 use crate::apply::Apply;
@@ -16,8 +16,8 @@ use model::flags::{MoveFlags, OfflineGroupFlags, OnlineGroupFlags};
 use model::{GroupId, NodeId, Refused, ResourceId, ResourceState, Version, Win32Code, message};
 
 impl Apply<'_> {
-    /// Every resource of the group is to be online, bottom-up; with a node, there. Refuses 87, 5012, 5023, 5959, 5960, 5005, 70,
-    /// 5071. SYNCHRONOUS is the caller's business: nothing here waits.
+    /// Brings all resources of the group online, providers first, on `node` if given. Refuses with 87, 5012, 5023,
+    /// 5959, 5960, 5005, 70, 5071. Nothing here blocks: the caller implements SYNCHRONOUS.
     pub(crate) fn online_group(&mut self, group: GroupId, node: Option<NodeId>, flags: u32) -> Result<Reply, Refused> {
         let flags = OnlineGroupFlags::from_bits(flags)?;
         self.state.check_group_idle(group)?;
@@ -26,7 +26,7 @@ impl Apply<'_> {
         let best = flags.has(OnlineGroupFlags::BEST_POSSIBLE_NODE).then(|| self.state.best_node(group));
         let node = match node.or(best) {
             Some(node) => node,
-            // It waits for another node; the request does not.
+            // The group is waiting for another node, but the request does not wait.
             None if self.state.waits_for_node(group) && self.state.unsuitable(group, owner).is_some() => {
                 self.state.choose_target(group, ignore_rules)?
             }
@@ -41,7 +41,7 @@ impl Apply<'_> {
         self.state.check_can_run(group, node, ignore_rules)?;
         let resources = self.state.resources_of(group).to_vec();
         let all_online = resources.iter().all(|id| self.state.resource(*id).state == ResourceState::Online);
-        // What was brought online without its persistent state is to stay online from now on.
+        // Resources that are online against their persistent state must stay online from now on.
         let is_persistent = resources.iter().all(|id| self.state.persistent_online(*id));
         let nothing_to_do =
             all_online && is_persistent && node == owner && self.state.config.group(group).persistent_online;
@@ -71,8 +71,8 @@ impl Apply<'_> {
         Ok(if all_online && node == owner { Reply::Done } else { Reply::Pending })
     }
 
-    /// A request brings something online where the group is: the company there was asked about, or passed by, and is not asked
-    /// about again (policies 9.27, 9.34).
+    /// Lets the group start on its current owner. The request has already checked or overridden affinity and capacity,
+    /// so they are not checked again (policies 9.27, 9.34).
     pub(crate) fn activate_on_owner(&mut self, group: GroupId) {
         self.change_group(group, |group| {
             group.parked = false;
@@ -80,7 +80,7 @@ impl Apply<'_> {
         });
     }
 
-    /// Every resource of the group is to be offline, top-down. Refuses 87, 5012, 5023, 5959, 5960.
+    /// Takes all resources of the group offline, dependents first. Refuses with 87, 5012, 5023, 5959, 5960.
     pub(crate) fn offline_group(&mut self, group: GroupId, flags: u32) -> Result<Reply, Refused> {
         let flags = OfflineGroupFlags::from_bits(flags)?;
         self.state.check_group_idle(group)?;
@@ -100,7 +100,7 @@ impl Apply<'_> {
         Ok(if self.state.group_may_be_running(group) { Reply::Pending } else { Reply::Done })
     }
 
-    /// An operator's request gives the group its failovers back (policies 6).
+    /// Resets the group's failover budget, as every operator request does (policies 6).
     pub(crate) fn reset_failover_budget(&mut self, group: GroupId) {
         self.change_group(group, |group| {
             group.failovers = Vector::new();
@@ -108,7 +108,8 @@ impl Apply<'_> {
         });
     }
 
-    /// A request to go online ends what holds the resource back, and gives it a fresh budget of restarts.
+    /// Clears a resource's hold and recovery state for an online request. A failed resource gets a fresh restart
+    /// budget.
     pub(crate) fn unblock_start(&mut self, resource: ResourceId) {
         self.change_resource(resource, |resource| {
             resource.hold = None;
@@ -120,7 +121,7 @@ impl Apply<'_> {
         });
     }
 
-    /// Of a resource whose group goes offline.
+    /// Clears the hold and failure of a resource whose group is going offline.
     fn reset_for_offline(&mut self, resource: ResourceId) {
         self.change_resource(resource, |resource| {
             resource.hold = None;
@@ -130,7 +131,7 @@ impl Apply<'_> {
         self.end_failure(resource);
     }
 
-    /// A failed resource that is to be offline becomes Offline, at once or when what is left of it is gone.
+    /// Turns a Failed resource Offline, immediately or once its leftovers are gone.
     pub(crate) fn end_failure(&mut self, resource: ResourceId) {
         self.change_resource(resource, |resource| {
             if resource.state == ResourceState::Failed {
@@ -142,7 +143,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// A group is not operated on while it moves, its move is queued, or one of its resources is pending (policies 10.8,
+    /// Refuses to operate on a group that is moving, has a queued move, or has a pending resource (policies 10.8,
     /// 10.29).
     pub(crate) fn check_group_idle(&self, group: GroupId) -> Result<(), Refused> {
         self.check_group_may_move(group)?;
@@ -154,7 +155,7 @@ impl State {
         Err(Refused::new(Win32Code::ERROR_CLUSTER_GROUP_QUEUED, message).next(group_command("cancel", &name)))
     }
 
-    /// As [`State::check_group_idle`], but for a queued move.
+    /// Like [`State::check_group_idle`], but allows a queued move.
     pub(crate) fn check_group_may_move(&self, group: GroupId) -> Result<(), Refused> {
         self.check_not_deleting(group)?;
         if self.group(group).moving.is_some() {
@@ -183,9 +184,9 @@ impl State {
         Err(Refused::new(Win32Code::ERROR_GROUP_NOT_AVAILABLE, message).next(group_command("show", &name)))
     }
 
-    /// Refuses with the code of the first filter that the node fails (policies 9.1).
+    /// Refuses with the code of the first placement filter that the node fails (policies 9.1).
     pub(crate) fn check_can_run(&self, group: GroupId, node: NodeId, ignore_rules: bool) -> Result<(), Refused> {
-        // Where it runs it may stay (policies 9.27).
+        // A group may stay where it already runs (policies 9.27).
         let settled = self.group(group).settled && self.group(group).owner == node;
         let obstacle = if settled { self.unsuitable(group, node) } else { self.obstacle(group, node, ignore_rules) };
         let Some(obstacle) = obstacle else { return Ok(()) };
@@ -195,10 +196,10 @@ impl State {
         Err(Refused::new(code, message).next(suggest_for_obstacle(&obstacle, &name)))
     }
 
-    /// The command that moves the group away, if it can be moved now.
+    /// Suggests moving the group if that is possible now, else returns `fallback`.
     pub(crate) fn suggest_move_or(&self, group: GroupId, fallback: String) -> String {
         let can_move = || self.check_group_may_move(group).is_ok() && self.choose_target(group, false).is_ok();
-        // Programs of the first level always keep this one with the answer.
+        // Level 1 releases always store this suggestion with the reply.
         if self.version() < Version::SECOND || can_move() {
             group_command("move", &self.config.group(group).name)
         } else {
@@ -224,7 +225,7 @@ impl State {
     }
 }
 
-/// What shows the obstacle, or takes it away.
+/// Suggests a command that shows or removes the obstacle.
 pub(crate) fn suggest_for_obstacle(obstacle: &Unsuitable, node: &str) -> String {
     match obstacle {
         Unsuitable::Down | Unsuitable::Stopping => "quorate node list".into(),

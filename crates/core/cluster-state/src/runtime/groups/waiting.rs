@@ -1,17 +1,17 @@
-//! Why a group whose resources are wanted online is not being started: the one place that answers it.
+//! The single source of truth for why a group that should be online is not being started.
 //!
-//! Reconciliation asks [`State::start_obstacle`] before it starts anything of a group, and the views of a group ask
-//! [`State::waiting`]. Both answers follow from the state and are stored nowhere, so a reason ends by itself as soon as
-//! what it looks at has changed. Two kinds:
+//! Reconciliation calls [`State::start_obstacle`] before it starts any resource, and views call [`State::waiting`].
+//! Both results are computed from the state and never stored, so a reason disappears as soon as its inputs change.
+//! There are two kinds:
 //!
-//! - An obstacle of the owner holds back every start, also the restart of one resource of a group that runs.
-//! - Every other one holds back the start of a *group* only. A group that has [`GroupRuntime::started`] is not asked again until
-//!   it was offline or changed its owner: what its policies meant for its start does not stop it later.
+//! - An obstacle on the owner blocks every start, including the restart of one resource in a running group.
+//! - Any other reason blocks only the start of the *group*. Once [`GroupRuntime::started`] is set, it is not checked
+//!   again until the group has been offline or has changed its owner, so start policies never stop a group later.
 //!
-//! A group that waits has to be looked at again when its reason ends. Code that changes what a reason depends on marks the groups
-//! that may wait for it as dirty, in the same entry; a reason that ends by time has a [`super::Timer`] that stands as long as the
-//! reason does, and marks them when it is due. To add a reason, add a variant with its words, rule and bit, ask for it in
-//! [`State::start_obstacle`], and see to the waking.
+//! A waiting group must be reconciled when its reason ends. Code that changes the inputs of a reason marks the affected
+//! groups dirty in the same entry. A reason that expires has a [`crate::runtime::Timer`], which exists as long as the
+//! reason does and marks the groups when it fires. To add a reason, add a variant with its message, rule and status
+//! bit, check it in [`State::start_obstacle`], and make sure that the group is woken.
 
 use super::super::{GroupRuntime, Hold, LeftoverWait, Provider, StartStage};
 use crate::next_command::node_command;
@@ -30,44 +30,44 @@ mod status {
     pub const WAITING_FOR_DEPENDENCIES: u64 = 0x1000;
 }
 
-/// Why a group is not started.
+/// Why a group is not being started.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum WaitReason {
-    /// The cluster has started, and the group prefers this node, which is down, to all that are Up (policies 7.10).
+    /// During cluster startup, the group prefers this Down node to all nodes that are Up (policies 7.10).
     ForNode { node: NodeId, until: ClusterTime },
-    /// The cluster has started, and groups of higher priority are being started (policies 8.11).
+    /// During cluster startup, groups of higher priority are still starting (policies 8.11).
     ForTurn,
-    /// Its GroupStartDelay is not over (policies 8.12).
+    /// The group's GroupStartDelay has not expired (policies 8.12).
     StartDelay(ClusterTime),
-    /// Its owner is down and no other node can take it (policies 9.15).
+    /// The owner is down and no other node can accept the group (policies 9.15).
     OwnerDown(NodeId),
     /// Nothing goes online on a paused node (policies 12.3).
     OwnerPaused(NodeId),
     /// Nothing goes online in a cluster that is shut down (policies 12.35).
     ShutDown,
-    /// It made room for this group of higher priority (policies 8.15).
+    /// The group was preempted by this group of higher priority (policies 8.15).
     Preempted(GroupId),
-    /// Parked: no node is Up that can run it (policies 9.16).
+    /// Parked: no node that can run the group is Up (policies 9.16).
     Parked,
-    /// What it depends on is not ready (policies 11.1).
+    /// A provider is not ready (policies 11.1).
     Provider(Provider),
-    /// The start of the cluster, or the end of its owner, left it offline; only a request starts it (policies 8). Never an
-    /// obstacle: the resources themselves are held.
+    /// Cluster startup or the loss of its owner left the group offline, and only a request starts it (policies 8).
+    /// Never returned as a start obstacle, because the hold is on the resources themselves.
     Held(Hold),
-    /// Something of it may still run on the node that it has left (policies 22).
+    /// The group may still have leftovers on its previous node (policies 22).
     Leftovers(LeftoverWait),
-    /// Parked: every node that could run it has a group that is anti-affine to it, and the classes are enforced (policies 9.25).
+    /// Parked: every eligible node has an anti-affine group, and anti-affinity is enforced (policies 9.25).
     AntiAffinity,
-    /// Parked: affinity rules stand against every node that could run it (policies 9.36).
+    /// Parked: affinity rules forbid every eligible node (policies 9.36).
     Affinity,
-    /// Parked: groups of lower priority are being taken offline on this node, to make room for it (policies 8.13).
+    /// Parked: groups of lower priority are being preempted on this node to free capacity (policies 8.13).
     Preempting(NodeId),
-    /// Parked: no node that could run it has room for it (policies 9.22).
+    /// Parked: no eligible node has enough capacity (policies 9.22).
     NoCapacity,
 }
 
 impl WaitReason {
-    /// The bits of CLUSGRP_STATUS in StatusInformation; 0 for a reason that has none there.
+    /// Returns the CLUSGRP_STATUS bits for StatusInformation; 0 if the reason has none.
     pub fn status_bits(&self) -> u64 {
         match self {
             WaitReason::ForNode { .. } | WaitReason::ForTurn | WaitReason::StartDelay(_) | WaitReason::Leftovers(_) => {
@@ -109,8 +109,8 @@ impl WaitReason {
 }
 
 impl State {
-    /// What speaks against starting anything of the group now; `None` if nothing does. Its possible owners and what single
-    /// resources wait for are not looked at. Costs no more in a large cluster than in a small one.
+    /// Returns what blocks starting any resource of the group now; `None` if nothing does. Ignores possible owners and
+    /// what individual resources wait for. The cost does not grow with the cluster.
     pub fn start_obstacle(&self, group: GroupId) -> Option<WaitReason> {
         self.start_obstacle_of(group, self.group(group))
     }
@@ -119,7 +119,7 @@ impl State {
         if let Some(leftovers) = runtime.leftover_wait {
             return Some(WaitReason::Leftovers(leftovers));
         }
-        // A group that waits for a node may have an owner that is down.
+        // This comes first, because a group that waits for a node may have an owner that is down.
         if let Some(wait) = self.start_wait(group, runtime) {
             return Some(wait);
         }
@@ -132,7 +132,7 @@ impl State {
         if runtime.started {
             return None;
         }
-        // Reasons that hold back the start of a group, the first that applies.
+        // The remaining reasons block only the start of the group. The first that applies is returned.
         self.provider_obstacle(group).map(WaitReason::Provider)
     }
 
@@ -159,7 +159,7 @@ impl State {
         }
     }
 
-    /// What a group waits for of which something is wanted online and does not run; `None` for every other group.
+    /// Returns what the group waits for if a resource should be online but is not running; otherwise `None`.
     pub fn waiting(&self, group: GroupId) -> Option<WaitReason> {
         if self.group(group).moving.is_some() || self.config.group(group).deleting {
             return None;
@@ -181,7 +181,7 @@ impl State {
         obstacle.or(held.map(WaitReason::Held))
     }
 
-    /// What keeps a parked group from the nodes that could run it but for their company. Looks at every node.
+    /// Returns the conflict that keeps a parked group off the otherwise eligible nodes. Scans all nodes.
     fn parking_reason(&self, group: GroupId) -> WaitReason {
         if let Some(preemption) = &self.group(group).preemption {
             return WaitReason::Preempting(preemption.node);
@@ -196,7 +196,7 @@ impl State {
         because.max_by_key(|waiting| waiting.status_bits()).unwrap_or(WaitReason::Parked)
     }
 
-    /// What a group waits for, as a sentence about it without its full stop.
+    /// Describes what a group waits for, as a sentence without the final period.
     pub fn describe_wait(&self, waiting: &WaitReason) -> Message {
         let left = |until: &ClusterTime| duration(until.since_ms(self.time).div_ceil(1_000) * 1_000);
         match waiting {

@@ -1,5 +1,6 @@
-//! Client addresses whose network is away (policies 16.21 to 16.23, functional level 2). A start does not mend a switch, so their
-//! failures use up no restart and no failover: the group goes where the network is, or waits until it is back.
+//! Recovers client addresses that fail because their network is down (policies 16.21 to 16.23, functional level 2). A
+//! restart cannot fix a switch, so these failures use up no restart or failover: the group moves to a node that has the
+//! network, or waits until it is back.
 
 use super::super::{MoveCause, Recovery};
 use crate::apply::Apply;
@@ -14,12 +15,12 @@ use model::Message;
 use model::flags::MoveFlags;
 use model::{GroupId, NetworkId, NodeId, ResourceId, ResourceState, Version, message};
 
-/// A switch that comes back does so for all nodes, but not in the same moment: how long the owner of a group has before the group goes
-/// to another node whose interface is Up already.
+/// Grace period for the owner before its group moves to a node whose interface is already Up. A switch recovers for all
+/// nodes, but not at the same instant.
 const OWNER_GRACE_MS: u64 = 1_000;
 
 impl Apply<'_> {
-    /// Whether this is such a failure; then it has been seen to.
+    /// Handles a failure caused by a missing network. Returns `false` for any other failure.
     pub(crate) fn recover_without_network(&mut self, config: &ResourceConfig, what: &Message) -> bool {
         let owner = self.state.group(config.group).owner;
         let Some(network) = self.state.missing_network(config, owner) else { return false };
@@ -41,7 +42,8 @@ impl Apply<'_> {
         true
     }
 
-    /// The retry after RetryPeriodOnFailure stays, for changes that are not reported.
+    /// Leaves the resource Failed until its network is back. The retry after RetryPeriodOnFailure still applies, to
+    /// cover changes that are not reported.
     fn wait_for_network(&mut self, config: &ResourceConfig, network: &str, choice: Placement, what: &Message) {
         let retry_at = recovery::retry_at(config, self.state.time);
         self.change_resource(config.id, |resource| {
@@ -52,7 +54,8 @@ impl Apply<'_> {
         self.mark_dependents_blocked(config);
     }
 
-    /// After a node has told of its adapters. `missed`: what failed while its network was away there.
+    /// Restarts addresses whose network is back, after a node has reported its adapters. `missed` lists the failed
+    /// addresses whose network was down on that node.
     pub(crate) fn recover_addresses(&mut self, node: NodeId, missed: &[ResourceId]) {
         for id in missed {
             let config = self.state.config.resource(*id).clone();
@@ -87,13 +90,14 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Whether its group may go to another node for the sake of its network.
+    /// Returns whether the resource's settings allow its group to fail over because of its network.
     pub(crate) fn may_fail_over_for_network(&self, resource: &ResourceConfig) -> bool {
         let (group, nodes) = (self.config.group(resource.group), self.config.nodes.len());
         resource.restart_action > recovery::RESTART_NO_NOTIFY && recovery::failover_limit(group, nodes) > 0
     }
 
-    /// The network in which the resource has its address, if the node has told of its adapters and none of them works there.
+    /// Returns the network of the resource's address, if the node has reported its adapters and none of them works in
+    /// that network.
     pub(crate) fn missing_network(&self, resource: &ResourceConfig, node: NodeId) -> Option<NetworkId> {
         if self.config.cluster.version < Version::SECOND {
             return None;
@@ -102,7 +106,7 @@ impl State {
         let adapters = self.adapters_of(node)?;
         let interface = self.config.interface_between(node, network);
         let is_up = interface.is_some_and(|interface| self.serves_clients(interface));
-        // Of the two families of addresses an adapter may have one back before the other.
+        // An adapter may get its IPv4 and IPv6 addresses back at different times.
         let has_family = self.configured_address(resource.id).is_none_or(|address| {
             let name = interface.map(|interface| interface.adapter.as_str());
             let own = adapters.iter().filter(|adapter| Some(adapter.name.as_str()) == name);
@@ -111,13 +115,13 @@ impl State {
         (!is_up || !has_family).then_some(network)
     }
 
-    /// A network without which an address of the group cannot be served on the node.
+    /// Returns a network that an address of the group needs and the node lacks.
     pub(crate) fn network_missing_for(&self, group: GroupId, node: NodeId) -> Option<NetworkId> {
         let resources = self.resources_of(group).iter().map(|id| self.config.resource(*id));
         resources.filter(|resource| self.desired_online(resource.id)).find_map(|it| self.missing_network(it, node))
     }
 
-    /// Addresses that have failed and are to be online, and whose network is away on the node.
+    /// Returns the failed addresses that should be online and whose network is down on the node.
     pub(crate) fn addresses_without_network(&self, node: NodeId) -> Vec<ResourceId> {
         if self.config.cluster.version < Version::SECOND {
             return Vec::new();

@@ -1,4 +1,4 @@
-//! States of networks and network interfaces: computed from what the nodes say of their adapters.
+//! Computes the states of networks and interfaces from the adapters that nodes report.
 
 use crate::apply::Apply;
 use crate::command::Adapter;
@@ -10,19 +10,20 @@ use api::keys::Object;
 use model::{NetInterfaceId, NetInterfaceState, NetworkId, NetworkState, NodeId, NodeState, message};
 use std::collections::BTreeMap;
 
-/// The states of everything at one moment, to tell the differences.
+/// The states of all interfaces and networks at one time, used to detect changes.
 pub(crate) struct LinkStates {
     interfaces: BTreeMap<NetInterfaceId, NetInterfaceState>,
     networks: BTreeMap<NetworkId, NetworkState>,
 }
 
 impl State {
-    /// What the active life of the node has said of its adapters; `None` before that, and while it is Down.
+    /// Returns the adapters reported by the node's active incarnation; `None` before its first report and while it is
+    /// Down.
     pub fn adapters_of(&self, node: NodeId) -> Option<&[Adapter]> {
         self.runtime.nodes.get(&node)?.adapters.as_deref()
     }
 
-    /// Unknown for an interface that does not exist.
+    /// Returns an interface's state; Unknown if it does not exist.
     pub fn interface_state(&self, interface: NetInterfaceId) -> NetInterfaceState {
         match self.config.interfaces.get(&interface) {
             Some(interface) => self.state_of_interface(interface),
@@ -37,13 +38,13 @@ impl State {
         }
     }
 
-    /// Whether nodes could speak to each other over it, as far as its own node knows.
+    /// Returns whether the interface is usable according to its own node.
     pub fn has_working_adapter(&self, interface: NetInterfaceId) -> bool {
         let interface = self.config.interfaces.get(&interface);
         interface.is_some_and(|interface| self.state_of_adapter(interface) == NetInterfaceState::Up)
     }
 
-    /// As far as its own node knows.
+    /// Returns the interface's state according to its own node, ignoring reachability.
     pub(crate) fn state_of_adapter(&self, interface: &NetInterfaceConfig) -> NetInterfaceState {
         let Some(node) = self.runtime.nodes.get(&interface.node) else { return NetInterfaceState::Unavailable };
         let active = matches!(node.state, NodeState::Up | NodeState::Paused);
@@ -54,7 +55,7 @@ impl State {
         }
     }
 
-    /// Unknown for a network that does not exist.
+    /// Returns a network's state; Unknown if it does not exist.
     pub fn network_state(&self, network: NetworkId) -> NetworkState {
         if !self.config.networks.contains_key(&network) {
             return NetworkState::Unknown;
@@ -73,8 +74,8 @@ impl State {
     }
 }
 
-/// Interfaces of nodes that are not active do not count (policies 16.14); one that has failed takes no part, so the others
-/// are what the network is (policies 16.13).
+/// Derives a network's state from its interfaces. Those of inactive nodes are ignored (policies 16.14). A failed
+/// interface does not degrade the network while others work (policies 16.13).
 fn combined_state(interfaces: impl Iterator<Item = NetInterfaceState>) -> NetworkState {
     let (mut counted, mut up, mut unreachable) = (0, 0, 0);
     for state in interfaces {
@@ -95,7 +96,8 @@ fn combined_state(interfaces: impl Iterator<Item = NetInterfaceState>) -> Networ
 }
 
 impl Apply<'_> {
-    /// Tells what is otherwise than before: interfaces first, then networks. What is new begins Unavailable.
+    /// Emits notifications and events for every state that differs from `before`: interfaces first, then networks. New
+    /// objects start as Unavailable.
     pub(crate) fn report_link_changes(&mut self, before: &LinkStates) {
         let after = self.state.link_states();
         for (id, now) in after.interfaces {
@@ -114,7 +116,7 @@ impl Apply<'_> {
         }
     }
 
-    /// A node that comes or goes says enough about its interfaces.
+    /// Records an interface's state change, except when it only follows from its node joining or leaving.
     fn record_interface_state(&mut self, id: NetInterfaceId, then: NetInterfaceState, now: NetInterfaceState) {
         let works = self.state.has_working_adapter(id);
         let (level, rule, what) = match (then, now) {

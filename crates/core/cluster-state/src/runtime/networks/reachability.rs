@@ -1,4 +1,5 @@
-//! Interfaces that do not reach each other although their nodes do over another network (policies 16.24, 16.25). Since functional level 2.
+//! Handles interfaces that cannot reach each other although their nodes can on another network (policies 16.24, 16.25).
+//! Requires functional level 2.
 
 use super::super::MoveCause;
 use crate::apply::Apply;
@@ -13,7 +14,7 @@ use model::{
 use std::collections::BTreeSet;
 
 impl Apply<'_> {
-    /// `interfaces`: all that this life of the node does not reach now. Says nothing about another life.
+    /// Replaces the list of interfaces that the node cannot reach. Ignores a report from another incarnation.
     pub(crate) fn set_unreachable_interfaces(
         &mut self,
         node: NodeId,
@@ -32,7 +33,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// Addresses go where clients reach them, where there is such a node.
+    /// Moves each group with a cut-off address to a node where clients can reach it, if there is one.
     pub(crate) fn move_cut_off_addresses(&mut self) {
         for (id, network) in self.state.cut_off_addresses() {
             let config = self.state.config.resource(id).clone();
@@ -53,12 +54,12 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Of the active life of the node.
+    /// Returns the interfaces that the node's active incarnation cannot reach.
     pub fn unreachable_from(&self, node: NodeId) -> Option<&BTreeSet<NetInterfaceId>> {
         self.runtime.nodes.get(&node).map(|node| &node.unreachable_interfaces)
     }
 
-    /// Of an interface that works as far as its own node knows.
+    /// Returns the state of an interface whose adapter works, based on its reachability.
     pub(crate) fn reachability_state(&self, interface: &NetInterfaceConfig) -> NetInterfaceState {
         if self.runtime.nodes.values().all(|node| node.unreachable_interfaces.is_empty()) {
             return NetInterfaceState::Up;
@@ -73,7 +74,7 @@ impl State {
         if others.iter().any(is_disconnected) { NetInterfaceState::Unreachable } else { NetInterfaceState::Up }
     }
 
-    /// Those that could reach it.
+    /// Returns the other working interfaces in the same network.
     fn working_peers(&self, interface: &NetInterfaceConfig) -> Vec<&NetInterfaceConfig> {
         let others = self.config.interfaces_of_network(interface.network).filter(|other| other.id != interface.id);
         others.filter(|other| self.state_of_adapter(other) == NetInterfaceState::Up).collect()
@@ -83,14 +84,14 @@ impl State {
         !others.is_empty() && others.iter().all(|other| self.is_disconnected(interface, other))
     }
 
-    /// One of the two has said so.
+    /// Returns whether either side has reported the other as unreachable.
     fn is_disconnected(&self, one: &NetInterfaceConfig, other: &NetInterfaceConfig) -> bool {
         let reports = |node, id| self.unreachable_from(node).is_some_and(|interfaces| interfaces.contains(&id));
         reports(one.node, other.id) || reports(other.node, one.id)
     }
 
-    /// Whether clients can be served through it, as far as the nodes can tell: where no interface of a network reaches another one, none is
-    /// worse than the others.
+    /// Returns whether the interface can serve clients, as far as the nodes can tell. If no interface in a network
+    /// reaches another one, none is considered worse than the rest.
     pub(crate) fn serves_clients(&self, interface: &NetInterfaceConfig) -> bool {
         match self.state_of_interface(interface) {
             NetInterfaceState::Up | NetInterfaceState::Unreachable => true,
@@ -103,7 +104,7 @@ impl State {
         }
     }
 
-    /// Addresses that are served where their network is cut off, one of each group.
+    /// Returns the online addresses whose network is cut off on their owner, one per group.
     fn cut_off_addresses(&self) -> Vec<(ResourceId, NetworkId)> {
         if self.runtime.nodes.values().all(|node| node.unreachable_interfaces.is_empty()) {
             return Vec::new();

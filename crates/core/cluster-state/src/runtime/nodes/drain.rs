@@ -1,7 +1,7 @@
-//! Draining a node: its groups are moved away, and come back when it is resumed (policies 12).
+//! Node drain: moves a node's groups away, and remembers them for when it is resumed (policies 12).
 //!
-//! A drain is a fact of the node, no plan: as long as it is in progress, whatever the node owns and is at rest is moved away
-//! when it is looked at ([`Apply::drain_group`]), and the drain is over when nothing is left that could be moved.
+//! A drain is a state of the node, not a stored plan. While it is in progress, reconciliation moves each idle group
+//! that the node owns ([`Apply::drain_group`]). It ends when nothing movable is left.
 
 use super::super::{MoveCause, Moving};
 use crate::apply::Apply;
@@ -15,18 +15,18 @@ use model::message::CountUnit;
 use model::{GroupId, Incarnation, Message, NodeId, NodeState, Refused, Win32Code, message};
 use std::cmp::Reverse;
 
-/// A drain of a node, under way or over.
+/// A node's drain, in progress or finished.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Drain {
     pub status: DrainStatus,
-    /// `None`: each group goes where the cluster chooses.
+    /// The requested target; with `None` the cluster places each group.
     pub target: Option<NodeId>,
     pub flags: DrainFlags,
-    /// Why it failed.
+    /// The error of a failed drain.
     pub error: Option<Win32Code>,
 }
 
-/// NodeDrainStatus; 0 stands for a node that is not drained.
+/// Values of NodeDrainStatus. The property is 0 for a node that is not drained.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DrainStatus {
     InProgress = 1,
@@ -42,7 +42,7 @@ impl DrainStatus {
 }
 
 impl Apply<'_> {
-    /// Pauses the node and moves its groups away. Refuses 87, 5050, 5962, 114, 5005.
+    /// Pauses the node and moves its groups away. Refuses with 87, 5050, 5962, 114, 5005.
     pub(crate) fn drain_node(&mut self, node: NodeId, target: Option<NodeId>, flags: u32) -> Result<Reply, Refused> {
         let flags = DrainFlags::from_bits(flags)?;
         self.state.check_drain(node, target)?;
@@ -62,8 +62,7 @@ impl Apply<'_> {
         Ok(Reply::Pending)
     }
 
-    /// The node's service is about to stop, and its groups are moved away first (DrainOnShutdown). `Done`: there is nothing to
-    /// wait for.
+    /// Drains a node whose service is about to stop (DrainOnShutdown). Returns `Done` if there is nothing to wait for.
     pub(crate) fn node_stopping(&mut self, node: NodeId, incarnation: Incarnation) -> Result<Reply, Refused> {
         if self.state.active_incarnation(node) != Some(incarnation) {
             return Ok(Reply::Done);
@@ -77,7 +76,7 @@ impl Apply<'_> {
         let name = name_of_node(self.state, node);
         let text = message!(NodeIsAboutToStop { node: name });
         self.record_node(Level::Information, node, "policies 12.19", text, Vec::new());
-        // What cannot run elsewhere runs until the service ends.
+        // Groups that cannot run elsewhere keep running until the service stops.
         let flags = DrainFlags::REMAIN_ON_PAUSED_NODE_ON_MOVE_ERROR;
         self.start_drain(node, Drain { status: DrainStatus::InProgress, target: None, flags, error: None });
         Ok(Reply::Pending)
@@ -94,7 +93,8 @@ impl Apply<'_> {
         self.drains.insert(node);
     }
 
-    /// Moves the group away if its owner is being drained and the group is at rest; one that is pending comes to rest first.
+    /// Moves the group away if its owner is being drained. A pending group is left until it is idle. Returns whether
+    /// anything changed.
     pub(crate) fn drain_group(&mut self, group: GroupId) -> bool {
         let runtime = self.state.group(group);
         let owner = runtime.owner;
@@ -134,7 +134,7 @@ impl Apply<'_> {
         true
     }
 
-    /// The group stays where it is.
+    /// Records that the drain cannot move the group, which stays on its owner.
     fn drain_failed(&mut self, group: GroupId, code: Win32Code, because: Message, refused: Vec<(NodeId, Message)>) {
         let owner = self.state.group(group).owner;
         self.change_group(group, |group| group.drain_error = Some(code.number()));
@@ -144,8 +144,8 @@ impl Apply<'_> {
         self.record_group(Level::Warning, group, "policies 12.11", text, refused);
     }
 
-    /// Nothing of the group is left on the drained owner, and no other node can run it now: it is kept offline elsewhere, or comes
-    /// online where it was.
+    /// Finishes a drain move when the group has stopped but no other node can run it any more: parks it elsewhere, or
+    /// brings it back online on its owner.
     pub(crate) fn finish_drain_without_target(
         &mut self,
         group: GroupId,
@@ -172,7 +172,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Follows every change of an owner: what was drained remembers from where, and a node's drain may be over.
+    /// Updates drain state after every owner change: a drained group remembers its source node, and that node's drain
+    /// may now be finished.
     pub(crate) fn owner_changed(&mut self, group: GroupId, from: NodeId, why: Option<MoveCause>) {
         self.obstacles_changed = true;
         let paused = self.state.node_state(from) == NodeState::Paused;
@@ -191,7 +192,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Ends the drains that have nothing left to move.
+    /// Finishes the drains that have nothing left to move.
     pub(crate) fn finish_drains(&mut self) {
         for node in std::mem::take(&mut self.drains) {
             let Some(drain) = self.state.draining(node) else { continue };
@@ -219,7 +220,7 @@ impl Apply<'_> {
         }
     }
 
-    /// What kept groups on nodes that are drained may have gone (RETRY_DRAIN_ON_FAILURE).
+    /// Retries the groups that a drain could not move, because the obstacle may be gone (RETRY_DRAIN_ON_FAILURE).
     pub(crate) fn retry_drains(&mut self) {
         let retries = |node: &NodeId| {
             self.state.draining(*node).is_some_and(|drain| drain.flags.has(DrainFlags::RETRY_DRAIN_ON_FAILURE))
@@ -236,24 +237,25 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Whether there is something to move away before the node's service stops, and a node that can take it (DrainOnShutdown).
+    /// Returns whether the node must be drained before its service stops: it owns groups, and another node can accept
+    /// them (DrainOnShutdown).
     pub fn drains_before_stop(&self, node: NodeId) -> bool {
         self.config.cluster.drain_on_shutdown
             && self.runtime.owned.contains_key(&node)
             && self.another_accepts_groups(node)
     }
 
-    /// Its service has said that it is about to stop.
+    /// Returns whether the node's service has announced that it is stopping.
     pub fn is_about_to_stop(&self, node: NodeId) -> bool {
         self.runtime.nodes.get(&node).is_some_and(|node| node.stopping)
     }
 
-    /// The latest drain of the node, until it is resumed.
+    /// Returns the node's latest drain, which is kept until the node is resumed.
     pub fn drain_of(&self, node: NodeId) -> Option<Drain> {
         self.runtime.nodes.get(&node)?.drain
     }
 
-    /// The drain of the node that is in progress.
+    /// Returns the node's drain if it is in progress.
     pub fn draining(&self, node: NodeId) -> Option<Drain> {
         let drain = self.runtime.nodes.get(&node)?.drain?;
         (drain.status == DrainStatus::InProgress).then_some(drain)
@@ -295,7 +297,7 @@ impl State {
         self.runtime.nodes.keys().any(|node| *node != except && self.accepts_groups(*node))
     }
 
-    /// The drain's target for what can run there, else the best other node.
+    /// Chooses the drain's target if the group can run there, else the best other node.
     fn plan_drain(&self, group: GroupId, drain: &Drain) -> crate::runtime::placement::Placement {
         let target = drain.target.map(|target| (target, self.obstacle(group, target, false)));
         if let Some((target, None)) = target {

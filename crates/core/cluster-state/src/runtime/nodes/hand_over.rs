@@ -1,7 +1,7 @@
-//! A service is replaced by another program while its host goes on: the lease of that one incarnation is longer meanwhile
-//! (leases 12, 17).
+//! Service hand-over: the service replaces its binary while the resource host keeps running, and that incarnation gets
+//! longer leases meanwhile (leases 12, 17).
 //!
-//! Never here: who may be granted what; `membership` asks [`crate::view::MembershipInfo`].
+//! Out of scope: granting leases. `membership` does that, based on [`crate::view::MembershipInfo`].
 
 use super::super::{NodeRuntime, Timer};
 use crate::apply::Apply;
@@ -10,26 +10,28 @@ use crate::outcome::{Level, Reply};
 use crate::runtime::events::{duration, name_of_node};
 use model::{ClusterTime, Incarnation, NodeId, Refused, Win32Code, message};
 
-/// H may not be longer: it is what the others wait if the machine dies in these seconds (leases 12).
+/// Upper limit of the hand-over lease H. The other nodes must wait this long if the machine dies during a hand-over
+/// (leases 12).
 pub const HAND_OVER_MS_MAX: u64 = 10_000;
 
-/// The lease length of one incarnation, beside the cluster's.
+/// The lease length of one incarnation, which overrides the cluster's during a hand-over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct HandOverLease {
-    /// Counts the hand-overs of the incarnation, from 1: a late copy of an earlier request begins nothing.
+    /// Number of the hand-over within the incarnation, from 1, so that a late duplicate of an earlier request is
+    /// ignored.
     pub number: u32,
-    /// H, while the incarnation hands over: it is granted this, in place of a shorter L.
+    /// H while the hand-over is in progress. It is granted instead of a shorter L.
     pub current_ms: Option<u64>,
-    /// The longest that was granted to it and may still be running.
+    /// The longest lease granted to the incarnation that may still be valid.
     pub longest_ms: u64,
-    /// With `current_ms`: the hand-over ends by itself. Without: no lease of `longest_ms` runs any more. Each is twice that length
-    /// after the change, as with any change of L.
+    /// With `current_ms`, the time at which the hand-over times out. Without it, the time after which no lease of
+    /// `longest_ms` is valid. Both are twice that length after the change, as for any change of L.
     pub until: ClusterTime,
 }
 
 impl Apply<'_> {
-    /// The service of this incarnation wants to become another program. Refuses 5023 for another incarnation than the active
-    /// one, 87 for a length of nothing or above [`HAND_OVER_MS_MAX`].
+    /// Starts a hand-over. Refuses with 5023 if the incarnation is not the active one, and with 87 if the length is 0
+    /// or above [`HAND_OVER_MS_MAX`].
     pub(crate) fn start_hand_over(
         &mut self,
         node: NodeId,
@@ -43,7 +45,7 @@ impl Apply<'_> {
             return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message));
         }
         let before = self.state.runtime.nodes.get(&node).and_then(|node| node.hand_over_lease);
-        // Said again because there was no answer: that does not prolong it.
+        // A retried request does not extend the hand-over.
         if before.is_some_and(|lease| lease.number >= number) {
             return Ok(Reply::Done);
         }
@@ -56,7 +58,8 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// The successor has a lease of its own, or there will be none. Refuses 5023 for another incarnation than the active one.
+    /// Finishes a hand-over, because the successor has its own lease or there is no successor. Refuses with 5023 if the
+    /// incarnation is not the active one.
     pub(crate) fn finish_hand_over(
         &mut self,
         node: NodeId,
@@ -87,15 +90,15 @@ impl Apply<'_> {
         Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(node_command("show", &name)))
     }
 
-    /// From now on the incarnation is granted the cluster's L, and waited for as if it had the longer one, until none of that
-    /// length can be running.
+    /// Returns the incarnation to the cluster's L. Failure detection keeps assuming the longer lease until none of that
+    /// length can be valid.
     fn restore_cluster_lease(&mut self, node: NodeId) {
         let Some(lease) = self.state.runtime.nodes.get(&node).and_then(|node| node.hand_over_lease) else { return };
         let until = self.state.time.plus_ms(2 * lease.longest_ms);
         self.set_hand_over_lease(node, Some(HandOverLease { current_ms: None, until, ..lease }));
     }
 
-    /// A moment that [`HandOverLease::until`] names has come.
+    /// Handles the timer for [`HandOverLease::until`].
     pub(crate) fn hand_over_lease_due(&mut self, node: NodeId) {
         let lease = self.state.runtime.nodes.get(&node).and_then(|node| node.hand_over_lease);
         if lease.is_none_or(|lease| lease.current_ms.is_none()) {
@@ -107,7 +110,7 @@ impl Apply<'_> {
         self.record_node(Level::Warning, node, "leases 17", text, Vec::new());
     }
 
-    /// The only writer, for the timer's sake.
+    /// Sets the hand-over lease. All writes must go through here to keep the timer in sync.
     pub(crate) fn set_hand_over_lease(&mut self, node: NodeId, lease: Option<HandOverLease>) {
         let before = self.state.runtime.nodes.get(&node).and_then(|node| node.hand_over_lease);
         if before != lease {
@@ -119,12 +122,12 @@ impl Apply<'_> {
 }
 
 impl NodeRuntime {
-    /// L for this incarnation: H in place of a shorter one.
+    /// Returns L for this incarnation: H if that is longer than the cluster's.
     pub(crate) fn lease_ms(&self, cluster_ms: u64) -> u64 {
         self.hand_over_lease.and_then(|lease| lease.current_ms).unwrap_or(0).max(cluster_ms)
     }
 
-    /// L* for this incarnation.
+    /// Returns L* for this incarnation.
     pub(crate) fn longest_lease_ms(&self, cluster_ms: u64) -> u64 {
         self.hand_over_lease.map_or(0, |lease| lease.longest_ms).max(cluster_ms)
     }

@@ -1,4 +1,4 @@
-//! Nodes join, leave, are paused, resumed and evicted (leases 6, 9, 10).
+//! Node lifecycle: join, failure, release, power fencing, pause and eviction (leases 6, 9, 10).
 
 use super::super::{GroupRuntime, NodeRuntime, StartKind, StartOptions};
 use crate::apply::Apply;
@@ -37,7 +37,7 @@ impl NodeRuntime {
         }
     }
 
-    /// A life has ended; what is known of the node stays.
+    /// Resets the per-incarnation state and keeps what belongs to the node itself.
     fn reset_incarnation(&mut self) {
         *self = NodeRuntime {
             drain: self.drain.take().filter(|_| !self.stopping),
@@ -50,8 +50,8 @@ impl NodeRuntime {
 }
 
 impl Apply<'_> {
-    /// A new life of the node becomes a member. While an earlier one is active it is refused with 5023: a join proves
-    /// nothing about what that one left running (leases 10). While nodes stop because the cluster is shut down: 5022.
+    /// Makes a new incarnation a member. Refuses with 5023 while an earlier one is active, because a join proves
+    /// nothing about what that one left running (leases 10). Refuses with 5022 during a cluster shutdown.
     pub(crate) fn join_node(
         &mut self,
         node: NodeId,
@@ -99,8 +99,8 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// The node's own groups may start, parked ones may find their place on it (policies 9.16), and others have waited for it
-    /// (policies 7.10).
+    /// Rechecks the groups that a newly available node affects: its own, parked ones that may fit on it (policies
+    /// 9.16), and those that were waiting for it (policies 7.10).
     pub(crate) fn node_available(&mut self, node: NodeId) {
         self.obstacles_changed = true;
         self.retry_drains();
@@ -112,7 +112,8 @@ impl Apply<'_> {
         self.dirty.extend(self.state.groups_failing_back_to(node));
     }
 
-    /// The leader's proof by waiting (leases 6). Says nothing about another incarnation than the active one.
+    /// Ends an incarnation whose lease the leader has waited out (leases 6). Ignored unless it is the active
+    /// incarnation.
     pub(crate) fn node_down(
         &mut self,
         node: NodeId,
@@ -128,8 +129,9 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// The resource host's own word that it let everything go and starts nothing again (leases 9). It ends the incarnation,
-    /// so it is taken only if it accounts for everything of which the state knows that the host started it.
+    /// Handles the resource host's confirmation that it has released everything and will start nothing more (leases 9).
+    /// This ends the incarnation, so it is accepted only if it covers every group that the host is known to have
+    /// started.
     pub(crate) fn node_released(
         &mut self,
         node: NodeId,
@@ -147,7 +149,8 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// Has no effect on an incarnation that began since: when the machine was switched on again, its host ended what was left.
+    /// Handles successful power fencing. Has no effect on an incarnation that started since: its host cleaned up the
+    /// leftovers when the machine booted.
     pub(crate) fn node_powered_off(
         &mut self,
         node: NodeId,
@@ -167,7 +170,8 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// No process of the incarnation is left (R0): the node is Down and its groups go elsewhere. `released`: its host's last words.
+    /// Marks the node Down and fails its groups over. No process of the incarnation may be left (R0). `released` is the
+    /// group list from its host's release message, if any.
     fn end_incarnation(
         &mut self,
         node: NodeId,
@@ -194,7 +198,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Nothing may go online on the node and nothing may move to it; what runs there stays (policies 12). Refuses 5050, 5070.
+    /// Pauses the node: nothing may start on it or move to it, but running groups stay (policies 12). Refuses with
+    /// 5050, 5070.
     pub(crate) fn pause_node(&mut self, node: NodeId) -> Result<Reply, Refused> {
         let name = name_of_node(self.state, node);
         match self.state.node_state(node) {
@@ -216,8 +221,8 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// Checks, and removes the node from the runtime; the configuration is removed by the caller after success. Refuses
-    /// 5042, 5939 for the last node, 5009 for an active one.
+    /// Validates an eviction and removes the node's runtime state; on success the caller removes its configuration.
+    /// Refuses with 5042, with 5939 for the last node, and with 5009 for an active one.
     pub(crate) fn evict_node_runtime(&mut self, node: NodeId) -> Result<Reply, Refused> {
         let Some(runtime) = self.state.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
         if self.state.runtime.nodes.len() == 1 {
@@ -240,7 +245,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// No group waits for the node any more.
+    /// Removes the node's runtime state, so that no group waits to return to it.
     fn forget_node(&mut self, node: NodeId) {
         self.change_node(node, |runtime| runtime.quarantine = None);
         self.state.runtime.nodes.remove(&node);
@@ -266,16 +271,19 @@ impl State {
         self.runtime.nodes.get(&node).is_some_and(|node| node.incarnation == Some(incarnation))
     }
 
-    /// Groups of higher priority first: where there is not enough for all, they are served (policies 8.17).
+    /// Sorts groups by descending priority, so that those of higher priority are placed first when capacity is short
+    /// (policies 8.17).
     fn by_priority(&self, mut groups: Vec<GroupId>) -> Vec<GroupId> {
         groups.sort_by_cached_key(|group| Reverse(self.config.group(*group).priority));
         groups
     }
 
-    /// Whether a `Released` with these groups speaks of this state. A group of which a report has come must be listed at its
-    /// present epoch. A group that is not listed was never told to the host. One listed with an epoch that never was shows
-    /// that the list is not about this cluster's history, and the lease has to run out instead. So it does for
-    /// [`NOT_RELEASED`] at the first functional level; since then the group itself waits (policies 22.2).
+    /// Returns whether a `Released` with these groups is consistent with this state.
+    ///
+    /// A group for which a report has arrived must be listed with its current epoch. An unlisted group was never sent
+    /// to the host. An epoch that never existed shows that the list belongs to a different history, so the lease must
+    /// expire instead. The same applies to [`NOT_RELEASED`] at functional level 1; at later levels only the affected
+    /// group waits (policies 22.2).
     fn accounts_for_all(&self, node: NodeId, listed: &[(GroupId, Epoch)]) -> bool {
         let group_can_wait = self.config.cluster.version >= Version::SECOND;
         let possible = |(group, epoch): &(GroupId, Epoch)| {

@@ -1,4 +1,4 @@
-//! Quarantine: a node whose lives end again and again without having been stopped is kept out for a while (policies 13).
+//! Quarantine: a node whose service fails repeatedly may not rejoin for a while (policies 13).
 
 use super::lifecycle::no_such_node;
 use crate::apply::Apply;
@@ -10,16 +10,16 @@ use model::Message;
 use model::message::CountUnit;
 use model::{ClusterTime, NodeId, Refused, Win32Code, message};
 
-/// Unclean ends count for so long.
+/// Length of the sliding window in which unclean exits are counted.
 const WINDOW_MS: u64 = 3_600_000;
-/// At most this share of the nodes is quarantined at a time, but one may always be.
+/// At most one in this many nodes is quarantined at a time, but one node always may be.
 const NODES_PER_QUARANTINE: usize = 5;
 
-/// How long a node is kept out.
+/// The duration of a node's quarantine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Quarantine {
     Until(ClusterTime),
-    /// Until an administrator clears it.
+    /// The quarantine lasts until an administrator clears it.
     UntilCleared,
 }
 
@@ -33,14 +33,15 @@ impl Quarantine {
 }
 
 impl Apply<'_> {
-    /// A life of the node has ended without having been stopped. Its groups have left it already.
+    /// Counts an incarnation that ended without a graceful stop, and quarantines the node at the threshold. Its groups
+    /// have already failed over.
     pub(crate) fn count_unclean_exit(&mut self, node: NodeId) {
         let now = self.state.time;
         let threshold = self.state.config.cluster.quarantine_threshold as usize;
         self.change_node(node, |runtime| {
             runtime.unclean_exits.retain(|end| now.since_ms(*end) < WINDOW_MS);
             runtime.unclean_exits.push_back(now);
-            // More are of no interest.
+            // Entries beyond the threshold are not needed.
             while runtime.unclean_exits.len() > threshold.max(1) {
                 runtime.unclean_exits.pop_front();
             }
@@ -69,12 +70,12 @@ impl Apply<'_> {
         self.record_node(Level::Error, node, "policies 13.5", text, Vec::new());
     }
 
-    /// Its time is over.
+    /// Handles the expiry of a quarantine.
     pub(crate) fn quarantine_expired(&mut self, node: NodeId) {
         self.end_quarantine(node, message!(ItsTimeIsOver));
     }
 
-    /// ClearQuarantine: nothing to do is no error.
+    /// Implements ClearQuarantine. Succeeds even if the node is not quarantined.
     pub(crate) fn clear_quarantine(&mut self, node: NodeId) -> Result<Reply, Refused> {
         if self.state.quarantine_of(node).is_some() {
             self.end_quarantine(node, message!(ItWasCleared));
@@ -97,7 +98,7 @@ impl State {
         self.runtime.nodes.get(&node)?.quarantine
     }
 
-    /// Refuses ERROR_CLUSTER_NODE_QUARANTINED 5985, and an unknown node.
+    /// Refuses a quarantined node with ERROR_CLUSTER_NODE_QUARANTINED (5985). Also refuses an unknown node.
     pub(crate) fn check_not_quarantined(&self, node: NodeId) -> Result<(), Refused> {
         let Some(runtime) = self.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
         let how_long = match runtime.quarantine {
@@ -113,7 +114,7 @@ impl State {
         Err(Refused::new(Win32Code::ERROR_CLUSTER_NODE_QUARANTINED, message).next(next))
     }
 
-    /// Why no node can be quarantined now: the end of a sentence.
+    /// Returns why no node can be quarantined now, as the end of a sentence.
     fn cannot_quarantine(&self) -> Option<Message> {
         let nodes = &self.runtime.nodes;
         if nodes.values().all(|node| node.incarnation.is_none()) {

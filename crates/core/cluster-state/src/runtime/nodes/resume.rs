@@ -1,4 +1,4 @@
-//! Resuming a paused node, and what was drained from it coming back (policies 12).
+//! Resumes a paused node and fails back the groups that were drained from it (policies 12).
 
 use super::super::{MoveCause, QueuedMove};
 use crate::apply::Apply;
@@ -10,7 +10,7 @@ use model::flags::{MoveFlags, ResumeFailback};
 use model::{GroupId, NodeId, NodeState, Refused, Win32Code, message};
 
 impl Apply<'_> {
-    /// Ends a drain that is under way. Refuses 87, 5050, 5058.
+    /// Resumes the node, cancelling a drain in progress. Refuses with 87, 5050, 5058.
     pub(crate) fn resume_node(&mut self, node: NodeId, failback: u32) -> Result<Reply, Refused> {
         let failback = ResumeFailback::from_number(failback)?;
         let name = name_of_node(self.state, node);
@@ -40,7 +40,7 @@ impl Apply<'_> {
         Ok(if back { Reply::Pending } else { Reply::Done })
     }
 
-    /// What was on its way off the node stays.
+    /// Cancels the drain's moves, so that groups that were leaving the node stay.
     fn stop_draining(&mut self, node: NodeId) {
         for group in self.state.groups_owned_by(node) {
             let is_drained = self.state.group(group).moving.is_some_and(|moving| moving.why.is_drain());
@@ -57,8 +57,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Moves back what was drained from the node, and what other nodes were drained of that likes this one better than where
-    /// it is. Whether anything is on its way.
+    /// Moves back the groups drained from this node, and groups drained from other nodes that prefer this one to their
+    /// owner. Returns whether any move was started or queued.
     fn fail_back_drained(&mut self, node: NodeId, failback: ResumeFailback) -> bool {
         let mut back = false;
         let drained =
@@ -89,7 +89,7 @@ impl Apply<'_> {
             return false;
         }
         if self.state.check_group_may_move(group).is_err() {
-            // As soon as it is at rest.
+            // Queue the move until the group is idle.
             let queued = QueuedMove { to: Some(node), flags: MoveFlags::QUEUE_ENABLED };
             self.change_group(group, |group| group.queued = Some(queued));
             return true;
@@ -100,7 +100,8 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Failback at a resume: by the group's own policy without its window, or at once whatever that says (policies 12).
+    /// Returns whether a group fails back on resume: by its own policy but ignoring its window, or immediately
+    /// regardless of that policy (policies 12).
     fn fails_back_on_resume(&self, group: GroupId, node: NodeId, failback: ResumeFailback, from_here: bool) -> bool {
         let (config, owner) = (self.config.group(group), self.group(group).owner);
         if owner == node {

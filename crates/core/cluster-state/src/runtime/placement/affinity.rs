@@ -1,7 +1,7 @@
-//! Affinity rules (policies 9.29 to 9.36): hard, and only the enabled ones.
+//! Affinity rules (policies 9.29 to 9.36). They are hard constraints, and only enabled rules apply.
 //!
-//! Groups of SameNode rules that run on one node go on together: whatever moves one of them takes its companions along, through
-//! chains of rules. So a rule keeps groups together without keeping them where they are.
+//! Groups that share a SameNode rule and run on one node move together: moving one takes its companions along,
+//! transitively. A rule therefore keeps groups together without pinning them to a node.
 
 use super::eligibility::Unsuitable;
 use crate::config::AffinityRuleConfig;
@@ -13,13 +13,14 @@ use model::{AffinityType, GroupId, Message, NodeId, NodeState, message};
 use std::collections::BTreeSet;
 
 impl State {
-    /// The affinity rule that running the group on the node would break. Other groups count where they run or are to run; what
-    /// a dead node ran is on its way elsewhere and does not count.
+    /// Returns the affinity rule that running the group on the node would violate. Other groups count where they run or
+    /// are about to run. Groups of a dead node are about to fail over and do not count.
     pub fn affinity_obstacle(&self, group: GroupId, node: NodeId) -> Option<Unsuitable> {
         self.enabled_rules(group).find_map(|(key, rule, kind)| self.violated_rule(group, node, key, rule, kind))
     }
 
-    /// How the groups of an enabled rule run against it, which a request may have them do; `None` when they keep it.
+    /// Describes how the groups of an enabled rule currently violate it, which a request can cause; `None` if they
+    /// comply.
     pub fn violation(&self, rule: &AffinityRuleConfig) -> Option<Message> {
         let kind = rule.kind.filter(|_| rule.enabled)?;
         let key = fold(&rule.name);
@@ -52,7 +53,7 @@ impl State {
     ) -> Option<Unsuitable> {
         let tag = AffinityTag::Rule(key.clone());
         let outermost = |node: NodeId| self.roster_entry(node).map(|entry| entry.outermost);
-        // Where it runs now it has companions, which come along.
+        // Its companions on the current owner will move with it.
         let left_behind = self.group(group).owner;
         let along = kind == AffinityType::SameNode && self.group(group).settled && node != left_behind;
         let violates = |other: &NodeId| match kind {
@@ -81,8 +82,8 @@ impl State {
         Some(Unsuitable::Affinity { rule: rule.name.clone(), why })
     }
 
-    /// The groups that go where this one goes: those that SameNode rules join with it, through any chain of them, and that have
-    /// the same owner and run there or did until it died. Empty for a group that does not.
+    /// Returns the groups that move with this one: those linked to it by a chain of SameNode rules that have the same
+    /// owner and run there, or did until it died. Empty if the group itself does not run there.
     pub(crate) fn companions(&self, group: GroupId) -> Vec<GroupId> {
         if !self.config.rules_by_group.contains_key(&group) || !self.group(group).settled {
             return Vec::new();

@@ -1,5 +1,5 @@
-//! What speaks against a node because of what else runs there: enforced anti-affinity, affinity rules, free capacity
-//! (policies 9.22 to 9.36).
+//! Placement filters that depend on the other groups on a node: enforced anti-affinity, affinity rules and free
+//! capacity (policies 9.22 to 9.36).
 
 use super::eligibility::Unsuitable;
 use crate::config::Needs;
@@ -8,14 +8,15 @@ use crate::runtime::placement::occupancy::{AffinityTag, Allocation, option};
 use crate::state::State;
 use model::{GroupId, NodeId};
 
-/// Anti-affine or not, in words.
+/// The names of an anti-affine group and of the class that it shares.
 pub(super) struct AntiAffineGroup {
     pub class: String,
     pub group: String,
 }
 
 impl State {
-    /// A group that costs nothing to place has no stake, and nothing of this concerns it.
+    /// Returns the anti-affinity, affinity or capacity conflict that keeps the group off the node. A group without an
+    /// allocation never has one.
     pub(in crate::runtime) fn colocation_conflict(
         &self,
         group: GroupId,
@@ -39,7 +40,7 @@ impl State {
         self.config.cluster.enforced_anti_affinity && !self.injected_faults.ignore_anti_affinity
     }
 
-    /// A group on the node that is anti-affine to this one (policies 9.23).
+    /// Returns a group on the node that is anti-affine to this one (policies 9.23).
     pub(super) fn anti_affine_group(
         &self,
         group: GroupId,
@@ -52,13 +53,13 @@ impl State {
         Some(AntiAffineGroup { class, group: name_of_group(self, conflict).name })
     }
 
-    /// The class that another group on the node has too.
+    /// Returns a class of the allocation that another group on the node also has.
     pub(super) fn conflicting_class<'a>(&self, allocation: &'a Allocation, node: NodeId) -> Option<&'a AffinityTag> {
         let classes = allocation.tags.iter().filter(|tag| matches!(tag, AffinityTag::Class(_)));
         classes.into_iter().find(|tag| self.runtime.occupancy.has_other_with(tag, node, allocation))
     }
 
-    /// The class as the group has it, for people.
+    /// Returns the class name in the group's own spelling, for display.
     fn class_as_written(&self, group: GroupId, tag: &AffinityTag) -> String {
         let AffinityTag::Class(class) = tag else { return String::new() };
         let path = api::keys::Object::Group(group).path();
@@ -69,8 +70,8 @@ impl State {
         written.unwrap_or_else(|| class.to_string())
     }
 
-    /// What the node is short of for this group; `None` when it has room, offers without limit, or the group needs nothing in
-    /// particular (policies 9.22). PlacementOptions 4 and 8 leave memory and CPU out.
+    /// Returns the capacity that the node lacks for this group; `None` if it has enough, has no limit, or the group
+    /// declares no needs (policies 9.22). PlacementOptions 4 and 8 ignore memory and CPU, respectively.
     pub fn lacks_capacity(&self, group: GroupId, node: NodeId) -> Option<Unsuitable> {
         let needed = self.config.demands.get(&group)?.needs;
         if needed.is_zero() {
@@ -81,7 +82,7 @@ impl State {
         self.capacity_shortfall(needed, offered, used)
     }
 
-    /// As [`State::lacks_capacity`], if other groups on the node gave so much free.
+    /// Like [`State::lacks_capacity`], assuming that other groups on the node release `freed`.
     pub(in crate::runtime) fn lacks_capacity_without(
         &self,
         group: GroupId,
@@ -107,7 +108,7 @@ impl State {
         memory.or_else(|| if options & option::IGNORE_CPU == 0 { cpu() } else { None })
     }
 
-    /// What keeps a group that would come along from the node.
+    /// Returns what keeps a companion, which would move with the group, off the node.
     fn companion_obstacle(&self, group: GroupId, companion: GroupId, node: NodeId) -> Option<Unsuitable> {
         let enforced = || {
             let conflict = self.anti_affine_group(companion, self.allocation(companion)?, node)?;
@@ -121,7 +122,7 @@ impl State {
         Some(Unsuitable::Companion { group: name_of_group(self, companion).name, why: Box::new(obstacle) })
     }
 
-    /// The node has to hold both.
+    /// Checks that the node has capacity for both groups.
     fn lacks_capacity_together(&self, group: GroupId, companion: GroupId, node: NodeId) -> Option<Unsuitable> {
         let needs = |group| self.config.demands.get(&group).map_or_else(Needs::default, |demands| demands.needs);
         let mut needed = needs(companion);

@@ -1,4 +1,4 @@
-//! What speaks against a node by itself: its state, and the possible owners (policies 9.5, the first of the filters).
+//! Placement filters that depend only on the node: its state and the possible owners (policies 9.5, the first filters).
 
 use crate::config::ResourceConfig;
 use crate::runtime::events::name_of_node;
@@ -6,29 +6,29 @@ use crate::state::State;
 use model::Message;
 use model::{GroupId, NodeId, NodeState, Win32Code, message};
 
-/// Why a node cannot take a group, by the hard filters in their order (policies 9.5).
+/// Why a node cannot accept a group. The variants are the hard filters, in order (policies 9.5).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Unsuitable {
     Down,
     Paused,
-    /// Its service is about to stop (policies 12.19).
+    /// The node's service is about to stop (policies 12.19).
     Stopping,
-    /// By the named resource's own list.
+    /// The node is not a possible owner of the named resource.
     NotPossibleOwner(String),
-    /// By the list of the named resource type.
+    /// The node is not a possible owner of the named resource type.
     TypeNotInstalled(String),
-    /// It has another group of an anti-affinity class, and the classes are enforced.
+    /// The node has another group of the same anti-affinity class, and anti-affinity is enforced.
     AntiAffinity {
         class: String,
         group: String,
     },
-    /// An affinity rule stands against it.
+    /// An affinity rule forbids the node.
     Affinity {
         rule: String,
-        /// The end of a sentence that begins with the node.
+        /// The end of a sentence that starts with the node.
         why: Message,
     },
-    /// It has less left than the group needs.
+    /// The node has less free capacity than the group needs.
     LacksCapacity {
         /// `memory` or `CPU`.
         of: &'static str,
@@ -36,7 +36,7 @@ pub enum Unsuitable {
         free: u64,
         needed: u64,
     },
-    /// The named group has to go with this one, and cannot run there.
+    /// The named group must move with this one and cannot run on the node.
     Companion {
         group: String,
         why: Box<Unsuitable>,
@@ -44,7 +44,7 @@ pub enum Unsuitable {
 }
 
 impl Unsuitable {
-    /// The end of a sentence that begins with the node.
+    /// Describes the obstacle as the end of a sentence that starts with the node.
     pub fn describe(&self) -> Message {
         match self {
             Unsuitable::Down => message!(IsDown),
@@ -65,7 +65,8 @@ impl Unsuitable {
         }
     }
 
-    /// It may go while what is to run stays as it is configured: a queued move waits for that (policies 10.4).
+    /// Returns whether the obstacle can clear without reconfiguring the group. A queued move waits for such obstacles
+    /// (policies 10.4).
     pub fn is_temporary(&self) -> bool {
         match self {
             Unsuitable::NotPossibleOwner(_) | Unsuitable::TypeNotInstalled(_) => false,
@@ -79,7 +80,7 @@ impl Unsuitable {
         }
     }
 
-    /// The refusal of a request that names the node.
+    /// Returns the error code for a request that names the node.
     pub fn code(&self) -> Win32Code {
         match self {
             Unsuitable::Down => Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE,
@@ -93,7 +94,7 @@ impl Unsuitable {
         }
     }
 
-    /// The rule in brackets.
+    /// Returns the rule that events and explanations cite.
     pub fn rule(&self) -> &'static str {
         match self {
             Unsuitable::Down | Unsuitable::Paused | Unsuitable::Stopping => "policies 9.5",
@@ -115,7 +116,7 @@ pub(super) fn state_obstacle(state: NodeState, stopping: bool) -> Option<Unsuita
 }
 
 impl ResourceConfig {
-    /// By the resource's own list of possible owners, and its type's.
+    /// Checks the node against the possible owners of the resource and of its type.
     pub(in crate::runtime) fn unsuitable(&self, node: NodeId) -> Option<Unsuitable> {
         let allows = |owners: &Option<Vec<NodeId>>| owners.as_ref().is_none_or(|owners| owners.contains(&node));
         if !allows(&self.possible_owners) {
@@ -127,14 +128,14 @@ impl ResourceConfig {
 }
 
 impl State {
-    /// What speaks against running the group on the node whatever runs there; `None` if nothing does.
+    /// Returns what prevents running the group on the node, ignoring other groups; `None` if nothing does.
     pub fn unsuitable(&self, group: GroupId, node: NodeId) -> Option<Unsuitable> {
         let runtime = self.runtime.nodes.get(&node);
         let of_node = runtime.map_or(Some(Unsuitable::Down), |node| state_obstacle(node.state, node.stopping));
         of_node.or_else(|| self.not_possible_owner(group, node))
     }
 
-    /// The possible-owner lists alone: the group may run only where every one of its resources may.
+    /// Checks only the possible owners. A group may run only where all of its resources may.
     pub(in crate::runtime) fn not_possible_owner(&self, group: GroupId, node: NodeId) -> Option<Unsuitable> {
         if self.config.demands.get(&group).is_none_or(|demands| demands.restricted == 0) {
             return None;
@@ -147,7 +148,7 @@ impl State {
         self.runtime.nodes.get(&node).map_or(NodeState::Down, |node| node.state)
     }
 
-    /// The node and the reason, as a sentence about it.
+    /// Describes the obstacle as a sentence about the node.
     pub(in crate::runtime) fn unsuitable_sentence(&self, node: NodeId, reason: &Unsuitable) -> Message {
         message!(NodeAndObstacle { node: name_of_node(self, node), obstacle: reason.describe() })
     }

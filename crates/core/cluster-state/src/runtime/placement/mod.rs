@@ -1,15 +1,16 @@
-//! Where a group runs (policies 9): the order of candidates, what speaks against each, and the choice.
+//! Placement (policies 9): chooses the node on which a group runs.
 //!
-//! Pure questions to the state; the answers carry the refused candidates with their reasons. Four steps, a file each:
+//! These are pure queries on the state. The result includes the rejected candidates with their reasons. There are four
+//! steps, one file each:
 //!
-//! 1. [`order`]: the preferred list, then the rest by lot (9.2 to 9.4).
-//! 2. [`node`]: what speaks against a node whatever else runs there: its state, the possible owners (9.15, 9.20).
-//! 3. [`company`]: what speaks against it because of what runs there: anti-affinity, affinity rules, free capacity (9.22 to 9.36).
-//! 4. [`preference`]: what a node that could take the group is passed over for, as long as a better one is left: AvoidPlacement,
-//!    anti-affinity that is not enforced, sites (9.21, 9.24, 9.37, 9.38).
+//! 1. `order`: the preferred owners, then the other nodes in pseudo-random order (9.2 to 9.4).
+//! 2. `eligibility`: filters on the node itself: its state and the possible owners (9.15, 9.20).
+//! 3. `constraints`: filters on what else runs there: anti-affinity, affinity rules and free capacity (9.22 to 9.36).
+//! 4. `preference`: penalties that rank a suitable node below others: AvoidPlacement, soft anti-affinity and sites
+//!    (9.21, 9.24, 9.37, 9.38).
 //!
-//! The first candidate in the order that nothing speaks against is taken at once, so that an ordinary choice among many nodes
-//! looks at one or two of them.
+//! The first suitable candidate without a penalty is chosen immediately, so a typical placement examines only one or
+//! two nodes.
 
 pub(crate) mod affinity;
 mod constraints;
@@ -28,24 +29,24 @@ use roster::RosterEntry;
 
 pub use eligibility::Unsuitable;
 
-/// What the choice is made for (policies 9, choice of node).
+/// The reason for a placement (policies 9, choice of node).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PlacementTrigger {
-    /// A move by request without a target: the preferred list from its start (9.2).
+    /// A requested move without a target: try the preferred owners from the start of the list (9.2).
     Request,
-    /// After a failure: the preferred list from behind the present owner, wrapping (9.3).
+    /// A failure: try the preferred owners after the current owner, wrapping around (9.3).
     Failure,
 }
 
-/// The outcome of a choice.
+/// The result of a placement.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Placement {
     pub node: Option<NodeId>,
-    /// Those that come before the chosen node but cannot take the group, or would take it less gladly.
+    /// Candidates ahead of the chosen node that are unsuitable or have a higher penalty.
     pub refused: Vec<(NodeId, Message)>,
 }
 
-/// Why a candidate was not taken.
+/// Why a candidate was not chosen.
 enum Rejection {
     Unsuitable(Unsuitable),
     Penalized(Penalty),
@@ -53,17 +54,18 @@ enum Rejection {
 }
 
 impl State {
-    /// Chooses another node than the present owner.
+    /// Chooses a node other than the current owner.
     pub fn plan_placement(&self, group: GroupId, trigger: PlacementTrigger) -> Placement {
         self.plan(group, trigger, false)
     }
 
-    /// As [`State::plan_placement`], with the affinity rules passed by (policies 9.34).
+    /// Like [`State::plan_placement`], but ignores affinity rules (policies 9.34).
     pub fn plan_placement_ignoring_rules(&self, group: GroupId, trigger: PlacementTrigger) -> Placement {
         self.plan(group, trigger, true)
     }
 
-    /// After a failure, among the nodes that have the networks of the group's addresses (policies 16.22).
+    /// Chooses a failover target among the nodes that are connected to the networks of the group's addresses (policies
+    /// 16.22).
     pub(super) fn plan_placement_with_networks(&self, group: GroupId) -> Placement {
         self.plan_among(group, PlacementTrigger::Failure, false, |node| {
             let network = self.network_missing_for(group, node)?;
@@ -75,7 +77,7 @@ impl State {
         self.plan_among(group, trigger, ignore_rules, |_| None)
     }
 
-    /// `lacks`: what else speaks against a node, in words.
+    /// Chooses a node. `lacks` is an additional filter that returns the reason to reject a node.
     fn plan_among(
         &self,
         group: GroupId,
@@ -86,7 +88,7 @@ impl State {
         let Some(candidates) = Candidates::new(self, group, trigger) else { return Placement::default() };
         let preference = Preference::new(self, group, trigger);
         let mut rejected: Vec<(NodeId, Rejection)> = Vec::new();
-        // The best so far: how gladly it would take the group, the node, and how many were passed over before it.
+        // The best candidate so far: its penalty, the node, and the number of candidates rejected before it.
         let mut best: Option<(u32, NodeId, usize)> = None;
         let mut chosen = None;
         for entry in candidates {
@@ -122,19 +124,19 @@ impl State {
         Placement { node: chosen, refused: rejected.into_iter().map(describe).collect() }
     }
 
-    /// Every node but the owner, in the order in which they are asked.
+    /// Returns all nodes except the owner, in placement order.
     pub(super) fn candidates_for(&self, group: GroupId, trigger: PlacementTrigger) -> Vec<NodeId> {
         Candidates::new(self, group, trigger).into_iter().flatten().map(|entry| entry.node).collect()
     }
 
-    /// A node to keep the group on, offline, when none can run it: an Up node before a paused one, and of each kind one with the
-    /// status AvoidPlacement last (policies 9.19, 9.21).
+    /// Chooses a node on which to park a group that no node can run. Up nodes come before paused ones, and within each
+    /// class those with AvoidPlacement come last (policies 9.19, 9.21).
     pub(super) fn plan_parking(&self, group: GroupId) -> Option<NodeId> {
         self.parking_among(group, |_| true)
     }
 
-    /// The same for what a drain moves away. Never a node that is being drained itself: it would send the group away again, and two of
-    /// them to each other without end.
+    /// Like [`State::plan_parking`], for a drained group. Never chooses a node that is being drained itself, because
+    /// two such nodes would pass the group back and forth forever.
     pub(super) fn plan_parking_of_drained(&self, group: GroupId) -> Option<NodeId> {
         self.parking_among(group, |node| self.draining(node).is_none())
     }
@@ -150,23 +152,23 @@ impl State {
         ranked.min_by_key(|(rank, _)| *rank).map(|(_, node)| node)
     }
 
-    /// Whether the node can take the group and would not be passed over for another one, its site aside.
+    /// Returns whether the node can accept the group without any penalty other than its site.
     pub(super) fn is_good_target(&self, group: GroupId, node: NodeId) -> bool {
         let is_unpenalized =
             |entry| Preference::new(self, group, PlacementTrigger::Request).has_only_site_penalty(entry);
         self.obstacle(group, node, false).is_none() && self.roster_entry(node).is_some_and(is_unpenalized)
     }
 
-    /// What a node that could take the group after a failure would be passed over for, as long as there is a better one: the end of a
-    /// sentence that begins with the node, and the rule.
+    /// Returns the penalty that a suitable node would get in a failover: the end of a sentence that starts with the
+    /// node, and the rule.
     pub(super) fn penalty_of(&self, group: GroupId, node: NodeId) -> Option<(Message, &'static str)> {
         let preference = Preference::new(self, group, PlacementTrigger::Failure);
         let penalty = preference.penalty(self.roster_entry(node)?)?;
         Some((preference.describe(&penalty, node), penalty.rule()))
     }
 
-    /// What speaks against starting the group on the node or moving it there, whatever stands in the order; `None` if nothing
-    /// does.
+    /// Returns what prevents starting the group on the node or moving it there, regardless of candidate order; `None`
+    /// if nothing does.
     pub fn obstacle(&self, group: GroupId, node: NodeId, ignore_rules: bool) -> Option<Unsuitable> {
         self.unsuitable(group, node).or_else(|| self.colocation_conflict(group, node, ignore_rules))
     }

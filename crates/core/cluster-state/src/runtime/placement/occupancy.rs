@@ -1,11 +1,11 @@
-//! What groups take of nodes: the marks that keep groups together or apart, and the memory and CPU that they need.
+//! Tracks the allocations of groups on nodes: their affinity tags, and the memory and CPU that they need.
 //!
-//! Derived from the configuration and the other facts, and kept beside them so that a question about one node costs the same
-//! however many groups there are (policies 9). A group without marks and needs has no stake and costs nothing.
+//! The index is derived from the configuration and the runtime state, so that a query about one node costs the same for
+//! any number of groups (policies 9). A group without tags or needs has no allocation and costs nothing.
 //!
-//! A group has its stake where something of it runs or is to run: on its owner, and while it moves on its target as well. A
-//! group that is parked has none, so that of two which exclude each other one can wait while the other runs; and one that still waits for its turn at the start of the cluster has none,
-//! so that those of higher priority are served first.
+//! A group is allocated wherever it runs or is about to run: on its owner and, during a move, also on the target. A
+//! parked group occupies no node, so that one of two conflicting groups can wait while the other runs. Nor does a group
+//! that is waiting for its turn at cluster startup, so that higher priorities are served first.
 
 use super::super::{Hold, Runtime, Starting};
 use crate::apply::Apply;
@@ -18,50 +18,50 @@ use model::{GroupId, NodeId, NodeState, Version};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// PlacementOptions.
+/// Bits of PlacementOptions.
 pub(crate) mod option {
-    /// Offline groups count where they are.
+    /// Offline groups count towards their owner's usage.
     pub const COUNT_OFFLINE: u32 = 2;
     pub const IGNORE_MEMORY: u32 = 4;
     pub const IGNORE_CPU: u32 = 8;
 }
 
-/// What two groups may have in common.
+/// A class or rule that relates groups to each other.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum AffinityTag {
-    /// A string of AntiAffinityClassNames.
+    /// An entry of AntiAffinityClassNames.
     Class(Folded),
     /// An enabled affinity rule.
     Rule(Folded),
 }
 
-/// What one group takes, and where.
+/// What one group occupies, and on which nodes.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Allocation {
-    /// The owner before the target of a move; empty for a group that neither runs nor is to run.
+    /// The owner, then the target of a move. Empty if the group neither runs nor is about to.
     pub nodes: Vec<NodeId>,
     pub tags: Vec<AffinityTag>,
     pub needs: Needs,
-    /// Where an offline group's needs count, and nothing else of it, by PlacementOptions.
+    /// The node against which an offline group's needs count, if PlacementOptions says so. Its tags do not count there.
     offline_on: Option<NodeId>,
-    /// It waits for a node that can run it.
+    /// The group is waiting for a node that can run it.
     waits: bool,
 }
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Occupancy {
     allocations: OrdMap<GroupId, Arc<Allocation>>,
-    /// How many groups with a mark each node has.
+    /// Number of groups per tag and node.
     tag_counts: OrdMap<AffinityTag, OrdMap<NodeId, u32>>,
-    /// What the groups of a node need together.
+    /// Total needs of the groups on each node.
     used: OrdMap<NodeId, Needs>,
-    /// Parked groups by what may stand against them.
+    /// Parked groups by the tags that may be blocking them.
     waiting: OrdMap<AffinityTag, OrdSet<GroupId>>,
     waiting_for_capacity: OrdSet<GroupId>,
 }
 
 impl Allocation {
-    /// Where its needs count.
+    /// Returns the nodes against which the needs count.
     fn needed_on(&self) -> impl Iterator<Item = &NodeId> {
         self.nodes.iter().chain(&self.offline_on)
     }
@@ -76,13 +76,13 @@ impl Occupancy {
         self.allocations.get(&group).map(|allocation| &**allocation)
     }
 
-    /// Whether the node has another group with the mark than the one whose stake is `own`.
+    /// Returns whether the node has a group with this tag, other than the one whose allocation is `own`.
     pub fn has_other_with(&self, tag: &AffinityTag, node: NodeId, own: &Allocation) -> bool {
         let counted = self.tag_counts.get(tag).and_then(|counts| counts.get(&node)).copied().unwrap_or(0);
         counted > u32::from(own.nodes.contains(&node) && own.tags.contains(tag))
     }
 
-    /// The nodes that have other groups with the mark than the one whose stake is `own`.
+    /// Returns the nodes that have a group with this tag, other than the one whose allocation is `own`.
     pub fn others_with<'a>(
         &'a self,
         tag: &AffinityTag,
@@ -93,7 +93,7 @@ impl Occupancy {
         counts.filter(|(node, count)| **count > u32::from(own_nodes.contains(node))).map(|(node, _)| *node)
     }
 
-    /// What other groups than the one whose stake is `own` need of a node.
+    /// Returns the node's usage, excluding the allocation `own`.
     pub fn used_by_others(&self, node: NodeId, own: Option<&Allocation>) -> Needs {
         let mut used = self.used.get(&node).copied().unwrap_or_default();
         if let Some(own) = own {
@@ -162,8 +162,8 @@ impl Occupancy {
         }
     }
 
-    /// Parked groups for which a change of this stake may make room. What is taken, and what a dead node gives back, helps
-    /// only groups that a rule wants where others are.
+    /// Returns the parked groups that a change of this allocation may unblock. A new allocation, or one freed on a dead
+    /// node, helps only groups that an affinity rule ties to others.
     fn waiting_for(&self, allocation: &Allocation, is_freed: bool) -> BTreeSet<GroupId> {
         let tags = allocation.tags.iter().filter(|tag| is_freed || matches!(tag, AffinityTag::Rule(_)));
         let mut groups: BTreeSet<GroupId> = tags.filter_map(|tag| self.waiting.get(tag)).flatten().copied().collect();
@@ -175,7 +175,7 @@ impl Occupancy {
 }
 
 impl Runtime {
-    /// Derives the stakes again, as after a snapshot was read.
+    /// Rebuilds all allocations, for example after loading a snapshot.
     pub(crate) fn rebuild_occupancy(&mut self, config: &Config) {
         self.occupancy = Occupancy::default();
         let groups: Vec<GroupId> = self.groups.keys().copied().collect();
@@ -188,7 +188,7 @@ impl Runtime {
 }
 
 impl Apply<'_> {
-    /// Brings the group's stake up to date, and wakes those that may have waited for what it no longer takes.
+    /// Updates the group's allocation and wakes the groups that may have been waiting for what it freed.
     pub(crate) fn update_allocation(&mut self, group: GroupId) {
         if self.state.config.has_placement_constraints() || !self.state.runtime.occupancy.allocations.is_empty() {
             self.recompute_allocation(group);
@@ -212,11 +212,11 @@ impl Apply<'_> {
             let woken = self.state.runtime.occupancy.waiting_for(changed, is_freed);
             self.dirty.extend(woken.into_iter().filter(|woken| *woken != group));
         }
-        // A queued move is of a group that runs, and so has no place among those that wait.
+        // A group with a queued move is running, so it is not in the index of waiting groups.
         self.obstacles_changed = true;
     }
 
-    /// What placement goes by of the objects that are about to change.
+    /// Captures the placement inputs of objects that are about to change.
     pub(crate) fn placement_before(&self, touched: &BTreeSet<Object>) -> PlacementBefore {
         let config = &self.state.config;
         let nodes = touched.iter().filter_map(|object| match object {
@@ -230,7 +230,7 @@ impl Apply<'_> {
         }
     }
 
-    /// The groups whose stakes depend on these objects of the configuration, as it is now.
+    /// Returns the groups whose allocations depend on these objects in the current configuration.
     fn groups_affected_by(&self, touched: &BTreeSet<Object>) -> Vec<GroupId> {
         let config = &self.state.config;
         let mut groups = Vec::new();
@@ -248,7 +248,7 @@ impl Apply<'_> {
         groups
     }
 
-    /// The configuration has changed: stakes follow, and parked groups are looked at again where it may help them.
+    /// Updates allocations after a configuration change, and rechecks the parked groups that it may unblock.
     pub(crate) fn placement_changed(&mut self, touched: &BTreeSet<Object>, before: PlacementBefore) {
         let config = &self.state.config;
         let domains = touched.iter().any(|object| matches!(object, Object::FaultDomain(_)));
@@ -274,7 +274,7 @@ impl Apply<'_> {
         let limits =
             |cluster: &ClusterConfig| (cluster.minimum_preemptor_priority, cluster.minimum_never_preempt_priority);
         if !groups.is_empty() || limits(old) != limits(&new) {
-            // Priority and locked mode decide who makes room (policies 8.13).
+            // Priority and locked mode determine which groups can be preempted (policies 8.13).
             self.dirty.extend(self.state.runtime.occupancy.waiting_for_capacity.iter().copied());
         }
         if touched.iter().any(|object| matches!(object, Object::AffinityRule(_))) {
@@ -303,7 +303,7 @@ impl State {
         self.runtime.occupancy.allocation(group)
     }
 
-    /// A group with this mark, other than `but`, that has its stake on the node.
+    /// Returns a group with this tag, other than `except`, that is allocated on the node.
     pub(crate) fn holder_of(&self, tag: &AffinityTag, node: NodeId, except: GroupId) -> Option<GroupId> {
         let on_node = |group: &GroupId| {
             *group != except
@@ -311,7 +311,8 @@ impl State {
                     .allocation(*group)
                     .is_some_and(|allocation| allocation.nodes.contains(&node) && allocation.tags.contains(tag))
         };
-        // What the node owns is little, and a class may be large; what is only on its way there is found among those of the mark.
+        // Search the node's groups first, because they are few and a class may be large. A group that is still moving
+        // there is found through the tag.
         let owned = self.runtime.owned.get(&node).into_iter().flatten().copied().find(on_node);
         owned.or_else(|| match tag {
             AffinityTag::Class(class) => self.config.anti_affinity.get(class)?.iter().copied().find(on_node),
@@ -321,7 +322,7 @@ impl State {
 }
 
 impl Config {
-    /// Whether any group can have a stake.
+    /// Returns whether any group can have an allocation.
     fn has_placement_constraints(&self) -> bool {
         !self.anti_affinity.is_empty() || !self.rules_by_group.is_empty() || !self.demands.is_empty()
     }
@@ -347,7 +348,7 @@ fn compute_allocation(config: &Config, runtime: &Runtime, id: GroupId) -> Option
     desired &= !group.deleting && !facts.starting.is_some_and(Starting::waits);
     let to_be_started = desired;
     desired &= !facts.parked;
-    // Of one that waits only the place counts that others make for it, or that it goes back to.
+    // A waiting group is allocated only where capacity is being freed for it, or on the node that it returns to.
     let goes_back = config.cluster.version >= Version::SECOND && facts.parked && !runs;
     let target = facts.moving.filter(|moving| goes_back && !moving.why.is_drain()).map(|moving| moving.to);
     let reserved = facts.preemption.as_ref().map(|preemption| preemption.node).or(target);

@@ -1,4 +1,4 @@
-//! The order in which nodes are asked (policies 9.2 to 9.4): the preferred list, then the rest.
+//! The order in which placement tries nodes (policies 9.2 to 9.4): the preferred owners, then the rest.
 
 use super::PlacementTrigger;
 use crate::hash::StableHash;
@@ -7,7 +7,8 @@ use crate::state::State;
 use model::{Epoch, GroupId, Guid, NodeId};
 use std::vec::IntoIter;
 
-/// Every node but the owner, best first. Nodes behind the preferred list draw their lots when it is their turn.
+/// Iterates over all nodes except the owner, best first. The order of the remaining nodes is computed only when the
+/// preferred owners are exhausted.
 pub(super) struct Candidates<'a> {
     roster: &'a [RosterEntry],
     owner: NodeId,
@@ -16,18 +17,18 @@ pub(super) struct Candidates<'a> {
 }
 
 enum Rest {
-    /// The preferred list is still being asked.
+    /// The preferred owners are still being tried.
     Pending {
         preferred: Vec<NodeId>,
         shuffle: Option<Shuffle>,
     },
-    /// Positions among the places, each with its lot.
+    /// Random rank and roster position of each remaining node.
     Shuffled(Vec<(u64, usize)>),
     InOrder(IntoIter<usize>),
 }
 
 impl<'a> Candidates<'a> {
-    /// `None` for a group that is not there.
+    /// Returns `None` if the group does not exist.
     pub fn new(state: &'a State, group: GroupId, trigger: PlacementTrigger) -> Option<Candidates<'a>> {
         let (config, runtime) = (state.config.groups.get(&group)?, state.runtime.groups.get(&group)?);
         let owner = runtime.owner;
@@ -89,13 +90,14 @@ impl<'a> Iterator for Candidates<'a> {
     }
 }
 
-/// The list from behind `owner`, wrapping; from its start when the owner is not in it.
+/// Rotates the list to start after `owner`. Leaves it unchanged if the owner is not in it.
 fn rotate_after(owner: NodeId, list: &[NodeId]) -> Vec<NodeId> {
     let start = list.iter().position(|node| *node == owner).map_or(0, |position| position + 1);
     list[start..].iter().chain(&list[..start]).copied().collect()
 }
 
-/// The lots of one choice (policies 9.4). The seed is the cluster's own id, and the epoch makes each move draw again.
+/// The pseudo-random node order of one placement (policies 9.4). It is seeded with the cluster id and the group id, and
+/// the epoch reshuffles it for each move.
 #[derive(Clone, Copy)]
 struct Shuffle(StableHash);
 

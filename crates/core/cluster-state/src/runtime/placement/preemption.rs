@@ -1,9 +1,9 @@
-//! Preemption: a group of higher priority for which no node has room takes running groups of lower priority offline (policies 8.13 to
+//! Preemption: if no node has capacity for a group, it takes running groups of lower priority offline (policies 8.13 to
 //! 8.15).
 //!
-//! The group that has no room is parked, as without preemption. The groups that make room for it are stopped; each is parked once
-//! nothing of it is left, and the last of them lets the other one look for its place before all others. A group that made room
-//! goes on as every parked one does: it starts wherever there is room for it, now or later.
+//! The preempting group is parked, as it would be without preemption. Each victim is stopped and then parked, and when
+//! the last one has stopped, the preempting group is placed before all others. A victim then behaves like any parked
+//! group: it starts wherever there is capacity, now or later.
 
 use super::{PlacementTrigger, Unsuitable};
 use crate::apply::Apply;
@@ -13,17 +13,17 @@ use crate::runtime::events::{name_of_group, name_of_node};
 use crate::state::State;
 use model::{GroupId, NodeId, message};
 
-/// Room that is being made for a group.
+/// Capacity that is being freed for a group.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Preemption {
-    /// Where; what becomes free there is kept for it.
+    /// The node. Capacity freed there is reserved for the group.
     pub node: NodeId,
-    /// The groups of which something is left.
+    /// Victims that have not fully stopped yet.
     pub victims: Vec<GroupId>,
 }
 
 impl Apply<'_> {
-    /// Makes room for a parked group, where that is allowed and helps.
+    /// Preempts other groups for a parked group, if that is allowed and frees enough capacity.
     pub(crate) fn preempt_for(&mut self, group: GroupId) {
         let Some((node, victims)) = self.state.plan_preemption(group) else { return };
         let preemption = Preemption { node, victims: victims.clone() };
@@ -50,7 +50,7 @@ impl Apply<'_> {
         }
     }
 
-    /// A group that makes room is parked once nothing of it is left, and the other one is placed.
+    /// Parks a victim once it has fully stopped, and places the preempting group after the last one.
     pub(crate) fn advance_preemption(&mut self, victim: GroupId) -> bool {
         let runtime = self.state.group(victim);
         let Some(group) = runtime.preempted_by.filter(|_| !runtime.parked) else { return false };
@@ -63,7 +63,7 @@ impl Apply<'_> {
         true
     }
 
-    /// Where the group runs it makes no room any more: it has left, or need not.
+    /// Ends a group's role as a victim, because it has left the node or no longer needs to.
     pub(crate) fn end_preemption(&mut self, victim: GroupId) {
         let runtime = self.state.group(victim);
         let Some(group) = runtime.preempted_by else { return };
@@ -89,7 +89,8 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Where a parked group could run if groups of lower priority made room, and which; `None` if it may not or cannot.
+    /// Returns a node on which a parked group could run after preemption, and the victims; `None` if preemption is not
+    /// allowed or does not help.
     fn plan_preemption(&self, group: GroupId) -> Option<(NodeId, Vec<GroupId>)> {
         let (config, runtime) = (self.config.group(group), self.group(group));
         let needs = self.config.demands.get(&group)?.needs;
@@ -108,7 +109,7 @@ impl State {
         short.find_map(|node| Some((node, self.victims_on(node, group)?)))
     }
 
-    /// The groups that have to make room: those of lowest priority first, and none that need not.
+    /// Selects the victims on a node: lowest priority first, and no more than necessary.
     fn victims_on(&self, node: NodeId, group: GroupId) -> Option<Vec<GroupId>> {
         let mut candidates: Vec<(u32, GroupId, Needs)> = self
             .groups_owned_by(node)
@@ -131,7 +132,7 @@ impl State {
         if lacks(freed) {
             return None;
         }
-        // What the later ones gave may make an earlier one needless; the highest priorities are spared first.
+        // Later victims may free enough to make an earlier one unnecessary. Spare the highest priorities first.
         for position in (0..taken.len()).rev() {
             let mut without = freed;
             without -= taken[position].1;

@@ -1,7 +1,6 @@
-//! What a node that could take a group is passed over for while a better one is left (policies 9.21, 9.24, 9.37, 9.38).
+//! Soft placement preferences: penalties that rank a suitable node below others (policies 9.21, 9.24, 9.37, 9.38).
 //!
-//! AvoidPlacement counts most, then anti-affinity that is not enforced, then sites. Among equals the order of the candidates
-//! decides.
+//! AvoidPlacement weighs most, then anti-affinity that is not enforced, then sites. Candidate order breaks ties.
 
 use super::PlacementTrigger;
 use crate::runtime::placement::occupancy::Allocation;
@@ -10,26 +9,26 @@ use crate::state::State;
 use model::Message;
 use model::{FaultDomainId, GroupId, NodeId, message};
 
-/// What is asked of each candidate for one group.
+/// The preferences of one group, against which each candidate is scored.
 pub(super) struct Preference<'a> {
     state: &'a State,
     group: GroupId,
-    /// Of a group with anti-affinity classes that are not enforced.
+    /// The group's allocation, if it has anti-affinity classes that are not enforced.
     classes: Option<&'a Allocation>,
-    /// The sites by preference, best first; a site that repeats an earlier one does not count.
+    /// Preferred sites, best first and without duplicates.
     sites: Vec<(FaultDomainId, Message)>,
 }
 
-/// Why a node would be taken only if there is no better one.
+/// Why a node is chosen only if there is no better one.
 pub(super) struct Penalty {
-    /// The less the better.
+    /// Total penalty; lower is better.
     pub weight: u32,
     avoid: bool,
     anti_affine: bool,
 }
 
 impl Penalty {
-    /// The rule in brackets.
+    /// Returns the rule that events and explanations cite.
     pub fn rule(&self) -> &'static str {
         match (self.avoid, self.anti_affine) {
             (true, _) => "policies 9.21",
@@ -52,7 +51,7 @@ impl<'a> Preference<'a> {
         Preference { state, group, classes, sites }
     }
 
-    /// `None` for a node that nothing is held against.
+    /// Returns the node's penalty; `None` if it has none.
     pub fn penalty(&self, entry: &RosterEntry) -> Option<Penalty> {
         let anti_affine =
             self.classes.is_some_and(|allocation| self.state.conflicting_class(allocation, entry.node).is_some());
@@ -63,12 +62,12 @@ impl<'a> Preference<'a> {
         (weight > 0).then_some(Penalty { weight, avoid: entry.avoid, anti_affine })
     }
 
-    /// Whether at most its site is held against the node.
+    /// Returns whether the node has no penalty other than its site.
     pub fn has_only_site_penalty(&self, entry: &RosterEntry) -> bool {
         self.penalty(entry).is_none_or(|penalty| !penalty.avoid && !penalty.anti_affine)
     }
 
-    /// The end of a sentence that begins with the node.
+    /// Describes the penalty as the end of a sentence that starts with the node.
     pub fn describe(&self, penalty: &Penalty, node: NodeId) -> Message {
         if penalty.avoid {
             return message!(HasAvoidPlacement);
@@ -90,8 +89,8 @@ impl<'a> Preference<'a> {
 }
 
 impl State {
-    /// The owner's site after a failure, then the group's PreferredSite, then the cluster's. The site of the storage, which would
-    /// come first, does not exist here yet.
+    /// Returns the preferred sites: the owner's after a failure, then the group's PreferredSite, then the cluster's.
+    /// The storage site, which would come first, is not implemented yet.
     fn sites_for(&self, group: GroupId, trigger: PlacementTrigger) -> Vec<(FaultDomainId, Message)> {
         let owner = self.runtime.groups.get(&group).map(|runtime| runtime.owner);
         let own =

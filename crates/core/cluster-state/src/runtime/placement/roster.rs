@@ -1,5 +1,5 @@
-//! The nodes as placement asks for them, in one list: their states, their sites. Derived from the configuration and from the
-//! facts of nodes whenever one of these changes, so that a choice looks nothing up.
+//! A compact list of the nodes with their states and sites, so that placement needs no lookups. It is rebuilt whenever
+//! the configuration or runtime state of a node changes.
 
 use super::super::Runtime;
 use crate::apply::Apply;
@@ -9,17 +9,17 @@ use crate::state::State;
 use model::{FaultDomainId, NodeId, NodeState};
 use std::sync::Arc;
 
-/// In the order of their ids.
+/// All nodes, sorted by id.
 pub(crate) type Roster = Arc<Vec<RosterEntry>>;
 
-/// One node.
+/// The attributes of one node that placement reads.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct RosterEntry {
     pub node: NodeId,
     pub state: NodeState,
-    /// Its service is about to stop.
+    /// The node's service is about to stop.
     pub stopping: bool,
-    /// The status AvoidPlacement.
+    /// The node has the AvoidPlacement status.
     pub avoid: bool,
     pub site: Option<FaultDomainId>,
     pub outermost: Outermost,

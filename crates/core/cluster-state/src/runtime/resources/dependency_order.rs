@@ -1,7 +1,8 @@
-//! What may start and what has to stop now, so that every resource runs only on providers that are online (policies 2).
+//! Decides which resources may start and which must stop now, so that a resource only runs while its providers are
+//! online (policies 2).
 //!
-//! Pure, and told of one group at a time: dependencies never leave the group. Called again after every change, it needs
-//! no memory of a plan: whatever the states are, its answer is the next step.
+//! Pure, and called for one group at a time, because dependencies never cross groups. It runs again after every change
+//! and stores no plan: from any set of states it returns the next step.
 
 use model::dependency::Expression;
 use model::{ResourceId, ResourceState};
@@ -11,18 +12,18 @@ use model::{ResourceId, ResourceState};
 pub struct Member<'a> {
     pub id: ResourceId,
     pub state: ResourceState,
-    /// Something of it may be running.
+    /// Something of the resource may be running.
     pub may_be_running: bool,
-    /// It has failed, and what is left of it is to be terminated.
+    /// The resource has failed, and its leftovers must be terminated.
     pub to_terminate: bool,
-    /// It is to be online, or to stay so.
+    /// The resource should come online, or stay online.
     pub desired: bool,
-    /// Nothing but its providers can stand against a start.
+    /// Nothing but its providers can block a start.
     pub startable: bool,
     pub needs: &'a Expression<ResourceId>,
 }
 
-/// What can be done at once. Nothing in `start` waits for anything in `stop`.
+/// Actions that can run in parallel. Nothing in `start` waits for anything in `stop`.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Steps {
     pub terminate: Vec<ResourceId>,
@@ -36,13 +37,14 @@ impl Steps {
     }
 }
 
-/// The next steps of a group.
+/// Returns the next steps of a group.
 ///
-/// - A resource stops when it is not wanted, or when an OR set of it has no member left that is online and stays so; but
-///   only after every dependent that needs it has let go.
-/// - What is left of a resource that failed is terminated in the same order: never under a dependent that still runs.
-/// - A resource starts when each of its OR sets has such a member; but only after what is left of dependents that lost it
-///   has let go.
+/// - A resource stops when it should be offline, or when one of its OR sets has no member left that is online and stays
+///   online. It first waits for every dependent that needs it to stop.
+/// - The leftovers of a failed resource are terminated in the same order: never while a dependent that needs it still
+///   runs.
+/// - A resource starts when each of its OR sets has such a member. It first waits until the dependents that lost it
+///   have fully stopped.
 pub fn plan_steps(members: &[Member<'_>]) -> Steps {
     let has_step =
         |member: &Member<'_>| is_active(member.state) || member.to_terminate || (member.desired && member.startable);
@@ -72,18 +74,18 @@ pub fn plan_steps(members: &[Member<'_>]) -> Steps {
     steps
 }
 
-/// Running or on its way to it.
+/// Returns whether the resource is online or coming online.
 pub fn is_active(state: ResourceState) -> bool {
     matches!(state, ResourceState::Online | ResourceState::OnlinePending)
 }
 
 struct DependencyGraph<'a> {
     members: &'a [Member<'a>],
-    /// Where each resource stands among the members, in the order of the ids.
+    /// Index of each resource in `members`, sorted by id.
     positions: Vec<(ResourceId, usize)>,
-    /// By position: its dependents, and through which of their OR sets.
+    /// For each member, its dependents and the index of the OR set through which they depend on it.
     dependents: Vec<Vec<(usize, usize)>>,
-    /// By position: active, wanted, and its providers stay.
+    /// For each member, whether it keeps running: it is active, should be online, and its providers keep running.
     stays: Vec<bool>,
 }
 
@@ -107,8 +109,8 @@ impl<'a> DependencyGraph<'a> {
         graph
     }
 
-    /// Depth is that of the dependency tree, at most 100 (policies 1). A resource met again on the way down, which only
-    /// damaged configuration could cause, does not stay.
+    /// Computes `stays` recursively; the dependency tree is at most 100 deep (policies 1). A resource in a cycle, which
+    /// only a damaged configuration can contain, does not stay.
     fn compute_stays(&self, position: usize, known: &mut [Option<bool>]) -> bool {
         if let Some(stays) = known[position] {
             return stays;
@@ -126,7 +128,7 @@ impl<'a> DependencyGraph<'a> {
         stays
     }
 
-    /// Online, and nothing is about to stop it.
+    /// Returns whether the resource is online and not about to be stopped.
     fn serves(&self, id: &ResourceId) -> bool {
         find(&self.positions, id)
             .is_some_and(|provider| self.members[provider].state == ResourceState::Online && self.stays[provider])
@@ -136,7 +138,7 @@ impl<'a> DependencyGraph<'a> {
         self.members[position].needs.satisfied(|id| self.serves(id))
     }
 
-    /// Whether no dependent that may still be running has this resource as the only hope of one of its OR sets.
+    /// Returns whether no dependent that may be running relies on this resource as the last provider of an OR set.
     fn is_unneeded(&self, position: usize) -> bool {
         let id = self.members[position].id;
         self.dependents[position].iter().all(|&(dependent, set)| {
@@ -165,7 +167,7 @@ mod tests {
         Expression::from_sets(sets.iter().map(|set| set.iter().map(|&number| id(number)).collect()))
     }
 
-    /// (number, state, wanted, needs): whatever is not Offline or Failed may be running.
+    /// Plans for members given as (number, state, desired, needs). Any state but Offline or Failed counts as running.
     fn plan(members: &[(u8, ResourceState, bool, &Expression<ResourceId>)]) -> (Vec<u8>, Vec<u8>) {
         let members: Vec<_> = members
             .iter()

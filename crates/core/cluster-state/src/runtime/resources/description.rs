@@ -1,4 +1,5 @@
-//! What the type of an online resource reports of it: a text that the cluster shows, and problems that do not take it offline.
+//! Stores what a resource type reports about an online resource: a status text, and problems that do not take it
+//! offline.
 
 use crate::apply::Apply;
 use crate::command::Description;
@@ -8,7 +9,7 @@ use crate::state::State;
 use model::{Incarnation, Message, NodeId, Refused, ResourceState, message};
 
 impl Apply<'_> {
-    /// What another life of the node or another attempt had to say is old news.
+    /// Applies a description. Ignores one from another incarnation or attempt.
     pub(crate) fn apply_description(
         &mut self,
         node: NodeId,

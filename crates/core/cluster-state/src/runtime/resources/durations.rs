@@ -1,20 +1,21 @@
-//! How long a resource took to start and to stop the last time: what a plan reckons with. No decision looks at it.
+//! Records how long a resource last took to start and to stop. Dry runs and explanations use this for estimates; no
+//! decision depends on it.
 
 use model::{ClusterTime, ResourceState};
 
-/// Kept from functional level 2 on.
+/// Durations of a resource's last start and stop. Recorded from functional level 2.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Durations {
-    /// When its latest start or stop was decided.
+    /// The time at which the latest start or stop was decided.
     pub pending_since: ClusterTime,
-    /// From the decision until it was Online; `None` before the first time.
+    /// Time from the decision until Online; `None` before the first successful start.
     pub start_ms: Option<u32>,
-    /// From the decision until nothing of it was left, when it stopped in order.
+    /// Time from the decision until a graceful stop completed.
     pub stop_ms: Option<u32>,
 }
 
 impl Durations {
-    /// The state has changed.
+    /// Records a state transition.
     pub(crate) fn record_transition(&mut self, from: ResourceState, to: ResourceState, now: ClusterTime) {
         match (from, to) {
             (_, ResourceState::OnlinePending | ResourceState::OfflinePending) => self.pending_since = now,
@@ -23,7 +24,7 @@ impl Durations {
         }
     }
 
-    /// It has stopped in order, by the word of its host.
+    /// Records a graceful stop that the resource host has confirmed.
     pub(crate) fn record_stop(&mut self, now: ClusterTime) {
         self.stop_ms = self.pending_ms(now);
     }

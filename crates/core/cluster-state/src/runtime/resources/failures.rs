@@ -1,4 +1,4 @@
-//! A resource has failed: what is done about it, and the account of it.
+//! Handles a resource failure: executes the restart or failover that `recovery` chooses, and records the events.
 
 use super::super::{MoveCause, Recovery};
 use super::recovery::{self, Failure, RecoveryAction};
@@ -15,27 +15,27 @@ use model::message::NamedObject;
 use model::{ClusterTime, GroupId, NodeState, ResourceId, ResourceState, Version, Win32Code, message};
 use std::collections::BTreeSet;
 
-/// A failure as it was seen.
+/// An observed resource failure.
 pub(crate) struct ObservedFailure {
     /// Nothing of the attempt is left.
     pub gone: bool,
-    /// The type's own code.
+    /// Type-specific status code.
     pub code: u32,
-    /// The reason in words, or empty.
+    /// Human-readable reason; may be empty.
     pub message: Message,
 }
 
-/// Whether a group may fail over now, and if not, why: the end of a sentence.
+/// Whether a group may fail over now: the chosen node, or the obstacle as the end of a sentence.
 struct FailoverCheck {
     choice: Placement,
     obstacle: Option<Message>,
 }
 
 impl Apply<'_> {
-    /// The facts of a failure, whatever follows from it.
+    /// Marks the resource as Failed, without starting recovery.
     pub(crate) fn mark_failed(&mut self, id: ResourceId, failure: &ObservedFailure) {
         let text = Some(self.state.stored_message(failure.message.clone())).filter(|text| !text.is_empty());
-        // Since then it waits for its dependents (policies 2.19): the reconciliation says when.
+        // From level 2, termination waits for the dependents to stop (policies 2.19), and reconciliation starts it.
         let at_once = self.state.config.cluster.version < Version::SECOND;
         self.change_resource(id, |resource| {
             resource.state = ResourceState::Failed;
@@ -48,14 +48,15 @@ impl Apply<'_> {
         });
     }
 
-    /// Online or pending becomes Failed. What is left of the attempt is terminated; dependents that need
-    /// it are stopped by the reconciliation; recovery runs if the resource is to be online (policies 5).
+    /// Handles the failure of an online or pending resource. Its leftovers are terminated, reconciliation stops the
+    /// dependents that need it, and recovery runs if it should be online (policies 5).
     pub(crate) fn resource_failed(&mut self, id: ResourceId, failure: ObservedFailure) {
         self.mark_failed(id, &failure);
         self.recover(id, &failure, self.state.config.resource(id).in_maintenance);
     }
 
-    /// What follows for a resource that is Failed. `later`: its recovery waits for the end of maintenance mode (policies 4.13).
+    /// Runs recovery for a Failed resource. With `defer`, recovery waits for the end of maintenance mode (policies
+    /// 4.13).
     pub(crate) fn recover(&mut self, id: ResourceId, failure: &ObservedFailure, defer: bool) {
         let config = self.state.config.resource(id).clone();
         let group = self.state.group(config.group).clone();
@@ -91,7 +92,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Policies 5.2.
+    /// Schedules a restart on the same node (policies 5.2).
     fn restart_in_place(&mut self, config: &ResourceConfig, at: ClusterTime, number: usize, what: &Message) {
         let now = self.state.time;
         let forget = self.state.injected_faults.forget_restarts;
@@ -114,7 +115,7 @@ impl Apply<'_> {
         self.record_resource(Level::Warning, config.id, "policies 5.2", text, Vec::new());
     }
 
-    /// Policies 5.3 and 6.
+    /// Counts a failover and starts moving the group (policies 5.3 and 6).
     fn fail_over(&mut self, config: &ResourceConfig, paused: bool, choice: Placement, what: &Message) {
         let to = choice.node.expect("a failover is planned only with a node to go to");
         let now = self.state.time;
@@ -133,7 +134,7 @@ impl Apply<'_> {
         self.start_move(config.group, to, MoveCause::ResourceFailed(config.id), MoveFlags::NONE);
     }
 
-    /// Policies 5.1, 5.3, 5.4.
+    /// Leaves the resource Failed, possibly with a later retry (policies 5.1, 5.3, 5.4).
     fn stay_failed(
         &mut self,
         config: &ResourceConfig,
@@ -163,7 +164,8 @@ impl Apply<'_> {
         self.mark_dependents_blocked(config);
     }
 
-    /// What waits for a provider that stays Failed shows it as the outcome of its own start (policies 2.16), until it starts.
+    /// Sets "provider failed" as the status of every dependent that waits for this resource (policies 2.16). The status
+    /// is cleared when the dependent starts.
     pub(crate) fn mark_dependents_blocked(&mut self, provider: &ResourceConfig) {
         let dependents = self.state.dependents_in(provider.group);
         let of = |id: ResourceId| dependents.get(&id).into_iter().flatten().copied();
@@ -183,7 +185,8 @@ impl Apply<'_> {
         }
     }
 
-    /// A failover came to nothing: the resource stays Failed where it is until RetryPeriodOnFailure is over (policies 5.4).
+    /// Handles a failover that found no target: the resource stays Failed on its node until RetryPeriodOnFailure has
+    /// passed (policies 5.4).
     pub(crate) fn abandon_failover(&mut self, id: ResourceId) {
         if !self.state.config.resources.contains_key(&id) {
             return;
@@ -196,11 +199,11 @@ impl Apply<'_> {
 }
 
 impl ObservedFailure {
-    /// A sentence without its full stop.
+    /// Describes the failure as a sentence without the final period.
     pub(crate) fn describe(&self, resource: &str, node: &NamedObject) -> Message {
         let reason = self.message.clone().without_full_stop();
         let reason = (!reason.is_empty()).then(|| message!(WithReason { reason }));
-        // ERROR_RESOURCE_FAILED says no more than the sentence does.
+        // ERROR_RESOURCE_FAILED adds nothing to the sentence.
         let is_specific = ![0, Win32Code::ERROR_RESOURCE_FAILED.number()].contains(&self.code);
         let code = is_specific.then(|| message!(InCode { code: self.code }));
         message!(ResourceFailedOn { resource, node, reason, code })
@@ -208,7 +211,8 @@ impl ObservedFailure {
 }
 
 impl State {
-    /// Not one that is started again anyway, and not one that runs against its persistent state.
+    /// Returns whether recovery applies to the resource. It does not if the resource will be started again anyway, or
+    /// was running against its persistent state.
     pub(crate) fn is_recoverable(&self, id: ResourceId) -> bool {
         let group = self.group(self.config.resource(id).group);
         let starts_anyway = self.resource(id).hold.is_some() || group.moving.is_some() || group.preempted_by.is_some();
@@ -235,7 +239,7 @@ impl State {
     }
 }
 
-/// Why it is not restarted in place: half a sentence.
+/// Returns a clause that says why the resource is not restarted in place.
 fn restarts_exhausted(config: &ResourceConfig) -> Message {
     match config.restart_threshold {
         0 => message!(ItsRestartThresholdIsZero),

@@ -1,8 +1,8 @@
-//! Maintenance mode of a resource: an administrator works on what it runs, and its health does not count.
+//! Maintenance mode: a resource's health checks are ignored while an administrator works on it.
 //!
-//! Here it is there for every resource, not for storage alone. The mode is configuration: it stays through restarts and
-//! failovers until it is cleared. The resource host is told of it and keeps what is unhealthy running; what has ended by
-//! itself is Failed all the same, but is not recovered before the mode is cleared.
+//! The mode is available for every resource, not only for storage. It is part of the configuration, so it survives
+//! restarts and failovers until it is cleared. The resource host keeps an unhealthy resource running. One that exits
+//! still becomes Failed, but is not recovered until the mode is cleared.
 
 use super::super::Recovery;
 use super::failures::ObservedFailure;
@@ -17,15 +17,15 @@ use model::Message;
 use model::{Refused, ResourceId, ResourceState, message};
 
 impl Apply<'_> {
-    /// Setting what is set already changes nothing.
+    /// Turns maintenance mode on or off. Idempotent.
     pub(crate) fn set_maintenance(&mut self, id: ResourceId, on: bool) -> Result<Reply, Refused> {
         if self.state.config.resource(id).in_maintenance == on {
             return Ok(Reply::Done);
         }
         self.write_maintenance(id, on);
-        // The node that runs it has to tell its host.
+        // Touch the resource, so that its node notifies the resource host.
         self.change_resource(id, |_| {});
-        // WSFC's MaintenanceMode is a private property, whose value is not told.
+        // In WSFC, MaintenanceMode is a private property, and the notification does not include its value.
         self.announce_resource(id, resource_flag::PRIVATE_PROPERTY, Vec::new());
         if self.state.is_shared_volume(id) {
             self.announce_volume_state(id);
@@ -46,7 +46,7 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// It failed while it was in maintenance mode: what was put off is decided now.
+    /// Runs the recovery that was deferred during maintenance mode, if any.
     fn run_deferred_recovery(&mut self, id: ResourceId) {
         let resource = self.state.resource(id);
         if resource.recovery != Recovery::AfterMaintenance {
@@ -64,7 +64,7 @@ impl Apply<'_> {
         }
     }
 
-    /// A failure that would be recovered now.
+    /// Defers the recovery of a failed resource until maintenance mode ends.
     pub(crate) fn defer_recovery(&mut self, config: &ResourceConfig, what: &Message) {
         self.change_resource(config.id, |resource| resource.recovery = Recovery::AfterMaintenance);
         let end = format!("{} off", resource_command("maintenance", &config.name));
@@ -73,7 +73,8 @@ impl Apply<'_> {
         self.mark_dependents_blocked(config);
     }
 
-    /// The host tells the first bad result and the first good one after it. When the mode was cleared meanwhile, the next poll decides.
+    /// Records a health change; the host reports the first failed check and the first good one after it. If the mode
+    /// has been cleared meanwhile, the next poll decides.
     pub(crate) fn health_changed(&mut self, report: &ResourceReport, good: bool) {
         let id = report.resource;
         let config = self.state.config.resource(id);

@@ -1,41 +1,41 @@
-//! What follows the failure of a resource that is wanted online: a restart in place, a failover of its group, or nothing
-//! (policies 5 and 6). Pure.
+//! The recovery policy for a failed resource that should be online: restart in place, fail the group over, or stay
+//! Failed (policies 5 and 6). Pure functions.
 
 use crate::config::{GroupConfig, ResourceConfig};
 use imbl::Vector;
 use model::ClusterTime;
 
-/// RestartAction.
+/// Values of RestartAction.
 pub const DONT_RESTART: u32 = 0;
 pub const RESTART_NO_NOTIFY: u32 = 1;
 
 const MS_PER_HOUR: u64 = 3_600_000;
 
-/// The facts of one failure.
+/// The inputs of one recovery decision.
 #[derive(Clone, Copy, Debug)]
 pub struct Failure<'a> {
     pub resource: &'a ResourceConfig,
-    /// Earlier restarts in place, oldest first.
+    /// Times of earlier restarts in place, oldest first.
     pub restarts: &'a Vector<ClusterTime>,
     pub now: ClusterTime,
     /// Nothing may go online on a paused node (policies 12).
     pub owner_paused: bool,
-    /// Whether the group may fail over and has somewhere to go.
+    /// The group may fail over and has a target.
     pub can_fail_over: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RecoveryAction {
-    /// `number` counts from 1 inside RestartPeriod.
+    /// Restart in place. `number` counts the restarts within RestartPeriod from 1.
     Restart { at: ClusterTime, number: usize },
-    /// `paused`: restarts are left, but the owner is paused.
+    /// Fail the group over. `paused` means that restarts are left but the owner is paused.
     FailOver { paused: bool },
-    /// Stays Failed.
+    /// Stay Failed.
     Stay { retry_at: Option<ClusterTime> },
 }
 
-/// Policies 5, steps 1 to 4. While the owner is paused the group goes elsewhere at once if it can, because a restart would
-/// have to wait for the node to be resumed.
+/// Chooses the recovery (policies 5, steps 1 to 4). On a paused owner the group fails over immediately if it can,
+/// because a restart would have to wait until the node is resumed.
 pub fn plan_recovery(failure: Failure<'_>) -> RecoveryAction {
     let Failure { resource, now, .. } = failure;
     if resource.restart_action == DONT_RESTART {
@@ -53,22 +53,23 @@ pub fn plan_recovery(failure: Failure<'_>) -> RecoveryAction {
     RecoveryAction::Stay { retry_at: retry_at(resource, now) }
 }
 
-/// When RetryPeriodOnFailure, counted from now, brings a new attempt (policies 5.4).
+/// Returns the time of the next retry: RetryPeriodOnFailure from now (policies 5.4).
 pub fn retry_at(resource: &ResourceConfig, now: ClusterTime) -> Option<ClusterTime> {
     resource.retry_period_ms.map(|period_ms| now.plus_ms(period_ms.into()))
 }
 
-/// How many of the moments lie inside the window that ends now.
+/// Counts the times that lie within the window that ends now.
 pub fn count_recent(times: &Vector<ClusterTime>, window_ms: u64, now: ClusterTime) -> usize {
     times.iter().filter(|time| now.since_ms(**time) < window_ms).count()
 }
 
-/// How often the group may fail over inside FailoverPeriod.
+/// Returns how often the group may fail over within FailoverPeriod.
 pub fn failover_limit(group: &GroupConfig, nodes: usize) -> usize {
     group.failover_threshold.map_or(nodes.saturating_sub(1), |limit| limit as usize)
 }
 
-/// How often it has done so. Moves by request and failovers because a node went down are not among them.
+/// Counts the group's failovers within FailoverPeriod. Requested moves and failovers caused by a node going down are
+/// not included.
 pub fn recent_failovers(group: &GroupConfig, failovers: &Vector<ClusterTime>, now: ClusterTime) -> usize {
     count_recent(failovers, failover_window_ms(group), now)
 }

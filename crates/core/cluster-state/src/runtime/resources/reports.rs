@@ -1,8 +1,8 @@
-//! What the resource hosts saw.
+//! Applies the reports of resource hosts.
 //!
-//! A report is taken only if it speaks of what the state knows to be running: the node's active incarnation, the attempt and
-//! the epoch under which it was started, and a sequence number not yet seen. All others are late or doubled and change
-//! nothing; words about an attempt that is over are noted, so that they are not repeated.
+//! A report is accepted only if it matches what the state knows to be running: the node's active incarnation, the
+//! attempt and its epoch, and a new sequence number. Stale and duplicate reports change nothing. A report about a
+//! finished attempt is acknowledged, so that it is not resent.
 
 use super::failures::ObservedFailure;
 use crate::apply::Apply;
@@ -50,7 +50,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Still alive: the silence starts again (policies 3).
+    /// Resets the pending timeout after a progress report (policies 3).
     fn progressed(&mut self, id: ResourceId, checkpoint: u32) {
         let limit = self.state.pending_deadline(id);
         self.change_resource(id, |resource| {
@@ -61,7 +61,8 @@ impl Apply<'_> {
         });
     }
 
-    /// A start that is no longer wanted has become OfflinePending meanwhile; its success means nothing.
+    /// Handles a successful start. It is ignored if the start was cancelled meanwhile, which made the resource
+    /// OfflinePending.
     fn came_online(&mut self, report: &ResourceReport) {
         let id = report.resource;
         if self.state.resource(id).state == ResourceState::OnlinePending {
@@ -77,7 +78,7 @@ impl Apply<'_> {
         }
     }
 
-    /// Nothing of the attempt is left. Without having been asked to stop, that is a failure.
+    /// Handles an attempt that is completely gone. If no stop was requested, that is a failure.
     fn attempt_ended(&mut self, id: ResourceId, report: &ResourceReport, default_reason: Message) {
         if matches!(self.state.resource(id).state, ResourceState::Online | ResourceState::OnlinePending) {
             let message = if report.message.is_empty() { default_reason } else { Message::from_text(&report.message) };
@@ -101,7 +102,7 @@ impl Apply<'_> {
         });
     }
 
-    /// It had to be killed although it was to stop in order. Programs of the first level say nothing of it.
+    /// Records that a resource had to be killed during a graceful stop. Level 1 releases do not record this.
     fn record_forced_stop(&mut self, report: &ResourceReport) {
         let id = report.resource;
         let was_to_stop = self.state.resource(id).state == ResourceState::OfflinePending;
@@ -125,13 +126,13 @@ impl Apply<'_> {
         match resource.state {
             ResourceState::Online | ResourceState::OnlinePending => self.resource_failed(id, failure),
             ResourceState::OfflinePending if !resource.terminating => self.failed_to_stop(id, failure),
-            // It was being terminated anyway.
+            // The resource was being terminated anyway.
             _ if gone => self.attempt_ended(id, report, message!(ItEnded)),
             _ => {}
         }
     }
 
-    /// A failure while it is taken offline starts no recovery (policies 3): what is left is terminated.
+    /// Handles a failure while going offline: leftovers are terminated and no recovery runs (policies 3).
     pub(crate) fn failed_to_stop(&mut self, id: ResourceId, failure: ObservedFailure) {
         let owner = self.state.group(self.state.config.resource(id).group).owner;
         let (name, node) = (name_of_resource(self.state, id), name_of_node(self.state, owner));
@@ -144,10 +145,10 @@ impl Apply<'_> {
     }
 }
 
-/// What a report is to the state.
+/// How a report relates to the current state.
 enum ReportRelevance {
     Current,
-    /// New, but of an attempt of which nothing is left.
+    /// The report is new, but its attempt is already gone.
     Finished,
     Ignored,
 }

@@ -1,4 +1,4 @@
-//! Requests about resources: online, offline, restart, fail (policies 2).
+//! Handles requests to bring a resource online, take it offline, restart it or fail it (policies 2).
 
 use super::super::{Hold, Recovery};
 use super::dependency_order::is_active;
@@ -14,7 +14,7 @@ use model::{NodeState, Refused, ResourceId, ResourceState, Version, Win32Code, m
 use std::collections::BTreeSet;
 
 impl Apply<'_> {
-    /// The resource and what it needs are to be online. Refuses 87, 5012, 5023, 5960, 5005, 70, 5015.
+    /// Brings the resource and its providers online. Refuses with 87, 5012, 5023, 5960, 5005, 70, 5015.
     pub(crate) fn online_resource(&mut self, resource: ResourceId, flags: u32) -> Result<Reply, Refused> {
         let flags = OnlineResourceFlags::from_bits(flags)?;
         self.state.check_resource_idle(resource)?;
@@ -56,19 +56,19 @@ impl Apply<'_> {
         Ok(if online { Reply::Done } else { Reply::Pending })
     }
 
-    /// What is asked for now, where it differs from the persistent state.
+    /// Stores the requested state if it differs from the persistent state.
     fn set_requested_state(&mut self, resource: ResourceId, online: bool) {
         let requested = (self.state.persistent_online(resource) != online).then_some(online);
         self.change_resource(resource, |resource| resource.requested_online = requested);
     }
 
-    /// The resource is to be offline; dependents that need it go first. One that has failed is Offline at once, or when what is left of it
-    /// is gone. Refuses 87, 5012, 5023, 5960. In clusters of the first level a failed resource stays Failed, and is refused with 5038 after
-    /// its persistent state was written.
+    /// Takes the resource offline, after the dependents that need it. A failed resource becomes Offline immediately, or
+    /// once its leftovers are gone. Refuses with 87, 5012, 5023, 5960. At functional level 1 a failed resource stays
+    /// Failed, and the request is refused with 5038 after the persistent state was written.
     pub(crate) fn offline_resource(&mut self, resource: ResourceId, flags: u32) -> Result<Reply, Refused> {
         let flags = OfflineResourceFlags::from_bits(flags)?;
         let force = flags.has(OfflineResourceFlags::FORCE_WITH_TERMINATION);
-        // A start that hangs is ended; programs of the first level refuse to.
+        // A forced request terminates a hung start. Level 1 releases refuse it.
         let starts = self.state.resource(resource).state == ResourceState::OnlinePending;
         if force && starts && self.state.version() >= Version::SECOND {
             self.state.check_not_moving_or_deleting(resource)?;
@@ -114,7 +114,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Offline, then online again with the dependents that were; the persistent state stays. Refuses 5012, 5023, 5004, 5960, 70.
+    /// Restarts the resource and its online dependents without changing the persistent state. Refuses with 5012, 5023,
+    /// 5004, 5960, 70.
     pub(crate) fn restart_resource(&mut self, resource: ResourceId) -> Result<Reply, Refused> {
         self.state.check_resource_idle(resource)?;
         let name = name_of_resource(self.state, resource);
@@ -137,7 +138,7 @@ impl Apply<'_> {
         Ok(Reply::Pending)
     }
 
-    /// An administrator declares it failed, and recovery runs as if it had. Refuses 5012, 5023.
+    /// Fails the resource on an administrator's request; recovery runs as for a real failure. Refuses with 5012, 5023.
     pub(crate) fn fail_resource(&mut self, resource: ResourceId) -> Result<Reply, Refused> {
         self.state.check_not_deleting(self.state.config.resource(resource).group)?;
         let state = self.state.resource(resource).state;
@@ -150,7 +151,7 @@ impl Apply<'_> {
         if state == ResourceState::OfflinePending {
             self.failed_to_stop(resource, failure);
         } else {
-            // Recovered at once even in maintenance mode: the request says so.
+            // The failure was requested, so recover immediately even in maintenance mode.
             self.mark_failed(resource, &failure);
             self.recover(resource, &failure, false);
         }
@@ -183,7 +184,7 @@ impl State {
         Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(next))
     }
 
-    /// Whether the group's owner may take the resource online (policies 9.5, 12).
+    /// Checks that the group's owner may bring the resource online (policies 9.5, 12).
     fn check_may_start(&self, resource: ResourceId, ignore_rules: bool) -> Result<(), Refused> {
         let config = self.config.resource(resource);
         let owner = self.group(config.group).owner;
@@ -224,7 +225,7 @@ impl State {
         Ok(())
     }
 
-    /// The resource, and everything that needs it, directly or not.
+    /// Returns the resource and its transitive dependents.
     fn with_dependents(&self, resource: ResourceId) -> BTreeSet<ResourceId> {
         let members = &self.config.group(self.config.resource(resource).group).resources;
         let mut found = BTreeSet::from([resource]);
@@ -237,7 +238,7 @@ impl State {
         found
     }
 
-    /// The resource, and everything it needs, directly or not; all members of an OR set (policies 2).
+    /// Returns the resource and its transitive providers, including all members of an OR set (policies 2).
     pub(crate) fn with_providers(&self, resource: ResourceId) -> BTreeSet<ResourceId> {
         let mut found = BTreeSet::new();
         let mut open = vec![resource];

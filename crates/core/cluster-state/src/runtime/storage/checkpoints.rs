@@ -1,7 +1,7 @@
-//! Files that move with a resource (policies 30): what the node that runs it has saved of them, and what the next one is to write. Since functional
-//! level 2.
+//! File checkpoints (policies 30): files that the owner of a resource saves in the hive and the next owner restores.
+//! Requires functional level 2.
 //!
-//! They are below the key of the resource: which there are, clients say by making and deleting the keys.
+//! They are stored below the resource's key. Clients select the files by creating and deleting subkeys.
 
 use crate::admin::Draft;
 use crate::apply::Apply;
@@ -14,7 +14,7 @@ use model::hive::{Key, join};
 use model::{Message, NodeId, Refused, ResourceId, Value, Version, message};
 
 impl State {
-    /// The files that move with the resource.
+    /// Returns the paths of the resource's checkpointed files.
     pub fn checkpoint_paths(&self, resource: ResourceId) -> Vec<String> {
         self.checkpoint_keys(resource).map(|file| file.name().to_owned()).collect()
     }
@@ -24,12 +24,12 @@ impl State {
         list.into_iter().flat_map(Key::subkeys)
     }
 
-    /// What the resource host of this node has to know of them before it starts the resource.
+    /// Returns the checkpoints that the resource host on `node` needs before it starts the resource.
     pub fn checkpoints_of(&self, resource: ResourceId, node: NodeId) -> Vec<Checkpoint> {
         self.checkpoint_keys(resource).map(|file| read(file, node)).collect()
     }
 
-    /// Bytes of all files of the resource but this one.
+    /// Returns the total size of the resource's checkpoints, excluding `path`.
     fn other_checkpoint_bytes(&self, resource: ResourceId, path: &str) -> usize {
         let others = self.checkpoint_keys(resource).filter(|file| !model::fold::equals(file.name(), path));
         others.map(|file| content(file).map_or(0, |content| content.len())).sum()
@@ -37,7 +37,7 @@ impl State {
 }
 
 impl Apply<'_> {
-    /// Says nothing of a file that is no checkpoint any more.
+    /// Stores a saved file. Ignores a file that is no longer a checkpoint.
     pub(crate) fn save_checkpoint(&mut self, node: NodeId, resource: ResourceId, file: &SavedFile) {
         let path = join(&list_path(resource), &file.path);
         let Some(known) = self.state.hive.key(&path).filter(|_| self.state.version() >= Version::SECOND) else {

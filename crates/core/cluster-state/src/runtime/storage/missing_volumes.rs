@@ -1,4 +1,4 @@
-//! Shared volumes that a node does not have although it is a member (policies 17.6). Since functional level 2.
+//! Tracks the shared volumes that are unavailable on an active node (policies 17.6). Requires functional level 2.
 
 use crate::apply::Apply;
 use crate::outcome::{Level, Reply};
@@ -8,7 +8,7 @@ use model::{GroupId, Incarnation, Message, NodeId, Refused, ResourceId, message}
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Apply<'_> {
-    /// `missing`: all that this life of the node does not have now, and why. Says nothing about another life.
+    /// Replaces the node's list of unavailable volumes and their reasons. Ignores a report from another incarnation.
     pub(crate) fn set_missing_volumes(
         &mut self,
         node: NodeId,
@@ -27,7 +27,7 @@ impl Apply<'_> {
         self.change_node(node, |runtime| runtime.missing_volumes = missing.clone());
         let touched: BTreeSet<ResourceId> = before.keys().chain(missing.keys()).copied().collect();
         for disk in touched {
-            // One that is no shared volume any more is missed by nobody.
+            // Skip a disk that is no longer a shared volume.
             if before.get(&disk) != missing.get(&disk) && self.state.is_shared_volume(disk) {
                 self.report_volume_availability(disk, node, missing.get(&disk));
             }
@@ -51,13 +51,13 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Of the active life of the node.
+    /// Returns the volumes that are unavailable to the node's active incarnation.
     pub fn missing_volumes(&self, node: NodeId) -> &BTreeMap<ResourceId, String> {
         static NONE: BTreeMap<ResourceId, String> = BTreeMap::new();
         self.runtime.nodes.get(&node).map_or(&NONE, |node| &node.missing_volumes)
     }
 
-    /// The nodes that do not have the shared volume of a group, each with the reason.
+    /// Returns the nodes on which the group's shared volume is unavailable, each with the reason.
     pub fn nodes_without_volume(&self, group: GroupId) -> Vec<(NodeId, &str)> {
         let disks = || self.config.groups.get(&group).into_iter().flat_map(|group| group.resources.iter());
         let shared = || disks().filter(|disk| self.is_shared_volume(**disk));

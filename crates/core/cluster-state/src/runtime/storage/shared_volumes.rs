@@ -1,4 +1,5 @@
-//! Shared volumes: a Physical Disk in a group of the type SharedVolume. Its owner, the coordinator, serves it to all nodes (policies 17).
+//! Shared volumes: a Physical Disk in a group of the type SharedVolume. Its owner, the coordinator, serves it to all
+//! nodes (policies 17).
 
 use crate::apply::Apply;
 use crate::notifications::{object_type, volume_flag};
@@ -10,34 +11,34 @@ use model::{
 };
 use resource_types::{PHYSICAL_DISK, SHARED_VOLUME, VOLUME_MEMBERS, member_name};
 
-/// Bytes of a name in the structures of WSFC: 260 characters.
+/// Size of a name in WSFC's structures: 260 UTF-16 characters.
 const NAME_BYTES: usize = 520;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SharedVolume {
-    /// The disk.
+    /// The disk resource.
     pub resource: ResourceId,
     pub group: GroupId,
-    /// Of the group, and of the folder in which every node has it.
+    /// Name of the group, and of the directory in which every node mounts the volume.
     pub name: String,
-    /// Its owner has it for itself.
+    /// In maintenance mode, only the owner has access to the disk.
     pub in_maintenance: bool,
 }
 
 impl Apply<'_> {
-    /// About the disk of a shared volume.
+    /// Emits a notification about the disk of a shared volume.
     pub(crate) fn announce_volume(&mut self, disk: ResourceId, flag: u64, buffer: Vec<u8>) {
         let name = self.state.config.resource(disk).name.clone();
         self.announce_object(object_type::SHARED_VOLUME, disk, String::new(), name, flag, buffer);
     }
 
-    /// How each node has it.
+    /// Emits a notification with the volume's state on each node.
     pub(crate) fn announce_volume_state(&mut self, disk: ResourceId) {
         let states = self.state.volume_states(disk);
         self.announce_volume(disk, volume_flag::STATE, states);
     }
 
-    /// A disk that came from one group to another may be a shared volume now, or may have been one.
+    /// Emits ADDED or REMOVED if a disk that changed groups has become, or has ceased to be, a shared volume.
     pub(crate) fn announce_sharing_change(&mut self, disk: ResourceId, from: GroupId, to: GroupId) {
         for (group, flag) in [(from, volume_flag::REMOVED), (to, volume_flag::ADDED)] {
             if self.state.is_volume_group(group) {
@@ -48,7 +49,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// A property list: for each node a CLUSTER_SHARED_VOLUME_STATE_INFO_EX.
+    /// Encodes a property list with one CLUSTER_SHARED_VOLUME_STATE_INFO_EX per node.
     pub(crate) fn volume_states(&self, disk: ResourceId) -> Vec<u8> {
         let config = self.config.resource(disk);
         let volume = &self.config.group(config.group).name;
@@ -63,7 +64,7 @@ impl State {
             let mut info = [name_bytes(volume), name_bytes(&node.name)].concat();
             info.extend(state.number().to_le_bytes());
             info.extend(name_bytes(volume));
-            // Four bytes until the next number, and two reasons that only WSFC has.
+            // Four bytes of padding, and two reason fields that only WSFC uses.
             info.extend([0; 4 + 2 * 8]);
             ListedProperty { name: node.name.clone(), values: vec![PropertyValue::Binary(info.into())] }
         });
@@ -92,14 +93,15 @@ impl State {
         self.config.groups.get(&group).is_some_and(|group| group.group_type == OF_VOLUMES)
     }
 
-    /// Who serves the volume, and since which start; `None` while no node does.
+    /// Returns the node that serves the volume and its attempt; `None` while no node does.
     pub fn coordinator(&self, resource: ResourceId) -> Option<(NodeId, Attempt)> {
         let is_online = self.runtime.resources.get(&resource)?.state == ResourceState::Online;
         let (node, wanted) = self.assignment_for(resource).filter(|_| is_online && self.is_shared_volume(resource))?;
         Some((node, wanted.attempt))
     }
 
-    /// What a disk has to know to be served: its name, and which nodes may go on with what they have open there. Users cannot set that.
+    /// Adds the properties needed to serve a shared volume: its name, and the members whose open files stay valid.
+    /// Users cannot set them.
     pub(crate) fn complete_shared_volume(&self, resource: ResourceId, properties: &mut Vec<(String, Value)>) {
         let config = self.config.resource(resource);
         if !fold::equals(&config.type_name, PHYSICAL_DISK) {
@@ -114,7 +116,7 @@ impl State {
         }
     }
 
-    /// Refuses 5948 for what can be no shared volume, or would be a second one in its group.
+    /// Refuses with 5948 if a shared volume's group would get a resource that is not a disk, or a second disk.
     pub(crate) fn check_can_be_in_group(&self, type_name: &str, group: GroupId) -> Result<(), Refused> {
         if !self.is_volume_group(group) {
             return Ok(());
@@ -127,7 +129,7 @@ impl State {
         Err(Refused::new(Win32Code::ERROR_CLUSTER_USE_SHARED_VOLUMES_API, message).next("quorate volume add --help"))
     }
 
-    /// Refuses 5019 for a disk that runs: it would go on as what it was.
+    /// Refuses with 5019 to share or unshare a running disk, because it would keep running in its old mode.
     pub(crate) fn check_can_be_shared(&self, resource: ResourceId, from: GroupId, to: GroupId) -> Result<(), Refused> {
         if self.is_volume_group(from) == self.is_volume_group(to) || self.is_resource_stopped(resource) {
             return Ok(());
@@ -136,7 +138,7 @@ impl State {
         Err(Refused::new(Win32Code::ERROR_RESOURCE_ONLINE, message).next(self.suggest_offline(resource)))
     }
 
-    /// Refuses 1372: programs on every node know the volume by the name of its group.
+    /// Refuses with 1372 to rename a shared volume's group, because applications on every node use that name.
     pub(crate) fn check_can_be_renamed(&self, group: GroupId) -> Result<(), Refused> {
         if !self.is_volume_group(group) {
             return Ok(());
@@ -146,14 +148,14 @@ impl State {
     }
 }
 
-/// In UTF-16, filled up with NULs.
+/// Encodes a name as NUL-padded UTF-16.
 fn name_bytes(name: &str) -> Vec<u8> {
     let mut bytes: Vec<u8> = name.encode_utf16().flat_map(u16::to_le_bytes).take(NAME_BYTES - 2).collect();
     bytes.resize(NAME_BYTES, 0);
     bytes
 }
 
-/// Whether a volume can have this name: that of a folder.
+/// Returns whether the name is valid for a volume, which uses it as a directory name.
 pub(crate) fn is_valid_volume_name(name: &str) -> bool {
     !name.contains('/') && !name.starts_with('.') && name.trim() == name
 }

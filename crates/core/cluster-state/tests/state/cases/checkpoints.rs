@@ -1,10 +1,10 @@
-//! Files that move with a resource, in the words of a step: `/etc/web.conf=port 80` as it was saved, `/etc/web.conf it is no file` for one
-//! that is not.
+//! Case syntax for checkpoint files, which move with a resource: `/etc/web.conf=port 80` for a saved file, and
+//! `/etc/web.conf it is no file` for one that could not be saved.
 
 use cluster_state::command::{ReportStatus, Reports};
 use model::checkpoint::{Checkpoint, FileImage, SavedFile};
 
-/// The message of a report is its file.
+/// Parses the message of each Saved report as its file.
 pub(crate) fn with_files(mut reports: Reports) -> Reports {
     for report in reports.reports.iter_mut().filter(|report| report.status == ReportStatus::Saved) {
         report.file = Some(parse_file(&std::mem::take(&mut report.message)).into());
@@ -22,7 +22,7 @@ fn parse_file(text: &str) -> SavedFile {
     SavedFile { path: path.into(), image: Err(why.into()) }
 }
 
-/// As a resource host is told it.
+/// Formats a checkpoint as the resource host receives it.
 pub(crate) fn describe(checkpoint: &Checkpoint) -> String {
     let origin = if checkpoint.is_own { "of this node" } else { "of another node" };
     match &checkpoint.image {

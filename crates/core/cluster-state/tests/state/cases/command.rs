@@ -1,4 +1,4 @@
-//! From the words of a step to the command it stands for.
+//! Parses a step of a case into a command.
 
 use super::tokenizer::{Tokens, duration_ms, steps};
 use super::{checkpoints, descriptions, networks, services, sets, transactions, volumes};
@@ -19,7 +19,7 @@ use state_fixture::new_node;
 
 type Parsed<T = Command> = Result<T, String>;
 
-/// The type of a resource when a step names none.
+/// Resource type used when a step names none.
 const DEFAULT_TYPE: &str = "Generic Application";
 
 pub(crate) fn parse(world: &mut World, first: &str, tokens: &mut Tokens) -> Parsed<LogCommand> {
@@ -65,7 +65,7 @@ pub(crate) fn parse(world: &mut World, first: &str, tokens: &mut Tokens) -> Pars
     }
 }
 
-/// What a client asks for.
+/// Parses a client request.
 pub(crate) fn parse_request(world: &mut World, first: &str, tokens: &mut Tokens) -> Parsed {
     match first {
         "group" => create_group(world, tokens),
@@ -166,8 +166,8 @@ fn node(world: &mut World, tokens: &mut Tokens) -> Parsed<LogCommand> {
     Ok(LogCommand::Member(command))
 }
 
-/// `digest [VERSION] [other GROUP ...] [earlier-life]`: the state of a node after the entry that was asked about, in which these groups are other
-/// than elsewhere.
+/// `digest [VERSION] [other GROUP ...] [earlier-life]`: a node's digest at the compared index. The listed groups differ
+/// from those on other nodes.
 fn digest(world: &World, node: NodeId, tokens: &mut Tokens) -> Parsed<MemberCommand> {
     let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
     let version = tokens.take_until(&["other"]).into_iter().next().unwrap_or_else(|| "0.1.0".into());
@@ -198,7 +198,8 @@ fn hand_over(world: &World, node: NodeId, what: &str, tokens: &mut Tokens) -> Pa
     })
 }
 
-/// `released [died|lease-ended|stopped] [earlier-life] [GROUP@EPOCH|GROUP@left ...|nothing]`; without a list, exactly what the host ran.
+/// `released [died|lease-ended|stopped] [earlier-life] [GROUP@EPOCH|GROUP@left ...|nothing]`. Without a list, releases
+/// exactly what the host ran.
 fn released(world: &World, node: NodeId, tokens: &mut Tokens) -> Parsed<MemberCommand> {
     let cause = match () {
         () if tokens.accept("stopped") => ReleaseCause::Stopped,
@@ -227,7 +228,7 @@ fn released(world: &World, node: NodeId, tokens: &mut Tokens) -> Parsed<MemberCo
             groups.push((world.group(name)?, epoch));
         }
     }
-    // The core group's host is healthy and leaves nothing out.
+    // The core group's host is always healthy and releases everything.
     for wanted in world.state.assignments(node) {
         let core = world.state.config().resources.get(&wanted.resource).is_some_and(|resource| resource.core);
         if core && !groups.contains(&(wanted.group, wanted.epoch)) {
@@ -270,8 +271,8 @@ fn create_type(tokens: &mut Tokens) -> Parsed {
     Ok(Command::ResourceType(ResourceTypeCommand::Create { name, display_name, dll_name, looks_alive_ms, is_alive_ms }))
 }
 
-/// `report RESOURCE STATUS [MESSAGE] [code N] [from NODE] [earlier-life] [epoch N] [attempt N] [sequence N]`; what is not
-/// said is what the state expects next.
+/// `report RESOURCE STATUS [MESSAGE] [code N] [from NODE] [earlier-life] [epoch N] [attempt N] [sequence N]`. Omitted
+/// fields default to what the state expects next.
 fn report(world: &World, tokens: &mut Tokens) -> Parsed<LogCommand> {
     let resource = world.resource(&tokens.next("a resource")?)?;
     let status = match tokens.next("a status")?.as_str() {
@@ -345,7 +346,7 @@ fn operate(verb: &str, tokens: &mut Tokens) -> Parsed {
     Ok(command)
 }
 
-/// The number behind a keyword, in decimal or as `0x..`; 0 without it.
+/// Parses the number after `keyword`, in decimal or as `0x..`; 0 if the keyword is absent.
 fn number_after(tokens: &mut Tokens, keyword: &str) -> Parsed<u32> {
     let Some(text) = tokens.value_after(keyword)? else { return Ok(0) };
     match value(None, &text)? {
@@ -379,8 +380,8 @@ fn rename_or_delete(verb: &str, tokens: &mut Tokens) -> Parsed {
     Ok(command)
 }
 
-/// `set [private] KIND NAME PROPERTY VALUE [PROPERTY VALUE ...]`, `unset [private] KIND NAME PROPERTY ...`; the cluster has
-/// no NAME.
+/// `set [private] KIND NAME PROPERTY VALUE [PROPERTY VALUE ...]`, `unset [private] KIND NAME PROPERTY ...`; the cluster
+/// has no NAME.
 fn set(world: &World, has_values: bool, tokens: &mut Tokens) -> Parsed {
     let scope = if tokens.accept("private") { PropertyScope::Private } else { PropertyScope::Common };
     let kind = tokens.next("a kind of object")?;
@@ -408,7 +409,7 @@ fn set(world: &World, has_values: bool, tokens: &mut Tokens) -> Parsed {
     Ok(command)
 }
 
-/// A kind of object as steps name it.
+/// Parses the name that steps use for a kind of object.
 pub(crate) fn kind(word: &str) -> Parsed<ObjectKind> {
     Ok(match word {
         "cluster" => ObjectKind::Cluster,
@@ -438,8 +439,8 @@ fn table(world: &World, scope: PropertyScope, kind: &str, name: &str) -> Option<
     }
 }
 
-/// `dword:1`, `qword:1`, `sz:text`, `expand:text`, `multi:a,b`, `binary:0aff`; without a prefix by the property's syntax,
-/// else a number is a DWORD and the rest text.
+/// Parses `dword:1`, `qword:1`, `sz:text`, `expand:text`, `multi:a,b` or `binary:0aff`. Without a prefix, the
+/// property's syntax decides; for an unknown property a number is a DWORD and anything else is text.
 pub(crate) fn value(row: Option<&Property>, text: &str) -> Parsed<Value> {
     let number = |digits: &str| match digits.strip_prefix("0x") {
         Some(hexadecimal) => u64::from_str_radix(hexadecimal, 16).map_err(|_| format!("not a number: {digits}")),
@@ -501,8 +502,8 @@ fn affinity(world: &mut World, tokens: &mut Tokens) -> Parsed {
     Ok(Command::Affinity(command))
 }
 
-/// `fault-domain NAME is site|rack|chassis|node|N [in PARENT]`, `fault-domain NAME into PARENT|nothing`, `fault-domain NAME
-/// rename NEW`, `fault-domain NAME remove`
+/// `fault-domain NAME is site|rack|chassis|node|N [in PARENT]`, `fault-domain NAME into PARENT|nothing`, `fault-domain
+/// NAME rename NEW`, `fault-domain NAME remove`
 fn fault_domain(world: &mut World, tokens: &mut Tokens) -> Parsed {
     let name = tokens.next("a fault domain")?;
     let command = match tokens.next("what to do with the fault domain")?.as_str() {

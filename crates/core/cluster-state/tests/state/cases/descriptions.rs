@@ -1,4 +1,4 @@
-//! What the types of online resources say of them.
+//! Case syntax for the descriptions that resource types report for online resources.
 
 use super::command::value;
 use super::tokenizer::Tokens;

@@ -1,4 +1,5 @@
-//! Explanations of what the policy cases come to: each names the true cause, and a command that helps, which the state does not refuse.
+//! Tests explanations of the states that policy cases reach. Each must name the true cause and suggest a helpful
+//! command that the state accepts.
 
 use super::next_command;
 use super::script::run_step;
@@ -11,7 +12,8 @@ use std::path::Path;
 
 use ObjectKind::{Cluster, Group, Network, Node, Resource};
 
-/// A case, how many of its steps are played after its scene, and what is explained then: with this in the words, and this command to try.
+/// Case name, number of steps to run after its setup, kind and name of the object to explain, expected text, and
+/// expected suggested command.
 type Scenario = (&'static str, usize, ObjectKind, &'static str, &'static str, &'static str);
 
 const STUCK: &[Scenario] = &[
@@ -87,7 +89,7 @@ const FAILED: &[Scenario] = &[
     ("2-order/offline-resource-takes-dependents", 3, Resource, "app", "is not to be online", "resource online app"),
 ];
 
-/// Something stands against a request, or keeps a group where it is.
+/// Situations in which something blocks a request or pins a group.
 const REFUSED: &[Scenario] = &[
     (
         "10-locked/locked-from-moving",
@@ -126,7 +128,7 @@ const MOVED: &[Scenario] = &[
     ("12-nodes/evict-owner-while-all-are-down", 3, Group, "Web", "because n1 is evicted", "plan node-loss n2"),
 ];
 
-/// The world of a case after its scene and some steps.
+/// Runs a case's setup and its first `steps` steps.
 fn world(case: &str, steps: usize) -> World {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("cases").join(case).with_extension("case");
     let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{case}: {error}"));

@@ -1,10 +1,10 @@
-//! Policy cases: state and commands in, decisions and causes out as text files.
+//! Policy cases: golden-file tests with a state and commands as input, and decisions and events as output.
 //!
-//! A case is a text file `cases/<section>/<rule>.case`. Its lines are comments (`#`), steps, and what the state machine
-//! answered to each step (`->`, written by the runner). Steps before the line `---` set the scene: they answer nothing and
-//! must not be refused. The steps are listed in `cases/README.md`.
+//! A case is a text file `cases/<section>/<rule>.case`. It contains comments (`#`), steps, and the state machine's
+//! response to each step (`->`, written by the runner). Steps before the line `---` are setup: they record no output
+//! and must not be refused. `cases/README.md` lists the steps.
 //!
-//! The runner plays the steps again and compares the whole text. `UPDATE_CASES=1` writes it; read the difference
+//! The runner replays the steps and compares the whole text. `UPDATE_CASES=1` rewrites the files; review the diff
 //! before committing it.
 
 mod checkpoints;
@@ -60,7 +60,7 @@ fn cases_match_recorded_output() {
     );
 }
 
-/// What is wrong with the case, if anything is.
+/// Runs one case and returns its failure, if any.
 fn run_case(root: &Path, file: &Path, update: bool) -> Option<String> {
     let name = file.strip_prefix(root).unwrap_or(file).display().to_string();
     let recorded = fs::read_to_string(file).unwrap_or_else(|error| panic!("{name}: {error}"));
@@ -100,7 +100,7 @@ fn collect_case_files(directory: &Path, files: &mut Vec<PathBuf>) {
     }
 }
 
-/// The lines that differ, from the first to the last of them.
+/// Formats a diff from the first to the last differing line.
 fn diff(recorded: &str, actual: &str) -> String {
     let (recorded, actual): (Vec<&str>, Vec<&str>) = (recorded.lines().collect(), actual.lines().collect());
     let same_start = recorded.iter().zip(&actual).take_while(|(a, b)| a == b).count();

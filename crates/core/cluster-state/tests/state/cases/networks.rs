@@ -1,4 +1,4 @@
-//! Steps about networks, and what they are in an account.
+//! Case syntax for network steps, and the transcript lines for networks and interfaces.
 
 use super::tokenizer::Tokens;
 use super::transcript::{Named, name_transition, transition};
@@ -23,7 +23,7 @@ pub(crate) struct InterfaceSummary {
     addresses: Vec<String>,
 }
 
-/// `adapters NODE [earlier-life] NAME=ADDRESS/PREFIX,...[+down][+dhcp] ...`: all that the node has.
+/// `adapters NODE [earlier-life] NAME=ADDRESS/PREFIX,...[+down][+dhcp] ...`: all adapters of the node.
 pub(crate) fn adapters(world: &World, tokens: &mut Tokens) -> Result<LogCommand, String> {
     let node = world.node(&tokens.next("a node")?)?;
     let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
@@ -31,7 +31,7 @@ pub(crate) fn adapters(world: &World, tokens: &mut Tokens) -> Result<LogCommand,
     Ok(LogCommand::Member(MemberCommand::Adapters { node, incarnation, adapters }))
 }
 
-/// `unreached NODE [INTERFACE ...]`: all interfaces that do not answer it.
+/// `unreached NODE [INTERFACE ...]`: all interfaces that the node cannot reach.
 pub(crate) fn unreached(world: &World, tokens: &mut Tokens) -> Result<LogCommand, String> {
     let node = world.node(&tokens.next("a node")?)?;
     let incarnation = world.incarnation(node, tokens.accept("earlier-life"));

@@ -1,6 +1,7 @@
-//! The command that a refusal names works in the state that refused.
+//! Checks that the command suggested by a refusal works in the state that refused.
 //!
-//! What shows something has to find it; what changes something must be accepted. A word in capitals stands for what only the user knows.
+//! A command that shows an object must find it, and one that changes something must be accepted. An upper-case word is
+//! a placeholder for the user to fill in.
 
 use super::tokenizer::split;
 use cluster_state::State;
@@ -8,7 +9,7 @@ use cluster_state::command::{Command, GroupCommand, NodeCommand, ResourceCommand
 use model::flags::OfflineResourceFlags;
 use model::{ObjectKind, Refusal, ResourceState};
 
-/// Words that show something of an object, or explain how it is changed.
+/// Verbs for which it is enough that the object exists: they show it, or explain how to change it.
 const LOOKUP_VERBS: &[&str] =
     &["show", "properties", "owners", "depend", "list", "tree", "set", "add", "remove", "rename"];
 
@@ -23,7 +24,7 @@ const NOUNS: &[(&str, ObjectKind)] = &[
     ("network", ObjectKind::Network),
 ];
 
-/// Why the command would not help; `None` when it does, or does something that this state knows nothing of.
+/// Returns why the suggested command would fail. `None` if it works, or if the state cannot evaluate it.
 pub(crate) fn failure(state: &State, next: &str) -> Option<String> {
     let args = split(&next.replace('\'', "\"")).ok()?;
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
@@ -54,7 +55,7 @@ fn command(state: &State, noun: &str, verb: &str, name: &str) -> Option<Command>
         }
         ("resource", "online") => Command::Resource(ResourceCommand::Online { resource: name, flags: 0 }),
         ("resource", "offline") => {
-            // As the command does it: a start is ended.
+            // Like the CLI, terminate a start that is in progress.
             let found = state.resolve_resource(&name).ok().and_then(|id| state.resource_runtime(id));
             let starts = found.is_some_and(|resource| resource.state == ResourceState::OnlinePending);
             let flags = if starts { OfflineResourceFlags::FORCE_WITH_TERMINATION.bits() } else { 0 };

@@ -1,31 +1,33 @@
-//! The rules and their cases. Every case cites in its first line what it shows: `# policies 5.2, 9.3: ...`, with the numbers of
-//! `cases/rules.txt`, or a page of docs/decisions (`leases 9`, `decisions 0011`). `docs/rules.md` is made of both.
+//! Checks the rule citations of the cases and generates `docs/rules.md` from the rules and cases.
+//!
+//! The first line of every case cites what it tests: `# policies 5.2, 9.3: ...` with numbers from `cases/rules.txt`, or
+//! a page of docs/decisions (`leases 9`, `decisions 0011`).
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::path::Path;
 
-/// What a case may cite besides numbered rules: pages of docs/decisions.
+/// Sources that a case may cite besides numbered rules: pages of docs/decisions.
 const OTHER_SOURCES: &[&str] = &["decisions", "leases"];
 
 struct Rule {
     number: String,
-    /// What the documents of WSFC say; may be empty.
+    /// Behaviour specified by the WSFC documentation; may be empty.
     documented: String,
-    /// What was chosen where they are silent; may be empty.
+    /// Behaviour chosen where that documentation is silent; may be empty.
     chosen: String,
 }
 
-/// A section of `rules.txt`: its heading, without the names of its folders, and its rules in order.
+/// A section of `rules.txt`: its heading, without the directory names, and its rules in order.
 struct Section {
     heading: String,
     rules: Vec<Rule>,
 }
 
-/// Sentences of a rule that are not in the documents of WSFC stand in lines of their own below it.
+/// Indentation of the lines below a rule that hold behaviour not specified by the WSFC documentation.
 const INDENT: &str = "      ";
 
-/// Reads `rules.txt`; a number twice, or one that does not begin with that of its section, is an error.
+/// Parses `rules.txt`. Fails on a duplicate number, or one that does not start with the number of its section.
 fn sections(text: &str) -> Result<Vec<Section>, String> {
     let mut sections: Vec<Section> = Vec::new();
     let mut known = BTreeMap::new();
@@ -59,7 +61,7 @@ fn sections(text: &str) -> Result<Vec<Section>, String> {
     Ok(sections)
 }
 
-/// The numbered rules that a case cites in its first line.
+/// Returns the numbered rules that a case cites in its first line.
 fn cited(first_line: &str) -> Result<Vec<String>, String> {
     let head = first_line.strip_prefix("# ").and_then(|line| line.split_once(": "));
     let (head, _) = head.ok_or("the first line is `# policies <number>, ...: what is shown`")?;
@@ -86,7 +88,8 @@ fn cited(first_line: &str) -> Result<Vec<String>, String> {
     Ok(numbers)
 }
 
-/// Checks the citations of the cases (name without ending, text) and the page; `update` writes the page.
+/// Checks the citations in `cases` (name without extension, text) and that the page is current. With `update`, rewrites
+/// the page.
 pub(crate) fn check(cases: &[(String, String)], rules: &str, docs: &Path, update: bool) -> Vec<String> {
     let sections = match sections(rules) {
         Ok(sections) => sections,

@@ -1,4 +1,4 @@
-//! Plays the text of a case and gives back the text as it is to be recorded.
+//! Runs the steps of a case and returns the text to record.
 
 use super::checkpoints;
 use super::command;
@@ -106,7 +106,7 @@ pub(crate) fn run_step(world: &mut World, step: &str) -> Result<Vec<String>, Str
     Ok(lines)
 }
 
-/// A step that is a command.
+/// Runs a step that is a command.
 fn apply(world: &mut World, step: &str, first: &str, tokens: &mut Tokens) -> Result<Vec<String>, String> {
     let command = command::parse(world, first, tokens).map_err(|problem| format!("{step}: {problem}"))?;
     tokens.expect_end()?;
@@ -119,7 +119,7 @@ fn apply(world: &mut World, step: &str, first: &str, tokens: &mut Tokens) -> Res
     Ok(transcript::reply(&outcome))
 }
 
-/// A cluster of these nodes, numbered from 1, none of them up.
+/// Forms a cluster of these nodes, numbered from 1, all down.
 fn form(world: &mut World, names: Vec<String>) -> Result<(), String> {
     let command = world.form("C", names);
     match world.apply(command).reply {
@@ -128,7 +128,7 @@ fn form(world: &mut World, names: Vec<String>) -> Result<(), String> {
     }
 }
 
-/// New lives of these nodes join.
+/// Joins a new incarnation of each named node.
 fn up(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
     let names = tokens.take_until(&["versions"]);
     let versions = sets::versions(tokens)?;
@@ -143,7 +143,7 @@ fn up(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
     Ok(())
 }
 
-/// `chain NAME LENGTH in GROUP`: NAME-0 to NAME-LENGTH, each of which depends on the one before.
+/// `chain NAME LENGTH in GROUP`: creates NAME-0 to NAME-LENGTH, each depending on the previous one.
 fn chain(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
     let name = tokens.next("a name")?;
     let length: u32 = tokens.next("a length")?.parse().map_err(|_| "a length is a number")?;
@@ -165,7 +165,7 @@ fn chain(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
     Ok(())
 }
 
-/// `others NUMBER`: so many other requests are made.
+/// `others NUMBER`: applies that many unrelated requests.
 fn others(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
     let number: u128 = tokens.next("a number")?.parse().map_err(|_| "so many are a number")?;
     let first = 1_000_000 * u128::from(world.state.index());
@@ -176,14 +176,14 @@ fn others(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
     Ok(())
 }
 
-/// Every host does at once what is wanted of it, until nothing is pending.
+/// Lets every host complete its work at once, until nothing is pending.
 fn settle(world: &mut World) {
     while let Some(reports) = world.next_healthy_report(false) {
         world.apply(LogCommand::Reports(reports));
     }
 }
 
-/// The leader's clock shows this time of the present day, in this zone; it is seen with the next entry.
+/// Sets the leader's wall clock to this time of the current day in this zone. It takes effect with the next entry.
 fn set_clock(world: &mut World, time: &str, zone_offset_s: i32) -> Result<(), String> {
     const DAY_MS: i64 = 24 * 3_600_000;
     let number = |text: &str| text.parse::<i64>().map_err(|_| format!("no time of day: {time}"));
@@ -195,7 +195,7 @@ fn set_clock(world: &mut World, time: &str, zone_offset_s: i32) -> Result<(), St
     Ok(())
 }
 
-/// `+5h`, `-30min`
+/// Parses a zone offset such as `+5h` or `-30min` into seconds.
 fn zone_s(text: &str) -> Result<i32, String> {
     let (sign, length) = match text.strip_prefix('-') {
         Some(length) => (-1, length),
@@ -204,7 +204,7 @@ fn zone_s(text: &str) -> Result<i32, String> {
     Ok(sign * (duration_ms(length)? / 1_000) as i32)
 }
 
-/// Time passes; whatever becomes due gets its tick at its moment.
+/// Advances time, applying a tick whenever a timer is due.
 fn wait(world: &mut World, ms: u64) -> Result<(), String> {
     let end = world.now_ms + ms;
     while let Some(due) = world.state.next_due().filter(|due| due.0 <= end) {
@@ -278,7 +278,7 @@ fn show_group(world: &World, name: &str) -> Result<String, String> {
     ))
 }
 
-/// What the group waits for, with the bits of StatusInformation.
+/// Shows what the group waits for, with its StatusInformation bits.
 fn show_waiting(world: &World, name: &str) -> Result<String, String> {
     let (group, state) = (world.group(name)?, &world.state);
     let bits = state.group_status_information(group);
@@ -345,7 +345,7 @@ fn show_start(world: &World, resource: &str) -> Result<Vec<String>, String> {
     Ok(lines)
 }
 
-/// With the leases that each node would grant the others, if it led.
+/// Shows the leases that each node would grant to distant nodes if it were the leader.
 fn show_leases(world: &World) -> Vec<String> {
     let nodes = world.state.config().nodes.keys();
     let distant = nodes.map(|leader| {
@@ -382,7 +382,7 @@ fn show_property(world: &World, tokens: &mut Tokens) -> Result<String, String> {
     Ok(format!("{:?}", found.value))
 }
 
-/// In the order in which they were made: object type, flag, object, and the buffer in hexadecimal.
+/// Formats the notifications in the order sent: object type, flag, object, and the buffer in hexadecimal.
 fn notifications(world: &World) -> Vec<String> {
     let state = &world.state;
     let core = |id: &str| {

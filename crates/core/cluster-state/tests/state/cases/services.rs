@@ -1,18 +1,19 @@
-//! What the services of nodes say of services of systemd, and of virtual machines.
+//! Case syntax for node reports about systemd services and virtual machines.
 
 use super::tokenizer::Tokens;
 use crate::world::World;
 use cluster_state::command::MemberCommand;
 use model::{Attempt, NodeId};
 
-/// `ran-beside [earlier-life] RESOURCE SERVICE`: the node has stopped a service that the cluster had not started there.
+/// `ran-beside [earlier-life] RESOURCE SERVICE`: the node stopped a service that the cluster had not started there.
 pub(crate) fn ran_beside(world: &World, node: NodeId, tokens: &mut Tokens) -> Result<MemberCommand, String> {
     let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
     let resource = world.resource(&tokens.next("a resource")?)?;
     Ok(MemberCommand::RanOutsideCluster { node, incarnation, resource, service: tokens.next("a service")? })
 }
 
-/// `copied [earlier-life] RESOURCE [attempt N] [PROBLEM]`: the memory of a virtual machine is on the target of its move, or cannot get there.
+/// `copied [earlier-life] RESOURCE [attempt N] [PROBLEM]`: a virtual machine's memory was copied to the target of its
+/// move, or could not be.
 pub(crate) fn memory_copied(world: &World, node: NodeId, tokens: &mut Tokens) -> Result<MemberCommand, String> {
     let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
     let resource = world.resource(&tokens.next("a resource")?)?;

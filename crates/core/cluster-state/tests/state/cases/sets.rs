@@ -1,4 +1,4 @@
-//! Steps about group sets, what groups depend on, and versions.
+//! Case syntax for group sets, group dependencies, versions, health faults and the vault.
 
 use super::tokenizer::Tokens;
 use crate::world::World;
@@ -99,13 +99,13 @@ pub(crate) fn upgrade(tokens: &mut Tokens) -> Parsed {
     Ok(Command::Cluster(ClusterCommand::Upgrade { action }))
 }
 
-/// `2.1`
+/// Parses a version such as `2.1`.
 pub(crate) fn version(text: &str) -> Option<Version> {
     let (level, revision) = text.split_once('.').unwrap_or((text, "0"));
     Some(Version { level: level.parse().ok()?, revision: revision.parse().ok()? })
 }
 
-/// `versions 1..2.1` behind a node that joins.
+/// Parses the optional `versions 1..2.1` after a joining node.
 pub(crate) fn versions(tokens: &mut Tokens) -> Parsed<Option<VersionRange>> {
     let Some(text) = tokens.value_after("versions")? else { return Ok(None) };
     let bad = || format!("versions are written 1..2.1, not {text}");
@@ -114,7 +114,7 @@ pub(crate) fn versions(tokens: &mut Tokens) -> Parsed<Option<VersionRange>> {
     range.map(Some).ok_or_else(bad)
 }
 
-/// The level, with what there is to say of it.
+/// Shows the functional level and the upgrade status.
 pub(crate) fn show_level(world: &World) -> String {
     let state = &world.state;
     let mut line = format!("functional level {}", state.version());
@@ -135,7 +135,7 @@ pub(crate) fn show_level(world: &World) -> String {
     }
 }
 
-/// The time of day that events get, in UTC.
+/// Shows the time of day that events are stamped with, in UTC.
 pub(crate) fn show_time(world: &World) -> String {
     let minutes = world.state.wall().0 / 60_000;
     format!("{:02}:{:02}", minutes / 60 % 24, minutes % 60)
@@ -168,7 +168,8 @@ pub(crate) fn fault(tokens: &mut Tokens) -> Parsed {
     Ok(Command::Cluster(command))
 }
 
-/// `vault key NODE BYTE`, `vault keys NODE BYTE`, `vault generation N for NODE ...`, `vault wrap N for NODE BYTE`: keys of 32 and wrapped keys of 80 equal bytes
+/// `vault key NODE BYTE`, `vault keys NODE BYTE`, `vault generation N for NODE ...`, `vault wrap N for NODE BYTE`. A
+/// key is one byte repeated 32 times, a wrapped key 80 times.
 pub(crate) fn vault(world: &World, tokens: &mut Tokens) -> Parsed<LogCommand> {
     let node_id = |name: &str| world.state.resolve_node(name).map_err(|refusal| refusal.to_string());
     let number = |text: String| text.parse::<u32>().map_err(|_| format!("not a number: {text}"));
@@ -177,7 +178,7 @@ pub(crate) fn vault(world: &World, tokens: &mut Tokens) -> Parsed<LogCommand> {
     let command = match tokens.next("what to do with the vault")?.as_str() {
         "key" => {
             let node = tokens.next("a node")?;
-            // One that is not there is refused by the state.
+            // Pass an unknown node through, so that the state refuses it.
             let node = node_id(&node).unwrap_or(model::NodeId(99));
             VaultCommand::NodeKey { node, public: key(number(tokens.next("a byte")?)?) }
         }

@@ -1,4 +1,4 @@
-//! A line of a case as words; double quotes keep a word together, `\"` and `\\` stand for themselves inside.
+//! Tokenizer for the lines of a case. Double quotes group a token; inside them, `\"` and `\\` are escapes.
 
 pub(crate) fn split(line: &str) -> Result<Vec<String>, String> {
     let mut tokens = Vec::new();
@@ -27,7 +27,7 @@ pub(crate) fn split(line: &str) -> Result<Vec<String>, String> {
     }
 }
 
-/// Words taken from the front, one after the other.
+/// A queue of tokens, consumed from the front.
 pub(crate) struct Tokens {
     tokens: std::collections::VecDeque<String>,
 }
@@ -45,7 +45,7 @@ impl Tokens {
         self.tokens.pop_front()
     }
 
-    /// Takes the word if it is the next one.
+    /// Consumes the next token if it equals `token`.
     pub(crate) fn accept(&mut self, token: &str) -> bool {
         let found = self.tokens.front().is_some_and(|next| next == token);
         if found {
@@ -54,7 +54,7 @@ impl Tokens {
         found
     }
 
-    /// The word behind `keyword`, if that comes next.
+    /// If the next token is `keyword`, consumes it and returns the token after it.
     pub(crate) fn value_after(&mut self, keyword: &str) -> Result<Option<String>, String> {
         if self.accept(keyword) { self.next(keyword).map(Some) } else { Ok(None) }
     }
@@ -63,7 +63,7 @@ impl Tokens {
         self.tokens.drain(..).collect()
     }
 
-    /// Words up to a keyword.
+    /// Consumes the tokens before the first of `keywords`.
     pub(crate) fn take_until(&mut self, keywords: &[&str]) -> Vec<String> {
         let end = self.tokens.iter().position(|token| keywords.contains(&token.as_str())).unwrap_or(self.tokens.len());
         self.tokens.drain(..end).collect()
@@ -74,7 +74,7 @@ impl Tokens {
     }
 }
 
-/// Steps behind one another. A comma ends a step whether it stands alone or at the end of a word.
+/// Splits tokens into steps at commas. A comma may stand alone or end a token.
 pub(crate) fn steps(tokens: Vec<String>) -> Vec<Tokens> {
     let (mut steps, mut step) = (Vec::new(), Vec::new());
     for token in tokens {
@@ -90,7 +90,7 @@ pub(crate) fn steps(tokens: Vec<String>) -> Vec<Tokens> {
     steps.into_iter().filter(|step| !step.is_empty()).map(Tokens::new).collect()
 }
 
-/// `500ms`, `3s`, `15min`, `1h`.
+/// Parses a duration such as `500ms`, `3s`, `15min` or `1h`.
 pub(crate) fn duration_ms(text: &str) -> Result<u64, String> {
     let digits = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     let number: u64 = text[..digits].parse().map_err(|_| format!("not a length of time: {text}"))?;

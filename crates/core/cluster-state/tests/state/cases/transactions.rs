@@ -1,4 +1,4 @@
-//! Changes that are done together, and what is kept of changes.
+//! Case syntax for transactions, and the output of the change history.
 
 use super::command;
 use super::tokenizer::{Tokens, steps};
@@ -20,7 +20,7 @@ pub(crate) fn parse(world: &mut World, tokens: &mut Tokens) -> Result<Command, S
     Ok(Command::Transaction(Transaction { steps: commands, seen }))
 }
 
-/// A line for each: `3, because more load: changed group Web (Priority none -> 3000)`.
+/// Shows one line per change: `3, because more load: changed group Web (Priority none -> 3000)`.
 pub(crate) fn show_changes(world: &World) -> Vec<String> {
     let changes = world.state.history().changes();
     let line = |number: u64, reason: String, objects: &[ChangedObject]| {
@@ -44,7 +44,7 @@ fn object(object: &ChangedObject) -> String {
     format!("{fate} {class} {} ({})", object.name, values.join(", "))
 }
 
-/// Texts may hold ids, which mean nothing to a reader.
+/// Formats a changed value. Only numbers are shown, because strings may contain ids that mean nothing to a reader.
 fn value(fate: Fate, value: &ChangedValue) -> String {
     let shown = |value: &Option<Value>| match value {
         Some(Value::Dword(number)) => Some(number.to_string()),

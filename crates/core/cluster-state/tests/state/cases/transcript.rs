@@ -1,4 +1,4 @@
-//! What a step changed, in lines: the reply, the causes, and the differences of states.
+//! Renders the effects of a step as lines of the transcript: the reply, the events and the state differences.
 
 use super::networks::{self, InterfaceSummary, NetworkSummary};
 use super::sets;
@@ -12,7 +12,7 @@ use model::{
 };
 use std::collections::BTreeMap;
 
-/// Everything an account compares. The core objects are left out.
+/// The parts of the state that are compared before and after a step. Core objects are excluded.
 #[derive(Clone)]
 pub(crate) struct Summary {
     nodes: BTreeMap<NodeId, NodeSummary>,
@@ -54,7 +54,7 @@ struct ResourceSummary {
     state: ResourceState,
     demand: Option<Demand>,
     attempt: u64,
-    /// With what another node has handed over.
+    /// The attempt continues from what another node handed over.
     continues: bool,
     recovery: Recovery,
     hold: Option<Hold>,
@@ -156,7 +156,7 @@ pub(crate) fn refused(refusal: &Refusal) -> String {
     format!("refused {}: {} (next: {})", refusal.code, refusal.message, refusal.next)
 }
 
-/// The causes recorded since, and the states that differ.
+/// Returns lines for the events recorded and the states changed since `before`.
 pub(crate) fn changes(before: &Summary, world: &World) -> Vec<String> {
     let after = Summary::of(&world.state);
     let mut lines = Vec::new();
@@ -223,7 +223,7 @@ fn compare<K: Ord + Copy, F: PartialEq + Named>(
     }
 }
 
-/// `old -> new`, or only the new one where nothing changed.
+/// Formats `old -> new`, or just the value if it is unchanged.
 pub(crate) fn transition<T: PartialEq + ToString>(old: Option<T>, new: T) -> String {
     match old {
         Some(old) if old != new => format!("{} -> {}", old.to_string(), new.to_string()),

@@ -1,5 +1,5 @@
-//! Random requests, reports, deaths and waiting, with every invariant checked after every entry; then the cluster is healed
-//! and has to come to rest with everything running that is to run.
+//! Property test with random requests, reports, node deaths and delays, checking every invariant after every entry. The
+//! cluster is then healed and must converge, with everything online that should be.
 
 mod placement;
 mod plans;
@@ -45,16 +45,16 @@ enum Action {
     Join(u32),
     Down(u32),
     Released(u32),
-    /// A length of 0: handed over.
+    /// A lease length of 0 completes the hand-over.
     HandOver(u32, u32, u64),
-    /// A host's next words.
+    /// The next report from a host.
     Report(Index, ReportStatus),
-    /// Words that came too late, or twice.
+    /// A stale or duplicate report.
     LateReport(Index, ReportStatus, u64),
-    /// Some hosts do what is wanted.
+    /// Some hosts complete their pending work.
     Healthy(u8),
     Wait(u64),
-    /// What keeps groups together or apart.
+    /// A change to placement constraints.
     Placement(placement::Change),
     StartOrder(start_order::Change),
 }
@@ -133,7 +133,7 @@ fn action() -> impl Strategy<Value = Action> {
     ]
 }
 
-/// Which earlier resources of the group each one needs: an AND of OR sets of positions.
+/// Dependencies of a resource on earlier ones in its group: an AND of OR sets of positions.
 type Dependencies = Vec<Vec<Index>>;
 
 fn group_shape() -> impl Strategy<Value = Vec<Dependencies>> {
@@ -209,7 +209,7 @@ impl Run {
         }
     }
 
-    /// The command of an action; `None` for those that are no single command, which are done here.
+    /// Returns the command for an action. Actions that are not a single command are executed here and return `None`.
     fn command(&mut self, action: &Action) -> Option<LogCommand> {
         match action {
             Action::Healthy(count) => {
@@ -226,7 +226,7 @@ impl Run {
                 None
             }
             Action::Join(node) => {
-                // Only a node that is Down has a new life.
+                // Only a node that is Down can start a new incarnation.
                 let down = self.world.state.active_incarnation(NodeId(*node)).is_none();
                 down.then(|| self.world.join(NodeId(*node), false))
             }
@@ -338,7 +338,7 @@ impl Run {
             Action::ChangeGroup(resource, group) => {
                 ResourceCommand::ChangeGroup { resource: text(resource)?, group: self.group(group) }
             }
-            // While both are being terminated, a new order comes too late.
+            // While both are being terminated, it is too late for a new stop order.
             Action::AddDependency(resource, provider)
                 if self.is_terminating(resource) && self.is_terminating(provider) =>
             {
@@ -385,7 +385,7 @@ impl Run {
         self.world.now_ms = end;
     }
 
-    /// Every node up, every host healthy, and time for every delay.
+    /// Brings every node up, makes every host healthy and lets every timer expire.
     fn heal(&mut self) {
         for node in 1..=NODES {
             let stopping = self.world.state.node_runtime(NodeId(node)).is_some_and(|node| node.stopping);
@@ -426,7 +426,7 @@ fn expression(dependencies: &Dependencies, members: &[String]) -> String {
     sets.join(" and ")
 }
 
-/// In a healthy cluster at rest everything runs that is to run and may run.
+/// Checks that in a healthy, settled cluster everything is online that should and can be.
 fn check_converged(state: &State) {
     for resource in state.config().resources.values() {
         let runtime = state.resource_runtime(resource.id).expect("every resource has a runtime part");
@@ -454,7 +454,7 @@ fn check_converged(state: &State) {
     }
 }
 
-/// A few in the tests of every day; `PROPTEST_CASES=10000` for a night.
+/// Returns the number of cases: few by default, `PROPTEST_CASES=10000` for a nightly run.
 fn cases() -> u32 {
     std::env::var("PROPTEST_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(64)
 }

@@ -1,4 +1,4 @@
-//! Random classes of anti-affinity, affinity rules, needs and what nodes offer.
+//! Random placement constraints: anti-affinity classes, affinity rules, sites, resource needs and node capacity.
 
 use super::{NODES, Run};
 use cluster_state::command::{
@@ -11,17 +11,17 @@ use proptest::sample::Index;
 
 #[derive(Clone, Debug)]
 pub(crate) enum Change {
-    /// Some of the classes `a` and `b`.
+    /// Gives a group a subset of the classes `a` and `b`.
     Classes(Index, bool, bool),
     Enforce(bool),
     Options(u32),
-    /// A rule of this number about some of the groups.
+    /// Creates the rule with this number for some of the groups.
     Rule(u8, u32, Vec<Index>, bool),
     DeleteRule(u8),
     EnableRule(u8, bool),
     Needs(Index, u32),
     Offers(u32, u32),
-    /// The site of a node; none for 0.
+    /// Sets the site of a node; 0 = none.
     Site(u32, u8),
 }
 
@@ -100,7 +100,7 @@ pub(crate) fn create_sites(run: &mut Run) {
     }
 }
 
-/// Every group has the class `a`, and that is enforced.
+/// Gives every group the class `a` and enforces anti-affinity.
 pub(crate) fn separate_all_groups(run: &mut Run) {
     let scope = PropertyScope::Common;
     for group in run.groups.clone() {

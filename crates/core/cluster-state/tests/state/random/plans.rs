@@ -1,6 +1,7 @@
-//! What a plan predicts happens, if nothing else does.
+//! Checks that a plan's prediction comes true if nothing else happens.
 //!
-//! The hosts are simulated here a second time, without what `foresight` remembers of them: each step starts from the state alone.
+//! The hosts are simulated independently of the planner and without its cached data: each step starts from the state
+//! alone.
 
 use super::{Action, Run, action, group_shape};
 use cluster_state::State;
@@ -27,10 +28,10 @@ fn is_request(action: &Action) -> bool {
     )
 }
 
-/// What one host says at one moment.
+/// The reports of one host at one time.
 type ReportBatch = ((u64, NodeId), Vec<(ResourceId, ReportStatus)>);
 
-/// The next that any host says, if each needs as long as the last time.
+/// Returns the earliest pending reports, assuming that each operation takes as long as it did last time.
 fn next_report_batch(run: &Run) -> Option<ReportBatch> {
     let state = &run.world.state;
     let mut batches: BTreeMap<(u64, NodeId), Vec<(ResourceId, ReportStatus)>> = BTreeMap::new();
@@ -51,7 +52,8 @@ fn next_report_batch(run: &Run) -> Option<ReportBatch> {
     batches.pop_first()
 }
 
-/// Until the moment at which the plan ends, where these ticks are still to come.
+/// Runs the cluster until `end`, the time at which the plan ends. `pending_tick` is the tick that the plan has not
+/// applied yet.
 fn run_until(run: &mut Run, end: ClusterTime, pending_tick: Option<ClusterTime>) {
     loop {
         let (batch, due) = (next_report_batch(run), run.world.state.next_due());

@@ -1,4 +1,4 @@
-//! Random group sets, and groups that start after others.
+//! Random group sets and start-order dependencies.
 
 use super::Run;
 use cluster_state::command::{
@@ -8,7 +8,7 @@ use model::{GroupSetId, Guid, Value};
 use proptest::prelude::*;
 use proptest::sample::Index;
 
-/// Sets that come and go, by number.
+/// Number of sets that are randomly created and deleted.
 const SETS: u8 = 3;
 
 #[derive(Clone, Debug)]
@@ -20,7 +20,7 @@ pub(crate) enum Change {
     SetAfterSet(u8, u8, bool),
     GroupAfterGroup(Index, Index, bool),
     GroupAfterSet(Index, u8, bool),
-    /// GroupDependencyTimeout, in seconds; never without end, or a healed cluster might not come to rest.
+    /// GroupDependencyTimeout in seconds. Always finite, or a healed cluster might not converge.
     Timeout(u32),
 }
 

@@ -1,3 +1,5 @@
+//! Tests of the extra voter's proxy in a cluster of two nodes and a witness.
+
 use super::*;
 use model::NodeId;
 
@@ -20,7 +22,7 @@ fn follower(tick: u64, leader_silent_ticks: usize) -> RaftView {
     }
 }
 
-/// The seat of a leader of two nodes.
+/// The witness proxy on the leader of a two-node cluster.
 struct Fixture {
     proxy: ExtraVoterProxy,
     tick: u64,
@@ -36,7 +38,8 @@ impl Fixture {
         }
     }
 
-    /// So many nodes are there and have the whole log. Gives what was acknowledged, and what is to be done at the place.
+    /// Polls the proxy with `present` nodes present and caught up. Returns the acknowledged index and the request to
+    /// the store.
     fn poll(&mut self, present: usize) -> (Option<u64>, Option<WitnessRequest>) {
         self.tick += 1;
         let log = (TERM, self.last_index);
@@ -98,7 +101,7 @@ fn record_advances_while_there_are_changes() {
     assert_eq!(step(&mut fixture, ADVANCE_TICKS), None, "nothing has changed since");
 }
 
-/// The other node may lack some of it, and must not lead without that.
+/// The other node may lack some of the acknowledged entries, and must not lead without them.
 #[test]
 fn returned_vote_records_acknowledged_log_end() {
     let mut fixture = Fixture::new();

@@ -1,4 +1,4 @@
-//! Who leads, and what is committed: Raft's promises, kept by whim.
+//! Simulated elections and commits, which are arbitrary within Raft's guarantees.
 
 use super::{Event, MS, Misuse, World};
 use crate::log::{Command, Leader, quorum};
@@ -16,7 +16,7 @@ impl World {
         term.is_none_or(|term| leading.term == term).then_some(leading)
     }
 
-    /// Raises the term on a node's disk; the leader of a lower one leads no more.
+    /// Raises the term on a node's disk. A leader of a lower term steps down.
     pub(super) fn raise_term(&mut self, node: NodeId, term: u64) {
         let sim_node = self.nodes.get_mut(&node).expect("nodes are fixed");
         if sim_node.disk.term < term {
@@ -94,7 +94,8 @@ impl World {
             && self.nodes[&node].disk.term <= term
     }
 
-    /// The checks of a removal are here: from this moment on the incarnation's groups may run elsewhere.
+    /// Commits a command. Removals are checked here, because from this moment the incarnation's groups may run
+    /// elsewhere.
     pub(super) fn commit(&mut self, command: Command, term: u64) {
         self.trace(|| format!("committed in term {term}: {command:?}"));
         if let Command::Down(node, incarnation) | Command::Released(node, incarnation) = &command {
@@ -177,7 +178,7 @@ impl World {
         }
     }
 
-    /// Its followers hear it.
+    /// Returns whether the node is a running leader that a quorum follows.
     pub(super) fn is_healthy_leader(&self, node: NodeId) -> bool {
         let Some(leader) = self.nodes[&node].process.as_ref().and_then(|process| process.leading.as_ref()) else {
             return false;

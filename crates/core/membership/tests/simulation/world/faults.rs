@@ -1,4 +1,4 @@
-//! Joining, dying and being troubled.
+//! Simulated joins, crashes and other faults.
 
 use super::{BEHIND_MS, Event, MS, Misuse, World};
 use crate::log::Command;
@@ -16,7 +16,7 @@ impl World {
             self.record_end(node, incarnation);
             return;
         }
-        // A leader takes in nobody who is behind (leases 19).
+        // A leader admits no node that is behind (leases 19).
         if sim_node.applied.active[&node].is_some() || sim_node.owns_until > self.now || self.is_hung(node) {
             return;
         }
@@ -32,7 +32,7 @@ impl World {
         }
     }
 
-    /// The service dies, and sometimes its host with it.
+    /// Kills the service, and sometimes its host too.
     pub(super) fn kill(&mut self, node: NodeId) {
         let Some(process) = self.nodes.get_mut(&node).and_then(|sim_node| sim_node.process.take()) else { return };
         let incarnation = process.incarnation;
@@ -73,7 +73,7 @@ impl World {
             return;
         }
         let node = self.random.pick(&ids);
-        // A misused shell shows in few worlds: it gets more of what it fails in.
+        // Shell misuse shows up in few runs, so favour the faults that expose it.
         let kinds = if self.options.misuse == Misuse::None { 11 } else { 9 };
         match self.random.between(0, kinds) {
             0 | 1 => {
@@ -98,7 +98,7 @@ impl World {
         self.schedule(next, Event::InjectFault);
     }
 
-    /// A member that was never granted anything, silent until about the moment at which it is removed for that.
+    /// Silences a new member, which has never had a grant, until about the time at which it is removed for that.
     pub(super) fn silence_new_member(&mut self, node: NodeId) {
         let length = self.random.between(1_200, 2_200) * MS;
         let ids: Vec<NodeId> = self.nodes.keys().copied().collect();
@@ -116,7 +116,7 @@ impl World {
         self.thawed.insert(node, until + 1_000 * MS);
     }
 
-    /// The incarnation has a longer lease for a while. That its program is replaced meanwhile is seen in the tests of the rules.
+    /// Gives the incarnation a longer lease for a while. The replacement of its program is covered by the rule tests.
     fn hand_over(&mut self, node: NodeId) {
         let Some(process) = &self.nodes[&node].process else { return };
         let incarnation = process.incarnation;
@@ -129,7 +129,7 @@ impl World {
         }
     }
 
-    /// One node at a time, and no leader: it would have to be given up first.
+    /// Hangs a node's disk. Only one node at a time, and never a leader, which would have to step down first.
     fn hang(&mut self, node: NodeId) {
         let is_leader = self.nodes[&node].process.as_ref().is_some_and(|process| process.leading.is_some());
         if is_leader || self.hung.is_some_and(|(.., until)| until > self.now) {
@@ -145,7 +145,7 @@ impl World {
         self.thawed.insert(node, until + 2_000 * MS);
     }
 
-    /// Cuts one side off from the rest, in both directions or in one.
+    /// Partitions `side` from the rest, in one or both directions.
     pub(super) fn partition(&mut self, side: &[NodeId], ids: &[NodeId]) {
         let length = self.random.between(100, 4_000) * MS;
         self.partition_for(side, ids, length);
@@ -171,7 +171,7 @@ impl World {
         self.schedule(length, Event::Heal { cut });
     }
 
-    /// One voter more or less, never before the machine knows the last change (leases 11).
+    /// Adds or removes one voter, but never before the machine knows the previous change (leases 11).
     pub(super) fn change_voters(&mut self, more: u32) {
         if more > 0 {
             let soon = self.random.between(20, 80) * MS;

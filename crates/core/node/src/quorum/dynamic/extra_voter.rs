@@ -1,17 +1,18 @@
-//! The voter that is no node: where the votes of the nodes are even, one more makes a majority possible (policies 14). It is the witness, or
-//! the second vote of a node while there is no witness that answers.
+//! The extra voter, which breaks ties between an even number of voting nodes (policies 14). It is the witness, or a
+//! second vote of one node while no witness responds.
 
 use super::VoterStep;
 use cluster_state::view::quorum_votes::Electorate;
 use consensus::io::{ExtraVote, IntroductionStatus, Role, Status, VoterChange};
 use model::VoterId;
 
-/// The second vote that somebody has, and whose it is.
+/// Returns the second vote and its holder, if there is one.
 pub(super) fn second_vote(status: &Status) -> Option<(VoterId, VoterId)> {
     status.voters.voters.iter().find_map(|voter| Some((*voter, voter.second_of()?)))
 }
 
-/// Nobody votes alone beside it: a leader that is to lose its vote, and has no heir yet, keeps a majority.
+/// Returns true if this number of voting nodes needs a tie-breaker. Zero does not: a leader that is to lose its vote,
+/// but has no node to transfer to yet, must keep its majority.
 fn needs_tie_breaker(voting: usize) -> bool {
     voting > 0 && voting.is_multiple_of(2)
 }
@@ -20,13 +21,13 @@ pub(super) fn adds_vote(step: &VoterStep) -> bool {
     matches!(step, VoterStep::Introduce(_) | VoterStep::Change(VoterChange::AddVoter(_)))
 }
 
-/// The witness is to vote, and its place has not answered yet.
+/// Returns true if the witness is to get a vote but has not responded yet.
 pub(super) fn is_witness_pending(nodes: &Electorate, status: &Status, voting: usize) -> bool {
     let is_pending = matches!(status.extra.introduced, Some((_, IntroductionStatus::Pending)));
     nodes.witness.is_some() && needs_tie_breaker(voting) && is_pending
 }
 
-/// The witness votes and does not answer: a node that is left alone with it could decide nothing any more.
+/// Returns true if the witness has a vote but does not respond. A node left alone with it could not commit anything.
 pub(super) fn is_witness_unresponsive(status: &Status) -> bool {
     has_witness(status) && !status.extra.has_responded
 }
@@ -35,13 +36,14 @@ fn has_witness(status: &Status) -> bool {
     status.voters.voters.iter().any(|voter| voter.is_extra() && voter.second_of().is_none())
 }
 
-/// The witness votes and is not needed: the nodes agree without it, whether or not the cluster takes each of them for a member.
+/// Returns true if the witness has a vote that is not in use: the nodes form a majority without it, whether or not each
+/// is a member.
 pub(super) fn is_witness_idle(status: &Status) -> bool {
     has_witness(status) && !matches!(status.extra.vote, ExtraVote::InUse { .. })
 }
 
-/// `me` is about to go, and the voters that stay wait for one more vote that is coming: the witness, or the second vote of one of them. While
-/// `me` leads, they may not know of it.
+/// Returns true if `me` must not leave yet, because the remaining voters still wait for an extra vote: the witness, or
+/// a second vote of one of them. While `me` is the leader, they may not know yet that they have it.
 pub(crate) fn is_needed_for_quorum(me: VoterId, nodes: &Electorate, status: &Status) -> bool {
     let voters = &status.voters;
     let is_up = |voter: &VoterId| nodes.nodes.iter().any(|elector| elector.voter == *voter && elector.is_active);
@@ -51,7 +53,7 @@ pub(crate) fn is_needed_for_quorum(me: VoterId, nodes: &Electorate, status: &Sta
     nodes.is_dynamic && has_other_voter && is_even && (!has_extra || status.role == Role::Leader)
 }
 
-/// The next step for it. `leaving`: who is to lose its vote after that.
+/// Returns the next step for the extra voter. `leaving` is the node that loses its vote afterwards.
 pub(super) fn plan(me: VoterId, nodes: &Electorate, status: &Status, leaving: Option<VoterId>) -> Option<VoterStep> {
     let current = status.voters.voters.iter().copied().find(|voter| voter.is_extra());
     let staying: Vec<VoterId> = status.voters.nodes().filter(|voter| Some(*voter) != leaving).collect();
@@ -65,7 +67,7 @@ pub(super) fn plan(me: VoterId, nodes: &Electorate, status: &Status, leaving: Op
                 None => return Some(VoterStep::Introduce(witness)),
                 Some((_, IntroductionStatus::Pending)) => return None,
                 Some((_, IntroductionStatus::Found)) => Some(witness),
-                // The witness before it is better than a second vote.
+                // Keep the previous witness rather than fall back to a second vote.
                 Some((_, IntroductionStatus::Unreachable)) if has_witness(status) && !status.extra.is_unreachable => {
                     return None;
                 }
@@ -73,10 +75,11 @@ pub(super) fn plan(me: VoterId, nodes: &Electorate, status: &Status, leaving: Op
             },
         },
     };
-    // The next leader gives one to itself: another node may not know yet that it has it, when nobody else can lead.
+    // Leave it to the next leader to give itself the second vote. Another node might not know that it has it when no
+    // one else can lead.
     let gives_second = is_desired && leaving != Some(me);
     let desired = desired.or_else(|| second(me, nodes, status, &staying).filter(|_| gives_second));
-    // A node may be out of reach long before it is Down. Without the extra vote, the others could not even remove it.
+    // A node may be unreachable long before it is Down. Without the extra vote, the others could not even remove it.
     let is_needed =
         matches!(status.extra.vote, ExtraVote::InUse { .. }) && needs_tie_breaker(status.voters.nodes().count());
     match (current, desired) {
@@ -86,7 +89,8 @@ pub(super) fn plan(me: VoterId, nodes: &Electorate, status: &Status, leaving: Op
     }
 }
 
-/// Who has it keeps it as long as it is there and votes itself; then the leader, unless another one is to be preferred.
+/// Chooses the second vote. The holder keeps it while it is up and a voter; otherwise the leader gets it. The node with
+/// lower quorum priority comes last.
 fn second(me: VoterId, nodes: &Electorate, status: &Status, staying: &[VoterId]) -> Option<VoterId> {
     let is_up = |voter: &VoterId| nodes.nodes.iter().any(|elector| elector.voter == *voter && elector.is_active);
     let holder = second_vote(status).map(|(_, of)| of);

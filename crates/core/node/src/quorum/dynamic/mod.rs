@@ -1,7 +1,8 @@
-//! Brings the log's configuration to what the state says, one change at a time (policies 14).
+//! Dynamic quorum: the leader moves the Raft configuration towards the voters that the state calls for, one change at a
+//! time (policies 14).
 //!
-//! A change that is in the log takes effect, however late and whatever has happened since. So a node that is down loses its vote only when
-//! the others can bear another loss without it: another node or the extra voter (`extra`) has the vote first.
+//! A change in the log takes effect however late it commits, whatever has happened since. So a node that is down loses
+//! its vote only if the rest can then survive another failure: another node or the extra voter gets a vote first.
 
 mod extra_voter;
 
@@ -12,36 +13,36 @@ use cluster_state::view::quorum_votes::{Elector, Electorate};
 use consensus::io::{Status, VoterChange, Voters};
 use model::{BootTime, VOTERS_MAX, VoterId};
 
-/// How far a learner may be behind when it is promoted.
+/// Largest lag, in entries, at which a learner is promoted.
 const CAUGHT_UP_ENTRIES: u64 = 64;
-/// A node that is only started again keeps its vote.
+/// Time after which a node that is down may lose its vote. A node that merely restarts keeps it.
 const VOTE_GRACE_MS: u64 = 5_000;
-/// Between two looks of the leader: at a state that has changed, and at the same one.
+/// Minimum interval between two plans if the state has changed. `REPLAN_UNCHANGED_MS` applies if it has not.
 const REPLAN_MS: u64 = 25;
 const REPLAN_UNCHANGED_MS: u64 = 250;
 
-/// What the leader has to do next for the voters.
+/// The leader's next action to change the voters.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum VoterStep {
     Change(VoterChange),
-    /// The leader itself is to go: lead no longer, first.
+    /// The leader itself is to lose its vote, and has to transfer leadership first.
     TransferTo(VoterId),
-    /// The witness is to vote: find its place, first.
+    /// The witness is to get a vote, and its record has to be set up first.
     Introduce(VoterId),
 }
 
-/// Who is to vote, and since when that is so.
+/// The desired voters, and the time at which that set last changed.
 #[derive(Default)]
 pub(crate) struct VoterPlanner {
     targets: Vec<VoterId>,
     since: BootTime,
     planned_at: BootTime,
-    /// At the state of this index.
+    /// Index of the state at the last plan.
     planned_index: u64,
 }
 
 impl VoterPlanner {
-    /// To be called by the leader again and again.
+    /// Returns the next step, if any. The leader calls this repeatedly; it is rate-limited.
     pub(crate) fn plan(&mut self, now: BootTime, me: VoterId, state: &State, status: &Status) -> Option<VoterStep> {
         let interval_ms = if state.index() == self.planned_index { REPLAN_UNCHANGED_MS } else { REPLAN_MS };
         if now < self.planned_at.plus_ms(interval_ms) {
@@ -61,8 +62,8 @@ impl VoterPlanner {
     }
 }
 
-/// The nodes that should vote: all that may, as long as they are not too many. Then those that are there, with an equal share for sites and
-/// racks; who votes already, and above all who leads, rather than another one.
+/// Returns the nodes that should vote: all eligible nodes, up to the maximum. Beyond that it prefers nodes that are up,
+/// then an even spread over sites and racks, then the leader, then current voters.
 fn choose_voters(me: VoterId, nodes: &Electorate, voters: &[VoterId]) -> Vec<VoterId> {
     let mut candidates: Vec<&Elector> = nodes.nodes.iter().filter(|elector| elector.may_vote).collect();
     if candidates.is_empty() {
@@ -70,7 +71,7 @@ fn choose_voters(me: VoterId, nodes: &Electorate, voters: &[VoterId]) -> Vec<Vot
     }
     if !nodes.assigns_votes || candidates.len() <= VOTERS_MAX {
         let up_count = candidates.iter().filter(|elector| elector.is_active).count();
-        // Two with a third vote are as few as it takes to bear a loss.
+        // Two nodes plus an extra vote are the minimum that survives a failure.
         let only_up_nodes = nodes.is_dynamic && up_count >= 2;
         return candidates
             .iter()
@@ -96,7 +97,8 @@ fn choose_voters(me: VoterId, nodes: &Electorate, voters: &[VoterId]) -> Vec<Vot
     chosen
 }
 
-/// The next step from `status` towards `targets`, if any. `is_settled`: they have been the same for a while.
+/// Returns the next step from `status` towards `targets`, if any. `is_settled` means that the targets have been stable
+/// for a while.
 fn plan_voters(
     me: VoterId,
     nodes: &Electorate,
@@ -116,11 +118,12 @@ fn plan_voters(
     }
     let matched_index =
         |voter: &VoterId| status.progress.iter().find(|(other, _)| other == voter).map_or(0, |(_, matched)| *matched);
-    // One that has never answered has nothing of a short log either: after forced quorum the state takes dead nodes for living ones yet.
+    // A node that has never responded is not caught up, however short the log is. After a forced quorum, the state
+    // still lists dead nodes as up.
     let has_caught_up = |matched: u64| matched > 0 && matched + CAUGHT_UP_ENTRIES >= status.last_index;
     let is_ready = |voter: &&VoterId| is_up(voter) && has_caught_up(matched_index(voter));
     let revoke_vote = |change: VoterChange, target: VoterId| {
-        // While the leadership is on its way nothing can be proposed: never to one that cannot take it.
+        // Nothing can be proposed during a leadership transfer, so only transfer to a node that can take over.
         let next_leader = || voters.iter().find(|voter| **voter != me && targets.contains(voter) && is_ready(voter));
         if target == me {
             next_leader().map(|next_leader| VoterStep::TransferTo(*next_leader))
@@ -136,11 +139,11 @@ fn plan_voters(
         return Some(VoterStep::Change(VoterChange::AddLearner(new)));
     }
     let missing = || targets.iter().filter(|voter| !voters.contains(voter));
-    // One more than there are to be: who takes over has the vote before the other one loses it.
+    // Allow one voter above the maximum: the replacement gets its vote before the other node loses its own.
     if let Some(ready) = missing().find(is_ready).filter(|_| voters.len() <= VOTERS_MAX || !nodes.assigns_votes) {
-        // Where nothing is amiss no vote is moved for a while.
+        // With a full set of voters, move a vote only once the targets are stable.
         let waits = voters.len() == VOTERS_MAX && !is_settled;
-        // With it in the way, the loss of the one that has it would leave no majority of the others.
+        // Remove the second vote first. Otherwise the loss of its holder would leave the others without a majority.
         let first = extra_voter::second_vote(status).map(|(second, _)| VoterChange::Remove(second));
         let change = first.unwrap_or(VoterChange::AddVoter(*ready));
         return (!waits).then_some(VoterStep::Change(change));
@@ -152,14 +155,15 @@ fn plan_voters(
         is_gone || voters.len() > VOTERS_MAX || elector(surplus).is_some_and(|surplus| !surplus.may_vote)
     };
     let Some(surplus) = surplus.filter(may_lose_vote) else { return extra_voter::plan(me, nodes, status, None) };
-    // Who makes the rest a majority votes before.
+    // The voter that the rest needs for a majority must get its vote first.
     let remaining = voters.len() - 1;
     if extra_voter::is_witness_pending(nodes, status, remaining)
         || remaining == 1 && extra_voter::is_witness_unresponsive(status)
     {
         return None;
     }
-    // With one vote too many among so few, what is left would need it forever: it goes while the node can still agree to that.
+    // With so few voters, the rest would depend on a surplus extra vote forever. Remove it while the leaving node can
+    // still agree.
     let can_agree = is_up(&surplus) || remaining == 1 && extra_voter::is_witness_idle(status);
     let first =
         extra_voter::plan(me, nodes, status, Some(surplus)).filter(|step| extra_voter::adds_vote(step) || can_agree);

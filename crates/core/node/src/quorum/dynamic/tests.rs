@@ -1,3 +1,5 @@
+//! Tests of the choice of voters and of the steps towards it.
+
 use super::*;
 use cluster_state::config::topology::Outermost;
 use consensus::io::ExtraVote;
@@ -7,7 +9,7 @@ fn voter(node: u32) -> VoterId {
     VoterId { node: NodeId(node), storage: 1 }
 }
 
-/// Of the nodes 1 to `all`, those in `down` are not there.
+/// Returns an electorate of the nodes 1 to `all`, of which those in `down` are down.
 fn nodes(all: u32, down: &[u32]) -> Electorate {
     let elector = |node| Elector {
         voter: voter(node),
@@ -37,7 +39,7 @@ fn chosen(nodes: &Electorate, me: u32, voters: &[u32]) -> Vec<u32> {
     choose_voters(voter(me), nodes, &voters).iter().map(|voter| voter.node.0).collect()
 }
 
-/// All steps, each done at once, until there is none; the voters in between.
+/// Applies steps until none is left, and returns the voters after each change.
 fn steps(me: u32, nodes: &Electorate, voters: &[u32]) -> Vec<Vec<u32>> {
     let (mut me, mut voters, mut steps) = (me, voters.to_vec(), vec![voters.to_vec()]);
     for _ in 0..200 {
@@ -90,9 +92,9 @@ fn a_lost_vote_is_given_to_another_node_before_it_is_taken_away() {
     let seven = [1, 2, 3, 4, 5, 6, 7];
     assert_eq!(steps(1, &nodes(9, &[7]), &seven), [vec![1, 2, 3, 4, 5, 6, 7, 8], vec![1, 2, 3, 4, 5, 6, 8]]);
     assert_eq!(steps(1, &nodes(9, &[]), &seven), Vec::<Vec<u32>>::new());
-    // Nobody could take it.
+    // No other node could take over the vote.
     assert_eq!(steps(1, &nodes(3, &[2]), &[1, 2, 3]), Vec::<Vec<u32>>::new());
-    // All of a large cluster that was founded at once had one.
+    // In a large cluster that was formed at once, every node starts as a voter.
     let all: Vec<u32> = (1..=64).collect();
     assert_eq!(steps(30, &nodes(64, &[]), &all).last().map(Vec::len), Some(7));
 }
@@ -106,7 +108,7 @@ fn node_without_weight_has_no_vote() {
     assert_eq!(steps(2, &three, &[2, 3]), [[1, 2, 3]]);
 }
 
-/// Node 1 alone could not even take the other vote away.
+/// Otherwise node 1 alone could not even remove the extra vote.
 #[test]
 fn the_extra_vote_goes_before_the_second_node_loses_its_own() {
     for extra in [VoterId::second(voter(2)), VoterId::witness(1, 5)] {
@@ -152,7 +154,7 @@ fn node_is_not_left_alone_with_unresponsive_witness() {
     assert_eq!(next(false), None);
 }
 
-/// Nothing can be proposed while the leadership is on its way.
+/// Nothing can be proposed during a leadership transfer.
 #[test]
 fn leader_losing_its_vote_waits_for_a_caught_up_voter() {
     let mut three = nodes(3, &[]);
@@ -183,7 +185,7 @@ fn new_node_is_a_learner_until_caught_up() {
 
 #[test]
 fn node_that_never_started_gets_no_vote() {
-    // A young log: nothing at all is near its end.
+    // In a short log, even an empty follower is close to the end.
     let young = Status { last_index: 20, ..status(&[1], &[2], &[(2, 0)]) };
     assert_eq!(plan_voters(voter(1), &nodes(2, &[2]), &[voter(1), voter(2)], &young, true), None);
 }

@@ -1,4 +1,4 @@
-//! Answers that are lists, in pieces that are all of one published state.
+//! Streams list results in chunks. All chunks come from the same published state, so even a long list is consistent.
 
 use super::super::{ClientApi, Streaming};
 use crate::runtime::published_state::PublishedState;
@@ -14,22 +14,23 @@ use tonic::Status;
 use wire::query_reply::Result as Found;
 use wire::query_request::Query;
 
-/// A piece is as long as that, or by one view longer: much less than a message may be, and enough that pieces cost little.
+/// Target size of a chunk, which may be exceeded by one view. Far below the message limit, yet large enough to keep the
+/// overhead low.
 const CHUNK_BYTES: usize = 64 * 1024;
-/// Pieces that are made before the reader wants them.
+/// Number of chunks built ahead of the reader.
 const CHUNKS_BUFFERED: usize = 4;
-/// A reader that takes no piece for so long has gone: a state is not kept for it.
+/// A reader that accepts no chunk for this long is dropped, so that it does not keep an old state alive.
 const READER_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// What is left of an answer.
+/// The remaining part of a query result, built on demand.
 pub struct ChunkedList(Box<dyn ChunkSource>);
 
 trait ChunkSource: Send {
-    /// The next piece of about so many bytes, and whether there is more.
+    /// Returns the next chunk of about `bytes` bytes, and whether more follow.
     fn next(&mut self, published: &PublishedState, bytes: usize) -> (Found, bool);
 }
 
-/// One object after the other becomes a view of it.
+/// Converts objects to views one at a time.
 struct LazyViews<I, See, Wrap> {
     remaining: std::vec::IntoIter<I>,
     to_view: See,
@@ -56,7 +57,7 @@ where
     }
 }
 
-/// What has no parts.
+/// A result that is sent as a single chunk.
 struct SingleChunk(Option<Found>);
 
 impl ChunkSource for SingleChunk {
@@ -72,7 +73,7 @@ impl From<Found> for ChunkedList {
 }
 
 impl ChunkedList {
-    /// `see` makes the view of one object, which is there in the state that is asked; `wrap` makes an answer of some of them.
+    /// `to_view` builds the view of one object from the queried state; `wrap` turns a chunk of views into a result.
     pub fn new<I: Send + 'static, V: Message + 'static>(
         objects: Vec<I>,
         to_view: impl FnMut(&PublishedState, I) -> Option<V> + Send + 'static,
@@ -81,7 +82,7 @@ impl ChunkedList {
         ChunkedList(Box::new(LazyViews { remaining: objects.into_iter(), to_view, wrap }))
     }
 
-    /// Of views that are there already.
+    /// Creates a list from views that are already built.
     pub fn from_views<V: Message + 'static>(
         views: Vec<V>,
         wrap: impl Fn(Vec<V>) -> Found + Send + 'static,
@@ -99,8 +100,8 @@ impl ChunkedList {
     }
 }
 
-/// Each piece is made beside the threads that carry connections, which other nodes wait for too, and none of them while the reader
-/// is slow.
+/// Streams the result of `query`. Chunks are built on blocking threads, because the runtime threads also serve other
+/// nodes. Building pauses while the reader is slow.
 pub fn stream(api: ClientApi, published: Arc<PublishedState>, query: Option<Query>) -> Streaming<wire::QueryReply> {
     let (sender, receiver) = mpsc::channel(CHUNKS_BUFFERED);
     tokio::spawn(async move {
@@ -133,7 +134,7 @@ async fn send(
         let more = reply.more;
         let sent = sender.send_timeout(Ok(reply), READER_TIMEOUT).await;
         if sent.is_err() || !more {
-            // The reader has gone, has stopped, or has it all.
+            // The reader has disconnected, has stalled, or has received everything.
             return Ok(());
         }
     }
@@ -147,7 +148,7 @@ fn refused(refusal: &Refusal) -> ChunkedList {
     Found::Refusal(refusal.into()).into()
 }
 
-/// A refusal alone.
+/// Returns a stream that contains only `refusal`.
 pub fn refusal(refusal: &Refusal) -> Streaming<wire::QueryReply> {
     let reply = wire::QueryReply { result: Some(Found::Refusal(refusal.into())), ..wire::QueryReply::default() };
     Box::pin(tokio_stream::once(Ok(reply)))

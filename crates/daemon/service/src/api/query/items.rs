@@ -1,4 +1,4 @@
-//! What enumerations need of objects: their ids and names, and a few facts and properties when they are asked for.
+//! The Items query, used for enumerations: ids and names of objects, plus state and properties on request.
 
 use super::chunks::ChunkedList;
 use super::unsupported_query;
@@ -14,7 +14,7 @@ use proto::client as wire;
 use proto::command::value_to_wire;
 use wire::query_reply::Result as Found;
 
-/// In the order in which they are answered.
+/// The supported kinds, in the order of the response.
 const KINDS: [ObjectKind; 7] = [
     ObjectKind::Node,
     ObjectKind::ResourceType,
@@ -51,7 +51,7 @@ pub fn list(state: &State, request: &wire::ItemsQuery) -> Result<ChunkedList, Re
     }))
 }
 
-/// Of the properties with these names those that objects of the kind have and that can be used so.
+/// Returns the properties among `names` that objects of `kind` have with the given access.
 fn rows(kind: ObjectKind, names: &[String], access: Access) -> PropertyRows {
     let table = property::table(kind).iter();
     table.filter(|row| row.access == access && names.iter().any(|name| equals(name, row.name))).collect()

@@ -1,4 +1,4 @@
-//! Queries whose answers are lists that grow with the cluster, and the answers that hold views of such objects.
+//! Queries that return lists which grow with the cluster, and functions that wrap views in a query result.
 
 use super::chunks::ChunkedList;
 use crate::api::views;
@@ -15,7 +15,7 @@ pub fn nodes(nodes: Vec<wire::NodeView>) -> ChunkedList {
     ChunkedList::from_views(nodes, wrap_nodes)
 }
 
-/// In the order of names, as people look for them.
+/// Lists the groups, sorted by name.
 pub fn groups(state: &State) -> ChunkedList {
     let causes = state.group_causes(None);
     let ids = state.groups_by_name().map(|group| group.id).collect();
@@ -61,7 +61,7 @@ pub fn affinity_rules(state: &State) -> ChunkedList {
     ChunkedList::new(rules, to_view, wrap_affinity_rules)
 }
 
-/// Each key before those below it. `only` says which of those directly below the first; none for all.
+/// Lists a subtree of the hive in pre-order. If `only` is not empty, it selects the direct subkeys of `top` to include.
 pub fn key_tree(top: &Key, path: String, depth: u32, only: &[String]) -> ChunkedList {
     let mut paths = vec![path.clone()];
     if only.is_empty() {
@@ -84,7 +84,7 @@ pub fn key_tree(top: &Key, path: String, depth: u32, only: &[String]) -> Chunked
     ChunkedList::new(paths, to_view, |keys| Found::KeyTree(wire::KeyViews { keys }))
 }
 
-/// Below the key whose path is the last one so far.
+/// Appends the paths below `key`, whose own path must be the last in `paths`.
 fn add_paths_below(key: &Key, depth: u32, paths: &mut Vec<String>) {
     let Some(depth) = depth.checked_sub(1) else { return };
     let parent = paths.last().cloned().unwrap_or_default();
@@ -94,7 +94,7 @@ fn add_paths_below(key: &Key, depth: u32, paths: &mut Vec<String>) {
     }
 }
 
-/// Changes of the configuration after this number, the newest so many; 0 for all.
+/// Lists the newest `limit` configuration changes after number `after`; all of them if `limit` is 0.
 pub fn changes(state: &State, after: u64, limit: u32) -> ChunkedList {
     let later = state.history().changes().iter().filter(|change| change.number > after);
     let changes: Vec<_> = later.cloned().collect();

@@ -1,4 +1,4 @@
-//! One query against one published state.
+//! Evaluates one client query against one published state. Read-only, and does no I/O.
 
 pub(crate) mod chunks;
 pub(crate) mod items;
@@ -24,9 +24,9 @@ use std::collections::BTreeSet;
 use wire::query_reply::Result as Found;
 use wire::query_request::Query;
 
-/// Most events given at once.
+/// Number of events returned if the query sets no limit.
 const EVENTS_DEFAULT_LIMIT: usize = 10_000;
-/// Most reads of one batch.
+/// Maximum number of reads in one batch.
 const BATCH_READS_MAX: usize = 10_000;
 
 pub fn evaluate(published: &PublishedState, query: Option<Query>, local: &LocalInfo<'_>) -> wire::QueryReply {
@@ -35,7 +35,7 @@ pub fn evaluate(published: &PublishedState, query: Option<Query>, local: &LocalI
     wire::QueryReply { result: Some(result), applied_index: published.state.index(), more: false }
 }
 
-/// The answer, of which the parts of a list are still to be made, from this same published state.
+/// Starts a query. The entries of a list are built later, and must come from the same published state.
 pub fn start(published: &PublishedState, query: Option<Query>, local: &LocalInfo<'_>) -> Result<ChunkedList, Refusal> {
     let state = &published.state;
     Ok(match query.ok_or_else(unsupported_query)? {
@@ -116,7 +116,7 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
         Query::VoterLoss(request) => Found::QuorumKept(keeps_quorum(published, &request)?),
         Query::ReadBatch(request) => Found::ReadBatch(read_batch(state, request)?),
         Query::Explain(request) => Found::Explanation(explanation::view(state, &request)?),
-        // Lists, which are begun above, and what looks further than this state.
+        // Lists are handled in `start`, and dry runs need more than this state.
         Query::Plan(_)
         | Query::Losses(_)
         | Query::Nodes(_)
@@ -155,7 +155,7 @@ fn properties(published: &PublishedState, request: &wire::PropertiesQuery) -> Re
     let kind = proto::answer::object_kind_from_wire(request.kind).map_err(|_| unsupported_query())?;
     let mut listed = state.properties(kind, &request.name, scope)?;
     for view in &mut listed {
-        // Which nodes vote is a fact of the log, not of the state.
+        // The set of voters is part of the Raft configuration, not of the state.
         let votes = match (kind, view.name.as_str()) {
             (ObjectKind::Cluster, "WitnessDynamicWeight") => witness_votes(published),
             (ObjectKind::Node, "DynamicWeight") => node_votes(published, state.resolve_node(&request.name)?),
@@ -174,7 +174,7 @@ fn witness_votes(published: &PublishedState) -> bool {
     published.status.voters.voters.iter().any(|voter| voter.witness_place().is_some())
 }
 
-/// Of two nodes only the one with the second vote decides anything.
+/// Returns true if the node's vote counts. In a two-node cluster, only the node with the second vote decides.
 fn node_votes(published: &PublishedState, node: NodeId) -> bool {
     let voters = &published.status.voters;
     let second = voters.voters.iter().find_map(|voter| voter.second_of());
@@ -197,7 +197,7 @@ fn property(view: &PropertyView) -> wire::PropertyView {
     }
 }
 
-/// A FILETIME is stored as a number: its name is how clients know that it is a time.
+/// Returns the unit of a property. A FILETIME is stored as a number, so its unit tells clients that it is a time.
 fn unit(property: &Property) -> &'static str {
     if property.syntax == Syntax::FileTime { Syntax::FileTime.name() } else { property.unit }
 }
@@ -259,7 +259,7 @@ fn subject_id(state: &State, filter: &wire::SubjectFilter) -> Result<(ObjectKind
     Ok((kind, id))
 }
 
-/// All values come from one moment (CLUSREG_DATABASE_ISOLATE_READ): one published state answers the whole batch.
+/// Reads all values from one published state, so the batch is consistent (CLUSREG_DATABASE_ISOLATE_READ).
 fn read_batch(state: &State, request: wire::ReadBatchQuery) -> Result<wire::ReadBatchResult, Refusal> {
     if request.steps.len() > BATCH_READS_MAX {
         let message = format!("A batch reads at most {BATCH_READS_MAX} values, this one {}", request.steps.len());
@@ -280,14 +280,15 @@ fn read_batch(state: &State, request: wire::ReadBatchQuery) -> Result<wire::Read
     Ok(wire::ReadBatchResult { results: request.steps.iter().map(read).collect() })
 }
 
-/// What the command would be answered.
+/// Returns the reply that the command would get, without executing it.
 fn check(state: &State, request: wire::CheckQuery) -> Result<wire::Accepted, Refusal> {
     let command = super::decode_command(request.command)?;
     let reply = state.would_reply(&command).ok_or_else(unsupported_query)??;
     Ok(proto::answer::accepted_to_wire(&reply))
 }
 
-/// Strictly more than half of the votes have to be present (policies 14).
+/// Returns true if quorum survives the loss of a voter: strictly more than half of the votes must be present (policies
+/// 14).
 fn keeps_quorum(published: &PublishedState, request: &wire::VoterQuery) -> Result<bool, Refusal> {
     let state = &published.state;
     let lost = request.node.as_deref().map(|name| state.resolve_node(name)).transpose()?;
@@ -300,14 +301,14 @@ fn keeps_quorum(published: &PublishedState, request: &wire::VoterQuery) -> Resul
     Ok(2 * present.count() > votes.len())
 }
 
-/// Whether those that are left have a majority when all of these nodes fail in the same moment.
+/// Returns true if the remaining voters have a majority when all nodes in `lost` fail at once.
 pub fn has_quorum_without(published: &PublishedState, lost: &BTreeSet<NodeId>) -> bool {
     let is_present = |node: &NodeId| !lost.contains(node) && published.state.active_incarnation(*node).is_some();
     let present = votes(published).filter(|node| node.as_ref().is_none_or(is_present)).count();
     lost.is_empty() || 2 * present > votes(published).count()
 }
 
-/// Whose each vote is; `None` for that of the witness.
+/// Returns the owner of each vote; `None` stands for the witness.
 fn votes(published: &PublishedState) -> impl Iterator<Item = Option<NodeId>> + '_ {
     published.status.voters.voters.iter().map(|voter: &VoterId| match voter.second_of() {
         Some(of) => Some(of.node),

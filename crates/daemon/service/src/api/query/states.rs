@@ -1,7 +1,7 @@
-//! States of single objects: light answers, and the connections on which they are asked for without gRPC ([`proto::states`]).
+//! Fast state queries for single objects, and the connections that serve them without gRPC ([`proto::states`]).
 //!
-//! What this node has applied is the answer as long as that is no older than a lease: its log may have been cut off for any time, and
-//! its lease with it or not.
+//! The locally applied state is a valid answer only while it is no older than one lease: this node's log may have been
+//! cut off for any length of time, whether or not it still holds its lease.
 
 use super::unsupported_query;
 use crate::access::{Access, LocalStream};
@@ -21,10 +21,10 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt, Interest};
 use tokio::net::UnixStream;
 use wire::query_reply::Result as Found;
 
-/// A question has much less.
+/// Initial size of the read buffer; a request is much smaller.
 const READ_BYTES: usize = 1_024;
 
-/// Answers from what this node has applied.
+/// Answers state queries from the state that this node has applied.
 #[derive(Clone)]
 pub struct LocalStates {
     pub latest: StateReader,
@@ -61,7 +61,7 @@ pub fn view(state: &State, request: &wire::StateQuery) -> std::result::Result<wi
 }
 
 impl LocalStates {
-    /// The index up to which an answer of this node is true, if anything is promised of how old it is.
+    /// Returns the applied index if the state is known to be recent enough, and 0 otherwise.
     pub fn recent_index(&self, published: &PublishedState) -> u64 {
         let applied = published.state.index();
         if self.contacts.is_recent(applied) { applied } else { 0 }
@@ -71,12 +71,12 @@ impl LocalStates {
         let published = self.latest.get();
         let found = allowed.and_then(|_| view(&published.state, request));
         let found = found.map_or_else(|refusal| Found::Refusal((&refusal).into()), Found::State);
-        // Asked last, so that it covers the answer.
+        // Check the recency last, so that it covers the result.
         let applied_index = self.recent_index(&published);
         wire::QueryReply { result: Some(found), applied_index, more: false }
     }
 
-    /// Answers questions until the other end closes the connection, or says what is no question.
+    /// Serves requests until the client disconnects or sends invalid data.
     pub async fn serve(self, LocalStream { mut stream, principal }: LocalStream, access: Access) -> Result<()> {
         let mut preface = [0; PREFACE.len()];
         stream.read_exact(&mut preface).await?;
@@ -102,7 +102,8 @@ impl LocalStates {
     }
 }
 
-/// Whether a client that has just connected will ask for states. Waits for the first byte, which is left where it is.
+/// Returns true if a new client speaks the state protocol instead of gRPC. Peeks at the first byte without consuming
+/// it.
 pub async fn is_state_client(stream: &UnixStream) -> Result<bool> {
     let mut first = [0; 1];
     let peek = || Ok(recv(stream, &mut first, RecvFlags::PEEK)?);

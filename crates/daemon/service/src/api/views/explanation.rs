@@ -1,4 +1,4 @@
-//! Why something is as it is, in the form in which clients see it.
+//! Converts the explanation of an object's state to its client view.
 
 use super::super::unsupported_request;
 use crate::system::clock::wall_time;
@@ -7,7 +7,7 @@ use cluster_state::runtime::explain::Statement;
 use model::{ObjectKind, Refusal, WallTime};
 use proto::client as wire;
 
-/// Now or at an earlier time.
+/// Explains the state of an object, now or at the requested time in the past.
 pub fn view(state: &State, request: &wire::ExplainQuery) -> Result<wire::ExplanationView, Refusal> {
     let kind = match request.kind {
         0 => None,

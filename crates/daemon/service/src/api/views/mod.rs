@@ -1,4 +1,4 @@
-//! The state in the form in which clients see it.
+//! Converts objects of the cluster state to the protobuf views that clients see.
 
 pub(crate) mod explanation;
 pub(crate) mod network;
@@ -13,14 +13,14 @@ use model::{GroupId, GroupSetId, NodeId, NodeState, Requester, ResourceId, WallT
 use proto::answer::object_kind_to_wire;
 use proto::client as wire;
 
-/// What only this node knows, beside the published state.
+/// Node-local information that is not part of the published state.
 pub struct LocalInfo<'a> {
     pub me: NodeId,
     pub lease_remaining_ms: Option<u64>,
     pub last_contact_ms: &'a dyn LastContact,
 }
 
-/// When another node was last heard, in milliseconds ago.
+/// Source of the time since the last contact with another node, in milliseconds.
 pub trait LastContact {
     fn last_contact_ms(&self, node: NodeId) -> Option<u64>;
 }
@@ -208,7 +208,7 @@ pub fn resource_type(state: &State, kind: &TypeConfig) -> wire::ResourceTypeView
         None => config.nodes.keys().copied().collect(),
     };
     let built_in = config.built_in_type(&kind.name);
-    // Each has its type as the configuration has it, so names need no folding.
+    // Each resource refers to its type as configured, so the names need no case folding.
     let of_type = config.resources.values().filter(|resource| resource.of_type.name == kind.name);
     wire::ResourceTypeView {
         name: kind.name.clone(),
@@ -277,12 +277,12 @@ fn is_up(state: &State, node: NodeId) -> bool {
     state.active_incarnation(node).is_some()
 }
 
-/// Empty when it is not known.
+/// Formats an optional time; empty if it is unknown.
 fn since(time: Option<WallTime>) -> String {
     time.map(rfc3339).unwrap_or_default()
 }
 
-/// RFC 3339 in UTC with milliseconds; empty before the first entry.
+/// Formats a time as RFC 3339 in UTC with milliseconds; empty before the first log entry.
 pub fn rfc3339(time: WallTime) -> String {
     match jiff::Timestamp::from_millisecond(time.0 as i64) {
         Ok(timestamp) if time.0 > 0 => format!("{timestamp:.3}"),

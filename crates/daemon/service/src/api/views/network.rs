@@ -1,4 +1,4 @@
-//! Networks and network interfaces in the form in which clients see them.
+//! Client views of networks and network interfaces.
 
 use cluster_state::State;
 use cluster_state::config::{NetInterfaceConfig, NetworkConfig};
@@ -6,7 +6,7 @@ use model::hive::Key;
 use model::{Value, fold};
 use proto::client as wire;
 
-/// By name.
+/// Returns all networks, sorted by name.
 pub fn networks(state: &State) -> Vec<wire::NetworkView> {
     let mut networks: Vec<&NetworkConfig> = state.config().networks.values().map(|network| &**network).collect();
     networks.sort_by_cached_key(|network| fold::fold(&network.name));
@@ -29,7 +29,7 @@ pub fn network_view(state: &State, network: &NetworkConfig) -> wire::NetworkView
     }
 }
 
-/// By node, and there by name.
+/// Returns all interfaces, sorted by node and then by name.
 pub fn interfaces(state: &State) -> Vec<wire::NetworkInterfaceView> {
     let mut interfaces: Vec<&NetInterfaceConfig> =
         state.config().interfaces.values().map(|interface| &**interface).collect();

@@ -1,4 +1,4 @@
-//! Affinity rules and fault domains in the form in which clients see them.
+//! Client views of affinity rules and fault domains.
 
 use cluster_state::State;
 use cluster_state::config::{AffinityRuleConfig, FaultDomainConfig, NodeConfig};
@@ -22,7 +22,7 @@ pub fn affinity_rule(state: &State, rule: &AffinityRuleConfig) -> wire::Affinity
     }
 }
 
-/// The tree from the outside in, by name among those of one kind; the nodes come last.
+/// Returns all fault domains, outermost kind first and by name within a kind, followed by the nodes.
 pub fn fault_domains(state: &State) -> Vec<wire::FaultDomainView> {
     let config = state.config();
     let mut domains: Vec<_> = config.fault_domains.values().collect();
@@ -31,7 +31,7 @@ pub fn fault_domains(state: &State) -> Vec<wire::FaultDomainView> {
     domains.chain(config.nodes.values().map(|node| node_view(state, node))).collect()
 }
 
-/// One of them, by name or id; a node by its name.
+/// Looks up a fault domain by name or id, or a node by name.
 pub fn fault_domain(state: &State, name: &str) -> Result<wire::FaultDomainView, Refusal> {
     let config = state.config();
     match state.resolve_fault_domain(name) {

@@ -1,5 +1,7 @@
-//! How descriptors and the memory come to the next program: one message of a socket, which stands in place of its standard input.
-//! It can be read once, by the process that has the socket; and that is the successor, because `execve` closes everything else.
+//! Passes file descriptors and the memory image to the next program, as one message on a socket that replaces its
+//! standard input.
+//!
+//! The message can be read once, and only by the successor, because `execve` closes all other descriptors.
 
 use rustix::cmsg_space;
 use rustix::fs::{MemfdFlags, SealFlags, fcntl_add_seals, memfd_create};
@@ -16,14 +18,15 @@ use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-/// The memory and everything that goes with it.
+/// Maximum number of descriptors, including the one of the memory image.
 const DESCRIPTORS_MAX: usize = 16;
-/// A node of ten thousand resources leaves 1 MB.
+/// Size limit of the memory image. A node with ten thousand resources needs 1 MB.
 const MEMORY_BYTES_MAX: u64 = 256 << 20;
-/// A message needs a byte.
+/// Payload of the message, which must have at least one byte.
 const MARKER: u8 = b'q';
 
-/// The socket for [`take`], with the memory and the descriptors in it. They stay open as long as it does.
+/// Returns a socket for [`unpack`] that holds the memory image and the descriptors. They stay open as long as the
+/// socket does.
 pub(super) fn pack(memory: &[u8], descriptors: &[BorrowedFd<'_>]) -> Result<OwnedFd> {
     let sealed = seal(memory)?;
     let (sender, receiver) = socketpair(AddressFamily::UNIX, SocketType::SEQPACKET, SocketFlags::CLOEXEC, None)?;
@@ -37,7 +40,7 @@ pub(super) fn pack(memory: &[u8], descriptors: &[BorrowedFd<'_>]) -> Result<Owne
     Ok(receiver)
 }
 
-/// A file in memory that cannot be changed any more: it has a secret in it, so it is not on a disk.
+/// Writes the image to a sealed memfd. It contains a secret, so it must not reach a disk.
 fn seal(memory: &[u8]) -> Result<File> {
     let mut file = File::from(memfd_create("quorate hand-over", MemfdFlags::CLOEXEC | MemfdFlags::ALLOW_SEALING)?);
     file.write_all(memory)?;
@@ -46,7 +49,7 @@ fn seal(memory: &[u8]) -> Result<File> {
     Ok(file)
 }
 
-/// What [`pack`] made, and empties the socket.
+/// Receives what [`pack`] sent, leaving the socket empty.
 pub(super) fn unpack(socket: BorrowedFd<'_>) -> Result<(Vec<u8>, Vec<OwnedFd>)> {
     let invalid_input = || Error::new(ErrorKind::InvalidData, "standard input is not what a service hands over");
     let mut space = [MaybeUninit::uninit(); cmsg_space!(ScmRights(DESCRIPTORS_MAX))];
@@ -69,7 +72,7 @@ pub(super) fn unpack(socket: BorrowedFd<'_>) -> Result<(Vec<u8>, Vec<OwnedFd>)> 
     Ok((memory, descriptors))
 }
 
-/// Returns only when this process could not become that program. Its standard input is `inheritance` then, too.
+/// Replaces this process with `program`. Returns only on failure; standard input is `inheritance` even then.
 pub(super) fn exec_program(program: &Path, arguments: &[OsString], inheritance: OwnedFd) -> Error {
     crate::system::open_files_limit::restore();
     let error = Command::new(program).args(arguments).stdin(Stdio::from(inheritance)).exec();

@@ -1,4 +1,5 @@
-//! The successor's side: what it finds in place of its standard input, before it does anything else (leases 15).
+//! The successor's side of a hand-over: reads what the predecessor left on standard input, before anything else is done
+//! (leases 15).
 
 use super::descriptors;
 use super::memory::inheritance_from_wire;
@@ -17,15 +18,15 @@ use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::net::{UnixListener, UnixStream};
 
-/// Everything that a predecessor in this process has left.
+/// Memory image and descriptors left by the previous program in this process.
 pub struct Inherited {
     memory: Memory,
     descriptors: BTreeMap<i32, OwnedFd>,
 }
 
 impl Inherited {
-    /// To be called first thing: the standard input is what it was before only afterwards. Whatever is wrong is an error, and the
-    /// process has to end: with it the connections close, and the host lets go.
+    /// Reads the hand-over data and restores the original standard input, so it must be called first. On any error the
+    /// process must exit: that closes the connections, and the host releases everything.
     pub fn take() -> Result<Inherited> {
         let invalid = |reason: String| Error::new(ErrorKind::InvalidData, reason);
         let socket = std::io::stdin().as_fd().try_clone_to_owned()?;
@@ -59,7 +60,7 @@ impl Inherited {
         self.required_descriptor(Descriptor::Lock).map(File::from)
     }
 
-    /// Refuses settings of another node: then it is not this one's life that goes on.
+    /// Rejects settings of another node, because the incarnation could not continue under them.
     pub(crate) fn check(&self, settings: &Settings) -> Result<()> {
         let instance = settings.cluster.instance.parse::<model::Guid>().ok();
         let same = settings.node_id == self.memory.node
@@ -93,7 +94,7 @@ impl Inherited {
         Ok(RunningHost { pid: host.pid, protocol: host.protocol, socket, lease, peers: host.peers, unread })
     }
 
-    // A listener is of use only if it listens where the settings say now.
+    // An inherited listener is reused only if it is bound to the address in the current settings.
 
     pub(crate) fn heartbeats(&mut self, expected: SocketAddr) -> Option<UdpSocket> {
         let socket = UdpSocket::from(self.descriptor(Descriptor::Heartbeats)?);

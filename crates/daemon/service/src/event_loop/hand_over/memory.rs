@@ -1,4 +1,4 @@
-//! Between the core's types and the memory as it is written ([`host_proto::handover`]).
+//! Converts between the core's types and the serialized memory image ([`host_proto::handover`]).
 
 use bytes::Bytes;
 use cluster_state::outcome::Demand;
@@ -17,7 +17,7 @@ pub(super) fn attempts_to_wire(attempts: Vec<InheritedAttempt>) -> Vec<wire::Att
 fn attempt_to_wire(memory: InheritedAttempt) -> wire::Attempt {
     let told = match memory.last_demand {
         None => wire::Told::Nothing,
-        // A host is not told to wait.
+        // `Wait` is never sent to a host.
         Some(Demand::Run | Demand::Wait) => wire::Told::Run,
         Some(Demand::Stop) => wire::Told::Stop,
         Some(Demand::Terminate) => wire::Told::Terminate,

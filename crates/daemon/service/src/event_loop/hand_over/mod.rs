@@ -1,5 +1,5 @@
-//! This service becomes another program, while its host goes on (leases 12 to 17): `node` says when everything is ready, and here the
-//! program is replaced. What fails before that changes nothing.
+//! Live upgrade: replaces the service's program by `execve` while its resource host keeps running (leases 12 to 17).
+//! `node` decides when everything is ready. A failure before the `execve` changes nothing.
 //!
 //! Start reading at [`EventLoop::start_hand_over`]; the successor's side is [`inherited`].
 
@@ -30,10 +30,10 @@ use std::path::PathBuf;
 use std::sync::mpsc::Receiver;
 use tokio::sync::oneshot;
 
-/// Says to the next program that it is a successor.
+/// Flag that tells the next program that it is a successor.
 const SUCCESSOR_FLAG: &str = "--successor";
 
-/// What this life leaves to its successor beside what the event loop drives.
+/// Identity and descriptors that are kept for a successor, in addition to those of the event loop's components.
 pub struct HandOverAssets {
     pub me: VoterId,
     pub instance: Guid,
@@ -47,10 +47,10 @@ pub struct HandOverAssets {
     pub client_listener: Option<TcpListener>,
 }
 
-/// The caller, until the program is replaced: then the connection ends.
+/// Reply channel to the caller. On success the program is replaced and the connection simply closes.
 pub type HandOverResponder = oneshot::Sender<std::result::Result<(), Refusal>>;
 
-/// A hand-over that goes on.
+/// State of a hand-over in progress.
 #[derive(Default)]
 pub struct HandOverState {
     responder: Option<HandOverResponder>,
@@ -58,10 +58,10 @@ pub struct HandOverState {
 }
 
 impl EventLoop {
-    /// First asks the installed program whether it understands what it would find.
+    /// Starts a hand-over by checking whether the installed program is compatible.
     pub(crate) fn start_hand_over(&mut self, responder: HandOverResponder) {
         if let Err(refusal) = self.check_hand_over() {
-            // The caller may have gone.
+            // The caller may be gone.
             return drop(responder.send(Err(refusal)));
         }
         let program = match resource_host::installed_program() {
@@ -90,10 +90,10 @@ impl EventLoop {
         Ok(())
     }
 
-    /// The program has answered.
+    /// Handles the result of probing the installed program.
     pub(crate) fn handle_program_probed(&mut self, now: Now, result: std::result::Result<VersionRange, String>) {
         if self.loop_state.hand_over.responder.is_none() {
-            return; // It was given up meanwhile.
+            return; // Aborted in the meantime.
         }
         match result.and_then(|versions| self.node.state().check_runnable(versions)) {
             Ok(()) => {
@@ -105,7 +105,8 @@ impl EventLoop {
         }
     }
 
-    /// The service was asked to stop. A successor would know nothing of it and go on, so there will be none.
+    /// Aborts the hand-over because the service was asked to stop; a successor would not know that and would keep
+    /// running.
     pub(crate) fn abort_hand_over(&mut self, now: Now) {
         if self.node.hand_over_step(now.boot) != HandOverStep::None {
             self.node.handle(now, Input::HandOverFailed);
@@ -122,7 +123,7 @@ impl EventLoop {
         }
     }
 
-    /// After each round of the loop.
+    /// Advances the hand-over after each iteration of the loop.
     pub(crate) fn advance_hand_over(&mut self, inbox: &Receiver<Event>) {
         let now = self.zone.now();
         if self.loop_state.exit_reason.is_some() {
@@ -145,10 +146,11 @@ impl EventLoop {
         }
     }
 
-    /// Leases 14. Nothing is written or said to the host from here on, unless it turns out not to be possible yet.
+    /// Pauses all I/O and replaces the program (leases 14). From here on nothing is written or sent to the host, unless
+    /// the hand-over turns out not to be possible yet.
     fn hand_over(&mut self, inbox: &Receiver<Event>) {
         let Some(host) = self.host.pause() else { return };
-        // What the host said before is in the inbox, and counts.
+        // Handle the host's earlier messages, which are already in the inbox.
         self.step(inbox.try_iter().collect());
         let now = self.zone.now();
         let ready = self.node.hand_over_step(now.boot) == HandOverStep::Ready && self.is_log_flushed();
@@ -162,14 +164,15 @@ impl EventLoop {
         heartbeats.resume();
         self.host.resume(host);
         if self.hand_over_assets.stop.is_pending() {
-            return; // The loop is told next, and gives this up.
+            return; // The loop receives the stop request next and aborts the hand-over.
         }
         self.node.handle(now, Input::HandOverFailed);
         crate::system::systemd_notify::ready("the service was not replaced");
         self.refuse_hand_over(incompatible_refusal(&error.to_string()));
     }
 
-    /// Returns only what went wrong: `Ok` when the program could not be run, after which everything is as before.
+    /// Executes the next program, so it returns only on failure. `Ok` holds the error of `execve`, after which
+    /// everything has been restored.
     fn replace_program(&self, host: &PausedHost, heartbeats: &PausedHeartbeats) -> Result<Error> {
         let input = std::io::stdin().as_fd().try_clone_to_owned()?;
         let assets = &self.hand_over_assets;
@@ -225,7 +228,7 @@ impl EventLoop {
     }
 }
 
-/// As this program was started, and the word that makes the next one a successor.
+/// Returns this process's arguments plus the successor flag.
 fn successor_args() -> Vec<OsString> {
     let given = std::env::args_os().skip(1).filter(|argument| argument != SUCCESSOR_FLAG);
     given.chain([OsString::from(SUCCESSOR_FLAG)]).collect()

@@ -1,4 +1,5 @@
-//! The gRPC side of [`Machine`]. Which of the two services can be reached from where is decided where they are served.
+//! gRPC services of an [`UnconfiguredMachine`]. The parent module decides which of the two is reachable on which
+//! socket.
 
 use super::machine::UnconfiguredMachine;
 use model::Refusal;
@@ -54,7 +55,7 @@ impl SetupService {
         handler: impl FnOnce(&UnconfiguredMachine) -> Result<T, Refusal>,
     ) -> Result<Result<T, Refusal>, Status> {
         self.0.check_unconfigured()?;
-        // The disk is written to, and synced, while a caller waits.
+        // The handler may write and sync files while the caller waits.
         Ok(tokio::task::block_in_place(|| handler(&self.0)))
     }
 }

@@ -1,5 +1,5 @@
-//! A client that knows the join code of this machine may configure it over the network. The code lives as long as this process, at most; a few
-//! wrong tries end it sooner.
+//! Verifies the join code, which lets a client configure this machine over the network. A code lasts at most as long as
+//! this process; a few failed attempts replace it and start a lockout.
 
 use model::{Refusal, Win32Code};
 use proto::joining::{JoinCode, NONCE_BYTES, Said};
@@ -7,12 +7,12 @@ use std::collections::VecDeque;
 use std::io::Result;
 use std::time::{Duration, Instant};
 
-/// Wrong proofs that one code bears.
+/// Number of consecutive invalid proofs after which the code is replaced.
 const FAILURES_MAX: u32 = 5;
-/// After so many, no code is accepted for this long; each time it is twice as long as before.
+/// First lockout after too many failures. Each further lockout is twice as long.
 const LOCKOUT_MIN: Duration = Duration::from_secs(5);
 const LOCKOUT_MAX: Duration = Duration::from_secs(600);
-/// How long a nonce may be used, and how many may be under way. Asking for more makes the oldest void.
+/// Lifetime of a nonce, and the maximum number outstanding. A request beyond that invalidates the oldest.
 const NONCE_LIFETIME: Duration = Duration::from_secs(60);
 const NONCES_MAX: usize = 256;
 
@@ -32,12 +32,12 @@ impl JoinVerifier {
         Ok(JoinVerifier { code: JoinCode::from_random(random()?), nonces, failures: 0, lockout, locked_until: None })
     }
 
-    /// Only for root on this machine.
+    /// Returns the code, which may be shown only to root on this machine.
     pub fn code(&self) -> &JoinCode {
         &self.code
     }
 
-    /// A nonce for one proof.
+    /// Issues a nonce for one proof.
     pub fn challenge(&mut self, now: Instant) -> Result<Nonce> {
         let nonce = random()?;
         self.nonces.retain(|(_, issued_at)| now.duration_since(*issued_at) < NONCE_LIFETIME);
@@ -48,7 +48,7 @@ impl JoinVerifier {
         Ok(nonce)
     }
 
-    /// Whether `proof` was made with the code, for a nonce of ours that was not used yet.
+    /// Checks that `proof` was made with the code, for an unused nonce that this machine issued.
     pub fn check(&mut self, now: Instant, transcript: &Said<'_>, proof: &[u8]) -> std::result::Result<(), Refusal> {
         if let Some(left) = self.locked_until.and_then(|until| until.checked_duration_since(now)) {
             let seconds = left.as_secs() + 1;
@@ -76,7 +76,7 @@ impl JoinVerifier {
     }
 
     fn rotate_code(&mut self, now: Instant) {
-        // Without random bytes the old code stays, and the door is shut all the same.
+        // Without random bytes the old code stays, but the lockout still applies.
         if let Ok(bytes) = random() {
             self.code = JoinCode::from_random(bytes);
         }
@@ -137,7 +137,7 @@ mod tests {
                 assert_eq!(attempt(&mut verifier, now, &wrong_code()), Err(Win32Code::ERROR_ACCESS_DENIED));
                 assert_eq!(*verifier.code(), code);
             }
-            // A right one in between counts.
+            // A valid code in between resets the count.
             assert_eq!(attempt(&mut verifier, now, &code), Ok(()));
             for _ in 0..FAILURES_MAX {
                 assert_eq!(*verifier.code(), code);

@@ -1,5 +1,5 @@
-//! What this machine does with what it is told: checks it, and writes the settings that make it a node. What the node could
-//! stumble over later is refused here, where there is still a caller to tell.
+//! Validates create and join requests, and writes the settings that make this machine a node. Anything that would make
+//! the node fail later is refused here, while there is still a caller to report it to.
 
 use super::StartOptions;
 use super::join_code::JoinVerifier;
@@ -15,10 +15,10 @@ use std::time::Instant;
 use tokio::sync::watch;
 use tonic::Status;
 
-/// A machine that is no node yet.
+/// A machine that is not a node yet.
 pub struct UnconfiguredMachine {
     options: StartOptions,
-    /// The port that was had, should any have been asked for.
+    /// The address actually bound, which matters if port 0 was requested.
     listen: SocketAddr,
     verifier: Mutex<JoinVerifier>,
     configured: watch::Sender<bool>,
@@ -42,12 +42,12 @@ impl UnconfiguredMachine {
         self.listen
     }
 
-    /// Becomes true when the settings are written.
+    /// Returns a receiver that becomes true when the settings are written.
     pub fn configured(&self) -> watch::Receiver<bool> {
         self.configured.subscribe()
     }
 
-    /// Once the settings are written, the service that reads them answers: the client is to ask again.
+    /// Fails once the settings are written, so that the client retries and reaches the configured service.
     pub fn check_unconfigured(&self) -> Result<(), Status> {
         match *self.configured.borrow() {
             false => Ok(()),
@@ -55,7 +55,8 @@ impl UnconfiguredMachine {
         }
     }
 
-    /// A log whose settings are gone is another node's, or this one's before it was evicted: a new node must not find it.
+    /// Refuses if there is a log without settings. It belongs to another node, or to this one before its eviction, and
+    /// a new node must not use it.
     pub fn check_no_leftover_state(&self) -> Result<(), Refusal> {
         let state_dir = &self.options.state_dir;
         if !super::has_leftover_state(state_dir) {
@@ -70,7 +71,7 @@ impl UnconfiguredMachine {
         Err(Refusal::new(Win32Code::ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP, message).next("quorate node reset --force"))
     }
 
-    /// Before there is a cluster: what it would offer to a node.
+    /// Returns this machine as `quorate validate` examines it before there is a cluster.
     pub fn validation_target(&self) -> crate::validate::Machine {
         crate::validate::Machine::unconfigured(host_name(), self.options.state_dir.clone())
     }
@@ -93,12 +94,12 @@ impl UnconfiguredMachine {
         Ok(wire::Unconfigured { nonce: nonce.to_vec().into(), host_name: host_name(), version, cloud_type })
     }
 
-    /// Makes this machine a node of an existing cluster, or only tries the code. Answers with the proof that it knows the code too, and
-    /// with the keys by which the cluster will know it.
+    /// Makes this machine a node of an existing cluster, or only checks the code if the configuration is empty. The
+    /// reply proves that the machine knows the code too, and carries its public keys.
     pub fn configure(&self, request: &wire::ConfigureRequest) -> Result<wire::ConfigureReply, Refusal> {
         let wire::ConfigureRequest { nonce, client_nonce, configuration, proof } = request;
         let transcript = Said { nonce, client_nonce, configuration };
-        // Held to the end: a second client finds a configured machine.
+        // Hold the lock to the end, so that concurrent requests are serialized.
         let mut verifier = self.verifier();
         verifier.check(Instant::now(), &transcript, proof)?;
         self.check_no_leftover_state()?;
@@ -115,7 +116,7 @@ impl UnconfiguredMachine {
         Ok(wire::ConfigureReply { reply, keys: keys.into(), keys_proof })
     }
 
-    /// Those that it will have as a node, too.
+    /// Returns this machine's public keys, which it keeps as a node.
     fn own_keys(&self) -> Result<NodeKeys, Refusal> {
         let directory = &self.options.state_dir;
         let secret = std::fs::create_dir_all(directory).and_then(|()| key_file::load_or_create(directory));
@@ -123,7 +124,7 @@ impl UnconfiguredMachine {
         Ok(secret.keys())
     }
 
-    /// Makes a cluster of this one machine.
+    /// Creates a single-node cluster on this machine.
     pub fn create(&self, request: wire::CreateClusterRequest) -> Result<wire::CreatedCluster, Refusal> {
         let _verifier = self.verifier();
         self.check_no_leftover_state()?;
@@ -206,7 +207,8 @@ impl UnconfiguredMachine {
         Ok(())
     }
 
-    /// Where other nodes reach this one: what was said, if it can be listened on here; what else could it be, if nothing was.
+    /// Returns the address at which other nodes reach this one: the requested one if it can be bound here, or the
+    /// machine's only address if none was given.
     fn own_address(&self, requested: &str, cluster: &str) -> Result<SocketAddr, Refusal> {
         let with_port = |ip| SocketAddr::new(ip, self.listen.port());
         let own = own_addresses()?;
@@ -230,7 +232,7 @@ impl UnconfiguredMachine {
                 Err(_) => return refuse(format!("{text:?} is not an IP address, or one with a port")),
             },
         };
-        // Heartbeats come there, too; the TCP port is this service's own so far.
+        // Test with UDP, which heartbeats need on this address too; this service still holds the TCP port.
         match UdpSocket::bind(address) {
             _ if address.ip().is_unspecified() || address.port() == 0 => {
                 refuse(format!("{address} is not where other nodes could reach this machine"))
@@ -243,13 +245,13 @@ impl UnconfiguredMachine {
         }
     }
 
-    /// What a panic elsewhere left is whole: each change of the door is one assignment.
+    /// Ignores poisoning: each change of the verifier is a single assignment, so a panic leaves it consistent.
     fn verifier(&self) -> MutexGuard<'_, JoinVerifier> {
         self.verifier.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// The machine's name up to the first dot.
+/// Returns the host name up to the first dot.
 fn host_name() -> String {
     let system = rustix::system::uname();
     let name = system.nodename().to_string_lossy();
@@ -265,7 +267,7 @@ fn default_node_name() -> Result<String, Refusal> {
     Ok(name)
 }
 
-/// Those that another machine may reach without naming an interface: neither loopback nor link-local.
+/// Returns the addresses that another machine can reach without naming an interface: neither loopback nor link-local.
 fn own_addresses() -> Result<Vec<IpAddr>, Refusal> {
     let interfaces = if_addrs::get_if_addrs()
         .map_err(|error| io_refusal("The addresses of this machine cannot be listed", &error))?;

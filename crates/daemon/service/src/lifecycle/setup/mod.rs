@@ -1,8 +1,8 @@
-//! A service that is no node yet: it runs so that its machine can be made one, by `quorate cluster create` on the machine itself, or
-//! by a cluster that takes it in over the network (docs/decisions/0006-joining.md). When it has been told what it is, it writes its
-//! settings and goes over to normal service.
+//! The service before its machine is a node. It waits for `quorate cluster create` on the machine itself, or for a
+//! cluster to add it over the network (docs/decisions/0006-joining.md), then writes its settings and switches to normal
+//! service.
 //!
-//! Start reading at [`door`] (who may tell it), then [`machine`] (what it does then) and [`answers`].
+//! Start reading at [`join_code`] (authentication), then [`machine`] (validation and settings) and [`grpc`].
 
 mod cloud;
 mod grpc;
@@ -34,37 +34,37 @@ use tokio_stream::wrappers::{TcpListenerStream, UnixListenerStream};
 use tonic::transport::Server;
 use unconfigured_cluster::UnconfiguredCluster;
 
-/// A call here is one question and one answer; a slower client would keep others out.
+/// Timeout for one call. Each is a single request and response, and a slower client would block others.
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 const CONCURRENT_CALLS_MAX: usize = 8;
-/// How long the last answers may take to reach those who asked, once this service goes over.
+/// Time for in-flight responses to reach their callers before the servers shut down.
 const SHUTDOWN_GRACE: Duration = Duration::from_millis(500);
 
-/// What a service is started with. Once it is configured, its settings say the rest.
+/// Command-line options of the service. Once it is configured, the settings file supplies the rest.
 #[derive(Clone, Debug)]
 pub struct StartOptions {
-    /// The settings; absent as long as this machine is not configured.
+    /// Path of the settings file, which does not exist until this machine is configured.
     pub settings: PathBuf,
-    /// For settings that are yet to be written.
+    /// State directory for the settings that are yet to be written.
     pub state_dir: PathBuf,
     pub socket: PathBuf,
-    /// Where it waits to be configured over the network.
+    /// Address at which the service waits to be configured over the network.
     pub listen: SocketAddr,
-    /// If the cluster starts with this node, nothing of it is brought online (policies 8.8).
+    /// If the cluster starts with this node, nothing is brought online (policies 8.8).
     pub ignore_persistent_state: bool,
-    /// Served by a node.
+    /// The web page that a node serves.
     pub page: crate::web::Page,
 }
 
-/// How the wait ended.
+/// Result of waiting for configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SetupOutcome {
-    /// The settings are there.
+    /// The settings were written.
     Configured,
     Stopped,
 }
 
-/// Serves until this machine is configured, or the service is to stop.
+/// Serves until this machine is configured or the service is asked to stop.
 pub fn run(options: &StartOptions, stop: &StopRequests) -> Result<SetupOutcome> {
     let listener = bind(options.listen)?;
     let unix = bind_socket(&options.socket)?;
@@ -95,13 +95,14 @@ async fn wait(
         _ = stop.requested() => SetupOutcome::Stopped,
         result = &mut servers => return Err(result.err().unwrap_or_else(|| Error::other("a server ended by itself"))),
     };
-    // What was asked last is answered before the listeners are closed.
+    // Finish in-flight requests before the listeners are closed.
     shutdown_sender.send_replace(true);
     drop(tokio::time::timeout(SHUTDOWN_GRACE, servers).await);
     Ok(outcome)
 }
 
-/// Root on this machine may do everything that can be done here; others may try the join code.
+/// Starts both servers: the Unix socket offers everything to root on this machine, and the TCP port offers only joining
+/// by code.
 fn serve(
     machine: &Arc<UnconfiguredMachine>,
     tcp: TcpListener,
@@ -128,7 +129,8 @@ fn shutdown_signal(shutdown: &watch::Receiver<bool>) -> impl Future<Output = ()>
     async move { drop(shutdown.wait_for(|shutdown| *shutdown).await) }
 }
 
-/// `[::]` takes IPv4 too (ipv6(7), bindv6only); on a machine without IPv6 it means every IPv4 address.
+/// Binds the TCP listener. `[::]` accepts IPv4 too (ipv6(7), bindv6only); without IPv6 it falls back to all IPv4
+/// addresses.
 fn bind(listen: SocketAddr) -> Result<TcpListener> {
     let no_ipv6 = |error: &Error| !matches!(error.kind(), ErrorKind::AddrInUse | ErrorKind::PermissionDenied);
     let listener = match TcpListener::bind(listen) {
@@ -142,7 +144,7 @@ fn bind(listen: SocketAddr) -> Result<TcpListener> {
     Ok(listener)
 }
 
-/// Whether a node has kept its log here.
+/// Returns whether a node has left a log or snapshots in this directory.
 fn has_leftover_state(state_dir: &Path) -> bool {
     ["log", "snapshots"].iter().any(|name| state_dir.join(name).exists())
 }

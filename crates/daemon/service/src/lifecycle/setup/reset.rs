@@ -1,4 +1,4 @@
-//! A machine that is no longer a node forgets that it was one, so that it can become one again.
+//! Removes a former node's settings and state, so that its machine can become a node again.
 
 use crate::settings::Settings;
 use crate::system::clock::wall_time;
@@ -7,19 +7,22 @@ use std::fs::File;
 use std::io::{ErrorKind, Result};
 use std::path::{Path, PathBuf};
 
-/// What was removed.
+/// Result of a reset.
 #[derive(Clone, Debug)]
 pub struct ResetOutcome {
-    /// The node's name, where there were settings to tell it.
+    /// The node's name, if there were settings.
     pub node_name: Option<String>,
     pub removed: Vec<PathBuf>,
-    /// Where a log is that the cluster goes on without: it may have what no other node has.
+    /// New path of a log that the cluster continued without. It is preserved because it may have entries that no other
+    /// node has.
     pub preserved_log: Option<PathBuf>,
 }
 
-/// Ends what earlier lives of the node left running here, and removes its settings and its state: those that the settings name, or the
-/// given one. Refused while the node's service runs. Settings go first: state without settings is refused to a new node, settings
-/// without state would be a voter that has forgotten what it acknowledged.
+/// Kills the leftovers of earlier incarnations and removes the node's settings and state. The state directory comes
+/// from the settings, or else from `state_dir`. Refused while the node's service is running.
+///
+/// The settings are removed first: a new node refuses state without settings, whereas settings without state would be a
+/// voter that has forgotten what it acknowledged.
 pub fn reset(settings_file: &Path, state_dir: &Path) -> std::result::Result<ResetOutcome, Refusal> {
     let settings = Settings::load_if_present(settings_file).map_err(|error| {
         Refusal::new(Win32Code::ERROR_INVALID_DATA, error.to_string()).next("quorate node reset --help")
@@ -40,11 +43,11 @@ pub fn reset(settings_file: &Path, state_dir: &Path) -> std::result::Result<Rese
     resource_host::leftovers::clean_up(state_dir).map_err(|error| failed(std::io::Error::other(error)))?;
     systemd::unbind_all(state_dir).map_err(|error| failed(std::io::Error::other(error)))?;
     if let Some(settings) = &settings {
-        // Without the names of the cluster in it a machine can be a node of another one all the same.
+        // Best effort: stale names in the hosts file do not keep the machine from joining another cluster.
         drop(crate::names::hosts_file::forget(&settings.cluster.instance));
     }
     let mut removed = Vec::new();
-    // No key is wrapped for this node any more; as another one it will have another key.
+    // No key is wrapped for this node any more, and as a new node it gets a new key.
     let key = state_dir.join(crate::vault::key_file::KEY_FILE_NAME);
     let mark = crate::lifecycle::log_loss::mark_file(settings_file);
     let log = state_dir.join("log");
@@ -62,7 +65,8 @@ pub fn reset(settings_file: &Path, state_dir: &Path) -> std::result::Result<Rese
     Ok(ResetOutcome { node_name, removed, preserved_log })
 }
 
-/// The lock that a running service holds (`storage`); `None` when one does. Made when there is none, and removed with the log.
+/// Acquires the lock that a running service holds (`raft-log`), or returns `None` if one does. The file is created if
+/// missing, and removed with the log.
 fn lock(state_dir: &Path) -> Result<Option<File>> {
     let log = state_dir.join("log");
     std::fs::create_dir_all(&log)?;
@@ -74,7 +78,7 @@ fn lock(state_dir: &Path) -> Result<Option<File>> {
     }
 }
 
-/// Gone on disk too. Whether there was anything.
+/// Removes a file or directory durably. Returns whether it existed.
 fn remove(path: &Path) -> Result<bool> {
     let removed = if path.is_dir() { std::fs::remove_dir_all(path) } else { std::fs::remove_file(path) };
     match removed {

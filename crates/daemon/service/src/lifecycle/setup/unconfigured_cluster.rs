@@ -1,4 +1,4 @@
-//! What a client hears that takes this machine for a node.
+//! The client API of an unconfigured machine, for clients that take it for a node.
 
 use super::machine::UnconfiguredMachine;
 use model::{Refusal, Win32Code};
@@ -8,7 +8,7 @@ use std::sync::Arc;
 use tokio_stream::Stream;
 use tonic::{Request, Response, Status};
 
-/// The client API of a service without a cluster: one refusal.
+/// Refuses every request with the same refusal, except `validate`.
 #[derive(Clone)]
 pub struct UnconfiguredCluster(pub Arc<UnconfiguredMachine>);
 
@@ -26,7 +26,7 @@ impl UnconfiguredCluster {
         Ok((&refusal).into())
     }
 
-    /// For answers that have no place for a refusal.
+    /// Returns the refusal as a gRPC status, for replies that have no field for one.
     fn status(&self) -> Status {
         self.refusal().map_or_else(|status| status, |refusal| proto::answer::refusal_to_status(&refusal.into()))
     }

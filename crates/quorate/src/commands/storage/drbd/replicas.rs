@@ -1,4 +1,4 @@
-//! What DRBD says of the copies of a resource, through its own programs.
+//! Queries the state and settings of a DRBD resource's replicas with `drbdadm` and `drbdsetup`.
 
 use crate::exit_status::Failure;
 use model::Win32Code;
@@ -10,7 +10,7 @@ pub(super) fn replica_states(resource: &str) -> Result<DrbdReplicas, Failure> {
     Ok(DrbdReplicas::parse(&drbdadm(&["dstate", resource])?))
 }
 
-/// Refuses a resource whose writes could be lost without anybody knowing.
+/// Refuses a resource whose settings could lose writes silently.
 pub(super) fn check_settings(resource: &str) -> Result<(), Failure> {
     let refuse = |message: String, next: String| {
         Err(Failure::refused(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message).next(next))
@@ -32,7 +32,7 @@ pub(super) fn check_settings(resource: &str) -> Result<(), Failure> {
     }
 }
 
-/// What `drbdsetup show` does not have and has to. DRBD shows no defaults.
+/// Returns a required setting that is missing from the output of `drbdsetup show`, which omits defaults.
 fn missing_setting(settings: &str) -> Option<&'static str> {
     let value = |name: &str| {
         let mut words = settings.split([' ', '\t', '\n', ';']).filter(|word| !word.is_empty());
@@ -61,7 +61,7 @@ fn run(program: &str, args: &[&str]) -> Result<String, Failure> {
         return Ok(text(&output.stdout));
     }
     let combined_output = text(&output.stdout) + &text(&output.stderr);
-    // Around it stand the versions of DRBD, and how its programs have called each other.
+    // Skip the noise around the reason: DRBD's version numbers and the trace of its programs calling each other.
     let is_reason = |line: &&str| !line.is_empty() && !line.starts_with("Command '");
     let reason = combined_output.lines().map(str::trim).rfind(is_reason).unwrap_or("it does not say why");
     Err(refuse(format!("`{program} {}` was refused: {reason}", args.join(" "))))

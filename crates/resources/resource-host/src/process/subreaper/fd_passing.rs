@@ -1,4 +1,4 @@
-//! Descriptors that travel through a socket to a process of the same program.
+//! Passes file descriptors over a Unix socket (`SCM_RIGHTS`) to another process of this binary.
 
 use rustix::cmsg_space;
 use rustix::net::{
@@ -11,7 +11,7 @@ use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 
 const DESCRIPTORS_MAX: usize = 2;
 
-/// Sends them, at most two, with the first of these bytes. Gives back how many bytes there was room for.
+/// Sends up to two descriptors along with the first byte. Returns the number of bytes sent.
 pub(crate) fn send(socket: impl AsFd, bytes: &[u8], descriptors: &[BorrowedFd<'_>]) -> Result<usize> {
     let mut space = [MaybeUninit::uninit(); cmsg_space!(ScmRights(DESCRIPTORS_MAX))];
     let mut ancillary = SendAncillaryBuffer::new(&mut space);
@@ -21,14 +21,15 @@ pub(crate) fn send(socket: impl AsFd, bytes: &[u8], descriptors: &[BorrowedFd<'_
     Ok(sendmsg(socket, &[IoSlice::new(bytes)], &mut ancillary, SendFlags::NOSIGNAL)?)
 }
 
-/// The next byte, with what was sent with it; `None` when the other end is closed.
+/// Receives one byte and the descriptors sent with it. Returns `None` if the other end is closed.
 pub(crate) fn receive(socket: impl AsFd) -> Result<Option<(u8, Vec<OwnedFd>)>> {
     let mut byte = [0];
     let (length, descriptors) = receive_into(socket, &mut byte)?;
     Ok((length == 1).then_some((byte[0], descriptors)))
 }
 
-/// How many bytes there were, and what was sent with them. The kernel gives the descriptors of one [`send`] at most.
+/// Returns the number of bytes received and their descriptors. The kernel delivers the descriptors of at most one
+/// [`send`] per call.
 pub(crate) fn receive_into(socket: impl AsFd, bytes: &mut [u8]) -> Result<(usize, Vec<OwnedFd>)> {
     let mut space = [MaybeUninit::uninit(); cmsg_space!(ScmRights(DESCRIPTORS_MAX))];
     let mut ancillary = RecvAncillaryBuffer::new(&mut space);

@@ -1,7 +1,8 @@
-//! `quorate resource-subreaper`: the process of which every [subreaper](crate::subreaper) is a copy. To load this program again for each would take
-//! longer than most checks, and 3 MB of memory.
+//! `quorate resource-subreaper`: the fork server, from which every subreaper is forked. Executing the binary for each
+//! one would take longer than most health checks, and 3 MB of memory.
 //!
-//! Standard input is a connection to the host. With each byte comes a socket, at the other end of which the host awaits a new subreaper.
+//! Standard input is a connection to the host. Each byte on it carries a socket, on which the host waits for a new
+//! subreaper.
 
 use crate::process::subreaper;
 use crate::process::subreaper::fd_passing::receive;
@@ -19,9 +20,10 @@ pub fn run() -> ExitCode {
     }
 }
 
-/// Ends with the connection.
+/// Forks subreapers until the connection closes.
 fn serve() -> io::Result<()> {
-    // `pkill quorate` shall kill neither this process nor its copies, which end the applications.
+    // Change the process name so that `pkill quorate` spares this process and the subreapers, which kill the
+    // applications.
     rustix::thread::set_name(c"subreaper")?;
     subreaper::block_signals()?;
     let host = io::stdin().as_fd().try_clone_to_owned()?;
@@ -40,7 +42,7 @@ fn serve() -> io::Result<()> {
     Ok(())
 }
 
-/// A process whose parent has ended comes to the host: so this one divides once more, and ends.
+/// Forks again and exits, so that the new subreaper is reparented to the host.
 fn reparent_to_host(socket: UnixStream) -> io::Result<()> {
     match sys::fork() {
         Ok(None) => subreaper::serve(socket),
@@ -52,7 +54,8 @@ fn reparent_to_host(socket: UnixStream) -> io::Result<()> {
     }
 }
 
-/// So that its copies keep nothing open, and no file system in use.
+/// Redirects the standard streams and leaves the working directory, so that subreapers keep no file open and no file
+/// system busy.
 fn release_files() -> io::Result<()> {
     let dev_null: OwnedFd = File::options().read(true).write(true).open("/dev/null")?.into();
     rustix::stdio::dup2_stdin(&dev_null)?;

@@ -1,4 +1,4 @@
-//! The host's side of a [subreaper](crate::subreaper): gives it a program, and hears what becomes of that.
+//! The host's side of a subreaper: sends it a job and receives the events of that program.
 
 use crate::async_fd::LazyAsyncFd;
 use crate::process::children::Owner;
@@ -18,30 +18,31 @@ use tokio::io::Interest;
 use tokio::sync::{Mutex, Notify};
 use tokio::time::timeout;
 
-/// Words that are taken at once.
+/// Maximum number of events received in one read.
 const EVENTS_PER_READ: usize = 16;
 
 pub(crate) struct Subreaper {
     pub(crate) pid: Pid,
-    /// With the process id it names the process for good.
+    /// Together with the pid, this identifies the process uniquely.
     pub(crate) start_time: u64,
-    /// Non-blocking. It is only listened to while there is a program.
+    /// Non-blocking. It is read only while the subreaper has a program.
     control: UnixStream,
-    /// Many attempts ask the template at once, and only one of them can wait for room in its socket.
+    /// Serializes writes. Many attempts use the fork server at once, and only one of them can wait for its socket to
+    /// become writable.
     send_lock: Mutex<()>,
-    /// What it runs, or has run last.
+    /// The current or most recent program.
     run: RefCell<Option<Rc<ProgramRun>>>,
     is_dismissed: Cell<bool>,
 }
 
-/// A program, from before its start until nothing is left of it.
+/// The state of one program, from before its start until it and its descendants are gone.
 pub(crate) struct ProgramRun {
     owner: Owner,
-    /// The process group that it leads, or why it does not run.
+    /// The process group that the program leads, or the reason why it did not start.
     started: Cell<Option<Result<Pid, (ExecStep, i32)>>>,
     exit: Cell<Option<Exit>>,
     gone: Cell<bool>,
-    /// Nobody waits for more of its output.
+    /// Set when no more output is expected.
     output_done: Cell<bool>,
     changed: Notify,
 }
@@ -58,12 +59,12 @@ impl Subreaper {
         }
     }
 
-    /// Whose program it runs, or what is left of one.
+    /// Returns the attempt that owns the current program or its remaining descendants.
     pub(crate) fn owner(&self) -> Option<Owner> {
         self.run.borrow().as_ref().map(|run| run.owner)
     }
 
-    /// From now on it is this attempt's, until nothing is left of the program that it will get.
+    /// Assigns the subreaper to an attempt until its next program and all descendants are gone.
     pub(crate) fn assign_to(&self, owner: Owner) -> Rc<ProgramRun> {
         let run = Rc::new(ProgramRun {
             owner,
@@ -77,7 +78,7 @@ impl Subreaper {
         run
     }
 
-    /// Sends bytes, with descriptors beside the first of them.
+    /// Sends bytes, with the descriptors attached to the first one.
     pub(crate) async fn send_all(&self, mut bytes: &[u8], mut descriptors: &[BorrowedFd<'_>]) -> io::Result<()> {
         let _lock = self.send_lock.lock().await;
         let mut control = LazyAsyncFd::new(self.control.as_fd(), Interest::WRITABLE);
@@ -89,16 +90,16 @@ impl Subreaper {
         Ok(())
     }
 
-    /// To all processes of the program's group.
+    /// Sends a signal to the program's process group.
     pub(crate) fn signal(&self, number: u8) {
-        // An error means that nothing is left.
+        // An error means that nothing is left to signal.
         let _ = send(&self.control, &[number], &[]);
     }
 
-    /// It sees the connection end, kills all there is, and ends.
+    /// Closes the connection, which makes the subreaper kill all its descendants and exit.
     pub(crate) fn dismiss(&self) {
         self.is_dismissed.set(true);
-        // An error means that it is gone.
+        // An error means that the subreaper is already gone.
         let _ = shutdown(&self.control, Shutdown::Write);
     }
 
@@ -106,7 +107,8 @@ impl Subreaper {
         self.is_dismissed.get()
     }
 
-    /// Takes what it says of a program until nothing is left of that, also when it was reaped before it was heard. One that cannot be heard is dismissed.
+    /// Receives a program's events until it is gone, even if the subreaper has been reaped in the meantime. Dismisses
+    /// the subreaper if the connection fails.
     pub(crate) async fn receive_events(&self, run: &ProgramRun, read_output: impl Fn(Vec<OwnedFd>)) {
         let mut control = LazyAsyncFd::new(self.control.as_fd(), Interest::READABLE);
         while let Some((events, pipes)) = next_events(&mut control).await {
@@ -121,23 +123,23 @@ impl Subreaper {
         self.dismiss();
     }
 
-    /// It was reaped. What it had not ended itself has come to the host.
+    /// Records that the subreaper was reaped. Any processes that it did not kill are now children of the host.
     pub(crate) fn mark_reaped(&self) {
         if let Some(run) = self.run.borrow().as_ref() {
             run.apply(JobEvent::Gone);
         }
     }
 
-    /// Whose program it was of which nothing is left now. It is nobody's then.
+    /// Unassigns the subreaper if its program is gone, and returns the former owner.
     pub(crate) fn unassign_if_done(&self) -> Option<Owner> {
         self.run.borrow_mut().take_if(|run| run.is_gone()).map(|run| run.owner)
     }
 }
 
-/// With the descriptors that came with them. `None` when the other end is closed.
+/// Receives the next events and their descriptors. Returns `None` if the other end is closed.
 pub(crate) async fn next_events(control: &mut LazyAsyncFd<'_>) -> Option<(Vec<JobEvent>, Vec<OwnedFd>)> {
     let mut bytes = [0; EVENTS_PER_READ * JobEvent::BYTES];
-    // Each is written as a whole, and there is room for a whole number of them.
+    // Each event is written atomically, and the buffer size is a multiple of the event size.
     let Ok((length @ 1.., descriptors)) = control.when_ready(|control| receive_into(control, &mut bytes)).await else {
         return None;
     };
@@ -153,7 +155,7 @@ impl ProgramRun {
             JobEvent::Failed(step, number) => self.started.set(Some(Err((step, number)))),
             JobEvent::Exited(exit) => self.exit.set(Some(exit)),
             JobEvent::Gone => {
-                // The kernel has killed the program with its parent.
+                // Without an exit event, the kernel has killed the program along with its parent.
                 self.exit.set(self.exit.get().or(Some(Exit::Signal(Signal::KILL.as_raw()))));
                 self.gone.set(true);
             }
@@ -161,22 +163,23 @@ impl ProgramRun {
         self.changed.notify_waiters();
     }
 
-    /// Nothing is left of it.
+    /// Returns whether the program and all its descendants are gone.
     pub(crate) fn is_gone(&self) -> bool {
         self.gone.get()
     }
 
-    /// It runs, or never will.
+    /// Returns whether the start has succeeded or failed.
     pub(crate) fn has_start_result(&self) -> bool {
         self.started.get().is_some()
     }
 
-    /// The process group that it leads; `None` before it runs.
+    /// Returns the program's process group, or `None` if it has not started.
     pub(crate) fn group(&self) -> Option<Pid> {
         self.started.get()?.ok()
     }
 
-    /// Ends when it runs, or with the reason why it does not. One that was killed before it ran has ended.
+    /// Waits until the program is running or has failed to start. A program that was killed before `exec` counts as
+    /// started and exited.
     pub(crate) async fn started(&self) -> Result<(), (ExecStep, i32)> {
         loop {
             match self.started.get() {
@@ -207,14 +210,14 @@ impl ProgramRun {
         }
     }
 
-    /// Waits a little, less when there is news of it.
+    /// Sleeps with exponential backoff, and wakes early on an event of the program.
     pub(crate) async fn wait_with_backoff(&self, delay: &mut Duration) {
         let _ = timeout(*delay, self.changed.notified()).await;
         *delay = (*delay * 2).min(POLL_INTERVAL_MAX);
     }
 }
 
-/// Between two looks while waiting for processes to go.
+/// Initial polling interval while waiting for processes to exit.
 pub(crate) const POLL_INTERVAL_MIN: Duration = Duration::from_millis(1);
 pub(crate) const POLL_INTERVAL_MAX: Duration = Duration::from_millis(50);
 

@@ -1,10 +1,12 @@
-//! A subreaper stands between the host and one program for as long as anything of it is left. Then it is free for the next one.
+//! A subreaper is a process between the host and one program. It stays with the program until all its descendants are
+//! gone, and is then reused.
 //!
-//! Every process that a program leaves behind, also in a session of its own or without its environment, becomes a child of this process
-//! (`PR_SET_CHILD_SUBREAPER`, `prctl(2)`): so all of them can be ended, with or without cgroups, and none is left when there is no child. They are
-//! ended when the connection to the host ends, because the host closes it or is killed, alone or with others.
+//! Every process that the program leaves behind becomes a child of the subreaper (`PR_SET_CHILD_SUBREAPER`,
+//! `prctl(2)`), even if it starts a new session or clears its environment. So all of them can be killed, with or
+//! without cgroups, and none is left once the subreaper has no children. They are killed when the connection to the
+//! host ends, whether the host closes it or is killed, alone or with other processes.
 //!
-//! It has one thread, so that a program's process can be a copy of it. What is said on the connection is in [`job`](crate::job).
+//! A subreaper is single-threaded, so that it can fork safely. The `job` module defines its protocol.
 
 pub(crate) mod fd_passing;
 pub(crate) mod fork_server;
@@ -33,11 +35,11 @@ use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
 use std::time::Duration;
 
-/// Between two rounds of killing.
+/// Initial interval between kill rounds.
 const KILL_INTERVAL_MIN: Duration = Duration::from_micros(100);
 const KILL_INTERVAL_MAX: Duration = Duration::from_millis(50);
 
-/// What ends a terminal's processes does not end this one, and the ends of its children are read as they come.
+/// Blocks terminal signals, so that they do not kill this process, and SIGCHLD, so that it can be read from a signalfd.
 pub(crate) fn block_signals() -> io::Result<()> {
     let mut blocked = sigchld_set();
     [Kind::SIGINT, Kind::SIGTERM, Kind::SIGHUP].into_iter().for_each(|kind| blocked.add(kind));
@@ -48,7 +50,7 @@ fn sigchld_set() -> SigSet {
     SigSet::from(Kind::SIGCHLD)
 }
 
-/// Instead of a subreaper.
+/// Reports to the host that a subreaper could not be created.
 pub(crate) fn report_fork_failure(host: &UnixStream, error: &io::Error) {
     EventBatch::new(&[JobEvent::Failed(ExecStep::Prepare, errno_of(error))]).send_to(host);
 }
@@ -57,11 +59,11 @@ fn errno_of(error: &io::Error) -> i32 {
     error.raw_os_error().unwrap_or(Errno::INVAL.raw_os_error())
 }
 
-/// What the host is told in one piece.
+/// Events that are sent to the host in a single write.
 #[derive(Default)]
 struct EventBatch {
     events: Vec<JobEvent>,
-    /// Those of [`JobEvent::Output`].
+    /// The pipes that accompany [`JobEvent::Output`].
     pipes: Option<[OwnedFd; 2]>,
 }
 
@@ -74,13 +76,14 @@ impl EventBatch {
         let bytes: Vec<u8> = self.events.iter().flat_map(|event| event.encode()).collect();
         let pipes: Vec<_> = self.pipes.iter().flatten().map(AsFd::as_fd).collect();
         if !bytes.is_empty() {
-            // The kernel may refuse the pipes (ETOOMANYREFS): the host waits for the words all the same. One that is gone needs neither.
+            // If the kernel refuses the pipes (ETOOMANYREFS), send the events without them, because the host is waiting
+            // for those. A host that is gone needs neither.
             let _ = send(host, &bytes, &pipes).or_else(|_| send(host, &bytes, &[]));
         }
     }
 }
 
-/// Runs one job after the other until the host closes the connection.
+/// Runs jobs one at a time until the host closes the connection.
 pub(crate) fn serve(host: UnixStream) -> io::Result<()> {
     set_child_subreaper(Some(getpid()))?;
     setpgid(None, None)?;
@@ -95,34 +98,34 @@ pub(crate) fn serve(host: UnixStream) -> io::Result<()> {
 
 struct Subreaper {
     host: UnixStream,
-    /// Readable when a child has ended.
+    /// Becomes readable when a child exits.
     sigchld: SignalFd,
 }
 
-/// A program, and all that it has left.
+/// A program and its descendants.
 struct ProcessTree {
     leader: Pid,
-    /// Closed when the program runs; `None` once that was told.
+    /// Closes when the program is running. `None` once the start has been reported.
     status_pipe: Option<File>,
-    /// `None` once the host has it, or knows that there is none.
+    /// `None` once the host has the pipes, or knows that there is no output.
     output: Option<OutputPipes>,
 }
 
 impl Subreaper {
     fn next_job(&self) -> io::Result<Option<Vec<u8>>> {
         loop {
-            // A wait in `receive` would also be woken when the host reads what was said last.
+            // Wait in `poll`, because a blocking `receive` would also wake up when the host reads the previous events.
             wait_for(&mut [readable(&self.host)], None)?;
             match receive(&self.host)? {
                 Some((JOB, _)) => return job::read(&mut &self.host).map(Some),
-                // A signal for a program that had ended.
+                // Ignore a signal for a program that has already exited.
                 Some(_) => {}
                 None => return Ok(None),
             }
         }
     }
 
-    /// Ends when nothing of it is left.
+    /// Runs one job until the program and all its descendants are gone.
     fn run(&self, job: &[u8]) -> io::Result<()> {
         let mut tree = match ProcessTree::start(job) {
             Ok(tree) => tree,
@@ -158,7 +161,8 @@ impl Subreaper {
         }
     }
 
-    /// Whether the host has said something, a child has ended, the program runs or cannot, and it has written for the first time.
+    /// Waits for activity. Returns four flags: the host sent something, a child exited, the start succeeded or failed,
+    /// and the program wrote its first output.
     fn wait(&self, tree: &ProcessTree) -> io::Result<[bool; 4]> {
         let mut waiting = vec![readable(&self.host), readable(&self.sigchld)];
         waiting.extend(tree.status_pipe.iter().map(readable));
@@ -169,9 +173,9 @@ impl Subreaper {
         Ok([&waiting[..1], &waiting[1..2], &waiting[2..output], &waiting[output..]].map(is_ready))
     }
 
-    /// Whether nothing is left.
+    /// Reaps exited children. Returns whether none is left.
     fn reap(&self, tree: &mut ProcessTree, batch: &mut EventBatch) -> io::Result<bool> {
-        // Before the children are looked at: the end of a later one is told again.
+        // Consume the signal before reaping, so that a later exit raises it again.
         self.sigchld.read_signal()?;
         loop {
             match wait(WaitOptions::NOHANG) {
@@ -188,11 +192,11 @@ impl Subreaper {
         }
     }
 
-    /// Kills everything there is.
+    /// Kills all descendants and waits until they are gone.
     fn kill_all(&self, tree: &mut ProcessTree) -> io::Result<()> {
         let mut delay = KILL_INTERVAL_MIN;
         loop {
-            // Parents before their children, which then come to this process.
+            // Killing a child reparents its children to this process, for the next round.
             for child in children() {
                 let _ = kill_process(child, Signal::KILL);
             }
@@ -225,19 +229,20 @@ impl ProcessTree {
 
     fn take_start_result(&mut self) -> Option<JobEvent> {
         let mut status = [0; exec::FAILURE_BYTES];
-        // One that was killed before it had a program has said nothing, and its end tells.
+        // A child that was killed before `exec` has written nothing. Its exit status reports that.
         let length = self.status_pipe.take()?.read(&mut status).unwrap_or(0);
         let running = JobEvent::Running(self.leader.as_raw_pid());
         Some(exec::decode_failure(&status[..length]).map_or(running, |(step, number)| JobEvent::Failed(step, number)))
     }
 
-    /// A group's number may pass on when none of its processes waits to be reaped here.
+    /// Signals the program's process group, but only if a member is still a child of this process. Otherwise the group
+    /// id may have been reused.
     fn signal(&self, signal: u8) {
         let Some(signal) = Signal::from_named_raw(signal.into()) else { return };
         let number = self.leader.as_raw_pid();
         let is_member = |pid: &Pid| procfs::stat(pid.as_raw_pid()).is_some_and(|process| process.group == number);
         if children().iter().any(is_member) {
-            // ESRCH: there is no living member.
+            // ESRCH means that the group has no live member.
             let _ = kill_process_group(self.leader, signal);
         }
     }

@@ -1,5 +1,5 @@
-//! The standard output and the standard error of a program, while its [subreaper](crate::subreaper) has them. Most health checks write nothing, and many
-//! applications: the host gets the pipes only when there is something to read, or may be.
+//! A program's output pipes, while its subreaper holds them. Most health checks and many applications write nothing, so
+//! the host gets the pipes only when there is, or may still be, something to read.
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::pipe::{PipeFlags, pipe_with};
@@ -8,7 +8,7 @@ use std::os::fd::OwnedFd;
 
 pub(crate) struct OutputPipes {
     reading: [OwnedFd; 2],
-    /// Kept open, or the end of the program would wake its subreaper once for each pipe.
+    /// Kept open, because otherwise the program's exit would wake the subreaper once for each pipe.
     writing: [OwnedFd; 2],
 }
 
@@ -19,7 +19,7 @@ impl OutputPipes {
         Ok(OutputPipes { reading: [stdout, stderr], writing: [to_stdout, to_stderr] })
     }
 
-    /// One of them is readable once the program has written.
+    /// Returns the read ends. One becomes readable when the program writes.
     pub(crate) fn reading_ends(&self) -> &[OwnedFd; 2] {
         &self.reading
     }
@@ -28,7 +28,7 @@ impl OutputPipes {
         &self.writing
     }
 
-    /// The reading ends, unless both are empty and no process can write to them any more.
+    /// Returns the read ends, or `None` if both are empty and have no writers left.
     pub(crate) fn into_reading_ends(self) -> Option<[OwnedFd; 2]> {
         drop(self.writing);
         let mut pipes = self.reading.each_ref().map(|pipe| PollFd::new(pipe, PollFlags::IN));

@@ -1,8 +1,8 @@
-//! A share of NFS: an export of the kernel's server. Clients know its files by an `fsid` that is the same on every node, so they go on with the
-//! files that they have open when another node serves them.
+//! An NFS share, exported by the kernel's server. Its `fsid` is the same on every node, so clients keep their open
+//! files when another node takes over.
 //!
-//! The group's address has to depend on the share, not the other way round: a client that reaches a node without the export gets an error, and does
-//! not wait.
+//! The group's address must depend on the share, not the other way round: a client that reaches a node without the
+//! export gets an error instead of waiting.
 
 use crate::context::process::{Identity, ProcessCommand, Stream};
 use crate::context::start::Start;
@@ -18,9 +18,9 @@ use std::path::Path;
 use std::rc::Rc;
 use std::time::Duration;
 
-/// What is exported now: the path, a tab, a client with its options.
+/// The table of current exports. Each line has a path, a tab, and a client with its options.
 const EXPORT_TABLE: &str = "/var/lib/nfs/etab";
-/// The kernel's server.
+/// The control directory of the kernel's server.
 const NFSD_DIRECTORY: &str = "/proc/fs/nfsd";
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -31,7 +31,7 @@ pub(crate) struct Export {
 }
 
 impl Export {
-    /// Changes nothing.
+    /// Reads and validates the properties. Has no side effects.
     pub(crate) fn read(start: &Start) -> Result<Export, String> {
         let path = shared_path(start)?.trim_end_matches('/').to_owned();
         if path.is_empty() || path.contains(char::is_whitespace) {
@@ -67,11 +67,12 @@ impl Export {
         self.check()
     }
 
-    /// Nothing is left of it when this succeeds: neither the export nor files that clients have open, which would keep the disk from being unmounted.
+    /// Removes the export and closes the files that clients have open, which would keep the disk from being unmounted.
+    /// On success nothing is left.
     pub(crate) async fn unpublish(&self, context: &Context) -> Result<(), Failure> {
         if is_exported(&export_table(), &self.path) {
             for client in &self.clients {
-                // One that is not there any more is an error too; what counts is what is left.
+                // This also fails for an export that is already gone. The check below decides.
                 let _ = exportfs(context, &["-u", &export_argument(client, &self.path)]).await;
             }
             exportfs(context, &["-f"]).await?;
@@ -113,7 +114,8 @@ async fn exportfs(context: &Context, arguments: &[&str]) -> Result<(), Failure> 
     outcome.map(drop).map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, why))
 }
 
-/// An address of IPv6 stands in brackets, without the length of its prefix.
+/// Formats a `client:path` argument for `exportfs`. An IPv6 address goes in brackets, with its prefix length outside
+/// them.
 fn export_argument(client: &str, path: &str) -> String {
     match client.split_once('/') {
         _ if !client.contains(':') || client.starts_with('[') => format!("{client}:{path}"),
@@ -130,7 +132,7 @@ fn is_exported(export_table: &str, path: &str) -> bool {
     export_table.lines().any(|line| line.split('\t').next() == Some(path))
 }
 
-/// Of the server; 0 when it does not run.
+/// Returns the number of server threads, or 0 if the server is not running.
 fn server_threads() -> u32 {
     fs::read_to_string(Path::new(NFSD_DIRECTORY).join("threads"))
         .ok()
@@ -138,19 +140,19 @@ fn server_threads() -> u32 {
         .unwrap_or(0)
 }
 
-/// Has the server forget what clients have open on the disk of this folder, and answers who they were. A disk on which the machine itself lives is
-/// left as it is: it is never unmounted.
+/// Makes the server drop all client state on the disk that holds this directory, and returns the affected clients.
+/// Skips the root file system, which is never unmounted.
 async fn close_files(context: &Context, directory: &str) -> Vec<String> {
     let shared = UserPath::new(context, directory, COMMAND_TIMEOUT);
     let device = shared.run("stat", &["-L", "-c", "%d"]).await.ok().and_then(|number| number.parse().ok());
     let root_device = fs::metadata("/").ok().map(|root| root.dev());
     let Some(disk) = device.filter(|disk| Some(*disk) != root_device) else { return Vec::new() };
-    // The server answers when the disk has.
+    // Write from a subprocess, because the server blocks until the disk responds.
     let write_control = async |file: &Path, line: &str| {
         let arguments = ["-c", r#"printf '%s\n' "$1" >"$2""#, "sh", line];
         UserPath::new(context, file, COMMAND_TIMEOUT).run("sh", &arguments).await.is_ok()
     };
-    // Locks of NFS 3, and since Linux 6.9 everything of NFS 4.
+    // Releases NFSv3 locks and, since Linux 6.9, all NFSv4 state.
     write_control(&Path::new(NFSD_DIRECTORY).join("unlock_filesystem"), directory).await;
     let mut closed = Vec::new();
     for client in fs::read_dir(Path::new(NFSD_DIRECTORY).join("clients")).into_iter().flatten().flatten() {
@@ -162,7 +164,8 @@ async fn close_files(context: &Context, directory: &str) -> Vec<String> {
     closed
 }
 
-/// As the kernel names a disk beside each open file: `superblock: "08:10:1234"`.
+/// Returns the prefix with which the kernel identifies this disk in a client's list of open files: `superblock:
+/// "08:10:1234"`.
 fn superblock(device: u64) -> String {
     let major = (device >> 32 & 0xFFFF_F000) | (device >> 8 & 0xFFF);
     let minor = (device >> 12 & 0xFFFF_FF00) | (device & 0xFF);

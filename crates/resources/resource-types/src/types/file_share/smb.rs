@@ -1,5 +1,6 @@
-//! A share of SMB. All shares of a group have one `smbd`, with a configuration and databases of its own, which listens at the addresses of the group
-//! and nowhere else: other groups, and the machine itself, may have theirs beside it. Its users, and their passwords, are those of the machine.
+//! An SMB share. All shares of a group use one `smbd` with its own configuration and databases. It listens only on the
+//! group's addresses, so other groups and the machine itself can run their own. Users and passwords are those of the
+//! machine.
 
 use crate::context::probe::ProbeTarget;
 use crate::context::process::{Exit, Identity, ProcessCommand, Stream};
@@ -22,11 +23,11 @@ use std::rc::Rc;
 use std::time::Duration;
 
 const PORT: u16 = 445;
-/// Where Samba keeps the passwords of a machine's users.
+/// Samba's password database for the machine's users.
 const PASSWORD_DATABASE: &str = "/var/lib/samba/private/passdb.tdb";
-/// What an administrator wants of every server of a group, on each node.
+/// An optional file on each node with the administrator's settings for all group servers.
 const ADMIN_SETTINGS: &str = "/etc/quorate/smb.conf";
-/// The databases of a server. Others than root are kept out of the first.
+/// The server's database directories, as (setting, name, mode). Only root may access the first.
 const DIRECTORIES: [(&str, &str, u32); 6] = [
     ("private dir", "private", 0o700),
     ("state directory", "state", 0o755),
@@ -37,9 +38,9 @@ const DIRECTORIES: [(&str, &str, u32); 6] = [
 ];
 const CONTROL_TIMEOUT: Duration = Duration::from_secs(5);
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
-/// To write what its clients have sent, and to end.
+/// Time that `smbd` gets to flush its clients' writes and exit.
 const STOP_TIMEOUT: Duration = Duration::from_secs(5);
-/// Between two questions while it comes up.
+/// Interval between probes during startup.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 // ShareFlags (SHI1005_FLAGS of MS-SRVS).
@@ -52,14 +53,14 @@ pub(crate) struct SmbShare {
     section: String,
     addresses: Vec<IpAddr>,
     server_name: String,
-    /// Of the group on this node: its configuration.
+    /// The directory with the group's configuration on this node.
     directory: PathBuf,
-    /// The databases.
+    /// The directory with the server's databases.
     state: PathBuf,
 }
 
 impl SmbShare {
-    /// Changes nothing.
+    /// Reads and validates the properties. Has no side effects.
     pub(crate) fn read(context: &Context) -> Result<SmbShare, String> {
         let start = &context.start;
         let name = start.text(SHARE_NAME).trim().to_owned();
@@ -82,7 +83,7 @@ impl SmbShare {
         Ok(SmbShare { section: section(&name, start)?, name, addresses, server_name, directory, state })
     }
 
-    /// `\\FILES\Data at 10.0.0.90`
+    /// Returns a status text such as `\\FILES\Data at 10.0.0.90`.
     pub(crate) fn description(&self) -> String {
         let addresses: Vec<String> = self.addresses.iter().map(ToString::to_string).collect();
         format!(r"\\{}\{} at {}", self.server_name, self.name, addresses.join(", "))
@@ -92,7 +93,7 @@ impl SmbShare {
         self.directory.join("smb.conf")
     }
 
-    /// Ends when clients get an answer.
+    /// Adds the share to the group's `smbd`, and waits until that accepts connections.
     pub(crate) async fn serve(&self, context: &Context) -> Result<Box<dyn SharedProgram>, Failure> {
         let missing = "this node has no smbd: install the package samba";
         let program = find_program("smbd").ok_or_else(|| Failure::new(Win32Code::ERROR_FILE_NOT_FOUND, missing))?;
@@ -119,7 +120,8 @@ impl SmbShare {
             .share_program(SharedProgramSpec { group, command, check, configuration, header, section, name })
             .await?;
         self.wait_until_up(context, server.as_ref()).await?;
-        // One that another share has just started can be told nothing before it is up, and may have read its configuration without this share.
+        // An `smbd` that another share has just started accepts no commands until it is up, and may have read its
+        // configuration without this share.
         if server.was_already_running() {
             self.send_control(context, server.as_ref(), &["reload-config"]).await;
         }
@@ -137,7 +139,7 @@ impl SmbShare {
         }
     }
 
-    /// Clients that have it open lose it. When others are left, the server goes on for them.
+    /// Removes the share and disconnects its clients. The server keeps running if other shares remain.
     pub(crate) async fn stop(&self, context: &Context, server: &dyn SharedProgram) {
         if server.leave(STOP_TIMEOUT).await {
             self.send_control(context, server, &["reload-config"]).await;
@@ -145,7 +147,7 @@ impl SmbShare {
         }
     }
 
-    /// At one of its addresses: of several, others may be for other subnets.
+    /// Succeeds if the server accepts connections on any of its addresses. The others may belong to other subnets.
     async fn probe(&self, context: &Context) -> Result<(), String> {
         let mut last_error = String::new();
         for address in &self.addresses {
@@ -162,7 +164,8 @@ impl SmbShare {
         self.probe(context).await.map_err(|why| failed(format!("smbd does not answer: {why}")))
     }
 
-    /// What it cannot be told it finds out within a minute.
+    /// Sends a command with `smbcontrol`. A failure is only logged, because `smbd` notices changes by itself within a
+    /// minute.
     async fn send_control(&self, context: &Context, server: &dyn SharedProgram, args: &[&str]) {
         let Some(program) = find_program("smbcontrol") else { return };
         let configuration = format!("--configfile={}", self.configuration().display());
@@ -177,7 +180,7 @@ impl SmbShare {
         };
         let result = short_command::run(context, command, CONTROL_TIMEOUT).await;
         if let Err(why) = result
-            // The other shares may just be ending it.
+            // The other shares may be stopping the server right now.
             && server.exited_within(STOP_TIMEOUT).await.is_none()
         {
             context.log(Stream::Host, &format!("smbd could not be told to {}: {why}", args.join(" ")));
@@ -193,7 +196,7 @@ impl SmbShare {
         Ok(())
     }
 
-    /// What concerns all shares of the group.
+    /// Returns the `[global]` section, which applies to all shares of the group.
     fn global_section(&self) -> String {
         let addresses: Vec<String> = self.addresses.iter().map(ToString::to_string).collect();
         let mut text = format!(
@@ -220,7 +223,8 @@ impl SmbShare {
     }
 }
 
-/// The machine's own Samba listens at every address unless it is told not to, and would answer instead of the group's.
+/// Fails if the SMB port is already in use. By default the machine's own Samba listens on every address, and would
+/// answer in place of the group's.
 fn check_port(addresses: &[IpAddr]) -> Result<(), Failure> {
     let is_in_use = |address: &&IpAddr| {
         TcpListener::bind((**address, PORT)).is_err_and(|error| error.kind() == ErrorKind::AddrInUse)
@@ -241,7 +245,7 @@ fn failed(message: String) -> Failure {
     Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
 }
 
-/// What Windows allows, but for names that mean something to Samba.
+/// Validates a share name: Windows' rules apply, and names that are special to Samba are rejected.
 pub fn check_share_name(name: &str) -> Result<(), String> {
     const FORBIDDEN: &str = "\\/[]:|<>+=;,*?\"%";
     const RESERVED: [&str; 5] = ["global", "homes", "printers", "print$", "ipc$"];
@@ -258,7 +262,7 @@ pub fn check_share_name(name: &str) -> Result<(), String> {
     }
 }
 
-/// At most 15 letters, digits and hyphens.
+/// Derives a NetBIOS name of at most 15 letters, digits and hyphens.
 fn net_bios_name(name: &str) -> String {
     let name = name.split('.').next().unwrap_or_default();
     let filtered = name.chars().filter(|c| c.is_ascii_alphanumeric() || *c == '-').take(15);
@@ -268,7 +272,8 @@ fn net_bios_name(name: &str) -> String {
     }
 }
 
-/// Samba replaces `%U` and its like with the names of users and others, so that clients would look for another folder.
+/// Returns the share's path, which must not contain `%`: Samba would expand `%U` and similar variables and serve a
+/// different directory.
 fn literal_path(start: &Start) -> Result<&str, String> {
     let path = shared_path(start)?;
     match path.contains('%') {
@@ -277,7 +282,7 @@ fn literal_path(start: &Start) -> Result<&str, String> {
     }
 }
 
-/// The share's own part of the configuration.
+/// Returns the share's section of the configuration.
 fn section(name: &str, start: &Start) -> Result<String, String> {
     let yes_or_no = |yes: bool| if yes { "yes" } else { "no" };
     let flags = start.dword(SHARE_FLAGS, 0);

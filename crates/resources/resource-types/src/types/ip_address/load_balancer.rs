@@ -1,5 +1,5 @@
-//! The port of a machine on which a load balancer asks where an address is: only the owner answers, and only while the address is online. Clouds do
-//! so, because they do not hear who announces an address.
+//! The probe port through which a load balancer finds the owner of an address. Only the owner accepts probes, and only
+//! while the address is online. Clouds need this because they ignore address announcements.
 
 use crate::context::probe::ProbeResponder;
 use crate::context::start::Start;
@@ -11,9 +11,10 @@ use std::time::{Duration, Instant};
 pub(crate) const PROBE_PORT: &str = "ProbePort";
 pub(crate) const PROBE_THRESHOLD: &str = "ProbeFailureThreshold";
 
-/// No load balancer is known that asks more often; several that ask one after the other seem to.
+/// Lower bound for the estimated probe period. No known load balancer probes more often, but several that take turns
+/// can appear to.
 const PERIOD_MIN: Duration = Duration::from_secs(5);
-/// The longest of so many pauses between probes is taken for the period.
+/// The probe period is estimated as the longest of this many recent intervals.
 const INTERVAL_HISTORY: usize = 8;
 
 pub(crate) struct LoadBalancerProbes {
@@ -23,12 +24,12 @@ pub(crate) struct LoadBalancerProbes {
 }
 
 impl LoadBalancerProbes {
-    /// The port, and how many probes may be missing.
+    /// Returns the probe port and the number of probes that may be missed.
     pub(crate) fn settings(start: &Start) -> (u16, u32) {
         (u16::try_from(start.dword(PROBE_PORT, 0)).unwrap_or(0), start.dword(PROBE_THRESHOLD, 0))
     }
 
-    /// `None` when no port is set.
+    /// Starts accepting probes. Returns `None` if no port is set.
     pub(crate) fn open(context: &Context) -> Option<LoadBalancerProbes> {
         let (port, threshold) = LoadBalancerProbes::settings(&context.start);
         let timing = ProbeTiming { threshold, last: None, intervals: VecDeque::new() };
@@ -42,7 +43,7 @@ impl LoadBalancerProbes {
         }
     }
 
-    /// Ends when too many probes are missing.
+    /// Resolves when too many probes have been missed.
     pub(crate) async fn watch_failure(&mut self) -> Failure {
         loop {
             let timeout = self.timing.time_left(Instant::now());
@@ -59,9 +60,9 @@ impl LoadBalancerProbes {
     }
 }
 
-/// How often a load balancer asks, and so how long a silence is too long.
+/// Estimates a load balancer's probe period, and from it the longest acceptable gap.
 struct ProbeTiming {
-    /// 0: however long.
+    /// Number of probes that may be missed, or 0 for no limit.
     threshold: u32,
     last: Option<Instant>,
     intervals: VecDeque<Duration>,
@@ -77,7 +78,8 @@ impl ProbeTiming {
         }
     }
 
-    /// `None` while nothing can be missing: there were not two probes yet.
+    /// Returns the time left until too many probes are missed. `None` if there is no threshold, or before the second
+    /// probe.
     fn time_left(&self, now: Instant) -> Option<Duration> {
         let (period, last) = (self.intervals.iter().max()?, self.last?);
         let limit = (*period).max(PERIOD_MIN).saturating_mul(self.threshold.saturating_add(1));
@@ -99,7 +101,7 @@ mod tests {
         timing.record(at(1_000));
         assert_eq!(left(&timing, 2_000), None, "perhaps there will be no other probe");
         timing.record(at(1_010));
-        // Another one of the same load balancer.
+        // A second prober of the same load balancer.
         timing.record(at(1_011));
         assert_eq!([1_011, 1_021, 1_040, 1_041, 1_099].map(|now| left(&timing, now)), [30, 20, 1, 0, 0].map(Some));
         timing.threshold = 0;

@@ -1,31 +1,32 @@
-//! A Physical Disk that is a shared volume: it is served to all nodes for as long as its disk does what it should, and stands still for backups.
+//! A Physical Disk in the role of a shared volume: serves it to all nodes while the disk is healthy, and freezes it for
+//! backups.
 
 use crate::context::disk::{CHECK_DISK, DiskSpec, SHARED_VOLUME, VOLUME_MEMBERS};
 use crate::race::first_of;
 use crate::{Call, Context, Exit, Failure, Process, StatusUpdate};
 use model::{BackupMode, Win32Code, fold};
 
-/// Where no time is given: as long as WSFC lets a file system stand still.
+/// Default duration of a backup freeze in seconds, the longest that WSFC allows.
 const BACKUP_S_DEFAULT: u32 = 60;
 const BACKUP_S_MAX: u32 = 3_600;
 
 pub(crate) struct ServedVolume {
     server: Box<dyn Process>,
-    /// What the cluster shows of it.
+    /// The status text that the cluster shows.
     status: String,
-    /// While nothing is written.
+    /// The process that holds the freeze, while the volume is frozen.
     frozen: Option<Box<dyn Process>>,
     lost: Option<Failure>,
 }
 
-/// One of its processes has ended.
+/// Identifies which of the volume's processes has exited.
 enum ProcessExit {
     Server(Exit),
     Freeze,
 }
 
 impl ServedVolume {
-    /// `places`: where the disk is mounted.
+    /// Starts serving the volume. `mounts` describes where the disk is mounted.
     pub(crate) async fn start(context: &Context, mounts: &str) -> Result<ServedVolume, Failure> {
         let server = context.disks().serve(context, context.start.list(VOLUME_MEMBERS)).await?;
         let mounts = format!("{mounts}, which all nodes have as {}", context.start.text(SHARED_VOLUME));
@@ -95,7 +96,7 @@ impl ServedVolume {
             return Ok(());
         }
         let seconds = if request.seconds == 0 { BACKUP_S_DEFAULT } else { request.seconds };
-        // The earlier process would end it too soon.
+        // Kill the process of any earlier freeze, which would thaw the volume too soon.
         self.frozen = None;
         self.frozen = Some(context.disks().freeze(context, seconds).await?);
         let text = format!("{}; nothing is written for {seconds} s at most, for a backup", self.status);

@@ -1,7 +1,8 @@
-//! Keeps a virtual machine's old node from writing to its disk after the machine has started elsewhere.
+//! Prevents a virtual machine's previous node from writing to its disk after the machine has started elsewhere.
 //!
-//! QEMU bypasses the kernel's cache, so nothing is written after it has ended. Writes to a device can still be on their way then, for as long as the
-//! path to it is down. So the machine reserves a device as a Physical Disk does (leases 25).
+//! QEMU bypasses the page cache, so nothing new is written after it exits. Writes to a device can still be in flight
+//! then, for as long as the path to the device is down. The machine therefore reserves a device just as a Physical Disk
+//! does (leases 25).
 
 use crate::context::Context;
 use crate::context::disk::{DiskSpec, FileSystemCheck, GROUP_DISKS, NODE_IS_SILENT, Reservation};
@@ -14,7 +15,8 @@ pub(crate) const IMAGE: &str = "Image";
 pub(crate) const TAKE_FROM_OTHERS: &str = "TakeFromOthers";
 const DEVICES: &str = "/dev/";
 
-/// A reservation stays after a failure until the next owner takes it over, so only a device without one leaves something to wait for.
+/// After a failure a reservation stays until the next owner preempts it, so only an unreserved device leaves something
+/// to wait for.
 pub(crate) fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
     let is_unreserved = resource.text(IMAGE).starts_with(DEVICES) && resource.is_off(USE_RESERVATIONS);
     if is_unreserved && resource.has_level(Version::THIRD) { Leftover::Exclusive } else { Leftover::Nothing }
@@ -24,7 +26,7 @@ fn image(context: &Context) -> UserPath<'_> {
     UserPath::new(context, context.start.text(IMAGE).trim(), context.start.call_timeout())
 }
 
-/// QEMU's `cache` option. Some file systems have no direct I/O; there, each write at least waits for the disk.
+/// Returns QEMU's `cache` option. On file systems without direct I/O, each write at least waits for the disk.
 pub(crate) async fn cache_mode(context: &Context) -> Result<&'static str, String> {
     match image(context).run("sh", &["-c", r#"exec dd if="$0" iflag=direct count=0"#]).await {
         Ok(_) => Ok("none"),
@@ -33,8 +35,8 @@ pub(crate) async fn cache_mode(context: &Context) -> Result<&'static str, String
     }
 }
 
-/// The disk that the machine has to reserve, or why its image cannot be used. Older programs would not take a reservation over, so there is none
-/// before functional level 3.
+/// Returns the disk that the machine must reserve, if any, or the reason why its image is unusable. There is none
+/// before functional level 3, because older versions would not preempt the reservation.
 pub(crate) async fn disk_to_reserve(context: &Context) -> Result<Option<DiskSpec>, String> {
     let (start, disks, file) = (&context.start, context.disks(), image(context));
     let query = async |program, arguments| file.run(program, arguments).await.map_err(|error| error.to_string());

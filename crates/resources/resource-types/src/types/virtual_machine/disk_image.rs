@@ -1,32 +1,33 @@
-//! The format of a virtual machine's disk.
+//! Detects the format of a virtual machine's disk image.
 //!
-//! QEMU must not guess it. It would start a qcow2 image without its header as a raw disk. And a guest can write anything to a raw disk, also the header
-//! of a qcow2 image that names a file of the node, which the guest would then read.
+//! QEMU must not guess the format. It would boot a qcow2 image that has lost its header as a raw disk. A guest could
+//! also write a qcow2 header to its raw disk that names a file on the node, and then read that file.
 
 use crate::context::Context;
 use crate::exec::user_path::{PathError, UserPath};
 use std::path::Path;
 
-/// The header of qcow2 as far as it is read, and the offsets of its fields (`docs/interop/qcow2` of QEMU).
+/// The number of qcow2 header bytes that are read, followed by the magic and the field offsets (QEMU's
+/// `docs/interop/qcow2`).
 const HEADER_BYTES: usize = 80;
 const MAGIC: &[u8] = b"QFI\xFB";
 const VERSION: usize = 7;
 const BACKING_FILE: usize = 8;
 const L1_TABLE: usize = 40;
 const REFCOUNT_TABLE: usize = 48;
-/// From version 3 on.
+/// Present since version 3.
 const INCOMPATIBLE_FEATURES: usize = 72;
 const EXTERNAL_DATA_FILE: u64 = 1 << 2;
 
-/// Of the disk of a virtual machine.
+/// The format of a disk image.
 #[derive(PartialEq, Eq, Debug)]
 pub enum ImageFormat {
     Raw,
-    /// With the offset of the last table that the header names.
+    /// Holds the offset of the last table that the header refers to.
     Qcow2(u64),
 }
 
-/// As QEMU calls it, or why the image cannot be used.
+/// Returns QEMU's name for the image's format, or the reason why the image is unusable.
 pub(crate) async fn read_format(context: &Context, image: &str) -> Result<&'static str, String> {
     let file = UserPath::new(context, image, context.start.call_timeout());
     let unreadable = |error: PathError| format!("Image cannot be read: {error}");
@@ -34,7 +35,7 @@ pub(crate) async fn read_format(context: &Context, image: &str) -> Result<&'stat
     let ImageFormat::Qcow2(table) = detect_format(image, &header).map_err(|why| format!("Image {image} {why}"))? else {
         return Ok("raw");
     };
-    // QEMU reads zeros past the end, and would take the disk for an empty one.
+    // QEMU reads zeros past the end of the file, and would treat a truncated image as an empty disk.
     match file.read_bytes(table, 1).await {
         Ok(bytes) if !bytes.is_empty() => Ok("qcow2"),
         Err(error @ PathError::TimedOut(_)) => Err(unreadable(error)),
@@ -42,7 +43,7 @@ pub(crate) async fn read_format(context: &Context, image: &str) -> Result<&'stat
     }
 }
 
-/// By the name of an image and its first bytes, or why it cannot be used.
+/// Determines the format from an image's name and first bytes, or returns the reason why it is unusable.
 pub fn detect_format(image: &str, header: &[u8]) -> Result<ImageFormat, &'static str> {
     let has_extension = |format| Path::new(image).extension().is_some_and(|end| end.eq_ignore_ascii_case(format));
     if header.len() < HEADER_BYTES {

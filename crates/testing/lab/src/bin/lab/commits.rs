@@ -1,4 +1,5 @@
-//! Writes into a PostgreSQL server, for scripts: each line of standard input is answered as soon as writing goes on, and its end has everything compared.
+//! `lab commits`: a PostgreSQL write load for shell scripts. After each line on stdin it waits for commits to resume
+//! and prints the longest gap. At EOF it verifies that no acknowledged commit was lost.
 
 use lab::postgres::{CommitReport, CommitWriter};
 use std::io::{Error, Result, stdin};

@@ -1,4 +1,4 @@
-//! The keeper of a disk: a file with a file system, which it freezes, thaws and fills as it is told.
+//! `lab disk`: owns a loop-mounted file system, and freezes, thaws or fills it on command.
 
 use rustix::fs::{FallocateFlags, fallocate};
 use std::fs::{self, File};
@@ -8,9 +8,9 @@ use std::process::Command;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;
 
-/// The file has holes: only what is written takes room.
+/// Size of the image. The file is sparse, so only written data takes up space.
 const IMAGE_BYTES: u64 = 256 * 1024 * 1024;
-/// The longest that a disk hangs, also if the caller forgets to thaw it.
+/// Maximum time that a disk hangs, even if the caller forgets to thaw it.
 const HANG_MAX: Duration = Duration::from_secs(60);
 const SLOW_CYCLE: [(Freeze, Duration); 2] =
     [(Freeze::Freeze, Duration::from_millis(300)), (Freeze::Thaw, Duration::from_millis(50))];
@@ -21,7 +21,8 @@ enum Freeze {
     Thaw,
 }
 
-/// Serves one word a line (`well`, `full`, `slow`, `hangs`) until standard input ends; answers each with `done`, or with what is wrong.
+/// Executes one command per line (`well`, `full`, `slow`, `hangs`) until EOF on stdin. Replies to each with `done` or
+/// an error message.
 pub fn supervise(image: &str, mount_point: &str) -> io::Result<()> {
     let mount_point = Path::new(mount_point);
     reply(create(Path::new(image), mount_point))?;
@@ -41,9 +42,9 @@ pub fn supervise(image: &str, mount_point: &str) -> io::Result<()> {
     run("umount", &[mount_point.as_os_str()])
 }
 
-/// Returns with the next word; without one when there will be none.
+/// Executes a command and holds that state until the next one arrives. Returns the next command, or `None` at EOF.
 fn serve(command: &str, mount_point: &Path, commands: &Receiver<String>) -> Option<String> {
-    // A disk that hangs cannot be filled.
+    // Restore the disk first: a frozen file system cannot be filled.
     let result = restore(mount_point).and_then(|()| match command {
         "well" => Ok(()),
         "full" => fill(mount_point),
@@ -54,7 +55,7 @@ fn serve(command: &str, mount_point: &Path, commands: &Receiver<String>) -> Opti
     match command {
         "slow" => loop {
             for (freeze_or_thaw, duration) in SLOW_CYCLE {
-                // It may be so already.
+                // Fails if the file system is already in that state.
                 let _ = freeze(freeze_or_thaw, mount_point);
                 match commands.recv_timeout(duration) {
                     Err(RecvTimeoutError::Timeout) => {}
@@ -85,13 +86,13 @@ fn reply(result: io::Result<()>) -> io::Result<()> {
 
 fn create(image: &Path, mount_point: &Path) -> io::Result<()> {
     File::create(image)?.set_len(IMAGE_BYTES)?;
-    // No room is kept for root, who is the one to fill it.
+    // Reserve no blocks for root, since root is the user that fills the disk.
     run("mkfs.ext4", &["-q".as_ref(), "-m".as_ref(), "0".as_ref(), image.as_os_str()])?;
     run("mount", &["-o".as_ref(), "loop".as_ref(), image.as_os_str(), mount_point.as_os_str()])
 }
 
 fn restore(mount_point: &Path) -> io::Result<()> {
-    // It need not be frozen.
+    // Fails if the file system is not frozen.
     let _ = freeze(Freeze::Thaw, mount_point);
     match fs::remove_file(mount_point.join("filler")) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
@@ -99,7 +100,7 @@ fn restore(mount_point: &Path) -> io::Result<()> {
     }
 }
 
-/// Takes all the room there is, in smaller and smaller pieces.
+/// Allocates all free space, in ever smaller chunks.
 fn fill(mount_point: &Path) -> io::Result<()> {
     let filler = File::create(mount_point.join("filler"))?;
     let (mut allocated, mut chunk) = (0, IMAGE_BYTES);

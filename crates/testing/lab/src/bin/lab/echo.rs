@@ -1,4 +1,5 @@
-//! The application: says who answers, and under which epoch, from the address that was asked.
+//! `lab echo`: the test application. Echoes each UDP request with its node name and epoch, from the address that
+//! received it.
 
 use socket2::{Domain, Protocol, Socket, Type};
 use std::io;
@@ -6,7 +7,8 @@ use std::net::{SocketAddr, UdpSocket};
 
 const REQUEST_BYTES_MAX: usize = 256;
 
-/// Node and epoch come from the environment that Quorate gives to an application; without it from the machine's name, and 0.
+/// Serves on all `addresses`. Node and epoch come from the environment that Quorate sets for an application, and
+/// default to the host name and 0.
 pub fn run(addresses: &[&str]) -> io::Result<()> {
     let node = std::env::var("QUORATE_NODE")
         .unwrap_or_else(|_| rustix::system::uname().nodename().to_string_lossy().into_owned());
@@ -21,7 +23,7 @@ pub fn run(addresses: &[&str]) -> io::Result<()> {
     Ok(())
 }
 
-/// The address need not be there yet, and may come and go (`IP_FREEBIND`, `ip(7)`).
+/// Binds a UDP socket. The address need not exist yet, and may come and go (`IP_FREEBIND`, `ip(7)`).
 fn open(address: &str) -> io::Result<UdpSocket> {
     let parsed: SocketAddr = address.parse().map_err(|error| io::Error::other(format!("{address}: {error}")))?;
     let socket = Socket::new(Domain::for_address(parsed), Type::DGRAM, Some(Protocol::UDP))?;
@@ -37,9 +39,9 @@ fn open(address: &str) -> io::Result<UdpSocket> {
 fn serve(socket: &UdpSocket, suffix: &[u8]) {
     let mut buffer = [0; REQUEST_BYTES_MAX];
     loop {
-        // An error is about an earlier answer that did not arrive.
+        // An error refers to an earlier response that could not be delivered.
         let Ok((bytes, client)) = socket.recv_from(&mut buffer) else { continue };
-        // What cannot be sent is lost, as the client will notice.
+        // A failed send is a lost response, which the client notices.
         let _ = socket.send_to(&[&buffer[..bytes], suffix].concat(), client);
     }
 }

@@ -1,4 +1,5 @@
-//! Holders of namespaces.
+//! `lab hold`: the processes that keep the namespaces of the switch, the clients and the nodes alive until EOF on
+//! stdin.
 
 use crate::wait_for_stdin_eof;
 use rustix::fs::{StatVfsMountFlags, statvfs};
@@ -11,11 +12,12 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-/// How long the folder's last users may take to be gone.
+/// Time allowed for the last users of the lab's directory to exit.
 const REMOVE_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
-/// The switch, the last one to go: removes what the lab has outside its namespaces, the folder and the control groups.
+/// Holds the switch. As the last holder to exit, it removes what the lab has outside its namespaces: the directory and
+/// the cgroups.
 pub fn switch(dir: &str) -> io::Result<()> {
     report_ready_and_wait()?;
     let dir = Path::new(dir);
@@ -35,7 +37,7 @@ pub fn client() -> io::Result<()> {
     report_ready_and_wait()
 }
 
-/// Pid 1 of a node: prepares its files, then reaps whatever has lost its parent.
+/// Runs as pid 1 of a node: sets up its mounts, then reaps orphaned processes.
 pub fn node(name: &str, files: &str) -> io::Result<()> {
     crate::cgroup::enter_node(Path::new(files));
     rustix::system::sethostname(name.as_bytes())?;
@@ -45,7 +47,7 @@ pub fn node(name: &str, files: &str) -> io::Result<()> {
         loop {
             match wait(WaitOptions::empty()) {
                 Ok(_) | Err(Errno::INTR) => {}
-                // There is no child at present.
+                // There are no children at the moment.
                 Err(_) => std::thread::sleep(POLL_INTERVAL),
             }
         }
@@ -53,7 +55,8 @@ pub fn node(name: &str, files: &str) -> io::Result<()> {
     report_ready_and_wait()
 }
 
-/// Says so, and returns when the lab has ended. A node's return ends all its processes (`pid_namespaces(7)`).
+/// Reports readiness, then blocks until the lab is torn down. When a node's pid 1 exits, the kernel kills all its
+/// processes (`pid_namespaces(7)`).
 fn report_ready_and_wait() -> io::Result<()> {
     let mut output = io::stdout().lock();
     output.write_all(b"ready\n")?;
@@ -69,7 +72,8 @@ fn prepare_files(name: &str, files: &Path) -> io::Result<()> {
     for number in 1..=5 {
         hosts += &format!("10.78.0.{number} n{number}\n");
     }
-    // Put beneath the mount: in a user namespace the host's own files belong to `nobody`, and cannot be written through it.
+    // Write these to the upper layer before mounting: in a user namespace the host's files belong to `nobody` and
+    // cannot be written through the overlay.
     fs::write(layer_dir("etc/upper/hosts"), hosts)?;
     fs::write(layer_dir("etc/upper/hostname"), format!("{name}\n"))?;
     for (dir, lower) in [("etc", "/etc"), ("lib", "/var/lib"), ("log", "/var/log")] {
@@ -82,7 +86,8 @@ fn prepare_files(name: &str, files: &Path) -> io::Result<()> {
         mount("tmpfs", mount_point, "tmpfs", MountFlags::NOSUID | MountFlags::NODEV, options)?;
     }
     fs::create_dir_all("/run/lock")?;
-    // Programs and maps that one machine pins must not be seen by another one. Not permitted in a user namespace.
+    // BPF programs and maps pinned on one node must not be visible on another. The mount is not permitted in a user
+    // namespace.
     if Path::new("/sys/fs/bpf").is_dir() {
         let _ = mount(
             "bpf",
@@ -95,19 +100,19 @@ fn prepare_files(name: &str, files: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Makes the host's root file system read-only here, except for its temporary folders: what a node wrote there would outlive the lab, and the
-/// next lab would find it.
+/// Remounts the host's root file system read-only in this namespace, except for the temporary directories. Anything
+/// that a node wrote there would outlive the lab and affect the next one.
 fn protect_host() -> io::Result<()> {
     for dir in BTreeSet::from([Path::new("/tmp"), &std::env::temp_dir()]) {
         mount_bind_recursive(dir, dir)?;
     }
-    // A user namespace may not lift these (`mount_namespaces(7)`).
+    // A user namespace cannot clear these flags (`mount_namespaces(7)`).
     let locked = StatVfsMountFlags::NOSUID | StatVfsMountFlags::NODEV | StatVfsMountFlags::NOEXEC;
     let preserved = MountFlags::from_bits_retain((statvfs("/")?.f_flag & locked).bits() as u32);
     Ok(mount_remount("/", MountFlags::BIND | MountFlags::RDONLY | preserved, "")?)
 }
 
-/// What is written below `place` goes to `layers`, and stays there for the node's next life.
+/// Mounts an overlay on `mount_point`. Writes go to `layers` and survive a reboot of the node.
 fn mount_overlay(layers: &Path, mount_point: &str) -> io::Result<()> {
     let (upper, work) = (layers.join("upper"), layers.join("work"));
     fs::create_dir_all(&upper)?;
@@ -117,6 +122,6 @@ fn mount_overlay(layers: &Path, mount_point: &str) -> io::Result<()> {
         let options = std::ffi::CString::new(options).map_err(io::Error::other)?;
         Ok::<(), io::Error>(mount("overlay", mount_point, "overlay", MountFlags::empty(), options.as_c_str())?)
     };
-    // Without root the kernel keeps its notes in attributes that a user may write.
+    // Without root, overlayfs has to store its metadata in `user.*` extended attributes.
     attempt(&options).or_else(|_| attempt(&format!("{options},userxattr")))
 }

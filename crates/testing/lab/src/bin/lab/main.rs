@@ -1,4 +1,5 @@
-//! What runs inside the namespaces of the lab. Not for users: the library and scripts of the packages start it.
+//! The helper binary that runs inside the lab's namespaces. It is started by the `lab` library and by the system test
+//! scripts, not by users.
 
 mod cgroup;
 mod commits;
@@ -56,7 +57,7 @@ fn listen(address: &str) -> std::io::Result<()> {
     std::net::TcpListener::bind(address)?.incoming().try_for_each(|connection| connection.map(drop))
 }
 
-/// Blocks until no process holds the other end of standard input.
+/// Blocks until EOF on stdin, that is, until every process has closed the write end.
 fn wait_for_stdin_eof() {
     use std::io::Read;
     let mut input = std::io::stdin().lock();

@@ -1,7 +1,7 @@
-//! The client: a request to each target at each tick, and a line for each answer.
+//! `lab probe`: sends a request to every target on each tick, and records one line per response.
 //!
-//! Request: `<target's number> <sequence> <sent ns>`. Line: `<received ns> <request> <node> <epoch>`, for an echo of the kernel `? 0`.
-//! Times are of CLOCK_MONOTONIC, which all machines of the lab share.
+//! Request: `<target index> <sequence> <sent ns>`. Line: `<received ns> <request> <node> <epoch>`; for an ICMP echo
+//! reply, node and epoch are `? 0`. Times are CLOCK_MONOTONIC, which all machines of the lab share.
 
 use crate::wait_for_stdin_eof;
 use crate::wire::ProbeSocket;
@@ -10,7 +10,7 @@ use std::fs::File;
 use std::io::{self, BufWriter, Write};
 use std::net::{IpAddr, SocketAddr};
 
-/// `targets` are addresses with a port, to be asked by datagrams, or without one, to be pinged.
+/// Probes `targets`: addresses with a port get UDP requests, addresses without one are pinged.
 pub fn run(file: &str, interval_us: &str, targets: &[&str]) -> io::Result<()> {
     std::thread::spawn(|| {
         wait_for_stdin_eof();
@@ -28,7 +28,7 @@ pub fn run(file: &str, interval_us: &str, targets: &[&str]) -> io::Result<()> {
 }
 
 struct Probe {
-    /// IPv4 and IPv6.
+    /// The IPv4 and the IPv6 socket.
     sockets: [ProbeSocket; 2],
     as_ping: bool,
     targets: Vec<SocketAddr>,
@@ -43,13 +43,13 @@ impl Probe {
             let now = now_ns();
             if now >= next {
                 self.send_requests(now);
-                // Ticks that were slept through are not made up for.
+                // Skip missed ticks instead of catching up.
                 next = (next + interval_ns).max(now_ns());
             }
             let wait = next.saturating_sub(now_ns());
             let timeout = Timespec { tv_sec: (wait / 1_000_000_000) as i64, tv_nsec: (wait % 1_000_000_000) as i64 };
             let mut ready = [0, 1].map(|socket: usize| PollFd::new(&self.sockets[socket], PollFlags::IN));
-            // Interrupted or not: the sockets are looked at.
+            // Read the sockets even if `poll` was interrupted.
             let _ = poll(&mut ready, Some(&timeout));
             self.record_responses()?;
         }
@@ -66,7 +66,7 @@ impl Probe {
         let mut recorded = false;
         for socket in &self.sockets {
             while let Some((from, response)) = socket.receive() {
-                // Only the target itself may answer for it.
+                // Ignore responses that do not come from a target's own address.
                 if self.targets.contains(&from) {
                     let suffix = if self.as_ping { " ? 0" } else { "" };
                     writeln!(self.record, "{} {response}{suffix}", now_ns())?;

@@ -1,8 +1,10 @@
-//! A fake QEMU: its machine counts, and goes to another fake QEMU by live migration. It speaks the part of QMP that Quorate uses.
+//! `lab qemu`: a fake QEMU whose guest increments a counter and can be live-migrated to another fake QEMU. Implements
+//! the subset of QMP that Quorate uses.
 //!
-//! The machine appends a line with its count, its process and the time to the file of `-serial file:PATH`. Files beside that one change what it does:
-//! `refuse` keeps a machine from being received, and `slow` keeps its memory from being copied. Meanwhile it sends nothing, so it does not notice a lost
-//! connection. Each process that memory has reached appends its ID to `receivers`.
+//! The guest appends a line with its count, pid and time to the file given by `-serial file:PATH`. Marker files next to
+//! that file inject faults: `refuse` rejects incoming migrations, and `slow` stalls the memory copy. While stalled, the
+//! source sends nothing, so it does not notice a lost connection. Every process that has received the memory appends
+//! its pid to `receivers`.
 
 use serde_json::{Value as Json, json};
 use std::fs::File;
@@ -25,15 +27,15 @@ struct Machine {
 
 #[derive(Default)]
 struct State {
-    /// As `query-status` reports it.
+    /// Run state, as reported by `query-status`.
     status: &'static str,
-    /// As `query-migrate` reports it; `None` before the first migration.
+    /// Migration state, as reported by `query-migrate`; `None` before the first migration.
     migration: Option<&'static str>,
     count: u64,
     outgoing: Option<Outgoing>,
 }
 
-/// A migration that is under way.
+/// An outgoing migration in progress.
 #[derive(Default)]
 struct Outgoing {
     connection: Option<UnixStream>,
@@ -42,7 +44,7 @@ struct Outgoing {
 }
 
 pub fn run(options: &[&str]) -> io::Result<()> {
-    // What follows `option` and begins with `prefix`, up to the first comma.
+    // Returns the values of `option` that start with `prefix`, without the prefix and up to the first comma.
     let values = |option: &str, prefix: &str| -> Vec<&str> {
         let given = options.windows(2).filter(|pair| pair[0] == option);
         given.filter_map(|pair| pair[1].strip_prefix(prefix)?.split(',').next()).collect()
@@ -85,7 +87,7 @@ impl Machine {
         }
     }
 
-    /// Serves each connection to the socket in a thread of its own.
+    /// Listens on a Unix socket and serves each connection on its own thread.
     fn listen(self: &Arc<Self>, path: &str, serve: fn(&Arc<Machine>, &UnixStream)) -> io::Result<()> {
         let _ = std::fs::remove_file(path);
         let (listener, machine) = (UnixListener::bind(path)?, Arc::clone(self));
@@ -173,7 +175,7 @@ impl Machine {
         if reply == "complete\n" { Ok(()) } else { Err(io::ErrorKind::ConnectionAborted.into()) }
     }
 
-    /// Fails when the migration is cancelled first.
+    /// Blocks until `condition` holds. Fails if the migration is cancelled first.
     fn wait_until(&self, condition: impl Fn(&Outgoing) -> bool) -> io::Result<MutexGuard<'_, State>> {
         loop {
             let state = self.state();
@@ -194,7 +196,7 @@ impl Machine {
         source.read_line(&mut count)?;
         let mut state = self.state();
         (state.count, state.status) = (count.trim().parse().map_err(io::Error::other)?, "paused");
-        // A source that is gone by now does not end the machine, which is whole here.
+        // The guest is complete here, so it survives even if the source is already gone.
         let _ = connection.write_all(b"complete\n");
         Ok(())
     }

@@ -1,14 +1,15 @@
-//! Daemons inside a node.
+//! `lab spawn` and `lab keep`: start and supervise daemons inside a node.
 
 use std::fs::OpenOptions;
 use std::io;
 use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 
-/// EX_TEMPFAIL (`sysexits.h(3head)`): the service wants another life.
+/// EX_TEMPFAIL (`sysexits.h(3head)`): the service asks to be restarted.
 const EXIT_RESTART: i32 = 75;
 
-/// Starts it in a process group of its own and ends: its parent is then the node's pid 1.
+/// Starts a program in its own process group and prints its pid. When this process exits, the node's pid 1 adopts the
+/// daemon.
 pub fn daemon(log: &str, program: &str, arguments: &[&str]) -> io::Result<()> {
     crate::cgroup::enter_init_cgroup();
     let log = OpenOptions::new().create(true).append(true).open(log)?;
@@ -24,12 +25,12 @@ pub fn daemon(log: &str, program: &str, arguments: &[&str]) -> io::Result<()> {
     Ok(())
 }
 
-/// What a service manager does with a service that asks to be started again.
+/// Runs a service and restarts it whenever it asks for that, as a service manager would.
 pub fn supervise(program: &str, arguments: &[&str]) -> io::Result<()> {
     loop {
         let status = Command::new(program).args(arguments).status()?;
         if status.code() != Some(EXIT_RESTART) {
-            // A service that was killed leaves no word in its log.
+            // A killed service leaves no trace in its own log.
             eprintln!("the service has ended with {status}");
             return Ok(());
         }

@@ -1,4 +1,5 @@
-//! How a request travels: as a datagram to the application, or as an ICMP echo that the kernel answers, whatever its programs do.
+//! The probe's sockets. A request is either a UDP datagram for the application, or an ICMP echo, which the kernel
+//! answers whatever the state of its processes.
 
 use socket2::{Domain, Protocol, Socket, Type};
 use std::io::{self, ErrorKind};
@@ -6,7 +7,7 @@ use std::net::{SocketAddr, UdpSocket};
 use std::os::fd::{AsFd, BorrowedFd};
 
 const PACKET_BYTES_MAX: usize = 1024;
-/// type, code, checksum, identifier, sequence (RFC 792, RFC 4443 4.1).
+/// Type, code, checksum, identifier and sequence number (RFC 792, RFC 4443 4.1).
 const ICMP_HEADER_BYTES: usize = 8;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -17,15 +18,15 @@ enum PacketKind {
 }
 
 pub struct ProbeSocket {
-    /// A raw socket too: the calls are the same.
+    /// May also be a raw socket, which takes the same calls.
     socket: UdpSocket,
     packet_kind: PacketKind,
-    /// Tells our echoes from those of others.
+    /// ICMP identifier that distinguishes this probe's echoes from others.
     identifier: u16,
 }
 
 impl ProbeSocket {
-    /// One for IPv4, one for IPv6.
+    /// Opens one socket for IPv4 and one for IPv6.
     pub fn open(as_ping: bool) -> io::Result<[ProbeSocket; 2]> {
         let open = |domain: Domain, packet_kind: PacketKind| {
             let (kind, protocol) = match packet_kind {
@@ -35,7 +36,7 @@ impl ProbeSocket {
             };
             let socket = Socket::new(domain, kind, Some(protocol))?;
             socket.set_nonblocking(true)?;
-            // An identifier is all that two probes of one machine differ in.
+            // Only the identifier distinguishes two probes on the same machine.
             Ok::<ProbeSocket, io::Error>(ProbeSocket {
                 socket: socket.into(),
                 packet_kind,
@@ -47,7 +48,7 @@ impl ProbeSocket {
         Ok([open(Domain::IPV4, v4)?, open(Domain::IPV6, v6)?])
     }
 
-    /// What cannot be sent is a request without an answer: no route, no neighbour.
+    /// Sends a request. A failed send (no route, no neighbour) counts as an unanswered request.
     pub fn send(&self, target: SocketAddr, request: &str) {
         let packet = match self.packet_kind {
             PacketKind::Datagram => request.as_bytes().to_vec(),
@@ -57,7 +58,7 @@ impl ProbeSocket {
         let _ = self.socket.send_to(&packet, target);
     }
 
-    /// The next answer with its sender; `None` when there is none, or not yet. The sender's port is 0 for an echo.
+    /// Returns the next response and its sender, or `None` if none is waiting. The sender's port is 0 for an ICMP echo.
     pub fn receive(&self) -> Option<(SocketAddr, String)> {
         loop {
             let mut buffer = [0; PACKET_BYTES_MAX];
@@ -68,7 +69,7 @@ impl ProbeSocket {
                     }
                 }
                 Err(error) if error.kind() == ErrorKind::WouldBlock => return None,
-                // About an earlier request.
+                // The error refers to an earlier request.
                 Err(_) => {}
             }
         }
@@ -77,7 +78,8 @@ impl ProbeSocket {
     fn decode<'a>(&self, packet: &'a [u8]) -> Option<&'a [u8]> {
         let echo = match self.packet_kind {
             PacketKind::Datagram => return Some(packet),
-            // A raw socket of IPv4 gives the header too; its length in words is in the low half of the first byte (`raw(7)`).
+            // A raw IPv4 socket includes the IP header, whose length in 32-bit words is the low nibble of the first
+            // byte (`raw(7)`).
             PacketKind::Echo4 => packet.get(usize::from(packet.first()? & 0x0f) * 4..)?,
             PacketKind::Echo6 => packet,
         };
@@ -98,13 +100,13 @@ fn echo_request(kind: u8, identifier: u16, payload: &str) -> Vec<u8> {
     packet.extend(identifier.to_be_bytes());
     packet.extend([0, 0]);
     packet.extend(payload.as_bytes());
-    // For IPv6 the kernel puts its own sum, which covers the addresses (RFC 3542 3.1).
+    // For IPv6 the kernel replaces this with its own checksum, which covers the addresses (RFC 3542 3.1).
     let sum = internet_checksum(&packet).to_be_bytes();
     packet[2..4].copy_from_slice(&sum);
     packet
 }
 
-/// RFC 1071.
+/// Computes the Internet checksum (RFC 1071).
 fn internet_checksum(bytes: &[u8]) -> u16 {
     let words = bytes.chunks(2).map(|pair| u32::from(pair[0]) << 8 | u32::from(*pair.get(1).unwrap_or(&0)));
     let mut sum: u32 = words.sum();

@@ -1,4 +1,4 @@
-//! What only a service says.
+//! Commands that only services may issue.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! How the votes change, step by step, with the one that is no node.
+//! Tests of the step-by-step changes of voters that involve the extra voter.
 
 use crate::quorum::dynamic::{VoterPlanner, VoterStep, is_needed_for_quorum};
 use cluster_state::config::topology::Outermost;
@@ -30,7 +30,7 @@ fn electorate(all: u32, down: &[u32], witness: bool) -> Electorate {
     }
 }
 
-/// A leader with the configuration of its log.
+/// A leader and its Raft configuration.
 struct Fixture {
     me: u32,
     voters: Vec<VoterId>,
@@ -48,7 +48,8 @@ impl Fixture {
         Fixture { me, voters, introduced: None, is_unreachable: false, extra_vote: ExtraVote::None, targets, now }
     }
 
-    /// The voters after each change, until nothing changes for long: `1 2 w`, or `1 2 +1` with a second vote of node 1.
+    /// Applies steps until the voters are stable, and returns the voters after each change: `1 2 w` with a witness, `1
+    /// 2 +1` with a second vote of node 1.
     fn settle(&mut self, nodes: &Electorate) -> Vec<String> {
         let (mut steps, mut idle_rounds) = (Vec::new(), 0);
         while idle_rounds < 20 {
@@ -103,10 +104,10 @@ impl Fixture {
 fn two_nodes_use_a_second_vote() {
     let mut fixture = Fixture::new(2, &[1, 2]);
     assert_eq!(fixture.settle(&electorate(2, &[], false)), ["1 2 +2"]);
-    // The other one leads, and is asked to stop: who stays gets the vote first.
+    // Node 1 becomes leader and node 2 stops: the remaining node gets the second vote first.
     fixture.me = 1;
     assert_eq!(fixture.settle(&electorate(2, &[2], false)), ["1 2", "1 2 +1"]);
-    // No third node votes beside it.
+    // The second vote is removed before a third node gets a vote.
     assert_eq!(fixture.settle(&electorate(3, &[], false)), ["1 2", "1 2 3"]);
     assert_eq!(fixture.settle(&electorate(2, &[], false)), ["1 2", "1 2 +1"]);
     let weakest = Electorate { lowest_priority: Some(NodeId(1)), ..electorate(2, &[], false) };
@@ -127,7 +128,7 @@ fn five_nodes_with_witness_survive_sequential_failures() {
     assert_eq!(fixture.settle(&electorate(5, &[5], true)), ["1 2 3 4 5 w", "1 2 3 4 w"]);
     assert_eq!(fixture.settle(&electorate(5, &[4, 5], true)), ["1 2 3 w", "1 2 3"]);
     assert_eq!(fixture.settle(&electorate(5, &[3, 4, 5], true)), ["1 2 3 w", "1 2 w"]);
-    // With its vote and the witness's node 1 is a majority.
+    // Node 1 and the witness are a majority.
     assert_eq!(fixture.settle(&electorate(5, &[2, 3, 4, 5], true)), Vec::<String>::new());
     let back = fixture.settle(&electorate(5, &[], true));
     assert_eq!(back.last().map(String::as_str), Some("1 2 3 4 5"));
@@ -156,7 +157,8 @@ fn witness_keeps_its_vote_until_its_replacement_responds() {
     assert_eq!(fixture.settle(&moved), ["1 2", "1 2 w"]);
 }
 
-/// Node 2 may vote no more, and is no member at the moment. If its service follows the log, the last node never depends on the witness.
+/// Node 2 loses its weight and is currently not a member. As long as its service replicates the log, the last node
+/// never depends on the witness.
 #[test]
 fn last_node_depends_on_witness_only_if_necessary() {
     let mut weighted = electorate(2, &[2], true);
@@ -171,7 +173,7 @@ fn last_node_depends_on_witness_only_if_necessary() {
     assert_eq!(steps(ExtraVote::InUse { was_free: true }), ["1 w", "1"]);
 }
 
-/// The leader may vote no more.
+/// The leader loses its weight.
 #[test]
 fn node_losing_its_vote_gets_no_second_vote() {
     let mut weighted = electorate(3, &[], false);
@@ -186,11 +188,11 @@ fn node_losing_its_vote_gets_no_second_vote() {
 fn eviction_leaves_the_remaining_node_a_majority() {
     let mut fixture = Fixture::new(1, &[1, 2]);
     fixture.settle(&electorate(2, &[], false));
-    // Node 2 was down, and is no node any more.
+    // Node 2 was down and has been evicted.
     assert_eq!(fixture.settle(&electorate(1, &[], false)), ["1 +1", "1"]);
 }
 
-/// The voters, who leads, who is not there: may node 2 go?
+/// Checks whether node 2 may leave, given the voters, the leader and the nodes that are down.
 #[test]
 fn node_stays_until_the_rest_has_a_majority() {
     let (one, two, three) = (voter(1), voter(2), voter(3));
