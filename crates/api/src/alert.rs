@@ -93,17 +93,17 @@ impl Way {
     pub fn check(&self) -> Result<(), String> {
         match self {
             Way::Command { line, .. } if line.trim().is_empty() || line.contains('\0') => {
-                Err("An alert needs a command that is not empty".into())
+                Err("The command of an alert must not be empty".into())
             }
             Way::Command { user, .. }
                 if user.starts_with('-') || user.contains(|c: char| c.is_whitespace() || c == '\0') =>
             {
-                Err(format!("{user:?} is not the name of a user"))
+                Err(format!("{user:?} is not a valid user name"))
             }
             Way::Webhook { url, .. } if crate::sealed::from_text(url).is_none() => host_of(url).map(drop),
             Way::Mail { to } => match to.iter().find(|address| !is_mail_address(address)) {
-                Some(address) => Err(format!("{address:?} is not an address for mail")),
-                None if to.is_empty() => Err("A mail needs an address".into()),
+                Some(address) => Err(format!("{address:?} is not a valid email address")),
+                None if to.is_empty() => Err("An email alert needs at least one address".into()),
                 None => Ok(()),
             },
             _ => Ok(()),
@@ -170,7 +170,7 @@ impl Alert {
                 Way::Webhook { url, host, secret, text_only }
             }
             (_, _, to) if !to.is_empty() => Way::Mail { to },
-            _ => return Err("it has neither a command nor a webhook nor an address for mail".into()),
+            _ => return Err("it has neither a command nor a webhook nor an email address".into()),
         };
         way.check()?;
         let on: Vec<Choice> = list(ON).iter().map(|word| word.parse()).collect::<Result<_, _>>()?;
@@ -227,9 +227,9 @@ impl About {
     }
 
     fn read(text: &str) -> Result<About, String> {
-        let (kind, id) = text.split_once(':').ok_or_else(|| format!("{text:?} names no object"))?;
+        let (kind, id) = text.split_once(':').ok_or_else(|| format!("{text:?} does not identify an object"))?;
         let kind = ObjectKind::ALL.into_iter().find(|known| fold::equals(known.name(), kind));
-        Ok(About { kind: kind.ok_or_else(|| format!("{text:?} is no kind of object"))?, id: id.into() })
+        Ok(About { kind: kind.ok_or_else(|| format!("{text:?} is not a known kind of object"))?, id: id.into() })
     }
 }
 

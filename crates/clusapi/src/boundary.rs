@@ -153,7 +153,7 @@ macro_rules! exported {
     )*};
     (@with_reason $name:ident ($($argument:ident: $type:ty),*) -> $kind:ident $result:ty $body:block) => {};
     (@with_reason $with_reason:ident $name:ident ($($argument:ident: $type:ty),*) -> $kind:ident $result:ty $body:block) => {
-        #[doc = concat!("[`", stringify!($name), "`] with a reason for the record of events; null or empty is none.")]
+        #[doc = concat!("[`", stringify!($name), "`] with a reason for the event log; null or empty means no reason.")]
         #[unsafe(no_mangle)]
         pub unsafe extern "system" fn $with_reason($($argument: $type,)* lpszreason: $crate::sys::PCWSTR) -> $result {
             // SAFETY: as above.

@@ -521,7 +521,7 @@ functions! {
             ResUtilGetResourceNameDependencyEx
             ResUtilIsResourceClassEqual;
     }
-    "Services of the system" {
+    "System services" {
         in resutils::system_service:
             ResUtilRemoveResourceServiceEnvironment
             ResUtilSetResourceServiceEnvironment

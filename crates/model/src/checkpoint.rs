@@ -10,7 +10,7 @@ pub const FILES_BYTES_MAX: usize = 2 * 1024 * 1024;
 
 /// Returns the error text for a file that is within its own limit but exceeds the total.
 pub fn total_size_error() -> String {
-    format!("all files of a resource together have at most {FILES_BYTES_MAX} bytes")
+    format!("the files of a resource are limited to {FILES_BYTES_MAX} bytes in total")
 }
 
 /// Saved content and metadata of a file.

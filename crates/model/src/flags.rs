@@ -52,7 +52,7 @@ macro_rules! flags {
 
 flags!(
     /// CLUSAPI_GROUP_ONLINE_*.
-    OnlineGroupFlags of "Online of a group" {
+    OnlineGroupFlags of "A request to bring a group online" {
         /// Ignore locked mode.
         IGNORE_RESOURCE_STATUS = 1,
         /// The caller waits until the operation has finished.
@@ -65,7 +65,7 @@ flags!(
 
 flags!(
     /// CLUSAPI_GROUP_OFFLINE_*.
-    OfflineGroupFlags of "Offline of a group" {
+    OfflineGroupFlags of "A request to take a group offline" {
         /// Ignore locked mode.
         IGNORE_RESOURCE_STATUS = 1,
     }
@@ -90,7 +90,7 @@ flags!(
 
 flags!(
     /// CLUSAPI_RESOURCE_ONLINE_*.
-    OnlineResourceFlags of "Online of a resource" {
+    OnlineResourceFlags of "A request to bring a resource online" {
         /// Ignore locked mode.
         IGNORE_RESOURCE_STATUS = 1,
         /// Leave the persistent state unchanged.
@@ -104,7 +104,7 @@ flags!(
 
 flags!(
     /// CLUSAPI_RESOURCE_OFFLINE_*.
-    OfflineResourceFlags of "Offline of a resource" {
+    OfflineResourceFlags of "A request to take a resource offline" {
         /// Ignore locked mode, including that of dependents.
         IGNORE_RESOURCE_STATUS = 1,
         /// Terminate the resource at once instead of stopping it cleanly.

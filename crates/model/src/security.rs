@@ -60,7 +60,7 @@ impl Descriptor {
         if bytes.len() > DESCRIPTOR_BYTES_MAX {
             return Err(invalid(format!("it has more than {DESCRIPTOR_BYTES_MAX} bytes")));
         }
-        let header = bytes.get(..HEADER).ok_or_else(|| invalid(format!("it has less than {HEADER} bytes")))?;
+        let header = bytes.get(..HEADER).ok_or_else(|| invalid(format!("it has fewer than {HEADER} bytes")))?;
         if header[0] != REVISION {
             return Err(invalid(format!("its revision is {}, not {REVISION}", header[0])));
         }
@@ -75,7 +75,7 @@ impl Descriptor {
             let found = rest.and_then(|rest| rest.get(..length(rest)?));
             found
                 .map(|part| Some(Bytes::copy_from_slice(part)))
-                .ok_or_else(|| invalid(format!("its {what} is unsound")))
+                .ok_or_else(|| invalid(format!("its {what} is malformed")))
         };
         let (owner, group) = (part(4, "owner", sid_length)?, part(8, "group", sid_length)?);
         let sacl = if control & control::SACL_PRESENT == 0 { None } else { part(12, "SACL", acl_length)? };
@@ -95,10 +95,10 @@ impl Descriptor {
     /// Fails with ERROR_INVALID_PARAMETER if `parts` is invalid, or selects an owner or group that `other` lacks.
     pub fn merge(&self, other: &Descriptor, parts: u32) -> Result<Descriptor, Refusal> {
         if parts == 0 || parts & !part::ALL != 0 {
-            return Err(invalid(format!("{parts:#x} does not name its parts")));
+            return Err(invalid(format!("{parts:#x} is not a valid selection of its parts")));
         }
         if parts & part::OWNER != 0 && other.owner.is_none() || parts & part::GROUP != 0 && other.group.is_none() {
-            return Err(invalid("it has no owner or no group, which was to be set".into()));
+            return Err(invalid("it lacks the owner or group that is to be set".into()));
         }
         let mut merged = self.clone();
         merged.copy_parts(other, parts);
@@ -213,10 +213,7 @@ fn acl_length(bytes: &[u8]) -> Option<usize> {
 }
 
 fn invalid(why: String) -> Refusal {
-    Refusal::new(
-        Win32Code::ERROR_INVALID_PARAMETER,
-        format!("This is not a security descriptor that can be kept: {why}"),
-    )
+    Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, format!("The security descriptor is not valid: {why}"))
 }
 
 #[cfg(test)]

@@ -6,7 +6,9 @@ pub fn saved_text(bytes: &[u8]) -> Result<String, String> {
     let utf_16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
         let (units, rest) = bytes.as_chunks::<2>();
         let text = String::from_utf16(&units.iter().map(|bytes| unit(*bytes)).collect::<Vec<_>>());
-        text.ok().filter(|_| rest.is_empty()).ok_or("is damaged: it begins as UTF-16 and is not".to_owned())
+        text.ok()
+            .filter(|_| rest.is_empty())
+            .ok_or("is damaged: it starts as UTF-16 but is not valid UTF-16".to_owned())
     };
     match bytes {
         [0xEF, 0xBB, 0xBF, rest @ ..] => decode_utf_8(rest),

@@ -23,7 +23,7 @@ impl fmt::Display for DecodeError {
             DecodeError::Malformed(reason) => write!(f, "malformed message: {reason}"),
             DecodeError::Missing(field) => write!(f, "missing or unknown: {field}"),
             DecodeError::Invalid(field) => write!(f, "invalid value: {field}"),
-            DecodeError::NotOfClients => f.write_str("this command is said by nodes about themselves, not by clients"),
+            DecodeError::NotOfClients => f.write_str("only nodes may send this command, not clients"),
         }
     }
 }

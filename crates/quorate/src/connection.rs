@@ -92,7 +92,7 @@ fn default_target(output: Option<&Output>) -> Target {
     match directory::load(&dir) {
         Ok(Some(cluster)) if cluster.nodes.iter().any(|node| is_listening(&node.socket)) => {
             if let Some(output) = output.filter(|output| output.error_terminal && !output.is_json()) {
-                output.note(&format!("(the cluster of quorate dev in {})", dir.display()));
+                output.note(&format!("(using the quorate dev cluster in {})", dir.display()));
             }
             Target { endpoint: dev_endpoint(&cluster), ..local }
         }

@@ -23,7 +23,7 @@ pub(crate) fn run(demo: &DemoWeb) -> Result<(), Failure> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| Failure::io("The program cannot be started", &error))?;
+        .map_err(|error| Failure::io("Cannot start the async runtime", &error))?;
     runtime.block_on(serve(demo.listen))
 }
 
@@ -46,7 +46,7 @@ async fn bind(address: SocketAddr) -> Result<TcpListener, Failure> {
             Ok(listener) => return Ok(listener),
             Err(_) if Instant::now() < deadline => sleep(BIND_INTERVAL).await,
             Err(error) => {
-                let message = format!("{address} cannot be listened on: {error}");
+                let message = format!("Cannot listen on {address}: {error}");
                 return Err(Failure::refused(Win32Code::ERROR_CLUSTER_IPADDR_IN_USE, message));
             }
         }

@@ -132,7 +132,7 @@ impl Output {
     /// Prints `warning` and asks the user whether to continue.
     pub(crate) fn confirm(&self, warning: &str) -> bool {
         let mut stderr = std::io::stderr().lock();
-        let _ = write!(stderr, "{warning}.\nGo on? [y/N] ").and_then(|()| stderr.flush());
+        let _ = write!(stderr, "{warning}.\nContinue? [y/N] ").and_then(|()| stderr.flush());
         let mut answer = String::new();
         let read = std::io::stdin().read_line(&mut answer);
         read.is_ok() && matches!(answer.trim().to_lowercase().as_str(), "y" | "yes")

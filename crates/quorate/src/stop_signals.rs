@@ -14,7 +14,7 @@ impl StopSignals {
     pub(crate) fn new() -> Result<StopSignals, Failure> {
         let kinds = [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()];
         let signals: std::io::Result<Vec<_>> = kinds.into_iter().map(signal).collect();
-        Ok(StopSignals { signals: signals.map_err(|error| Failure::io("Signals cannot be received", &error))? })
+        Ok(StopSignals { signals: signals.map_err(|error| Failure::io("Cannot install signal handlers", &error))? })
     }
 
     pub(crate) async fn next(&mut self) {

@@ -154,7 +154,7 @@ fn suggest_equivalent(args: &[String]) -> Option<Failure> {
     } else {
         format!("quorate {equivalent} --help")
     };
-    Some(Failure::usage(format!("There is no command {tried:?}; quorate {equivalent} does that")).next(next))
+    Some(Failure::usage(format!("There is no command {tried:?}; use quorate {equivalent} instead")).next(next))
 }
 
 /// Reduces clap's report to one sentence, and suggests the help of the command.

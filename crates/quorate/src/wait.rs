@@ -51,7 +51,7 @@ impl GroupGoal {
             GroupGoal::Online(_) => "come online",
             GroupGoal::Offline => "go offline",
             GroupGoal::Moved(_) => "move",
-            GroupGoal::Settled => "come to rest",
+            GroupGoal::Settled => "settle",
         }
     }
 
@@ -188,7 +188,7 @@ pub(crate) async fn node_up(session: &Session<'_>, node: &str) -> Result<client:
     };
     let waited = session.client.wait_for_node(node, until, session.global.timeout).await;
     progress.finish();
-    waited.map_err(|refusal| timed_out(refusal, "Node", node, "come Up"))
+    waited.map_err(|refusal| timed_out(refusal, "Node", node, "come up"))
 }
 
 /// Waits until the node's drain has finished. Fails with the drain's error code.
@@ -202,11 +202,11 @@ pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client:
     };
     let waited = session.client.wait_for_node(node, until, session.global.timeout).await;
     progress.finish();
-    let now = waited.map_err(|refusal| timed_out(refusal, "Node", node, "become empty"))?;
+    let now = waited.map_err(|refusal| timed_out(refusal, "Node", node, "finish draining"))?;
     if now.drain_status != FAILED {
         return Ok(now);
     }
-    let message = format!("The drain of node {} has failed; {} stay there", now.name, now.groups.join(", "));
+    let message = format!("The drain of node {} failed; still on the node: {}", now.name, now.groups.join(", "));
     Err(Failure::refused(Win32Code(now.drain_error_code), message).next(shell::quorate(&[
         "events",
         "--for",
@@ -266,7 +266,7 @@ fn timed_out(refusal: model::Refusal, kind: &str, name: &str, verb: &str) -> Fai
     if refusal.code != Win32Code::ERROR_TIMEOUT {
         return refusal.into();
     }
-    let message = format!("{kind} {name} did not {verb} in the time given by --timeout; it goes on trying");
+    let message = format!("{kind} {name} did not {verb} within --timeout; the cluster keeps trying");
     Failure::refused(Win32Code::ERROR_TIMEOUT, message).next(shell::quorate(&[&kind.to_lowercase(), "show", name]))
 }
 

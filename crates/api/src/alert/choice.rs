@@ -36,12 +36,12 @@ const LEVELS: [(Choice, &str, &str); 3] = [
 impl Topic {
     /// Every topic with its keyword and description.
     pub const ALL: [(Topic, &str, &str); 7] = [
-        (Topic::Failover, "failover", "a group gets another node after a failure"),
-        (Topic::NodeDown, "node-down", "a node is lost, or is quarantined; not when its service is stopped in order"),
+        (Topic::Failover, "failover", "a group fails over to another node"),
+        (Topic::NodeDown, "node-down", "a node is lost or quarantined; not when its service is stopped cleanly"),
         (Topic::NodeUp, "node-up", "a node joins"),
-        (Topic::ResourceFailed, "resource-failed", "a resource fails, also when it is restarted at once"),
-        (Topic::GroupFailed, "group-failed", "a group stays failed or offline although it is to run"),
-        (Topic::Quorum, "quorum", "nodes have lost the majority for 15 seconds, and when it is back; quorum is forced"),
+        (Topic::ResourceFailed, "resource-failed", "a resource fails, even if it is restarted at once"),
+        (Topic::GroupFailed, "group-failed", "a group that should be online stays failed or offline"),
+        (Topic::Quorum, "quorum", "quorum is lost for 15 seconds, is regained, or is forced"),
         (Topic::Health, "health", "a health fault is reported or removed"),
     ];
 }
@@ -86,7 +86,7 @@ impl FromStr for Choice {
             let near = model::near_name(&word, Choice::words().map(|(word, _)| word));
             let words: Vec<&str> = Choice::words().map(|(word, _)| word).collect();
             let suggestion = near.map_or(String::new(), |near| format!("; did you mean {near}?"));
-            format!("{text:?} is none of {}, and no number of an event{suggestion}", words.join(", "))
+            format!("{text:?} is neither an event number nor one of {}{suggestion}", words.join(", "))
         })
     }
 }

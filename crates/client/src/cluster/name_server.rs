@@ -112,7 +112,7 @@ impl Client {
         if self.cluster().await?.functional_level >= Version::SECOND.level.into() {
             return Ok(());
         }
-        let message = "Names are registered only after the functional level of the cluster has been raised";
+        let message = "Names can be registered only after the functional level of the cluster has been raised";
         Err(Refusal::new(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate cluster upgrade"))
     }
 }

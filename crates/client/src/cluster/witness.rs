@@ -130,7 +130,7 @@ impl Client {
         match disk.file_systems.first() {
             None => Ok(()),
             Some(found) => {
-                let why = format!("it has a file system ({}) on it, and nothing is overwritten", found.kind);
+                let why = format!("it has a file system ({}) on it, which will not be overwritten", found.kind);
                 refuse(Win32Code::ERROR_NOT_QUORUM_CAPABLE, why)
             }
         }
@@ -206,7 +206,7 @@ impl Client {
                 return Ok(());
             }
             if Instant::now() >= deadline {
-                let message = "The witness has no vote yet: its place does not answer the leader";
+                let message = "The witness has no vote yet: the leader cannot reach its storage";
                 return Err(Refusal::new(Win32Code::ERROR_TIMEOUT, message).next("quorate validate"));
             }
             sleep(POLL_INTERVAL).await;

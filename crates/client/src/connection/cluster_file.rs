@@ -79,7 +79,7 @@ fn parse(text: &str, dir: &Path) -> Result<(Vec<Target>, bool), String> {
             let file = || tls::seed_of_pem(&std::fs::read(dir.join(line[TOKEN.len()..].trim())).ok()?);
             let seed = found.or_else(file);
             token = Some(Token(seed.ok_or_else(|| {
-                format!("line {number} has no token of 64 hexadecimal digits, and no file with an Ed25519 key")
+                format!("line {number} has neither a token of 64 hexadecimal digits nor a file with an Ed25519 key")
             })?));
         }
     }
@@ -94,7 +94,7 @@ fn parse(text: &str, dir: &Path) -> Result<(Vec<Target>, bool), String> {
                 return Err(format!("line {number} names a node by its key, and no line has a token"));
             }
             _ => targets.push(parse_address(line).ok_or_else(|| {
-                format!("'{line}' in line {number} is no socket path, no HOST:PORT and no HOST:PORT KEY")
+                format!("'{line}' in line {number} is not a socket path, HOST:PORT or HOST:PORT KEY")
             })?),
         }
     }

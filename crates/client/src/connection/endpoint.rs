@@ -213,7 +213,7 @@ fn from_name(name: &str, clusters: &[PathBuf]) -> Result<Endpoint, Refusal> {
     if name.is_empty() || name.starts_with('.') {
         return Err(Refusal::new(
             Win32Code::ERROR_INVALID_NAME,
-            format!("'{name}' is no socket path, host:port or cluster name"),
+            format!("'{name}' is not a socket path, host:port or cluster name"),
         ));
     }
     let mut files = clusters.iter().map(|dir| dir.join(name));
@@ -224,7 +224,7 @@ fn from_name(name: &str, clusters: &[PathBuf]) -> Result<Endpoint, Refusal> {
         let file = files.next_back().unwrap_or_else(|| name.into());
         Refusal::new(Win32Code::RPC_S_SERVER_UNAVAILABLE, format!("No cluster is known by the name '{name}'")).next(
             format!(
-                "write what quorate access token printed there, or its addresses, one host:port a line, to {}",
+                "write the output of quorate access token, or the cluster's addresses (one host:port per line), to {}",
                 file.display()
             ),
         )
@@ -234,9 +234,9 @@ fn from_name(name: &str, clusters: &[PathBuf]) -> Result<Endpoint, Refusal> {
 fn from_file(file: &Path) -> Result<Endpoint, Refusal> {
     let targets = cluster_file::read(file)?;
     if targets.is_empty() {
-        let message = format!("{} names no service of a cluster", file.display());
+        let message = format!("{} lists no cluster service", file.display());
         return Err(Refusal::new(Win32Code::RPC_S_SERVER_UNAVAILABLE, message)
-            .next("write its addresses there, one host:port a line"));
+            .next("add the cluster's addresses to it, one host:port per line"));
     }
     Ok(Endpoint { targets })
 }

@@ -66,7 +66,7 @@ impl Client {
         let refused = |code, message| Refusal::new(code, message).next(list_command(resource));
         for (index, path) in paths.iter().enumerate() {
             if contains_path(&existing, path) {
-                return Err(refused(Win32Code::ERROR_ALREADY_EXISTS, format!("{path} moves with {resource} already")));
+                return Err(refused(Win32Code::ERROR_ALREADY_EXISTS, format!("{path} already moves with {resource}")));
             }
             if paths[..index].iter().any(|before| fold::equals(before, path)) {
                 return Err(refused(Win32Code::ERROR_ALREADY_EXISTS, format!("{path} is given twice")));
@@ -81,7 +81,7 @@ impl Client {
         }
         let level = self.cluster().await?.functional_level;
         if paths.iter().any(|path| is_file(path)) && level < Version::SECOND.level.into() {
-            let message = "Files move with a resource from functional level 2 on";
+            let message = "Files can move with a resource only at functional level 2 or higher";
             return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade --check"));
         }
         let key = self.resource_key(resource).await?;
@@ -150,10 +150,10 @@ fn path_error(path: &str) -> Option<String> {
         "" => Some("it is empty".into()),
         _ if !is_file(path) => None,
         _ if !path[1..].split('/').all(is_plain) => {
-            Some("it has to be the whole path of a file, and . and .. cannot be in it".into())
+            Some("it must be the absolute path of a file, without . or ..".into())
         }
         _ if path.contains('\\') || path.contains(char::is_control) => {
-            Some("it has a backslash or a control character".into())
+            Some("it contains a backslash or a control character".into())
         }
         _ if path.encode_utf16().count() > KEY_NAME_UNITS => {
             Some(format!("it has more than {KEY_NAME_UNITS} characters"))

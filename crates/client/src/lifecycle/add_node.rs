@@ -62,7 +62,7 @@ impl Client {
     pub(super) async fn check_new_node(&self, name: &str) -> Result<(), Refusal> {
         model::name::check_node_name(name)?;
         if self.nodes().await?.iter().any(|node| fold::equals(&node.name, name)) {
-            let message = format!("The cluster has a node {name} already");
+            let message = format!("The cluster already has a node {name}");
             return Err(Refusal::new(Win32Code::ERROR_CLUSTER_NODE_EXISTS, message).next("quorate node list"));
         }
         Ok(())
@@ -112,8 +112,8 @@ impl Client {
         // A machine without keys could not join. The keys may also have been stripped in transit.
         if keys.is_empty() && self.cluster().await?.functional_level >= Version::SECOND.level.into() {
             let message = format!(
-                "What answers at {} has not proved the keys of its machine, and the nodes of this cluster need them: is the same \
-                 version installed there?",
+                "The service at {} did not prove the keys of its machine, which the nodes of this cluster need: is \
+                 the same version installed there?",
                 new.address
             );
             return Err(Refusal::new(Win32Code::ERROR_NODE_CANNOT_BE_CLUSTERED, message).next("quorate --version"));
@@ -173,7 +173,7 @@ impl Client {
             resources.into_iter().find(|resource| resource.core && resource.type_name == "Network Name");
         let instance: [u8; 16] = membership.cluster_instance.as_ref().try_into().unwrap_or_default();
         let new_node = membership.nodes.iter().find(|node| node.id == membership.node_id).ok_or_else(|| {
-            let message = "The node was evicted as soon as it had been added";
+            let message = "The node was evicted immediately after it was added";
             Refusal::new(Win32Code::ERROR_CLUSTER_NODE_NOT_FOUND, message).next("quorate node list")
         })?;
         Ok(NodeConfiguration {
@@ -236,8 +236,8 @@ fn map_already_member(refusal: Refusal) -> Refusal {
 
 fn outcome_unknown(new: &NewNode, why: &Refusal) -> Refusal {
     let message = format!(
-        "The cluster has the node {} now, but its machine does not answer any more, and may have become it or not ({}); if it does \
-         not come Up, evict it, and add it again",
+        "The node {} was added to the cluster, but its machine stopped responding and may not have been configured \
+         ({}); if it does not come Up, evict it and add it again",
         new.name, why.message
     );
     Refusal::new(why.code, message).next(format!("quorate node show {}", shell_word(&new.name)))

@@ -67,10 +67,10 @@ impl NewCluster {
     fn check(&self) -> Result<(), Refusal> {
         let invalid = |message: String| Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message);
         if self.name.is_empty() || self.machines.is_empty() {
-            return Err(invalid("A cluster has a name and at least one node".into()));
+            return Err(invalid("A cluster needs a name and at least one node".into()));
         }
         if self.machines.len() > NODES_MAX {
-            let message = format!("A cluster has at most {NODES_MAX} nodes");
+            let message = format!("A cluster can have at most {NODES_MAX} nodes");
             return Err(Refusal::new(Win32Code::ERROR_CLUSTER_TOO_MANY_NODES, message));
         }
         name::check_cluster_name(&self.name)?;
@@ -86,7 +86,7 @@ impl NewCluster {
         }
         let bits = |ip: &IpAddr| if ip.is_ipv4() { 32 } else { 128 };
         match self.addresses.iter().find(|(ip, prefix)| *prefix == 0 || *prefix > bits(ip)) {
-            Some((ip, prefix)) => Err(invalid(format!("{ip} has no prefix of {prefix} bits"))),
+            Some((ip, prefix)) => Err(invalid(format!("{ip} cannot have a prefix of {prefix} bits"))),
             None => Ok(()),
         }
     }
@@ -135,8 +135,8 @@ impl NewCluster {
 
     fn no_local_machine(&self) -> Refusal {
         let message = format!(
-            "The cluster {} is made on one of its machines, as root, or by a user who can open the socket of its service: none of them is at \
-             hand here",
+            "The cluster {} must be created on one of its machines, by root or a user who can open the socket of \
+             its service, but none of them is accessible here",
             self.name
         );
         Refusal::new(Win32Code::ERROR_CLUSTER_LOCAL_NODE_NOT_FOUND, message)
@@ -213,7 +213,7 @@ async fn form_cluster(name: &str, first: &Machine, endpoint: &Endpoint) -> Resul
     let why = loop {
         let why = match client.status().await {
             Ok(status) if status.member => break None,
-            Ok(_) => Refusal::new(Win32Code::ERROR_TIMEOUT, format!("{} does not form the cluster", first.name)),
+            Ok(_) => Refusal::new(Win32Code::ERROR_TIMEOUT, format!("{} did not form the cluster in time", first.name)),
             Err(refusal) => refusal,
         };
         if Instant::now() >= deadline {

@@ -136,7 +136,7 @@ async fn wait_until_cleaned(cluster: &str, node: &NodeView, deadline: Instant) -
         };
         if Instant::now() >= deadline {
             let message = format!(
-                "The cluster is over, and the machine of {} has not forgotten it in time: {why}; reset it there",
+                "The cluster was destroyed, but the machine of {} did not clean up in time: {why}; reset it there",
                 node.name
             );
             return Err(Refusal::new(Win32Code::ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP, message)
@@ -151,6 +151,7 @@ async fn query_join_status(address: &str) -> Result<JoinStatus, Refusal> {
 }
 
 fn was_down(node: &NodeView) -> Refusal {
-    let message = format!("{} was Down: its machine does not know that the cluster is over; reset it there", node.name);
+    let message =
+        format!("{} was Down: its machine does not know that the cluster was destroyed; reset it there", node.name);
     Refusal::new(Win32Code::ERROR_CLUSTER_NODE_DOWN, message).next("quorate node reset --force")
 }

@@ -99,7 +99,7 @@ async fn cloud_type_at(address: &str) -> Result<CloudType, Refusal> {
 }
 
 fn no_cloud_type(name: &str, why: &Refusal) -> Refusal {
-    let message = format!("The machine {name} does not say where it runs: {}", why.message);
+    let message = format!("The machine {name} did not report where it runs: {}", why.message);
     Refusal::new(Win32Code::ERROR_CLUSTER_NODE_DOWN, message).next("systemctl status quorate")
 }
 

@@ -74,7 +74,7 @@ impl Machines {
         let metadata = std::fs::metadata(path).map_err(unreadable)?;
         let is_owner = metadata.uid() == rustix::process::geteuid().as_raw();
         if !is_owner || metadata.mode() & 0o077 != 0 {
-            let message = "a join code lets its reader make that machine a node, so the file has to belong to the user, with mode 0600";
+            let message = "anyone who can read a join code can make that machine a node, so the file must belong to the user and have mode 0600";
             let next = format!("chmod 600 {}", model::shell_word(&path.display().to_string()));
             return Err(refuse(Win32Code::ERROR_ACCESS_DENIED, message.into()).next(next));
         }
@@ -191,7 +191,7 @@ fn own_address(info: &crate::ShownJoinCode) -> Result<SocketAddr, Refusal> {
             .map_err(|_| invalid_response("its address", only)),
         several => {
             let message = format!(
-                "The machine {} has {} addresses ({}): say in the file of join codes which other nodes are to use",
+                "The machine {} has {} addresses ({}): specify in the join codes file which one the other nodes should use",
                 info.host_name,
                 several.len(),
                 several.join(", ")
@@ -213,14 +213,14 @@ async fn resolve_host(name: &str, port: u16) -> Result<SocketAddr, Refusal> {
 
 fn no_join_code(name: &str) -> Refusal {
     let message = format!(
-        "Nothing proves to the machine '{name}' that it is meant: its join code is not in the file of join codes, and it is not this \
-         machine, or its service's socket cannot be opened"
+        "The join code of the machine '{name}' is not available: it is not in the join codes file, and either it is \
+         not this machine or the socket of its service cannot be opened"
     );
     Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message).next("quorate node join-code")
 }
 
 fn invalid_response(what: &str, text: &str) -> Refusal {
-    let message = format!("What the machine says is {what} was not understood: {text:?}");
+    let message = format!("The machine reported an invalid value as {what}: {text:?}");
     Refusal::new(Win32Code::ERROR_INVALID_DATA, message).next("quorate --version")
 }
 

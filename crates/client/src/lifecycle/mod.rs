@@ -157,7 +157,8 @@ impl<'a> Course<'a> {
 
 /// Returns the error for a cancelled operation. It is unconfirmed that WSFC uses the same code.
 fn cancelled() -> Refusal {
-    Refusal::new(Win32Code::ERROR_CANCELLED, "It was stopped by the program that asked for it").next("quorate status")
+    Refusal::new(Win32Code::ERROR_CANCELLED, "The operation was cancelled by the program that requested it")
+        .next("quorate status")
 }
 
 #[cfg(test)]

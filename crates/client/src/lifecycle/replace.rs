@@ -50,7 +50,7 @@ impl Client {
         if node.state() == NodeState::Down {
             return Ok(node);
         }
-        let message = format!("{} is {}; only a node that is Down is replaced", node.name, node.state);
+        let message = format!("{} is {}; only a node that is Down can be replaced", node.name, node.state);
         let next = format!("quorate node show {}", shell_word(&node.name));
         Err(Refusal::new(Win32Code::ERROR_CLUSTER_NODE_UP, message).next(next))
     }

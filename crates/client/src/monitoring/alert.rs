@@ -59,7 +59,7 @@ impl Client {
         steps.extend(alert.steps());
         self.batch("", steps).await.map_err(|refusal| match refusal.code {
             Win32Code::ERROR_CLUSTER_DATABASE_UPDATE_CONDITION_FAILED => {
-                let message = format!("There is an alert \"{}\" already", model::name::shorten(&alert.name));
+                let message = format!("The alert \"{}\" already exists", model::name::shorten(&alert.name));
                 let next = format!("quorate alert show {}", shell_word(&alert.name));
                 Refusal::new(Win32Code::ERROR_ALREADY_EXISTS, message).next(next)
             }
@@ -118,7 +118,7 @@ impl Client {
             }
             if Instant::now() >= deadline {
                 drop(self.delete_value(&path, TEST).await);
-                let message = format!("No service has tried the alert within {} s", timeout.as_secs_f64());
+                let message = format!("No service attempted to deliver the alert within {} s", timeout.as_secs_f64());
                 return Err(Refusal::new(Win32Code::ERROR_TIMEOUT, message).next("quorate status"));
             }
             sleep(POLL_INTERVAL).await;
@@ -129,7 +129,8 @@ impl Client {
         if self.cluster().await?.functional_level >= Version::SECOND.level.into() {
             return Ok(());
         }
-        let message = "Alerts need functional level 2: before that a node may lead whose program does not know them";
+        let message =
+            "Alerts need functional level 2: below that, the leader may run a version that does not support them";
         Err(Refusal::new(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate cluster upgrade"))
     }
 

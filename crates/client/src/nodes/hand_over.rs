@@ -55,7 +55,7 @@ impl Client {
 
 fn restarted(now: &LocalStatus) -> Refusal {
     let message = format!(
-        "The service of {} was replaced, but its life had ended before the next program could go on: its groups went to other nodes",
+        "The service of {} was replaced, but its membership ended before the new program could take over: its groups went to other nodes",
         now.node_name
     );
     Refusal::new(Win32Code::ERROR_CLUSTER_NODE_DOWN, message).next("quorate events")

@@ -210,7 +210,7 @@ impl JoiningMachine {
             Some(Reply::Refusal(refusal)) => Err(NotConfigured::Refused(refusal.into())),
             Some(Reply::Proof(_)) | None => {
                 let message =
-                    format!("What answers at {} does not know the join code: it is not that machine", self.address);
+                    format!("The service at {} does not know the join code: it is not that machine", self.address);
                 Err(NotConfigured::Refused(
                     Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message).next("quorate node join-code"),
                 ))
@@ -220,7 +220,7 @@ impl JoiningMachine {
 
     fn already_member(&self, node: &Configured) -> Refusal {
         let Configured { node_name, cluster_name, .. } = node;
-        let message = format!("The machine at {} is node {node_name} of cluster {cluster_name} already", self.address);
+        let message = format!("The machine at {} is already node {node_name} of cluster {cluster_name}", self.address);
         Refusal::new(Win32Code::ERROR_CLUSTER_NODE_ALREADY_MEMBER, message).next("quorate node list")
     }
 }
@@ -235,7 +235,7 @@ fn unreachable(address: &str, why: &Refusal) -> Refusal {
     }
     let reason = why.message.rsplit_once(": ").map_or(why.message.as_str(), |(_, reason)| reason);
     let message = format!(
-        "No service answers at {address}, TCP: {reason}; does it run there, and does the firewall let it through?"
+        "No service answers at {address}, TCP: {reason}; is it running there, and does the firewall allow the connection?"
     );
     Refusal::new(Win32Code::ERROR_CLUSTER_NODE_UNREACHABLE, message).next("systemctl status quorate")
 }

@@ -267,7 +267,7 @@ impl Client {
                     }
                     match replies.last() {
                         Some(last) if !last.more => Ok(Response::new(replies)),
-                        _ => Err(Status::aborted("the answer ended before its last piece")),
+                        _ => Err(Status::aborted("the response ended before its last chunk")),
                     }
                 }
             })
@@ -300,6 +300,6 @@ impl Client {
 
 /// Returns the error for a response that does not match the request.
 pub(crate) fn unexpected() -> Refusal {
-    Refusal::new(Win32Code::ERROR_INVALID_DATA, "The service gave another answer than the one asked for")
+    Refusal::new(Win32Code::ERROR_INVALID_DATA, "The service's answer does not match the request")
         .next("quorate --version")
 }

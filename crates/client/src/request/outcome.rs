@@ -83,7 +83,7 @@ impl Client {
             Err(CallError { maybe_delivered: true, .. }) => {
                 self.changed.store(true, Ordering::Relaxed);
                 let message = format!(
-                    "Whether this was done is not known: the cluster gave no certain answer within {} s",
+                    "It is not known whether this was done: the cluster gave no definite answer within {} s",
                     self.request_timeout().as_secs_f64()
                 );
                 Err(Refusal::new(Win32Code::ERROR_TIMEOUT, message).next(verify_command))
@@ -117,7 +117,7 @@ impl Client {
         if !is_unreachable || !self.may_have_changed() {
             return refusal;
         }
-        let message = format!("It was begun, and what became of it is not known: {}", refusal.message);
+        let message = format!("The operation was started, but its outcome is not known: {}", refusal.message);
         Refusal { code: Win32Code::ERROR_TIMEOUT, message, next: refusal.next }
     }
 }

@@ -37,7 +37,7 @@ impl Client {
         create: bool,
     ) -> Result<CryptContainer, Refusal> {
         if name.is_empty() || name.contains('\\') {
-            let message = "The name of a key container is not empty and has no backslash";
+            let message = "The name of a key container must not be empty or contain a backslash";
             return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message));
         }
         let resource = self.resource(resource).await?.id;
@@ -115,7 +115,7 @@ fn crypt_request(container: &CryptContainer, data: &[u8]) -> Result<CryptRequest
     let request = CryptRequest { resource, container: name, data: data.to_vec().into() };
     // The response is slightly larger than the request.
     if !proto::fits(&request) || data.len() + 1024 > proto::MESSAGE_BYTES_MAX {
-        let message = format!("More than {} bytes are not encrypted at once", proto::MESSAGE_BYTES_MAX - 1024);
+        let message = format!("At most {} bytes can be encrypted at once", proto::MESSAGE_BYTES_MAX - 1024);
         return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message));
     }
     Ok(request)

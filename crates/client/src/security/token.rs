@@ -58,7 +58,7 @@ impl Client {
             }
         };
         if self.tokens().await?.values().any(|known| model::fold::equals(known, name)) {
-            let message = format!("There is a token with the name \"{}\" already", model::name::shorten(name));
+            let message = format!("A token with the name \"{}\" already exists", model::name::shorten(name));
             return Err(Refusal::new(Win32Code::ERROR_ALREADY_EXISTS, message).next("quorate access list"));
         }
         let nodes = self.nodes_for_clients().await?;
@@ -141,7 +141,7 @@ impl Client {
     /// joins.
     async fn node_keys(&self) -> Result<BTreeMap<String, PublicKey>, Refusal> {
         if self.cluster().await?.functional_level < Version::SECOND.level.into() {
-            let message = "The nodes speak in the clear until the functional level is raised, and no client can know them by a key";
+            let message = "The nodes communicate without encryption until the functional level is raised, so clients cannot identify them by key";
             return Err(
                 Refusal::new(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate cluster upgrade")
             );
@@ -156,7 +156,7 @@ impl Client {
             if Instant::now() >= deadline {
                 let unknown = nodes.into_iter().find(|node| !keys.contains_key(&node.id.to_string()));
                 let name = unknown.map(|node| node.name).unwrap_or_default();
-                let message = format!("The node {name} has not told its key yet, by which clients know it");
+                let message = format!("The node {name} has not yet published the key by which clients identify it");
                 return Err(Refusal::new(Win32Code::ERROR_TIMEOUT, message).next("quorate node list"));
             }
             sleep(POLL_INTERVAL).await;
@@ -165,7 +165,7 @@ impl Client {
 }
 
 fn invalid_certificate() -> Refusal {
-    let message = "This is no certificate with an Ed25519 key, saved as PEM";
+    let message = "This is not a PEM certificate with an Ed25519 key";
     Refusal::new(Win32Code::ERROR_INVALID_DATA, message)
         .next("openssl req -x509 -newkey ed25519 -nodes -subj /CN=NAME -keyout key.pem -out certificate.pem")
 }

@@ -161,7 +161,7 @@ pub fn find_disk<'a>(disks: &'a [Disk], text: &str) -> Result<&'a Disk, Refusal>
         [] => (Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED, format!("No node sees a disk {text}")),
         _ => (
             Win32Code::ERROR_INVALID_PARAMETER,
-            format!("{text} is not the same disk on every node: name it by its id"),
+            format!("{text} is not the same disk on every node: specify it by its id"),
         ),
     };
     Err(Refusal::new(code, message).next("quorate disk list"))

@@ -26,7 +26,7 @@ impl Client {
                 return Ok(resource);
             }
         }
-        let message = format!("No resource of the cluster has {drbd_resource} of DRBD as its {DRBD_RESOURCE}");
+        let message = format!("No cluster resource has the DRBD resource {drbd_resource} as its {DRBD_RESOURCE}");
         Err(Refusal::new(Win32Code::ERROR_RESOURCE_NOT_FOUND, message).next("quorate resource list"))
     }
 

@@ -95,16 +95,18 @@ impl Client {
         let (code, why, next) = match (disk.paths.first(), disk.file_systems.len()) {
             (None, _) => (Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED, "no node sees it".to_owned(), list()),
             _ if disk.takes_reservations == Some(false) => {
-                (Win32Code::ERROR_NOT_SUPPORTED, "it takes no reservations".to_owned(), list())
+                (Win32Code::ERROR_NOT_SUPPORTED, "it does not support reservations".to_owned(), list())
             }
             (Some(path), 0) => {
                 let why = format!("it has no file system; make one on {}", path.node);
                 (Win32Code::ERROR_INVALID_STATE, why, format!("mkfs.xfs /dev/{}", path.device))
             }
             (_, 1) => return Ok(()),
-            (_, several) => {
-                (Win32Code::ERROR_NOT_SUPPORTED, format!("it has {several} file systems, and a volume has one"), list())
-            }
+            (_, several) => (
+                Win32Code::ERROR_NOT_SUPPORTED,
+                format!("it has {several} file systems, but a volume must have exactly one"),
+                list(),
+            ),
         };
         Err(Refusal::new(code, format!("{name} cannot be a shared volume: {why}")).next(next))
     }
@@ -115,7 +117,7 @@ impl Client {
         let disk = self.resource(disk).await?;
         let group = self.group(&disk.group_id).await?;
         if group.group_type != group_type::SHARED_VOLUME {
-            let message = format!("{} is no shared volume", disk.name);
+            let message = format!("{} is not a shared volume", disk.name);
             return Err(Refusal::new(Win32Code::ERROR_CLUSTER_NOT_SHARED_VOLUME, message).next("quorate volume list"));
         }
         self.check_unused(&disk).await?;
@@ -218,7 +220,7 @@ pub(crate) fn check_available(disk: &ResourceView, group: &GroupView, purpose: &
     let name = shell_word(&disk.name);
     let refuse = |code, message: String, next: String| Err(Refusal::new(code, message).next(next));
     if disk.type_name != DISK {
-        let message = format!("{} is no disk: it is of the type {}", disk.name, disk.type_name);
+        let message = format!("{} is not a disk: its type is {}", disk.name, disk.type_name);
         return refuse(Win32Code::ERROR_NOT_SUPPORTED, message, "quorate disk list".into());
     }
     if group.group_type != group_type::AVAILABLE_STORAGE {

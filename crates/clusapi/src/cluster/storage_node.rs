@@ -47,7 +47,7 @@ exported! {
         let recorded = recorded.map_err(|refusal| match refusal.code {
             Win32Code::ERROR_CLUSTER_DATABASE_UPDATE_CONDITION_FAILED => {
                 let code = Win32Code::ERROR_OBJECT_ALREADY_EXISTS;
-                model::Refusal { code, message: format!("There is a storage node {name} already"), ..refusal }
+                model::Refusal { code, message: format!("Storage node {name} already exists"), ..refusal }
             }
             _ => refusal,
         });

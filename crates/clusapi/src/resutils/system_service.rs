@@ -219,7 +219,7 @@ impl Log {
     fn on_failure<T>(&self, result: Win32Result<T>) -> Win32Result<T> {
         if let (Some(routine), Err(Fail(code))) = (self.0, &result) {
             // The line is a format string, so escape `%`.
-            let line = marshal::to_wide(&format!("The service: {code}").replace('%', "%%"));
+            let line = marshal::to_wide(&format!("Service operation failed: {code}").replace('%', "%%"));
             // SAFETY: the callback takes the caller's handle, a level and a string that outlives the call.
             unsafe { routine(self.1, LOG_ERROR, line.as_ptr()) };
         }

@@ -147,7 +147,7 @@ impl Cluster {
             let client = Client::clone(&self.client).with_request_timeout(QUORUM_CHECK_TIMEOUT);
             if client.status().await.is_ok_and(|status| status.lease_remaining_ms.is_none() && status.leader.is_empty())
             {
-                let message = "No quorum can say what the state is";
+                let message = "The state cannot be confirmed without a quorum";
                 return Err(Refusal::new(Win32Code::ERROR_CLUSTER_NO_QUORUM, message).next("quorate node list --local"));
             }
         }

@@ -90,7 +90,7 @@ fn check_runtime(config: &Config, runtime: &Runtime) -> Result<(), Corruption> {
         && config.resources.keys().eq(runtime.resources.keys())
         && config.group_sets.keys().eq(runtime.group_sets.keys());
     if !same {
-        return Err(Corruption("The objects of the hive and those of the runtime are not the same".into()));
+        return Err(Corruption("The objects in the hive do not match those in the runtime state".into()));
     }
     // Move targets are not checked. A target may have been evicted while the group was going offline, and is validated
     // again before the owner changes.
@@ -105,16 +105,16 @@ fn check_history(image: &StateImage) -> Result<(), Corruption> {
     let first = image.next_event.checked_sub(image.events.len() as u64);
     let contiguous = first.is_some_and(|first| first > 0 && sequences.eq(first..image.next_event));
     if !contiguous {
-        return Err(Corruption("The events are not numbered without gaps".into()));
+        return Err(Corruption("The event numbers are not consecutive".into()));
     }
     let numbers = image.changes.iter().map(|change| change.number);
     let first = image.changes.front().map_or(1, |change| change.number);
     if first == 0 || !numbers.eq(first..first.saturating_add(image.changes.len() as u64)) {
-        return Err(Corruption("The changes are not numbered without gaps".into()));
+        return Err(Corruption("The change numbers are not consecutive".into()));
     }
     let known = image.reply_order.iter().all(|request| image.replies.contains_key(request));
     if !known || image.reply_order.len() != image.replies.len() {
-        return Err(Corruption("The answered requests and their answers are not the same".into()));
+        return Err(Corruption("The completed requests do not match the cached replies".into()));
     }
     Ok(())
 }

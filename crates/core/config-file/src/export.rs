@@ -68,7 +68,7 @@ fn find_objects(hive: &Hive, name: &str) -> Result<Vec<String>, Refusal> {
     for (class, _) in CLASSES {
         for key in objects(hive, class).filter(|key| has_name(class, key)) {
             if is_core_group(hive, key.name()) {
-                let message = format!("{name:?} is a group of the cluster itself, which no file has");
+                let message = format!("{name:?} is a group of the cluster itself and cannot be exported");
                 return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate export"));
             }
             paths.push(join(class, key.name()));
@@ -81,7 +81,7 @@ fn find_objects(hive: &Hive, name: &str) -> Result<Vec<String>, Refusal> {
         let holds = |group: &&Key| list(group, keys::CONTAINS).iter().any(|id| id == resource.name());
         let group =
             objects(hive, keys::GROUPS).find(holds).map(|group| name_of(keys::GROUPS, group)).unwrap_or_default();
-        let message = format!("{name:?} is a resource, which a file has in its group {group:?}");
+        let message = format!("{name:?} is a resource, which is exported with its group {group:?}");
         let next = format!("quorate export {}", shell_word(&group));
         return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next(next));
     }

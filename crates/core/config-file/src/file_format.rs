@@ -46,11 +46,11 @@ const fn field(name: &'static str, field_type: FieldType, description: &'static 
 pub(crate) const VERSION_FIELD: &str = "apiVersion";
 
 pub(crate) const FILE: &[Field] = &[
-    field(VERSION_FIELD, FieldType::OneOf(&[API_VERSION]), "the form of this file"),
+    field(VERSION_FIELD, FieldType::OneOf(&[API_VERSION]), "the format version of this file"),
     field(
         "scope",
         FieldType::OneOf(&[SCOPE_CLUSTER]),
-        "the file has the whole cluster: with --prune, objects that are not in it are deleted",
+        "the file describes the whole cluster: with --prune, objects that are not in it are deleted",
     ),
     field("faultDomains", FieldType::Objects(ObjectKind::FaultDomain, FAULT_DOMAIN), "sites, racks and chassis"),
     field("groups", FieldType::Objects(ObjectKind::Group, GROUP), "groups with their resources"),
@@ -63,30 +63,30 @@ pub(crate) const FILE: &[Field] = &[
 ];
 
 pub(crate) const FAULT_DOMAIN: &[Field] = &[
-    field("type", FieldType::OneOf(&["site", "rack", "chassis"]), "what it is; it cannot be changed"),
-    field("parent", FieldType::Text, "the fault domain that it is in"),
+    field("type", FieldType::OneOf(&["site", "rack", "chassis"]), "the kind of fault domain; it cannot be changed"),
+    field("parent", FieldType::Text, "the fault domain that contains it"),
     field("nodes", FieldType::Names, "the nodes that are directly in it"),
     PROPERTIES,
     PRIVATE_PROPERTIES,
 ];
 
 pub(crate) const GROUP: &[Field] = &[
-    field("type", FieldType::Text, "what the group is for, as FileServer; it cannot be changed"),
-    field("preferredOwners", FieldType::Names, "nodes, the best one first"),
+    field("type", FieldType::Text, "the purpose of the group, such as FileServer; it cannot be changed"),
+    field("preferredOwners", FieldType::Names, "nodes in order of preference"),
     field("dependsOn", FieldType::Names, "groups after which it starts"),
     field("dependsOnSet", FieldType::Text, "the group set after which it starts"),
     PROPERTIES,
     PRIVATE_PROPERTIES,
-    field("resources", FieldType::Objects(ObjectKind::Resource, RESOURCE), "what the group runs"),
+    field("resources", FieldType::Objects(ObjectKind::Resource, RESOURCE), "the resources of the group"),
 ];
 
 pub(crate) const RESOURCE: &[Field] = &[
     field("type", FieldType::Text, "the resource type; it cannot be changed"),
-    field("possibleOwners", FieldType::Names, "the nodes on which it may run; all of them when this is missing"),
+    field("possibleOwners", FieldType::Names, "the nodes on which it may run; all nodes if omitted"),
     field(
         "dependsOn",
         FieldType::Dependencies,
-        "resources of the group that have to be online; in an inner list one of them",
+        "resources of the group that must be online; of an inner list, any one is enough",
     ),
     PROPERTIES,
     PRIVATE_PROPERTIES,
@@ -103,19 +103,19 @@ pub(crate) const GROUP_SET: &[Field] = &[
 pub(crate) const AFFINITY_RULE: &[Field] = &[
     field("type", FieldType::OneOf(RULE_TYPES), "where its groups run"),
     field("groups", FieldType::Names, "the groups of the rule"),
-    field("enabled", FieldType::Bool, "whether the rule has effect"),
+    field("enabled", FieldType::Bool, "whether the rule is in effect"),
     PRIVATE_PROPERTIES,
 ];
 
 const PROPERTIES: Field = field(
     "properties",
     FieldType::Properties,
-    "properties that are not at their defaults; without a value: the default",
+    "properties that are not at their defaults; an empty value restores the default",
 );
 const PRIVATE_PROPERTIES: Field = field(
     "privateProperties",
     FieldType::PrivateProperties,
-    "private properties that the type does not know, or whose name a common one has",
+    "private properties that the type does not define, or that have the name of a common property",
 );
 
 /// Names of the affinity rule types, in the order of their numbers, starting at 1.
@@ -134,10 +134,10 @@ impl<'a> Fields<'a> {
                 let has_properties = known.contains(&PROPERTIES);
                 let hint = match near_name(&key.text, names.iter().copied()) {
                     _ if has_properties && is_property(&key.text) => {
-                        "it is a property, and stands below properties".into()
+                        "it is a property, and belongs under properties".into()
                     }
                     Some(near) => format!("did you mean {near}?"),
-                    None => format!("there are {}", names.join(", ")),
+                    None => format!("the valid keys are {}", names.join(", ")),
                 };
                 let message = format!("{what} has no key {:?}; {hint}", shorten(&key.text));
                 return Err(ConfigFileError::new(key.position, message));
@@ -169,11 +169,11 @@ pub(crate) fn entries<'a>(node: &'a Node, what: &str) -> Result<&'a [(Key, Arc<N
         Content::Map(entries) => Ok(entries),
         _ if node.is_null() => Ok(&[]),
         Content::List(_) => {
-            let message = format!("{what} has keys with values, and this is a list: write KEY: and not - KEY");
+            let message = format!("{what} must be a mapping, but this is a list: write KEY: instead of - KEY");
             Err(ConfigFileError::new(node.position, message))
         }
         Content::Scalar { text, .. } => {
-            let message = format!("{what} has keys with values, and this is a text: {:?}", shorten(text));
+            let message = format!("{what} must be a mapping, but this is a string: {:?}", shorten(text));
             Err(ConfigFileError::new(node.position, message))
         }
     }
@@ -185,7 +185,7 @@ pub(crate) fn named_entries<'a>(node: &'a Node, what: &str) -> Result<&'a [(Key,
     let mut seen: BTreeMap<Folded, Position> = BTreeMap::new();
     for (key, _) in entries {
         if let Some(first) = seen.insert(fold(&key.text), key.position) {
-            let message = format!("{:?} stands in line {} already", shorten(&key.text), first.line);
+            let message = format!("{:?} already appears in line {}", shorten(&key.text), first.line);
             return Err(ConfigFileError::new(key.position, message));
         }
     }
@@ -196,7 +196,7 @@ pub(crate) fn named_entries<'a>(node: &'a Node, what: &str) -> Result<&'a [(Key,
 pub(crate) fn text<'a>(node: &'a Node, what: &str) -> Result<&'a str, ConfigFileError> {
     match &node.content {
         Content::Scalar { text, .. } if !node.is_null() => Ok(text),
-        _ => Err(ConfigFileError::new(node.position, format!("{what} is one text"))),
+        _ => Err(ConfigFileError::new(node.position, format!("{what} must be a single string"))),
     }
 }
 
@@ -206,7 +206,7 @@ pub(crate) fn list<'a>(node: &'a Node, what: &str) -> Result<Vec<(&'a str, Posit
         _ if node.is_null() => Ok(Vec::new()),
         Content::Scalar { text, .. } => Ok(vec![(text, node.position)]),
         Content::List(items) => items.iter().map(|item| Ok((text(item, what)?, item.position))).collect(),
-        Content::Map(_) => Err(ConfigFileError::new(node.position, format!("{what} is a list of texts"))),
+        Content::Map(_) => Err(ConfigFileError::new(node.position, format!("{what} must be a list of strings"))),
     }
 }
 

@@ -29,15 +29,18 @@ pub fn revert_change(
     let Some(at) = changes.iter().position(|change| change.number == number) else {
         let message = match (changes.first(), changes.last()) {
             (Some(first), Some(last)) => {
-                format!("There is no change {number}: those from {} to {} are known", first.number, last.number)
+                format!(
+                    "There is no change {number}: the history has the changes from {} to {}",
+                    first.number, last.number
+                )
             }
-            _ => format!("There is no change {number}: none is known yet"),
+            _ => format!("There is no change {number}: the history is empty"),
         };
         return Err(Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, message).next("quorate history"));
     };
     let change = &changes[at];
     if change.is_cut {
-        let message = format!("Change {number} was too large to be kept with what was there before");
+        let message = format!("Change {number} was too large for its previous values to be stored");
         return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate history"));
     }
     let later = &changes[at + 1..];
@@ -74,8 +77,8 @@ impl Reverter<'_> {
         if let Some(existing_id) = self.names.id(class, &object.name) {
             // Ids are never reused, so the same id means the same object. Rules and types are keyed by name instead.
             let is_named = [keys::AFFINITY_RULES, keys::RESOURCE_TYPES].contains(&class);
-            let how = if existing_id == key && !is_named { "is still being deleted" } else { "was made again" };
-            let message = format!("Change {} cannot be taken back: {} {how}", self.number, describe_object(object));
+            let how = if existing_id == key && !is_named { "is still being deleted" } else { "was created again" };
+            let message = format!("Change {} cannot be reverted: {} {how}", self.number, describe_object(object));
             return Err(Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("quorate history"));
         }
         self.hive.create_key(&object.path, NOW)?;
@@ -189,7 +192,7 @@ impl Reverter<'_> {
             None => (String::new(), name.to_owned(), "quorate history".to_owned()),
         };
         let message = format!(
-            "The {} \"{}\" was deleted{by}, and change {} cannot be taken back without it",
+            "The {} \"{}\" was deleted{by}, and change {} cannot be reverted without it",
             kind_of(class_and_key(path).0).name(),
             shorten(&name),
             self.number
@@ -211,14 +214,14 @@ impl Reverter<'_> {
                 let (class, key) = class_and_key(by);
                 let name = self.current.key(by).map_or_else(|| key.to_owned(), |key| name_of(class, key));
                 format!(
-                    "The {} \"{}\" was tied to {}{since}",
+                    "The {} \"{}\" was linked to {}{since}",
                     kind_of(class).name(),
                     shorten(&name),
                     describe_object(object)
                 )
             }
         };
-        let message = format!("{how}, and change {} cannot be taken back before that", self.number);
+        let message = format!("{how}, and change {} cannot be reverted until that is undone", self.number);
         let next = latest.map_or_else(|| "quorate history".to_owned(), revert_command);
         Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next(next)
     }

@@ -36,7 +36,7 @@ pub(crate) fn read(
         (Content::Map(entries), _) => {
             let named = entries.iter().find_map(|(key, value)| Some((syntax_by_name(&key.text)?, value)));
             let (syntax, value) = named.filter(|_| entries.len() == 1).ok_or_else(|| {
-                let message = format!("{name} has a value, or one with its type, as {{binary: 01ff}}");
+                let message = format!("{name} takes a plain value, or a value with its type, such as {{binary: 01ff}}");
                 ConfigFileError::new(node.position, message)
             })?;
             parse_as(name, syntax, None, value)?
@@ -79,19 +79,19 @@ fn parse_as(name: &str, syntax: Syntax, row: Option<&Property>, node: &Node) -> 
         Content::List(items) if syntax == Syntax::MultiSz => {
             let text = |item: &Node| match &item.content {
                 Content::Scalar { text, .. } if !item.is_null() => Ok(text.clone()),
-                _ => Err(ConfigFileError::new(item.position, format!("{name} takes a list of texts"))),
+                _ => Err(ConfigFileError::new(item.position, format!("{name} takes a list of strings"))),
             };
             return items.iter().map(|item| text(item)).collect::<Result<_, _>>().map(Value::MultiSz);
         }
-        Content::List(_) => return Err(error("one value, and this is a list".into())),
-        Content::Map(_) => return Err(error("a value, and this is a mapping".into())),
+        Content::List(_) => return Err(error("a single value, not a list".into())),
+        Content::Map(_) => return Err(error("a value, not a mapping".into())),
     };
     let number = |max: u64, bits: &str| {
         let number = parse_number(text, row)
-            .ok_or_else(|| error(format!("{}, and not {:?}", describe_range(row), shorten(text))))?;
+            .ok_or_else(|| error(format!("{}, not {:?}", describe_range(row), shorten(text))))?;
         match number <= max {
             true => Ok(number),
-            false => Err(error(format!("a number of {bits} bits, and {} is larger", shorten(text)))),
+            false => Err(error(format!("a {bits}-bit number, and {} is too large", shorten(text)))),
         }
     };
     Ok(match syntax {
@@ -101,13 +101,15 @@ fn parse_as(name: &str, syntax: Syntax, row: Option<&Property>, node: &Node) -> 
         Syntax::Qword | Syntax::FileTime => Value::Qword(number(u64::MAX, "64")?),
         // Commas separate items on the command line, but in a file they would silently become part of one string.
         Syntax::MultiSz if text.contains(',') => {
-            return Err(error("a list, one text a line behind a hyphen; a comma does not separate here".into()));
+            return Err(error(
+                "a list with one item per line, each after a hyphen; a comma does not separate items here".into(),
+            ));
         }
         Syntax::MultiSz if text.is_empty() => Value::MultiSz(Vec::new()),
         Syntax::MultiSz => Value::MultiSz(vec![text.clone()]),
         Syntax::Binary | Syntax::SecurityDescriptor => {
             let digits: String = text.chars().filter(|c| !c.is_whitespace()).collect();
-            let bytes = from_hex(&digits).ok_or_else(|| error("bytes in hexadecimal, as 01ff".into()))?;
+            let bytes = from_hex(&digits).ok_or_else(|| error("bytes in hexadecimal, such as 01ff".into()))?;
             Value::Binary(bytes.into())
         }
     })

@@ -64,15 +64,15 @@ fn position(marker: &Marker) -> Position {
 const HINTS: &[(&str, &str)] = &[
     (
         "mapping values are not allowed",
-        "a text with \": \" needs quotes, a key a colon, and keys that belong together the same indentation",
+        "a string with \": \" needs quotes, a key needs a colon, and keys that belong together need the same indentation",
     ),
     ("simple key expect", "is there a key without a colon?"),
-    ("did not find expected key", "are keys that belong together indented alike?"),
-    ("did not find expected '-'", "are the lines of the list indented alike?"),
-    ("invalid indentation", "are keys that belong together indented alike?"),
-    ("parsing a flow", "between these brackets, a text with a colon, a comma or a bracket needs quotes"),
-    ("quoted scalar", "is there a quotation mark too few or too many?"),
-    ("character", "a text that begins with a special character needs quotes"),
+    ("did not find expected key", "do keys that belong together have the same indentation?"),
+    ("did not find expected '-'", "do the items of the list have the same indentation?"),
+    ("invalid indentation", "do keys that belong together have the same indentation?"),
+    ("parsing a flow", "inside brackets, a string with a colon, a comma or a bracket needs quotes"),
+    ("quoted scalar", "is a quotation mark missing, or is there an extra one?"),
+    ("character", "a string that begins with a special character needs quotes"),
 ];
 
 /// Converts a syntax error. First looks for the most common causes, which are also the hardest to see: a tab in the
@@ -84,11 +84,11 @@ fn syntax_error(text: &str, error: &ScanError) -> ConfigFileError {
         let indentation = &content[..content.len() - content.trim_start().len()];
         let column_of = |text: &str, needle: char| text.chars().position(|c| c == needle).map(|column| column + 1);
         if let Some(column) = column_of(indentation, '\t') {
-            let message = "there is a tab in the indentation, where YAML takes only spaces";
+            let message = "there is a tab in the indentation, where YAML allows only spaces";
             return ConfigFileError::new(Position { line, column }, message);
         }
         if let Some(column) = column_of(content, '\u{a0}') {
-            let message = "there is a no-break space, which YAML takes for a letter: write an ordinary one";
+            let message = "there is a no-break space, which YAML does not treat as whitespace: use an ordinary space";
             return ConfigFileError::new(Position { line, column }, message);
         }
         if let Some(key) = key_without_space(content) {
@@ -98,7 +98,7 @@ fn syntax_error(text: &str, error: &ScanError) -> ConfigFileError {
     }
     let hint = HINTS.iter().find(|(part, _)| error.info().contains(part));
     let hint = hint.map(|(_, hint)| format!("; {hint}")).unwrap_or_default();
-    ConfigFileError::new(found, format!("this is no YAML: {}{hint}", error.info()))
+    ConfigFileError::new(found, format!("this is not valid YAML: {}{hint}", error.info()))
 }
 
 /// Returns the key of a line like `type:site`.
@@ -138,9 +138,10 @@ enum OpenContent {
 impl Reader {
     fn handle_event(&mut self, event: Event<'_>, position: Position) -> Result<(), ConfigFileError> {
         match event {
-            Event::DocumentStart(_) if self.document.is_some() => {
-                Err(ConfigFileError::new(position, "a second document begins here, and a configuration is one"))
-            }
+            Event::DocumentStart(_) if self.document.is_some() => Err(ConfigFileError::new(
+                position,
+                "a second document begins here, but a configuration must be a single document",
+            )),
             Event::Scalar(text, style, anchor, _) => {
                 let content = Content::Scalar { text: text.into_owned(), is_plain: style == ScalarStyle::Plain };
                 self.add_node(Node { position, content, node_count: 1 }, anchor)
@@ -157,7 +158,7 @@ impl Reader {
             }
             Event::Alias(anchor) => match self.anchors.get(&anchor).cloned() {
                 Some(node) => self.add_shared_node(node, position),
-                None => Err(ConfigFileError::new(position, "this alias stands for something that it is a part of")),
+                None => Err(ConfigFileError::new(position, "this alias refers to a value that contains it")),
             },
             _ => Ok(()),
         }
@@ -195,7 +196,7 @@ impl Reader {
                 Some((of, _)) => entries.push((of, node)),
                 None => {
                     let Content::Scalar { text, is_plain } = &node.content else {
-                        return Err(ConfigFileError::new(position, "a key is one text, and no list or mapping"));
+                        return Err(ConfigFileError::new(position, "a key must be a string, not a list or mapping"));
                     };
                     *key = Some((Key { position, text: text.clone() }, *is_plain && text == MERGE));
                 }
@@ -242,7 +243,7 @@ fn with_merged(
             let Content::Map(source_entries) = &source.content else {
                 return Err(ConfigFileError::new(
                     source.position,
-                    "<< takes over the entries of a mapping, and this is none",
+                    "<< merges the entries of a mapping, but this is not a mapping",
                 ));
             };
             seen += 1 + source_entries.len();

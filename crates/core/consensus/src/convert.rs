@@ -31,7 +31,7 @@ pub(crate) fn kind_to_engine(kind: u32) -> Option<MessageType> {
 
 fn kind_from_engine(kind: MessageType) -> u32 {
     let found = KINDS.iter().find(|(_, theirs)| *theirs == kind);
-    found.unwrap_or_else(|| panic!("the engine sends a {kind:?}, which it must not")).0
+    found.unwrap_or_else(|| panic!("the Raft engine sent an unexpected {kind:?}")).0
 }
 
 /// Returns whether the message is a heartbeat response or a read index request, neither of which claims that anything

@@ -16,7 +16,7 @@ pub enum ConsensusError {
 impl fmt::Display for ConsensusError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            ConsensusError::Config(reason) => write!(f, "The settings of the replicated log are wrong: {reason}."),
+            ConsensusError::Config(reason) => write!(f, "The settings of the replicated log are invalid: {reason}."),
             ConsensusError::Stored(reason) => write!(f, "The stored log cannot be used: {reason}."),
         }
     }
@@ -33,7 +33,7 @@ pub struct NotLeader {
 impl fmt::Display for NotLeader {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.leader {
-            Some(leader) => write!(f, "Not the leader; node {} leads.", leader.node),
+            Some(leader) => write!(f, "This node is not the leader; node {} is.", leader.node),
             None => f.write_str("There is no leader."),
         }
     }
@@ -59,8 +59,8 @@ impl fmt::Display for ChangeRefused {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             ChangeRefused::NotLeader(refused) => fmt::Display::fmt(refused, f),
-            ChangeRefused::Pending => f.write_str("Another change of the voters is under way."),
-            ChangeRefused::NothingToChange => f.write_str("The voters are already so."),
+            ChangeRefused::Pending => f.write_str("Another change of the voters is in progress."),
+            ChangeRefused::NothingToChange => f.write_str("The voters already match the requested change."),
             ChangeRefused::Leading => f.write_str("The leader cannot be removed; hand over the leadership first."),
             ChangeRefused::LastVoter => f.write_str("The last voter cannot be removed."),
         }

@@ -31,13 +31,13 @@ impl fmt::Display for LogLoss {
             LogLoss::Behind { leader, acknowledged, last_index } => {
                 write!(
                     f,
-                    "it ends with entry {last_index}, and node {} knows that it had entry {acknowledged}",
+                    "it ends at entry {last_index}, but node {} knows that it had entry {acknowledged}",
                     leader.node
                 )
             }
             LogLoss::Forgotten { by } => write!(f, "it is empty, and node {} knows this one as a voter", by.node),
             LogLoss::Outdated { member } => {
-                write!(f, "it is older than the cluster: node {}, which it does not know, is a member", member.node)
+                write!(f, "it is older than the cluster: it does not know node {}, which is a member", member.node)
             }
             LogLoss::LeftBehind { by } => {
                 write!(f, "quorum was forced, and the cluster goes on without this node, as node {} says", by.node)

@@ -36,7 +36,7 @@ pub(crate) fn restart(config: &Config, initial: Voters, stored: Stored) -> Resul
         None => (FOUNDING, initial),
     };
     if start.0 > 0 && !are_valid_voters(&voters) {
-        return Err(ConsensusError::Stored("its list of voters is empty or names one twice".into()));
+        return Err(ConsensusError::Stored("its list of voters is empty or contains a duplicate".into()));
     }
     let mut window = build_window(&stored, start)?;
     let vote = Vote {
@@ -82,10 +82,10 @@ fn check_config(config: &Config) -> Result<(), ConsensusError> {
         return invalid("this voter has no id");
     }
     if config.election_ticks_min >= config.election_ticks_max {
-        return invalid("the shortest election timeout is not below the longest");
+        return invalid("the minimum election timeout is not below the maximum");
     }
     if config.heartbeat_ticks == 0 || config.heartbeat_ticks >= config.election_ticks_min {
-        return invalid("the heartbeat is not between 0 and the shortest election timeout");
+        return invalid("the heartbeat interval is not between 0 and the minimum election timeout");
     }
     Ok(())
 }
@@ -117,7 +117,7 @@ fn build_window(stored: &Stored, start: (u64, u64)) -> Result<LogWindow, Consens
         return fail(format!("it begins with entry {} but the state ends at {}", first.index, start.0));
     }
     if !are_contiguous(first.index - 1, first.term, entries) {
-        return fail("its entries do not follow each other".into());
+        return fail("its entries are not contiguous".into());
     }
     let base = if first.index == start.0 + 1 {
         start
@@ -130,7 +130,7 @@ fn build_window(stored: &Stored, start: (u64, u64)) -> Result<LogWindow, Consens
     window.append(&retained.collect::<Vec<_>>());
     match window.term_of(start.0) {
         Some(term) if term == start.1 => Ok(window),
-        _ => fail(format!("entry {} is not the one that the snapshot ends with", start.0)),
+        _ => fail(format!("entry {} does not match the last entry of the snapshot", start.0)),
     }
 }
 
@@ -138,11 +138,14 @@ fn check_vote(vote: &Vote, window: &LogWindow) -> Result<(), ConsensusError> {
     let last_term = window.term_of(window.last_held_index()).unwrap_or_default();
     if vote.commit > window.last_held_index() {
         let reason =
-            format!("entries up to {} were committed and it ends with {}", vote.commit, window.last_held_index());
+            format!("entries up to {} were committed, but it ends at {}", vote.commit, window.last_held_index());
         return Err(ConsensusError::Stored(reason));
     }
     if last_term > vote.term {
-        return Err(ConsensusError::Stored(format!("its last term is {last_term} and the vote's {}", vote.term)));
+        return Err(ConsensusError::Stored(format!(
+            "its last entry has term {last_term}, but the stored vote has term {}",
+            vote.term
+        )));
     }
     Ok(())
 }

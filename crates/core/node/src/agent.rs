@@ -387,7 +387,7 @@ impl Agent {
             self.synthesize_report(
                 resource,
                 ReportStatus::Failed { gone: true },
-                "the resource host died, and everything it ran was ended",
+                "the resource host died, and everything it ran was stopped",
             );
         }
     }

@@ -88,13 +88,15 @@ impl EndCause {
 impl std::fmt::Display for EndCause {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            EndCause::LogLost(loss) => return write!(f, "the log of this node is not what it was: {loss}"),
+            EndCause::LogLost(loss) => return write!(f, "the log of this node is outdated or incomplete: {loss}"),
             EndCause::LeaseEnded => "its lease ended, because no leader with a majority renewed it in time",
             EndCause::Removed => "the cluster has removed it",
             EndCause::Evicted => "the node is no longer part of the cluster",
-            EndCause::HostFinished => "its resource host has let go for good",
-            EndCause::StateDiffers => "its state is not that of the other nodes; `quorate events` names what differs",
-            EndCause::UnknownLevel => "the cluster has gone to a functional level that this program cannot run",
+            EndCause::HostFinished => "its resource host has released all resources and shut down",
+            EndCause::StateDiffers => {
+                "its state differs from that of the other nodes; `quorate events` shows the differences"
+            }
+            EndCause::UnknownLevel => "the cluster was raised to a functional level that this program cannot run",
         })
     }
 }

@@ -31,13 +31,13 @@ impl fmt::Display for StorageError {
             }
             StorageError::Foreign { path, found, expected } => write!(
                 f,
-                "{path} belongs to {found}, this is {expected}: set the state directory of this node, or empty it."
+                "{path} belongs to {found}, but this is {expected}: set the state directory of this node, or empty it."
             ),
             StorageError::Version { path, found } => {
                 write!(f, "{path} has format {found}, which this version cannot read: install the newer version again.")
             }
             StorageError::InUse { path } => write!(f, "{path} is in use by another process: stop that one first."),
-            StorageError::Stopped => f.write_str("The log stopped at an earlier error: start the service again."),
+            StorageError::Stopped => f.write_str("The log stopped after an earlier error: start the service again."),
         }
     }
 }

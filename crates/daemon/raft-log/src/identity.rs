@@ -47,7 +47,7 @@ impl Identity {
     pub(crate) fn check(&self, directory: &impl Directory) -> Result<(), StorageError> {
         let path = directory.path_of(NAME);
         let contents = directory.open(NAME)?.read_all()?;
-        let damaged = || StorageError::damaged(&path, "it does not read as an identity");
+        let damaged = || StorageError::damaged(&path, "it is not a valid identity file");
         let text = std::str::from_utf8(&contents).map_err(|_| damaged())?;
         let (format, found) = parse(text).ok_or_else(damaged)?;
         if found.text(format) != text {

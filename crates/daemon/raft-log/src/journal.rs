@@ -194,7 +194,7 @@ impl<D: Directory> Journal<D> {
     fn write_second_mark(&mut self) {
         let Some(mark) = &self.second_mark else { return };
         if let Err(error) = mark.write(self.next_sequence - 1) {
-            tracing::warn!("{error} From now on an older copy of the log may not be noticed.");
+            tracing::warn!("{error} From now on, an older copy of the log may go undetected.");
             self.second_mark = None;
         }
     }

@@ -118,7 +118,7 @@ fn start_second_mark<D: Directory>(
     acknowledged: u64,
 ) -> Option<SecondMarkFile<D>> {
     if let SecondMarkState::Unreadable(reason) = mark_state {
-        tracing::warn!("{reason}: it is written again, from the log that is there");
+        tracing::warn!("{reason}: rewriting it from the existing log");
     }
     let mut mark = mark?;
     match mark.start(directory, acknowledged) {
@@ -135,7 +135,7 @@ fn check_empty(directory: &impl Directory, names: &[String]) -> Result<(), Stora
     let foreign = names.iter().find(|name| parse_segment_name(name).is_some() || snapshot_file::is_snapshot_name(name));
     match foreign {
         Some(name) => {
-            let detail = format!("it is missing, but {name} is there");
+            let detail = format!("it is missing, but {name} exists");
             Err(StorageError::damaged(directory.path_of(identity::NAME), detail))
         }
         None => Ok(()),
@@ -184,7 +184,7 @@ impl Replay {
                 return damaged(offset, "a record is out of order");
             }
             if !self.apply(record, &mut segment, offset == 0) {
-                return damaged(offset, "a record does not fit to those before it");
+                return damaged(offset, "a record is inconsistent with the previous ones");
             }
             offset += size;
             if self.next_sequence <= mark.acknowledged + 1 {
@@ -197,7 +197,7 @@ impl Replay {
         let torn = rest.iter().any(|byte| *byte != 0);
         let proof = || record::find(rest, checksum_seed).any(|record| record.acknowledged >= missing);
         if last && missing <= mark.acknowledged || torn && (!last || proof()) {
-            return damaged(offset, &format!("record {missing} was acknowledged and is not there as it was written"));
+            return damaged(offset, &format!("record {missing} was acknowledged but is missing or corrupt"));
         }
         if offset == 0 && last {
             // The power failed just after this segment was created, so the previous one is still the last.

@@ -68,7 +68,7 @@ impl<D: Directory> SecondMarkFile<D> {
         });
         match parsed {
             None => {
-                SecondMarkState::Unreadable(format!("{} does not read as a mark", self.directory.path_of(&self.name)))
+                SecondMarkState::Unreadable(format!("{} is not a valid mark file", self.directory.path_of(&self.name)))
             }
             // The mark belongs to the node that this machine was before its settings were replaced.
             Some((number, acknowledged)) if self.text(number, acknowledged).as_bytes() != contents => {
@@ -148,7 +148,7 @@ impl SecondMarkState {
         }
         if *acknowledged >= next {
             let last = next - 1;
-            let what = format!("it is an older copy, which ends with record {last} of {acknowledged}");
+            let what = format!("it is an older copy, which ends at record {last} of {acknowledged}");
             return Err(StorageError::lost(path, what));
         }
         Ok(())

@@ -266,7 +266,7 @@ impl RandomAccessFile for SimulatedFile {
         match fails {
             false => Ok(()),
             true => {
-                let source = std::io::Error::other("the device does not write");
+                let source = std::io::Error::other("simulated write failure");
                 Err(StorageError::Io { path: format!("simulated/{}", self.file), operation: "Syncing", source })
             }
         }

@@ -57,9 +57,9 @@ pub(crate) fn read(
     if checksum(&contents, &[], checksum_seed) != expected.checksum {
         return Err(damaged("its checksum is wrong"));
     }
-    let snapshot = decode(&contents).ok_or_else(|| damaged("its header makes no sense"))?;
+    let snapshot = decode(&contents).ok_or_else(|| damaged("its header is invalid"))?;
     if (snapshot.index, snapshot.term) != (expected.index, expected.term) {
-        return Err(damaged("it is another snapshot than its name says"));
+        return Err(damaged("its contents do not match its name"));
     }
     Ok(snapshot)
 }

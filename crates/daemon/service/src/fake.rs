@@ -75,7 +75,7 @@ impl FakeService {
         let forwarder = Forwarder::new(Arc::new(Links::new(config).0));
         let controls = HostControls::new(events.clone());
         let router = Router { events: events.clone(), latest: latest.clone(), forwarder, controls };
-        let vault = Vault::new(ME.node, instance, Err("a stand-in has no key".into()), router.clone());
+        let vault = Vault::new(ME.node, instance, Err("a fake service has no key".into()), router.clone());
         let witnesses = WitnessStores::new(vault.clone(), runtime.handle().clone());
         let logs = ResourceLogs::start(&settings.state_dir, latest.clone());
         let api = ClientApi {
@@ -157,7 +157,7 @@ impl FakeCluster {
                 self.simulate(PlanStep::Client(command))
             }
             LogCommand::Member(MemberCommand::Evict { node }) => self.simulate(PlanStep::Evict(node)),
-            _ => Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, "This is no cluster")),
+            _ => Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, "This is not a real cluster")),
         }
     }
 

@@ -49,9 +49,9 @@ impl TryFrom<String> for WebListen {
     fn try_from(text: String) -> Result<WebListen, String> {
         let address = match text.trim() {
             "" => return Ok(WebListen(None)),
-            address => address
-                .parse()
-                .map_err(|_| format!("web_listen = {text:?} is no address with a port, as {DEFAULT_WEB_LISTEN}"))?,
+            address => address.parse().map_err(|_| {
+                format!("web_listen = {text:?} is not an address with a port, such as {DEFAULT_WEB_LISTEN}")
+            })?,
         };
         Ok(WebListen(Some(address)))
     }

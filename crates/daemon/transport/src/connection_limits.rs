@@ -44,7 +44,7 @@ impl<K: Ord + Clone + std::fmt::Display> ConnectionLimiter<K> {
             if counts.warned_at.is_none_or(|warned_at| warned_at.elapsed() > WARN_INTERVAL) {
                 counts.warned_at = Some(Instant::now());
                 tracing::warn!(
-                    "{caller} has {open} connections open, and all have {}: more are closed at once until others end",
+                    "{caller} has {open} connections open, of {} in total: new ones are rejected until others close",
                     counts.total
                 );
             }

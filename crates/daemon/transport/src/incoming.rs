@@ -51,7 +51,7 @@ fn incoming_with_timeout<S: Send + 'static, F: Future<Output = Result<S>> + Send
             let (stream, from) = match accepted {
                 Ok(accepted) => accepted,
                 Err(error) => {
-                    tracing::warn!("a connection cannot be taken in: {error}");
+                    tracing::warn!("cannot accept a connection: {error}");
                     tokio::time::sleep(ACCEPT_RETRY_INTERVAL).await;
                     continue;
                 }
@@ -67,7 +67,7 @@ fn incoming_with_timeout<S: Send + 'static, F: Future<Output = Result<S>> + Send
                 match tokio::time::timeout(setup_timeout, opened).await {
                     // The send fails if the server has stopped.
                     Ok(Ok(Some(stream))) => drop(sender.send(Ok(LimitedStream { stream, permit })).await),
-                    Ok(Err(error)) => tracing::debug!(%from, %error, "a connection was not taken in"),
+                    Ok(Err(error)) => tracing::debug!(%from, %error, "could not set up an incoming connection"),
                     Ok(Ok(None)) | Err(_) => {}
                 }
             });

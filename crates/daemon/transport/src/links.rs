@@ -293,7 +293,7 @@ impl Links {
         match result {
             Ok(Ok(reply)) => forwarded_from_wire(reply.into_inner()).unwrap_or(Forwarded::Retry),
             Ok(Err(status)) => {
-                tracing::debug!(node = %to, "not done by the peer: {}", status.message());
+                tracing::debug!(node = %to, "request to the peer failed: {}", status.message());
                 Forwarded::Retry
             }
             Err(_) => Forwarded::Retry,

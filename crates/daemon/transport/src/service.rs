@@ -371,7 +371,7 @@ pub async fn serve_with(
     shutdown: impl Future<Output = ()>,
 ) -> Result<(), tonic::transport::Error> {
     if let Err(error) = tcp_options::configure_listener(&listener) {
-        tracing::warn!(%error, "packets between nodes may be larger than a path passes on, and lost connections stay open");
+        tracing::warn!(%error, "cannot set TCP options: packets between nodes may exceed the path MTU, and dead connections stay open");
     }
     let (close, closing) = watch::channel(false);
     service.closing = closing;

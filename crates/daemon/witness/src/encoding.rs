@@ -49,10 +49,10 @@ pub(crate) fn encode(owner: Owner, version: u64, record: Record) -> String {
 pub(crate) fn decode(owner: Owner, version: u64, text: &[u8]) -> Result<Record, WitnessStoreError> {
     let damaged =
         |detail: String| WitnessStoreError::new(format!("version {version} of the witness's record {detail}"));
-    let text = std::str::from_utf8(text).map_err(|_| damaged("is no text".into()))?;
+    let text = std::str::from_utf8(text).map_err(|_| damaged("is not valid text".into()))?;
     match parse(text).map_err(damaged)? {
         (found_owner, found_version, record) if (found_owner, found_version) == (owner, version) => Ok(record),
-        _ => Err(damaged("is that of another witness".into())),
+        _ => Err(damaged("belongs to another witness".into())),
     }
 }
 
@@ -76,13 +76,13 @@ pub(crate) fn apply_committed(owner: Owner, record: Record, committed: Option<&[
 
 /// Parses a record with its owner and version. The error text completes a sentence whose subject is the record.
 pub(crate) fn parse(text: &str) -> Result<(Owner, u64, Record), String> {
-    let (header, body) = text.split_once('\n').ok_or("is not complete")?;
-    let checksum = header.strip_prefix(HEADER_PREFIX).ok_or("is none")?;
+    let (header, body) = text.split_once('\n').ok_or("is incomplete")?;
+    let checksum = header.strip_prefix(HEADER_PREFIX).ok_or("has an invalid header")?;
     if u32::from_str_radix(checksum, 16) != Ok(crc32fast::hash(body.as_bytes())) {
         return Err("is damaged".into());
     }
     let json: RecordJson = serde_json::from_str(body).map_err(|error| format!("cannot be read: {error}"))?;
-    let cluster = json.cluster.parse().map_err(|_| "is that of no cluster")?;
+    let cluster = json.cluster.parse().map_err(|_| "has an invalid cluster ID")?;
     let vote = match json.vote {
         Vote::HeldBy { node, storage } => WitnessVote::Held(VoterId { node: NodeId(node), storage }),
         Vote::FreeAfter { term, index } => WitnessVote::Free((term, index)),

@@ -96,7 +96,7 @@ impl WitnessStore for AnyWitnessStore {
 pub fn execute(store: &mut dyn WitnessStore, request: WitnessRequest) -> Result<WitnessResponse, WitnessStoreError> {
     let found = |found| match found {
         Some((version, record)) => Ok(WitnessResponse::Found { version, record }),
-        None => Err(WitnessStoreError::new("the witness has no record there: what it had was deleted")),
+        None => Err(WitnessStoreError::new("the witness has no record there: it was deleted")),
     };
     match request {
         WitnessRequest::Read => found(store.read()?),

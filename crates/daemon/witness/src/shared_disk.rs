@@ -44,7 +44,7 @@ impl SharedDisk {
     fn read_block(&self) -> Result<BlockContents, WitnessStoreError> {
         let bytes = self.blocks.read(self.block()).map_err(store_error)?;
         let damaged = |detail: String| WitnessStoreError::new(format!("the witness's record on the disk {detail}"));
-        let text = String::from_utf8(bytes).map_err(|_| damaged("is no text".into()))?;
+        let text = String::from_utf8(bytes).map_err(|_| damaged("is not valid text".into()))?;
         if text.is_empty() {
             return Ok(BlockContents { text, own: None });
         }
@@ -56,7 +56,7 @@ impl SharedDisk {
     fn check_mark(&self) -> Result<(), WitnessStoreError> {
         match self.blocks.read(0).map_err(store_error)? == self.mark.as_bytes() {
             true => Ok(()),
-            false => Err(WitnessStoreError::new("the disk is no longer that of the witness")),
+            false => Err(WitnessStoreError::new("the disk no longer belongs to the witness")),
         }
     }
 }
@@ -74,7 +74,7 @@ impl WitnessStore for SharedDisk {
         let contents = self.read_block()?;
         match contents.own {
             None if version == 1 => self.check_mark()?,
-            None => return Err(WitnessStoreError::new("the witness has no record on the disk any more")),
+            None => return Err(WitnessStoreError::new("the witness no longer has a record on the disk")),
             Some((latest, _)) if latest + 1 < version => {
                 return Err(WitnessStoreError::new("an older copy of the witness's record is on the disk"));
             }

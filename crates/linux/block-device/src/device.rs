@@ -83,7 +83,7 @@ impl Device {
         let [high, low] = (buffer.len() as u16).to_be_bytes();
         let command = [RESERVE_IN, service_action, 0, 0, 0, 0, 0, high, low, 0];
         if !self.scsi(ioctl::scsi_read, &command, buffer)? {
-            return Err(DeviceError::Io(io::Error::other("the disk has compared something, and was to read")));
+            return Err(DeviceError::Io(io::Error::other("the disk reported a miscompare for a read command")));
         }
         let (header, rest) = buffer.split_at(8);
         let length = u32::from_be_bytes([header[4], header[5], header[6], header[7]]) as usize;
@@ -162,7 +162,7 @@ fn with_retries(mut call: impl FnMut() -> io::Result<i32>) -> Result<(), DeviceE
 }
 
 fn status_error(status: i32) -> DeviceError {
-    DeviceError::Io(io::Error::other(format!("the disk answers with status {status:#x}")))
+    DeviceError::Io(io::Error::other(format!("the disk returned status {status:#x}")))
 }
 
 fn ioctl_error(error: io::Error) -> DeviceError {

@@ -39,7 +39,7 @@ impl fmt::Display for DeviceError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             DeviceError::Conflict => f.write_str("another node has reserved it"),
-            DeviceError::Unsupported => f.write_str("it takes no reservations"),
+            DeviceError::Unsupported => f.write_str("it does not support reservations"),
             DeviceError::Io(error) => error.fmt(f),
         }
     }

@@ -35,7 +35,7 @@ impl BlockDevice {
     /// Atomically writes `after` if the block contains `before`. Returns false if it contains something else.
     pub(crate) fn compare_and_write(&self, block: u64, before: &str, after: &str) -> Result<bool, DeviceError> {
         if before.len().max(after.len()) > self.block_bytes {
-            return Err(DeviceError::Io(io::Error::other("a block is not that long")));
+            return Err(DeviceError::Io(io::Error::other("the data does not fit in one block")));
         }
         let mut data = vec![0; 2 * self.block_bytes];
         data[..before.len()].copy_from_slice(before.as_bytes());

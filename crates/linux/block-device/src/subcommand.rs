@@ -47,7 +47,7 @@ pub fn run(arguments: impl Iterator<Item = OsString>) -> ExitCode {
     let args: Vec<String> = arguments.map(|arg| arg.to_string_lossy().into_owned()).collect();
     let result = match DiskOperation::from_args(&args) {
         Some(operation) => execute(operation),
-        None => Err(OperationError::failed("it is not said what is to be done with which disk")),
+        None => Err(OperationError::failed("missing or invalid arguments: expected an operation and a disk")),
     };
     let exit = match result {
         Ok(()) => DiskExit::Done,
@@ -126,20 +126,20 @@ fn acquire(machine: &Machine, disk: &Disk, claimant: Option<Claimant>, until: Bo
 fn mount(machine: &Machine, device: &str, directory: &Path, options: &str) -> OperationError {
     let display = directory.display();
     if let Err(error) = std::fs::create_dir_all(directory) {
-        return OperationError::failed(format!("the folder {display} cannot be made: {error}"));
+        return OperationError::failed(format!("cannot create the directory {display}: {error}"));
     }
     match directory.canonicalize() {
         Ok(real) if real == directory => {}
         Ok(real) => {
             return OperationError::failed(format!(
-                "{display} is {} in truth: MountPoints has to name that",
+                "{display} resolves to {}: use that path in MountPoints",
                 real.display()
             ));
         }
         Err(error) => return OperationError::failed(format!("{display}: {error}")),
     }
     if let Some(other) = mounts::at(&machine.mounts(), directory).last() {
-        return OperationError(DiskExit::InUse, format!("{} is mounted at {display} already", other.source));
+        return OperationError(DiskExit::InUse, format!("{} is already mounted at {display}", other.source));
     }
     let mut command = Command::new("mount");
     if !options.is_empty() {

@@ -68,7 +68,7 @@ impl Zone {
         })?;
         let name = parse(&server.zone)?;
         if name.is_root() {
-            return Err(invalid("the zone is not named".to_owned()));
+            return Err(invalid("no zone is set".to_owned()));
         }
         let signer = server.key.as_ref().map(create_signer).transpose()?;
         Ok(Zone { host, port, name, signer, timeout: REQUEST_TIMEOUT })
@@ -108,7 +108,7 @@ impl Zone {
     /// valid signature.
     pub(crate) async fn send(&self, mut request: Message) -> Result<Message, DnsError> {
         let unusable = |error: &dyn fmt::Display| {
-            DnsError::new(Win32Code::DNS_ERROR_BAD_PACKET, format!("no question can be made of this: {error}"))
+            DnsError::new(Win32Code::DNS_ERROR_BAD_PACKET, format!("cannot encode the request: {error}"))
         };
         let verifier = match &self.signer {
             Some(signer) => request.finalize(signer, now_s()).map_err(|error| unusable(&error))?,
@@ -143,12 +143,12 @@ impl Zone {
         let bad_response = |why: &str| {
             DnsError::new(
                 Win32Code::DNS_ERROR_BAD_PACKET,
-                format!("the answer of {} cannot be used: {why}", self.display_address()),
+                format!("invalid response from {}: {why}", self.display_address()),
             )
         };
         let response = Message::from_vec(bytes).map_err(|error| bad_response(&error.to_string()))?;
         if response.id != id || response.message_type != MessageType::Response {
-            return Err(bad_response("it answers another question"));
+            return Err(bad_response("it does not match the request"));
         }
         if let Some(error) = response.signature().and_then(|signature| signature.data.error) {
             let key = self.signer.as_ref().map_or_else(String::new, |signer| display_name(signer.signer_name()));
@@ -163,7 +163,7 @@ impl Zone {
     }
 
     async fn exchange(&self, request: &[u8]) -> io::Result<Vec<u8>> {
-        let length = u16::try_from(request.len()).map_err(|_| io::Error::other("the question is too long"))?;
+        let length = u16::try_from(request.len()).map_err(|_| io::Error::other("the request is too long"))?;
         let mut connection = TcpStream::connect((self.host.as_str(), self.port)).await?;
         connection.write_all(&[&length.to_be_bytes()[..], request].concat()).await?;
         let length = connection.read_u16().await?;
@@ -197,7 +197,7 @@ fn host_and_port(text: &str) -> Option<(String, u16)> {
 pub(crate) fn create_signer(key: &Key) -> Result<TSigner, DnsError> {
     let known = ALGORITHMS.iter().find(|(name, _)| key.algorithm.trim_end_matches('.').eq_ignore_ascii_case(name));
     let Some((_, algorithm)) = known else {
-        let message = format!("keys of {} are not used here: make one with hmac-sha256", key.algorithm);
+        let message = format!("{} keys are not supported: create one with hmac-sha256", key.algorithm);
         return Err(invalid(message));
     };
     let unusable = |error: &dyn fmt::Display| invalid(format!("the key {} cannot be used: {error}", key.name));
@@ -208,7 +208,7 @@ pub(crate) fn create_signer(key: &Key) -> Result<TSigner, DnsError> {
 /// Parses a fully qualified name, with or without the trailing dot. Internationalized names are converted to Punycode.
 pub(crate) fn parse(text: &str) -> Result<Name, DnsError> {
     let mut name = Name::from_str_relaxed(text.trim()).map_err(|error| {
-        DnsError::new(Win32Code::DNS_ERROR_INVALID_NAME_CHAR, format!("`{text}` cannot be a name in the DNS: {error}"))
+        DnsError::new(Win32Code::DNS_ERROR_INVALID_NAME_CHAR, format!("`{text}` is not a valid DNS name: {error}"))
     })?;
     name.set_fqdn(true);
     Ok(name)

@@ -26,9 +26,8 @@ impl DnsError {
     pub(crate) fn from_response_code(code: ResponseCode, zone: &str) -> DnsError {
         let (code, message) = match code {
             ResponseCode::Refused => {
-                let message = format!(
-                    "the server refuses to change {zone}: it has to permit that to the key, or to this machine"
-                );
+                let message =
+                    format!("the server refuses to change {zone}: it must allow updates from this key or this machine");
                 (Win32Code::DNS_ERROR_RCODE_REFUSED, message)
             }
             // Knot also returns this when it has the zone but requires a different key.
@@ -40,16 +39,16 @@ impl DnsError {
                 (Win32Code::DNS_ERROR_RCODE_NOTZONE, format!("the server says that the name is not in {zone}"))
             }
             ResponseCode::NotImp => {
-                (Win32Code::DNS_ERROR_RCODE_NOT_IMPLEMENTED, "the server takes no updates (NOTIMP)".to_owned())
+                (Win32Code::DNS_ERROR_RCODE_NOT_IMPLEMENTED, "the server does not support updates (NOTIMP)".to_owned())
             }
             ResponseCode::ServFail => {
-                (Win32Code::DNS_ERROR_RCODE_SERVER_FAILURE, "the server failed (SERVFAIL): its log says why".to_owned())
+                (Win32Code::DNS_ERROR_RCODE_SERVER_FAILURE, "the server failed (SERVFAIL): see its log".to_owned())
             }
             ResponseCode::FormErr => (
                 Win32Code::DNS_ERROR_RCODE_FORMAT_ERROR,
                 "the server did not understand the update (FORMERR)".to_owned(),
             ),
-            other => (Win32Code::DNS_ERROR_BAD_PACKET, format!("the server answers: {other}")),
+            other => (Win32Code::DNS_ERROR_BAD_PACKET, format!("the server responded: {other}")),
         };
         DnsError { code, message }
     }
@@ -65,7 +64,7 @@ impl DnsError {
                 Win32Code::DNS_ERROR_RCODE_BADTIME,
                 "the clock of this machine differs from that of the server by more than five minutes".to_owned(),
             ),
-            _ => (Win32Code::DNS_ERROR_RCODE_BADSIG, format!("the server has another secret for the key {key}")),
+            _ => (Win32Code::DNS_ERROR_RCODE_BADSIG, format!("the server has a different secret for the key {key}")),
         };
         DnsError { code, message }
     }

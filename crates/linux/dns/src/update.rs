@@ -53,8 +53,10 @@ impl Zone {
                 return Ok(());
             }
         }
-        let message =
-            format!("{} is in the zone already, with records that this cluster did not make", display_name(&name));
+        let message = format!(
+            "{} already exists in the zone, with records that this cluster did not create",
+            display_name(&name)
+        );
         Err(DnsError::new(Win32Code::DNS_ERROR_RECORD_ALREADY_EXISTS, message))
     }
 
@@ -76,7 +78,7 @@ impl Zone {
     pub async fn register_reverse(&self, address: IpAddr, name: &str, ttl_s: u32) -> Result<(), DnsError> {
         let reverse = reverse_name(address);
         let zone = self.zone_of(&reverse).await?.ok_or_else(|| {
-            let message = format!("the server has no zone for the names of addresses such as {address}");
+            let message = format!("the server has no reverse zone for {address}");
             DnsError::new(Win32Code::DNS_ERROR_RCODE_NOTZONE, message)
         })?;
         let added = Record::from_rdata(reverse.clone(), ttl_s, RData::PTR(PTR(parse(name)?)));

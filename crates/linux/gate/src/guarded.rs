@@ -17,11 +17,11 @@ impl GuardedAddresses {
         let address = address.to_canonical();
         let broadcast = matches!(address, IpAddr::V4(v4) if v4.is_broadcast());
         if address.is_unspecified() || address.is_multicast() || address.is_loopback() || broadcast {
-            let message = format!("{address} is not an address that a client reaches over a network");
+            let message = format!("{address} is not an address that clients can reach over a network");
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         if self.addresses.contains_key(&address) {
-            return Err(io::Error::new(io::ErrorKind::AlreadyExists, format!("{address} is guarded already")));
+            return Err(io::Error::new(io::ErrorKind::AlreadyExists, format!("{address} is already guarded")));
         }
         Ok(address)
     }

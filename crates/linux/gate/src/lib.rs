@@ -127,7 +127,7 @@ impl Prepared {
                 }
                 nftables().map_err(|nftables_error| {
                     let message =
-                        format!("no gate can be made. Strict form: {strict_error}. nftables form: {nftables_error}");
+                        format!("cannot create a gate. Strict form: {strict_error}. nftables form: {nftables_error}");
                     io::Error::new(nftables_error.kind(), message)
                 })
             }),

@@ -19,7 +19,7 @@ impl GateName {
         let lower_hex = |byte: u8| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte);
         if digits.len() != GateName::LENGTH || !digits.bytes().all(lower_hex) {
             let message =
-                format!("a gate's name is {} lower-case hexadecimal digits, not {digits:?}", GateName::LENGTH);
+                format!("a gate name must be {} lower-case hexadecimal digits, not {digits:?}", GateName::LENGTH);
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         Ok(GateName(digits.to_string()))

@@ -76,7 +76,7 @@ pub(crate) fn messages(datagram: &[u8]) -> impl Iterator<Item = NetlinkMessage<R
         let decoded = NetlinkMessage::<RouteNetlinkMessage>::deserialize(&strip_unused_attributes(message));
         decoded
             .inspect_err(|error| {
-                WARNED.call_once(|| tracing::warn!("a message of the kernel about the network is left out: {error}"));
+                WARNED.call_once(|| tracing::warn!("ignoring a netlink message that cannot be decoded: {error}"));
             })
             .ok()
     })

@@ -51,7 +51,7 @@ pub(crate) fn serve(volume_dir: &VolumeDir, name: &str, members: Vec<String>, re
     let tracking = thread::spawn(move || tracker.run(&pipes.join("nfsd/cld")));
     start(&control)?;
     ready();
-    tracking.join().unwrap_or_else(|_| Err(Error::other("the thread that keeps its clients has failed")))
+    tracking.join().unwrap_or_else(|_| Err(Error::other("the thread that tracks its clients has failed")))
 }
 
 fn export(directory: &Path) -> Result<()> {

@@ -13,7 +13,7 @@ use std::os::unix::fs::MetadataExt;
 pub fn fork() -> Result<Option<Pid>> {
     // A directory has two links plus one per subdirectory, here one per thread. This is cheaper than listing them.
     if std::fs::metadata("/proc/self/task")?.nlink() != 3 {
-        return Err(Error::new(ErrorKind::ResourceBusy, "a process with several threads cannot go on as two"));
+        return Err(Error::new(ErrorKind::ResourceBusy, "cannot fork a process with several threads"));
     }
     // SAFETY: this is the only thread, so the child inherits no lock or half-updated state from another thread.
     #[allow(unsafe_code, reason = "see Cargo.toml")]

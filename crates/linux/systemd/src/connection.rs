@@ -46,7 +46,7 @@ impl Systemd {
         call(&bus, PATH, MANAGER, "Subscribe", &()).await.map_err(|error| UnitError::from_call("systemd", error))?;
         let paths: Vec<String> = property(&bus, PATH, MANAGER, "UnitPath").await?;
         let directories = Directories::from_unit_path(paths.into_iter().map(PathBuf::from))
-            .ok_or_else(|| UnitError::Refused("systemd names no directories for drop-ins".into()))?;
+            .ok_or_else(|| UnitError::Refused("systemd reports no directories for drop-ins".into()))?;
         Ok(Systemd { bus, directories: Arc::new(directories) })
     }
 
@@ -136,5 +136,5 @@ where
     let read = call(bus, path, PROPERTIES, "Get", &(interface, name)).await;
     let body = read.map_err(|error| UnitError::from_call(name, error))?.body();
     let value: OwnedVariant = body.deserialize().map_err(|error| UnitError::from_call(name, error))?;
-    value.try_into().map_err(|_| UnitError::Refused(format!("systemd's property {name} is of another type")))
+    value.try_into().map_err(|_| UnitError::Refused(format!("systemd's property {name} has an unexpected type")))
 }

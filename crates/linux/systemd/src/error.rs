@@ -78,16 +78,18 @@ impl UnitError {
 impl fmt::Display for UnitError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            UnitError::NoSystemd(why) => write!(f, "no systemd answers on this machine: {why}"),
+            UnitError::NoSystemd(why) => write!(f, "cannot reach systemd on this machine: {why}"),
             UnitError::Unknown(service) => write!(f, "there is no service {service}"),
             UnitError::Masked(service) => write!(f, "{service} is masked, so it cannot be started"),
             UnitError::Unusable(service) => {
-                write!(f, "systemd cannot use the file of {service}: systemctl status {service}")
+                write!(f, "systemd cannot load the unit file of {service}: systemctl status {service}")
             }
-            UnitError::Denied(what) => write!(f, "{what}: this user may not do that"),
-            UnitError::NotStarted { service, result } => write!(f, "{service} does not run after its start: {result}"),
+            UnitError::Denied(what) => write!(f, "{what}: permission denied"),
+            UnitError::NotStarted { service, result } => {
+                write!(f, "{service} is not running after it was started: {result}")
+            }
             UnitError::NotStopped { service, result } => write!(f, "{service} has not stopped: {result}"),
-            UnitError::TimedOut(what) => write!(f, "{what}: systemd has not answered in time"),
+            UnitError::TimedOut(what) => write!(f, "{what}: systemd did not respond in time"),
             UnitError::Refused(why) => f.write_str(why),
             UnitError::DropIn(why) => write!(f, "a drop-in cannot be changed: {why}"),
         }

@@ -163,10 +163,10 @@ impl Service {
     async fn failure_reason(&self, job_result: String) -> String {
         let service_result: Result<String, _> = self.systemd.property(self.path.as_str(), SERVICE, "Result").await;
         match (job_result.as_str(), service_result.as_deref()) {
-            ("done", Ok("success")) => "it has ended again".into(),
+            ("done", Ok("success")) => "it exited immediately".into(),
             ("done" | "failed", Ok(result)) => result.into(),
             // AssertPathExists= and the like.
-            ("assert", _) => "a condition in its file or in a drop-in forbids it".into(),
+            ("assert", _) => "a condition in its unit file or in a drop-in forbids it".into(),
             _ => job_result,
         }
     }

@@ -28,11 +28,11 @@ macro_rules! events {
 
 events! {
     5 "A node is down, and its groups start on other nodes."
-        "Nothing was heard from it until its lease had expired, its service was restarted, or its machine was switched off."
-        "Check the machine, its network and the log of the service: `journalctl -u quorate`. The node joins again by itself.";
-    9 "A node is down. Everything that it ran has ended, and its groups start on other nodes."
+        "It did not respond before its lease expired, its service was restarted, or its machine was switched off."
+        "Check the machine, its network and the log of the service: `journalctl -u quorate`. The node rejoins automatically.";
+    9 "A node is down. All its resources have stopped, and its groups start on other nodes."
         "Its service was stopped, died or lost its lease."
-        "Nothing, if you stopped it. Otherwise see `journalctl -u quorate` on that machine; the service restarts by itself.";
+        "Nothing, if you stopped it. Otherwise see `journalctl -u quorate` on that machine; the service restarts automatically.";
     10 "A node is paused, and its groups move to other nodes."
         "It was requested with `quorate node drain`."
         "After your work on the machine: `quorate node resume NODE --failback immediate`.";
@@ -45,17 +45,17 @@ events! {
     13 "A group stays on a node that is being drained."
         "The group is locked, or no other node can run it."
         "`quorate explain GROUP` says why each node cannot run it.";
-    14 "A node is drained: it owns no groups any more."
+    14 "A node is drained: it no longer owns any groups."
         "All its groups have moved away."
         "Work on the machine, then `quorate node resume NODE`.";
     15 "A drain has failed: some groups are still on the node."
         "No other node can run them, or the node went down."
-        "`quorate explain GROUP` for each of them. They keep running until the service of the node stops.";
-    22 "A newer program is replacing the service of a node. What the node runs keeps running."
+        "Run `quorate explain GROUP` for each of them. They keep running until the service of the node stops.";
+    22 "A newer program is replacing the service of a node. The node's resources keep running."
         "The package was upgraded, or it was requested with `quorate node hand-over`."
         "Nothing.";
     23 "A newer program has replaced the service of a node."
-        "The hand-over has ended."
+        "The hand-over is complete."
         "Nothing.";
     25 "A service did not report in time that it was replaced."
         "The new program took too long, or could not take over."
@@ -66,28 +66,28 @@ events! {
     29 "A node has joined."
         "Its service was started, or it has a lease again."
         "Nothing.";
-    31 "A node is paused: what runs there keeps running, and nothing new starts there."
+    31 "A node is paused: its resources keep running, and nothing new starts there."
         "It was requested with `quorate node pause`."
         "After your work: `quorate node resume NODE`.";
-    36 "A node is not quarantined, although its service ended again and again."
-        "Too many nodes are quarantined already, or there is no other node to run its groups."
-        "Find out why its service ends: `journalctl -u quorate` on that machine.";
+    36 "A node is not quarantined, although its service failed repeatedly."
+        "Too many nodes are already quarantined, or there is no other node to run its groups."
+        "Find out why its service fails: `journalctl -u quorate` on that machine.";
     38 "A node is quarantined: it may not join for a while."
-        "Its service ended several times within an hour, and nobody had stopped it (QuarantineThreshold)."
+        "Its service ended unexpectedly several times within an hour (QuarantineThreshold)."
         "Find out why, then let it join at once with `quorate node clear-quarantine NODE`.";
     39 "A node may join again."
         "Its quarantine has ended, or was cleared."
         "Nothing.";
     43 "A group waits before it starts on its new node."
         "On its old node, `terminate` of a resource may still be running."
-        "Nothing: the group starts after the time limit of `terminate`.";
-    44 "A group is not started, because a part of it may still run on its old node."
+        "Nothing: the group starts after the timeout of `terminate`.";
+    44 "A group is not started, because part of it may still be running on its old node."
         "`terminate` of a resource failed there."
-        "Switch the machine off, then type `quorate node confirm-off NODE`. A power agent does both: `quorate node power-agent NODE`.";
+        "Switch the machine off, then run `quorate node confirm-off NODE`. A power agent does both: `quorate node power-agent NODE`.";
     45 "A group that had to wait for its old node may start."
-        "The time limit of `terminate` has passed, the old node has joined again, or its machine is off."
+        "The timeout of `terminate` has passed, the old node has rejoined, or its machine is off."
         "Nothing.";
-    50 "A node takes groups again."
+    50 "A node accepts groups again."
         "It was requested with `quorate node resume`."
         "Nothing.";
     51 "A group does not return to the node that it was drained from."
@@ -96,7 +96,7 @@ events! {
     54 "The whole cluster is being shut down."
         "It was requested with `quorate cluster shutdown`."
         "`systemctl start quorate` on each node starts it again.";
-    69 "The state of a node differs from that of the other nodes. Its service restarts, and copies their state."
+    69 "The state of a node differs from that of the other nodes. Its service restarts, and rebuilds the state from its snapshot and log."
         "The memory or a disk of the machine is damaged, or the program has a bug."
         "Test the memory and the disk of the machine. If it happens again, report it.";
     71 "A group will return to a node that it prefers when its failback window begins."
@@ -105,10 +105,10 @@ events! {
     73 "A group returns to a node that it prefers."
         "The node is up again, and AutoFailbackType of the group is 1."
         "Nothing. With AutoFailbackType=0 the group would stay.";
-    83 "A move is queued: the cluster tries it until it succeeds."
+    83 "A move is queued: the cluster retries it until it succeeds."
         "The move is not possible now, and was requested with `--queue`."
         "`quorate explain GROUP` says what it waits for; `quorate group cancel GROUP` cancels it.";
-    84 "A queued move has ended, because the group is on its target already."
+    84 "A queued move has ended, because the group is already on its target."
         "Something else has moved it there."
         "Nothing.";
     85 "A queued move was cancelled."
@@ -118,7 +118,7 @@ events! {
         "It is possible now."
         "Nothing.";
     87 "A queued move was cancelled."
-        "With the present configuration its target can never run the group."
+        "With the current configuration its target can never run the group."
         "`quorate explain GROUP` says why.";
     89 "A queued move was cancelled."
         "It was requested with `quorate group cancel`."
@@ -131,14 +131,14 @@ events! {
         "Nothing.";
     92 "A move has failed, and the group returns to its old node, or to the node that it prefers."
         "A resource did not start on the target, and the move was requested with `--return-on-error` or `--failback`."
-        "`quorate resource log RESOURCE` has what it printed there.";
+        "`quorate resource log RESOURCE` shows its output there.";
     96 "A group is taken offline to make room for a group of higher priority."
         "No node has room for both, according to what resources need and nodes offer."
-        "Nothing: it starts as soon as a node has room. You can also add room, or change Priority.";
-    99 "A group has another owner, but stays offline there."
+        "Nothing: it starts as soon as a node has room. You can also add capacity, or change Priority.";
+    99 "A group has a new owner, but stays offline there."
         "It had to leave its node, and no node that is up can run it."
         "`quorate explain GROUP` says why each node cannot run it.";
-    100 "A group has another owner."
+    100 "A group has a new owner."
         "The event names the cause: a request, a drain, a failure, or the loss of the node."
         "`quorate explain GROUP` shows the events that led to it.";
     101 "A group moves together with another group."
@@ -148,15 +148,15 @@ events! {
         "The target went down, was paused, or can no longer run the group."
         "`quorate group move GROUP` chooses another target.";
     105 "A group stays offline, and waits for a node that can run it."
-        "Possible owners, affinity rules, anti-affinity or a lack of room exclude every node that is up."
+        "Possible owners, affinity rules, anti-affinity or a lack of capacity exclude every node that is up."
         "`quorate explain GROUP` says which of them excludes each node.";
-    106 "A group no longer waits: its node can run it."
+    106 "A group is no longer waiting: its node can run it."
         "The obstacle is gone."
         "Nothing.";
     136 "A group is going online."
         "It was requested."
         "Nothing.";
-    137 "A group is going online on a certain node."
+    137 "A group is going online on a specific node."
         "It was requested."
         "Nothing.";
     138 "A group is going offline."
@@ -174,7 +174,7 @@ events! {
     142 "The cluster has started, and now starts its groups by priority."
         "Groups have different priorities."
         "Nothing.";
-    145 "A group starts on another node than the one that it prefers."
+    145 "A group starts on a node other than the one that it prefers."
         "The preferred node did not come up in time."
         "Nothing.";
     146 "The groups of the next priority start."
@@ -184,8 +184,8 @@ events! {
         "It has a GroupStartDelay."
         "Nothing.";
     150 "The groups of the next priority start, although a group of higher priority is not online yet."
-        "That group takes too long."
-        "`quorate explain GROUP` for the slow group.";
+        "That group is taking too long."
+        "Run `quorate explain GROUP` for the slow group.";
     151 "A group set is ready: groups that depend on it may start."
         "Enough of its groups are online."
         "Nothing.";
@@ -194,7 +194,7 @@ events! {
         "Nothing.";
     153 "A group does not start yet."
         "It starts after another group or group set, which is not ready."
-        "`quorate explain GROUP` for the group that it waits for.";
+        "Run `quorate explain GROUP` for the group that it waits for.";
     154 "A group that had to wait for others starts."
         "The others are ready."
         "Nothing.";
@@ -202,16 +202,16 @@ events! {
         "GroupDependencyTimeout has passed."
         "Check whether it works without the other one: `quorate explain GROUP`.";
     190 "A resource has failed, and the cluster does not recover it."
-        "It was online against its persistent state, or its group is leaving the node anyway."
-        "Nothing. `quorate resource log RESOURCE` has what it printed.";
+        "It was online although its persistent state is offline, or its group is leaving the node anyway."
+        "Nothing. `quorate resource log RESOURCE` shows its output.";
     192 "A resource has failed, and is restarted on its node."
-        "The event has the reason that its type gave. It has not used up its restarts (RestartThreshold, RestartPeriod)."
-        "`quorate resource log RESOURCE` has what it printed.";
+        "The event includes the reason that its type reported. It has not used up its restarts (RestartThreshold, RestartPeriod)."
+        "`quorate resource log RESOURCE` shows its output.";
     193 "A resource has failed, and its group fails over."
         "It has used up its restarts on this node, or the node is paused."
-        "`quorate resource log RESOURCE` has what it printed there.";
+        "`quorate resource log RESOURCE` shows its output there.";
     197 "A resource has failed, and stays Failed."
-        "It has used up its restarts and its group the failovers, no other node can run it, or RestartAction forbids a restart."
+        "It has used up its restarts and its group has used up its failovers, no other node can run it, or RestartAction forbids a restart."
         "`quorate resource log RESOURCE` shows why it fails. Correct that, then `quorate resource online RESOURCE`.";
     203 "A resource refuses requests for now."
         "Its type has locked it, for example during a backup."
@@ -222,11 +222,11 @@ events! {
     207 "A resource is in maintenance mode: failed health checks have no effect."
         "It was requested with `quorate resource maintenance`."
         "After your work: `quorate resource maintenance RESOURCE off`.";
-    208 "A resource is no longer in maintenance mode: health checks have an effect again."
+    208 "A resource is no longer in maintenance mode: failed health checks trigger recovery again."
         "Its maintenance mode was cleared."
         "Nothing.";
-    209 "A resource in maintenance mode has ended, and is not restarted before the mode is cleared."
-        "The event has the reason that its type gave."
+    209 "A resource in maintenance mode has stopped, and is not restarted until the mode is cleared."
+        "The event includes the reason that its type reported."
         "`quorate resource maintenance RESOURCE off` starts it again.";
     210 "A resource in maintenance mode is healthy again."
         "Its health check succeeds."
@@ -243,11 +243,11 @@ events! {
     214 "A group waits until the network of its address is back."
         "The network has failed on its node, and no other node can take the group."
         "Check the network: `quorate explain NETWORK`.";
-    215 "An address is started again, because its network is back."
+    215 "An address is restarted, because its network is back."
         "The network works again on its node."
         "Nothing.";
     216 "A network is back on another node. The group moves there, unless the network returns to its owner first."
-        "Networks come back on one node after the other."
+        "A network often recovers on one node before the others."
         "Nothing.";
     217 "A group is online."
         "All its resources are online."
@@ -256,15 +256,15 @@ events! {
         "It was requested, or the group is moving to another node."
         "`quorate explain GROUP` says which.";
     219 "Only some resources of a group are online."
-        "The others were taken offline, wait, or do not start."
+        "The others were taken offline, are waiting, or cannot start."
         "`quorate explain GROUP` names them.";
     220 "A group has failed."
         "One of its resources has failed, and is not restarted automatically."
-        "`quorate explain GROUP` says why, and what helps.";
+        "`quorate explain GROUP` says why, and what to do.";
     221 "A resource did not stop as requested, and was terminated."
-        "It failed while it was being stopped, or reported nothing for longer than PendingTimeout."
-        "`quorate resource log RESOURCE` has what it printed. Nothing of it is left running.";
-    232 "The cluster tries a resource again that had stayed Failed."
+        "It failed while it was being stopped, or reported no progress for longer than PendingTimeout."
+        "`quorate resource log RESOURCE` shows its output. No part of it is left running.";
+    232 "The cluster retries a resource that had stayed Failed."
         "RetryPeriodOnFailure has passed."
         "Nothing.";
     254 "A resource is going online."
@@ -273,7 +273,7 @@ events! {
     255 "A resource is going offline."
         "It was requested."
         "`quorate resource online RESOURCE` brings it back.";
-    256 "A resource is being ended at once."
+    256 "A resource is being terminated at once."
         "It was requested with `--force`, or its start hung."
         "Nothing.";
     257 "A resource is being restarted."
@@ -299,17 +299,17 @@ events! {
         "Nothing: its groups stay.";
     341 "A health fault was reported."
         "A monitor has found the problem that the event names."
-        "Solve it. `quorate health list` shows all known faults.";
+        "Fix the problem. `quorate health list` shows all known faults.";
     343 "A health fault was removed."
-        "The monitor that had reported it found it solved."
+        "The monitor that reported it has found that the problem is fixed."
         "Nothing.";
     349 "A network was removed."
         "No node has an address in it any more."
         "Nothing, if it was intended.";
     356 "A node was evicted."
         "It was requested with `quorate node evict`."
-        "To use its machine for something else, type `quorate node reset --force` there.";
-    365 "A node has its places in owner lists again."
+        "To use its machine for something else, run `quorate node reset --force` there.";
+    365 "A node was restored to the owner lists of groups and resources."
         "It was added under the name of an evicted node."
         "Nothing.";
     387 "A resource was deleted."
@@ -321,7 +321,7 @@ events! {
     404 "The functional level of the cluster is being raised."
         "It was requested with `quorate cluster upgrade`."
         "Nothing.";
-    412 "A node has a new key of its own."
+    412 "A node has a new node key."
         "Its state directory is new."
         "Nothing, if its disk was replaced.";
     414 "The cluster encrypts with a new key."
@@ -353,11 +353,11 @@ events! {
         "Nothing, if it was intended.";
     542 "A property was changed."
         "It was requested."
-        "If it was a mistake, set the earlier value, which the event has: `quorate ... set`.";
+        "If it was a mistake, restore the earlier value, which the event shows: `quorate ... set`.";
     543 "A property that had a value was removed."
         "It was requested."
-        "If it was a mistake, set the earlier value, which the event has: `quorate ... set`.";
-    558 "One node continues alone, with the data that it had."
+        "If it was a mistake, restore the earlier value, which the event shows: `quorate ... set`.";
+    558 "One node continues alone, with its own data."
         "It was requested with `quorate quorum force`, because the majority is lost for good."
         "Add the other machines again as new nodes.";
     563 "A group leaves a node where clients cannot reach it."
@@ -365,36 +365,36 @@ events! {
         "Check the network: `quorate explain NETWORK`.";
     569 "A systemd service was stopped, because it ran where the cluster had not started it."
         "A user or a program started it. While it is a resource, only the cluster may do that."
-        "`systemctl disable` it on that machine.";
+        "Disable it with `systemctl disable` on that machine.";
     640 "A resource did not stop when it was asked to, and was killed."
-        "It needs more time to stop than it has."
+        "It needs more time to stop than it is allowed."
         "Give it more time (PendingTimeout), or see `quorate resource log RESOURCE`.";
-    720 "The type of an online resource reports a problem: for example, a name could not be registered, or the DHCP lease of an address not renewed."
-        "Something outside the cluster, such as a name server, refuses or does not answer."
+    720 "The type of an online resource reports a problem: for example, a name could not be registered, or the DHCP lease of an address could not be renewed."
+        "Something outside the cluster, such as a name server, refuses the request or does not respond."
         "The event names the cause. The resource stays online, and the cluster tries again; `quorate resource show RESOURCE` shows whether the problem remains.";
     740 "A group is not started, because its old node may still use its disk or address."
-        "The old node stopped responding while it had a disk that no reservation protects, or an address of an agent."
+        "The old node stopped responding while it had a disk that no reservation protects, or an address that an OCF agent manages."
         "Start the node again, or switch the machine off and confirm that: `quorate node confirm-off NODE`.";
-    743 "A file that follows a resource could not be saved."
+    743 "A file that moves with a resource (a checkpoint) could not be saved."
         "It is too large, or cannot be read."
         "The event names the cause. Until you correct it, the next node gets the version that was saved last.";
-    774 "A node does not have a shared volume, so programs there cannot use it."
+    774 "A shared volume is unavailable on a node, so programs there cannot use it."
         "The event names the cause, such as a kernel without NFS."
-        "Remove the cause: the node tries again every 5 s. `quorate volume list` shows how each node has the volume.";
-    775 "A node has a shared volume again."
-        "What kept the node from it is over."
+        "Fix the cause: the node retries every 5 s. `quorate volume list` shows the state of the volume on each node.";
+    775 "A shared volume is available on a node again."
+        "The problem that made it unavailable is gone."
         "Nothing.";
-    782 "One request made so many changes that not each has an event."
-        "A file was applied or a change undone that concerned many objects."
+    782 "One request made too many changes for each to have its own event."
+        "A file was applied, or a change was undone, that affected many objects."
         "`quorate history` shows all of them.";
-    850 "A virtual machine is shut down to go to another node."
-        "Its memory could not be copied there while it ran: the other node lacks its disk, has another processor or another version of QEMU, or was not reached."
-        "The event names the cause. `quorate group cancel GROUP` is possible as long as it shuts down; it then starts where it was.";
-    860 "Leases are longer than the cluster's properties say, and failovers take longer by as much."
-        "A request to the witness takes 100 ms or more. With a shorter lease, a healthy node would lose its own while it asks for the vote."
-        "Nothing, or choose a witness that is nearer: `quorate quorum set --help`.";
-    861 "Leases have the length that the cluster's properties say again."
-        "The witness answers faster than before, or no longer votes."
+    850 "A virtual machine is shut down to move to another node."
+        "Live migration failed: the other node lacks its disk, has a different processor or version of QEMU, or was unreachable."
+        "The event names the cause. While it is shutting down, `quorate group cancel GROUP` makes it start on its old node instead.";
+    860 "Leases are longer than the cluster's properties specify, and failovers take correspondingly longer."
+        "A request to the witness takes 100 ms or more. With a shorter lease, a healthy node would lose its lease while it waits for the witness's vote."
+        "Nothing, or choose a witness with lower latency: `quorate quorum set --help`.";
+    861 "Leases again have the length that the cluster's properties specify."
+        "The witness responds faster than before, or no longer votes."
         "Nothing.";
 }
 

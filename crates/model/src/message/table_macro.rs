@@ -56,7 +56,7 @@ macro_rules! message_table {
                 match self {
                     MessageKind::Words { text } => text.fmt(f),
                     MessageKind::Unknown { number, facts } => {
-                        write!(f, "What happened is known to a later version: {number} ({})", MessageArg::List(facts.clone()))
+                        write!(f, "Unknown message {number} from a newer version ({})", MessageArg::List(facts.clone()))
                     }
                     $(MessageKind::$name { $($field),* } => write!(f, $text),)*
                 }

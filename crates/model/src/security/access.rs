@@ -266,7 +266,7 @@ impl Descriptor {
         });
         let acl = encode_acl(entries.chain(others).collect()).filter(|_| count <= ENTRIES_MAX);
         let full = || {
-            let message = format!("The cluster's access list has no room for another entry: it takes {ENTRIES_MAX}");
+            let message = format!("The cluster's access list is full: it holds at most {ENTRIES_MAX} entries");
             Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate access list")
         };
         descriptor.dacl = Some(acl.ok_or_else(full)?);

@@ -33,9 +33,7 @@ pub(crate) struct Apply {
 }
 
 #[derive(Args, Debug)]
-#[command(
-    after_help = "Exit status: 0 nothing would change, 1 something would, 2 the file or the command is wrong, 3 cluster not reachable."
-)]
+#[command(after_help = "Exit status: 0 no differences, 1 differences, 2 invalid file or usage, 3 cluster unreachable.")]
 pub(crate) struct Diff {
     /// A file in the format of `quorate export`, or - for standard input
     pub(crate) file: PathBuf,
@@ -75,7 +73,7 @@ fn parse_change(text: &str) -> Result<ChangeSelector, String> {
         return Ok(ChangeSelector::Last);
     }
     let number = text.trim_start_matches('#').parse().ok().filter(|number| *number > 0);
-    number.map(ChangeSelector::Number).ok_or_else(|| "it is the number of a change, or `last`".to_owned())
+    number.map(ChangeSelector::Number).ok_or_else(|| "expected a change number or `last`".to_owned())
 }
 
 #[cfg(test)]

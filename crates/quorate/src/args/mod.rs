@@ -21,15 +21,10 @@ use std::time::Duration;
 /// Maximum width of the help text, in columns.
 const HELP_COLUMNS: usize = 100;
 
-const EXAMPLES: &str = "\
-Examples:
-  quorate dev                              a three-node cluster on this machine, no root
-  quorate status                           what is wrong, and whether there is quorum
-  quorate group move Web                   moves a group to another node
-  quorate group set Web FailoverThreshold=2
-  quorate events --follow                  what happens, and why
-
-Exit status: 0 done, 1 refused, 2 wrong usage, 3 cluster not reachable, 4 not known whether it was done.";
+const EXAMPLES: &str = "Examples:\n  quorate dev                              run a local three-node cluster, without root\n  quorate \
+ status                           show problems and quorum\n  quorate group move Web                   move a group \
+ to another node\n  quorate group set Web FailoverThreshold=2\n  quorate events --follow                  watch what \
+ happens, and why\n\nExit status: 0 success, 1 refused, 2 usage error, 3 cluster unreachable, 4 outcome unknown.";
 
 const STYLES: Styles = Styles::styled()
     .header(AnsiColor::Green.on_default().bold())
@@ -238,13 +233,13 @@ pub(crate) enum Command {
 /// Parses a duration such as `30`, `30s`, `500ms`, `5m` or `1h`.
 fn parse_duration(text: &str) -> Result<Duration, String> {
     let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
-    let number: u64 = digits.parse().map_err(|_| format!("{text:?} is not a time such as 30s, 500ms or 5m"))?;
+    let number: u64 = digits.parse().map_err(|_| format!("{text:?} is not a duration such as 30s, 500ms or 5m"))?;
     let unit_ms = match &text[digits.len()..] {
         "ms" => 1,
         "" | "s" => 1000,
         "m" => 60_000,
         "h" => 3_600_000,
-        unit => return Err(format!("{unit:?} is no unit of time; ms, s, m and h are")),
+        unit => return Err(format!("{unit:?} is not a time unit; use ms, s, m or h")),
     };
     Ok(Duration::from_millis(number.saturating_mul(unit_ms)))
 }

@@ -49,7 +49,7 @@ pub(crate) fn parse_assignment(argument: &str) -> Result<Assignment, String> {
         None => (argument, None),
     };
     if name.trim().is_empty() {
-        return Err("the name of the property is missing before the =".to_owned());
+        return Err("the property name before the = is missing".to_owned());
     }
     Ok(Assignment { name: name.to_owned(), text })
 }

@@ -19,11 +19,11 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Grant { account, rights } => {
             let rights = rights.rights();
-            set(session, account, AccessChange::Allow(rights), |name| format!("{name} is granted {rights} access"))
+            set(session, account, AccessChange::Allow(rights), |name| format!("Granted {rights} access to {name}"))
                 .await
         }
         Arguments::Token { name, rights, certificate } => {
-            let unreadable = |error| Failure::io("The certificate cannot be read", &error);
+            let unreadable = |error| Failure::io("Cannot read the certificate", &error);
             let certificate = certificate.map(std::fs::read).transpose().map_err(unreadable)?;
             let token = session.client.create_access_token(&name, rights.rights(), certificate.as_deref()).await?;
             let view = AccessTokenView { account: token.account, sid: token.sid.to_string(), file: token.file };
@@ -34,7 +34,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             set(session, account, AccessChange::Deny(Rights::ALL), |name| format!("{name} is blocked")).await
         }
         Arguments::Remove { account } => {
-            set(session, account, AccessChange::Forget, |name| format!("No entry is about {name} any more")).await
+            set(session, account, AccessChange::Forget, |name| format!("Removed all entries for {name}")).await
         }
     }
 }

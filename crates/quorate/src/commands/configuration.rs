@@ -36,8 +36,8 @@ pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<(), Fa
     match args.file {
         Some(file) => {
             let written = cluster::write_atomically(&file, exported.to_yaml().as_bytes());
-            written.map_err(|error| Failure::io("The configuration cannot be written", &error))?;
-            session.report_done(Reply::Done, format!("The configuration is in {}", file.display()));
+            written.map_err(|error| Failure::io("Cannot write the configuration", &error))?;
+            session.report_done(Reply::Done, format!("Exported the configuration to {}", file.display()));
         }
         None => session.output.print_result(&exported.to_json(), |_| exported.to_yaml()),
     }
@@ -56,7 +56,7 @@ pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<(), Failur
         let source = Source::read(args.file, args.prune)?;
         let plan = source.plan(session).await?;
         let message = match plan.changes.len() {
-            0 => format!("No difference: {}", source.describe_no_difference()),
+            0 => format!("No differences: {}", source.describe_no_difference()),
             1 => "1 object differs".to_owned(),
             count => format!("{count} objects differ"),
         };
@@ -105,7 +105,7 @@ pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<(), Fa
     let number = match args.change {
         ChangeSelector::Number(number) => number,
         ChangeSelector::Last => latest_change(session).await?.ok_or_else(|| {
-            let message = "No change is recorded: the cluster records them from functional level 2 on";
+            let message = "No changes are recorded; the cluster records them only at functional level 2 or higher";
             Failure::refused(Win32Code::ERROR_FILE_NOT_FOUND, message).next("quorate cluster upgrade --check")
         })?,
     };
@@ -113,7 +113,7 @@ pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<(), Fa
     if session.global.reason.is_some() {
         return apply_source(session, &source, args.dry_run).await;
     }
-    let client = session.client.clone().with_reason(&format!("takes back change {number}"));
+    let client = session.client.clone().with_reason(&format!("reverts change {number}"));
     apply_source(&Session { client, output: session.output, global: session.global }, &source, args.dry_run).await
 }
 
@@ -198,8 +198,8 @@ impl Source {
 
     fn describe_no_difference(&self) -> String {
         match self {
-            Source::File { name, .. } => format!("the cluster is as {} says", display_name(name)),
-            Source::Change(number) => format!("nothing is left of change {number}"),
+            Source::File { name, .. } => format!("the cluster matches {}", display_name(name)),
+            Source::Change(number) => format!("change {number} is no longer in effect"),
         }
     }
 
@@ -207,7 +207,7 @@ impl Source {
     /// none was applied.
     fn explain_refusal(&self, session: &Session<'_>, plan: &ApplyPlan, refusal: Refusal) -> Failure {
         if !session.output.is_json() {
-            session.output.note("Nothing was changed, because the cluster refuses a part of it:");
+            session.output.note("Nothing was changed, because the cluster refused one of these changes:");
         }
         let step = refusal.step().and_then(|step| plan.steps.get(step));
         let position = step.and_then(|step| plan.positions.get(&step.path)).copied();
@@ -244,13 +244,13 @@ async fn apply_source(session: &Session<'_>, source: &Source, dry_run: bool) -> 
         let plan = source.plan(session).await?;
         if plan.changes.is_empty() {
             let view =
-                ConfigurationView::new(format!("No change: {}", source.describe_no_difference()), &[], plan.unpruned);
+                ConfigurationView::new(format!("No changes: {}", source.describe_no_difference()), &[], plan.unpruned);
             session.output.print_result(&view, |_| render::configuration_page(&view));
             return Ok(());
         }
         if printed.as_ref() != Some(&plan.changes) && !session.output.is_json() {
             if printed.is_some() {
-                session.output.note("The configuration was changed meanwhile. Now this changes:");
+                session.output.note("The configuration changed in the meantime. The changes are now:");
             }
             let view = ConfigurationView::new("", &plan.changes, 0);
             session.output.print_line(render::changed_objects(&view.objects).trim_end());
@@ -264,8 +264,8 @@ async fn apply_source(session: &Session<'_>, source: &Source, dry_run: bool) -> 
         match session.client.execute_together(commands, Some(plan.base_change)).await {
             Ok(done) => {
                 let number = done.change.as_ref().map(|change| change.number);
-                let message = number.map_or("It is done; quorate history has the change".to_owned(), |number| {
-                    format!("Change {number} is made; quorate revert {number} takes it back")
+                let message = number.map_or("Applied the change; see quorate history".to_owned(), |number| {
+                    format!("Applied change {number}; to undo it, run quorate revert {number}")
                 });
                 let mut view =
                     ConfigurationView::new(message, &plan.changes, plan.unpruned).with_code(match done.reply {
@@ -304,8 +304,11 @@ async fn check_transaction(
         Err(refusal) => return Err(source.explain_refusal(session, plan, refusal)),
         Ok(_) => {}
     }
-    let view =
-        ConfigurationView::new("Nothing was changed; without --dry-run this is done", &plan.changes, plan.unpruned);
+    let view = ConfigurationView::new(
+        "Nothing was changed; run without --dry-run to apply this",
+        &plan.changes,
+        plan.unpruned,
+    );
     session.output.print_result(&view, |_| render::configuration_page(&view));
     Ok(())
 }

@@ -34,11 +34,11 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             session.apply_change(client.batch("", set_value_steps(path, name, value)), sentence).await
         }
         Arguments::Delete { path, name: Some(name), .. } => {
-            let sentence = format!("{name} of {} is deleted", display_path(&path));
+            let sentence = format!("Deleted {name} from {}", display_path(&path));
             session.apply_change(client.delete_value(&path, &name), sentence).await
         }
         Arguments::Delete { path, name: None, tree } => {
-            let sentence = format!("The key {} is deleted", display_path(&path));
+            let sentence = format!("Deleted key {}", display_path(&path));
             session.apply_change(client.delete_key(&path, tree), sentence).await
         }
         Arguments::Tree { path, depth } => {
@@ -50,7 +50,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Batch { file, root } => {
             let steps = db_batch::read(&file)?;
-            let sentence = format!("{} steps are done", steps.len());
+            let sentence = format!("Applied {} steps", steps.len());
             session.apply_change(client.batch(&root, steps), sentence).await
         }
     }

@@ -75,15 +75,15 @@ fn value(named: &NamedValue) -> Result<Value, Failure> {
         Failure::refused(Win32Code::ERROR_CLUSTER_PROPERTY_DATA_TYPE_MISMATCH, message)
     };
     let syntax = property_value::syntax_of(&named.type_name)
-        .ok_or_else(|| invalid("has no type of the database: SZ, EXPAND_SZ, MULTI_SZ, DWORD, QWORD, BINARY"))?;
+        .ok_or_else(|| invalid("has an unknown type; use SZ, EXPAND_SZ, MULTI_SZ, DWORD, QWORD or BINARY"))?;
     match &named.value {
         Json::String(text) => property_value::parse(&named.name, syntax, &[text]),
         Json::Number(number) => property_value::parse(&named.name, syntax, &[&number.to_string()]),
         Json::Array(items) if syntax == model::property::Syntax::MultiSz => {
             let texts: Option<Vec<String>> = items.iter().map(|item| item.as_str().map(str::to_owned)).collect();
-            Ok(Value::MultiSz(texts.ok_or_else(|| invalid("is a list with an item that is not text"))?))
+            Ok(Value::MultiSz(texts.ok_or_else(|| invalid("is a list with an item that is not a string"))?))
         }
-        _ => Err(invalid("is neither text nor number nor a list of texts")),
+        _ => Err(invalid("is not a string, a number or a list of strings")),
     }
 }
 

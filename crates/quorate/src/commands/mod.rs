@@ -48,7 +48,7 @@ pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| Failure::io("The program cannot be started", &error))?;
+        .map_err(|error| Failure::io("Cannot start the async runtime", &error))?;
     let default_next = default_next_command(&command);
     let result: Result<(), Failure> = runtime.block_on(async {
         let planner = plan::Planner::new(global, output);
@@ -195,7 +195,7 @@ impl Session<'_> {
             Reply::Done => (Win32Code::ERROR_SUCCESS, sentence),
             Reply::Pending => (Win32Code::ERROR_IO_PENDING, sentence),
             Reply::Stored => {
-                let message = format!("{sentence}; it takes effect when the resource has been restarted");
+                let message = format!("{sentence}; restart the resource for it to take effect");
                 (Win32Code::ERROR_RESOURCE_PROPERTIES_STORED, message)
             }
         };

@@ -88,7 +88,7 @@ pub(super) fn check_plannable(command: &Command, global: &Global) -> Result<(), 
     if (!global.plan && global.if_unchanged.is_none()) || can_be_planned(command) {
         return Ok(());
     }
-    let message = "Only changes of groups, resources, nodes, affinity rules, sets, networks and votes can be planned; nothing was done";
+    let message = "Only changes to groups, resources, nodes, affinity rules, sets, networks and votes can be planned; nothing was done";
     Err(Failure::usage(message).next("quorate plan --help"))
 }
 
@@ -122,7 +122,7 @@ fn can_be_planned(command: &Command) -> bool {
 /// Executes the command if it would still do what was planned. Otherwise refuses with ERROR_REVISION_MISMATCH.
 pub(super) fn run_unchanged(token: &str, global: &Global, output: &Output) -> Result<(), Failure> {
     let Some((_, fingerprint)) = token.split_once('-') else {
-        let message = format!("{token:?} is not what `--plan` has printed");
+        let message = format!("{token:?} is not a token printed by `--plan`");
         return Err(Failure::usage(message).next("quorate plan --help"));
     };
     for _ in 0..ATTEMPTS_MAX {
@@ -149,7 +149,7 @@ fn reparse_command(global: &Global) -> Result<Command, Failure> {
 
 fn plan_changed_error() -> Failure {
     let message =
-        "This would not do any more what was planned, and nothing was changed; look at it again with `--plan`";
+        "The effect of this command no longer matches the plan, so nothing was changed; review it again with `--plan`";
     Failure::refused(Win32Code::ERROR_REVISION_MISMATCH, message).next("quorate events")
 }
 

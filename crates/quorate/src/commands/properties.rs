@@ -126,7 +126,7 @@ fn unknown_property_error(object: Object<'_>, name: &str, near: &str) -> Failure
 fn warn_unknown(session: &Session<'_>, name: &str, near: Option<&str>) {
     let near = near.map_or(String::new(), |near| format!("; did you mean {near}?"));
     session.output.warn(&format!(
-        "{name} is no known property: it has no effect, but that the application finds it in its environment{near}"
+        "{name} is not a known property; it is only passed to the application in its environment{near}"
     ));
 }
 
@@ -144,7 +144,7 @@ fn change(
             (None, true) => {}
             (Some(text), true) if text.is_empty() => {}
             (Some(_), true) => {
-                return Err(Failure::usage(format!("--reset returns {name} to its default, so it takes no value")));
+                return Err(Failure::usage(format!("--reset restores the default of {name}, so it takes no value")));
             }
             (Some(text), false) => texts.push(text.as_str()),
             (None, false) => {

@@ -22,8 +22,8 @@ pub(super) async fn run(session: &Session<'_>) -> Result<(), Failure> {
     let view = PageView { url, node, tunnel };
     session.output.print_result(&view, |_| {
         let tunnel_hint =
-            view.tunnel.as_ref().map_or(String::new(), |tunnel| format!("\nFrom another machine, first: {tunnel}"));
-        format!("{}\n\nFor one browser on {}, within ten minutes.{tunnel_hint}", view.url, view.node)
+            view.tunnel.as_ref().map_or(String::new(), |tunnel| format!("\nOn another machine, first run: {tunnel}"));
+        format!("{}\n\nOpen this URL on {}. It works once, within ten minutes.{tunnel_hint}", view.url, view.node)
     });
     Ok(())
 }

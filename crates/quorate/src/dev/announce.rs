@@ -79,7 +79,7 @@ impl Announcer {
     }
 
     pub(super) fn stopped(&self) {
-        self.line(&format!("Stopped. The same cluster starts again with: {}", self.restart_command));
+        self.line(&format!("Stopped. To start the same cluster again, run: {}", self.restart_command));
     }
 
     /// Reports that the cluster is ready, along with the state that the demo has reached.
@@ -100,11 +100,11 @@ impl Announcer {
         let view = ReadyView { page: page_url.as_deref(), ..ready_view(&self.dir, cluster, &nodes, demo.as_ref()) };
         self.output.print_result(&view, |page| {
             let browser_hint =
-                page_url.as_ref().map_or(String::new(), |url| format!("The cluster in a browser: {url}\n\n"));
+                page_url.as_ref().map_or(String::new(), |url| format!("Open the cluster in a browser: {url}\n\n"));
             self.ready_text(page, cluster, &nodes, demo.as_ref()) + &browser_hint + &self.hints(&nodes, demo.as_ref())
         });
         if let Some(failure) = demo_error {
-            self.line(&format!("The demo could not be made: {}", failure.refusal));
+            self.line(&format!("Could not create the demo: {}", failure.refusal));
         }
         Ok(())
     }
@@ -127,7 +127,7 @@ impl Announcer {
     }
 
     fn hints(&self, nodes: &[NodeView], demo: Option<&GroupView>) -> String {
-        let mut text = String::from("Try, in another terminal:\n");
+        let mut text = String::from("Try these in another terminal:\n");
         let commands = self.commands(nodes, demo);
         let width = commands.iter().map(|(command, _)| command.chars().count()).max().unwrap_or(0);
         // Print the remarks only if the commands leave room for them.
@@ -149,7 +149,7 @@ impl Announcer {
         if let Some(group) = demo {
             let name = shell_word(&group.name);
             if !group.url.is_empty() {
-                commands.insert(0, (format!("curl {}", group.url), "the page names its node".to_owned()));
+                commands.insert(0, (format!("curl {}", group.url), "the page shows its node".to_owned()));
             }
             if let Some(owner) = nodes.iter().find(|node| node.id == group.owner_id) {
                 commands.push((
@@ -158,7 +158,7 @@ impl Announcer {
                 ));
             }
             commands.push((format!("{quorate} group show {name}"), String::new()));
-            commands.push((format!("{quorate} group move {name}"), "to another node, by request".to_owned()));
+            commands.push((format!("{quorate} group move {name}"), "moves it to another node".to_owned()));
         }
         commands.push((format!("{quorate} events"), "what happened, and why".to_owned()));
         commands

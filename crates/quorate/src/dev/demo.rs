@@ -99,5 +99,5 @@ async fn set_command_line(client: &Client, cluster: &DevCluster, program: &Path)
 }
 
 fn invalid_id(text: &str) -> Refusal {
-    Refusal::new(Win32Code::ERROR_INVALID_DATA, format!("{text:?} in cluster.json is not an id"))
+    Refusal::new(Win32Code::ERROR_INVALID_DATA, format!("{text:?} in cluster.json is not a valid ID"))
 }

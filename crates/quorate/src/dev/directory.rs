@@ -94,7 +94,7 @@ pub(crate) fn default_dir() -> Option<PathBuf> {
 /// Creates the directory with access for this user only, since its sockets would let others run programs as this user.
 pub(super) fn create_dir(dir: &Path) -> Result<PathBuf, Failure> {
     let to_failure =
-        |error: std::io::Error| Failure::io(format!("The folder {} cannot be made", dir.display()), &error);
+        |error: std::io::Error| Failure::io(format!("Cannot create the directory {}", dir.display()), &error);
     std::fs::DirBuilder::new().recursive(true).mode(0o700).create(dir).map_err(to_failure)?;
     dir.canonicalize().map_err(to_failure)
 }
@@ -105,10 +105,10 @@ pub(crate) fn load(dir: &Path) -> Result<Option<DevCluster>, Failure> {
     let text = match std::fs::read_to_string(&path) {
         Ok(text) => text,
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
-        Err(error) => return Err(Failure::io(format!("{} cannot be read", path.display()), &error)),
+        Err(error) => return Err(Failure::io(format!("Cannot read {}", path.display()), &error)),
     };
     let mut cluster: DevCluster = serde_json::from_str(&text).map_err(|error| {
-        let message = format!("{} is not a cluster of quorate dev: {error}", path.display());
+        let message = format!("{} does not describe a quorate dev cluster: {error}", path.display());
         Failure::refused(Win32Code::ERROR_INVALID_DATA, message)
             .next(format!("quorate dev --dir {}", shell_word(&dir.with_extension("new").display().to_string())))
     })?;
@@ -146,8 +146,9 @@ pub(super) fn write(dir: &Path, cluster: &DevCluster) -> Result<(), Failure> {
         create_dir(&node.state_dir())?;
         let (file, settings) = (node.settings_file(), settings(cluster, node));
         if is_new {
-            service::announce_new_node(&file, &settings)
-                .map_err(|error| Failure::io(format!("The folder {} cannot be written", node.dir.display()), &error))?;
+            service::announce_new_node(&file, &settings).map_err(|error| {
+                Failure::io(format!("Cannot write to the directory {}", node.dir.display()), &error)
+            })?;
         }
         write_file(&file, &settings.to_toml())?;
     }
@@ -161,7 +162,7 @@ fn write_file(path: &Path, text: &str) -> Result<(), Failure> {
     std::fs::write(&temporary, text)
         .and_then(|()| std::fs::File::open(&temporary)?.sync_all())
         .and_then(|()| std::fs::rename(&temporary, path))
-        .map_err(|error| Failure::io(format!("{} cannot be written", path.display()), &error))
+        .map_err(|error| Failure::io(format!("Cannot write {}", path.display()), &error))
 }
 
 pub(super) fn settings(cluster: &DevCluster, node: &DevNode) -> Settings {
@@ -208,7 +209,7 @@ fn check_socket_path(socket: &Path) -> Result<(), Failure> {
         return Ok(());
     }
     let message = format!(
-        "The path of the socket {} has {bytes} bytes, and a Unix socket takes {SOCKET_PATH_BYTES_MAX}: choose a shorter folder",
+        "The socket path {} is {bytes} bytes long, but Unix sockets allow only {SOCKET_PATH_BYTES_MAX}; choose a shorter directory",
         socket.display()
     );
     Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate dev --dir /tmp/quorate-dev"))

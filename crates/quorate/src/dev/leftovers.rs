@@ -24,7 +24,7 @@ pub(super) fn kill_all(cluster: &DevCluster) -> Result<usize, Failure> {
 fn kill_for_node(node: &DevNode) -> Result<usize, Failure> {
     let killed = resource_host::leftovers::clean_up(&node.state_dir());
     killed.map(|pids| pids.len()).map_err(|error| {
-        let message = format!("What ran for node {} before cannot be ended: {error}", node.name);
+        let message = format!("Cannot stop the leftover processes of node {}: {error}", node.name);
         Failure::refused(Win32Code::ERROR_INVALID_STATE, message)
     })
 }

@@ -15,7 +15,7 @@ pub(super) struct DirectoryLock {
 
 pub(super) fn acquire(dir: &Path) -> Result<DirectoryLock, Failure> {
     let path = dir.join("dev.lock");
-    let to_failure = |error: std::io::Error| Failure::io(format!("{} cannot be locked", path.display()), &error);
+    let to_failure = |error: std::io::Error| Failure::io(format!("Cannot lock {}", path.display()), &error);
     let mut file =
         OpenOptions::new().read(true).write(true).create(true).truncate(false).open(&path).map_err(to_failure)?;
     match flock(&file, FlockOperation::NonBlockingLockExclusive) {
@@ -23,7 +23,7 @@ pub(super) fn acquire(dir: &Path) -> Result<DirectoryLock, Failure> {
         Err(rustix::io::Errno::WOULDBLOCK) => {
             let mut pid = String::new();
             let _ = file.read_to_string(&mut pid);
-            let message = format!("A quorate dev runs in {} already, with the pid {}", dir.display(), pid.trim());
+            let message = format!("Another quorate dev is already running in {} (pid {})", dir.display(), pid.trim());
             return Err(Failure::refused(Win32Code::ERROR_ALREADY_EXISTS, message).next("quorate dev --dir OTHER"));
         }
         Err(error) => return Err(to_failure(error.into())),

@@ -47,7 +47,7 @@ pub(crate) fn run(dev: &Dev, output: &Output) -> Result<(), Failure> {
     let dir = match &dev.dir {
         Some(dir) => dir.clone(),
         None => directory::default_dir().ok_or_else(|| {
-            Failure::refused(Win32Code::ERROR_FILE_NOT_FOUND, "Neither HOME nor XDG_STATE_HOME names a folder")
+            Failure::refused(Win32Code::ERROR_FILE_NOT_FOUND, "Neither HOME nor XDG_STATE_HOME is set to a directory")
                 .next("quorate dev --dir DIR")
         })?,
     };
@@ -59,8 +59,7 @@ pub(crate) fn run(dev: &Dev, output: &Output) -> Result<(), Failure> {
     // Leftovers of an earlier run would hold the ports and the data.
     let left_over = leftovers::kill_all(&cluster)?;
     if left_over > 0 {
-        announcer
-            .line(&format!("Ended {left_over} processes that an earlier quorate dev had left in {}", dir.display()));
+        announcer.line(&format!("Stopped {left_over} processes left by an earlier quorate dev in {}", dir.display()));
     }
     ports::check(&cluster, !dev.no_demo)?;
     directory::write(&dir, &cluster)?;
@@ -70,7 +69,7 @@ pub(crate) fn run(dev: &Dev, output: &Output) -> Result<(), Failure> {
         .worker_threads(2)
         .enable_all()
         .build()
-        .map_err(|error| Failure::io("The program cannot be started", &error))?;
+        .map_err(|error| Failure::io("Cannot start the async runtime", &error))?;
     let result = runtime.block_on(run_cluster(dev, &cluster, announcer));
     runtime.shutdown_background();
     // Applications exit with their hosts, and hosts with their services. This makes sure that they have.
@@ -93,13 +92,13 @@ fn load_or_create(dir: &Path, dev: &Dev) -> Result<(DevCluster, bool), Failure> 
     let nodes = cluster.nodes.len();
     if dev.nodes.is_some_and(|requested| requested as usize != nodes) {
         let message =
-            format!("{} holds a cluster of {nodes} nodes: leave --nodes away, or take another folder", dir.display());
+            format!("{} holds a cluster of {nodes} nodes; omit --nodes or use another directory", dir.display());
         return Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next(other_dir()));
     }
     let first_port = cluster.nodes.first().map(|node| node.peer_port);
     if dev.base_port.is_some() && dev.base_port != first_port {
         let message = format!(
-            "{} holds a cluster with other ports: leave --base-port away, or take another folder",
+            "{} holds a cluster with different ports; omit --base-port or use another directory",
             dir.display()
         );
         return Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next(other_dir()));
@@ -191,7 +190,7 @@ fn start_services(
 }
 
 fn own_program() -> Result<PathBuf, Failure> {
-    std::env::current_exe().map_err(|error| Failure::io("The path of this program is not known", &error))
+    std::env::current_exe().map_err(|error| Failure::io("Cannot determine the path of this program", &error))
 }
 
 /// Waits until the cluster responds, creates the demo, and tells the user.
@@ -231,12 +230,12 @@ async fn connect_if_formed(cluster: &DevCluster) -> Result<Client, Failure> {
     let client = Client::connect(&connection::dev_endpoint(cluster)).await?.with_request_timeout(FORM_TIMEOUT);
     let nodes = client.nodes().await?;
     if nodes.is_empty() {
-        return Err(Failure::refused(Win32Code::ERROR_CLUSTER_NODE_NOT_READY, "The cluster is not formed yet"));
+        return Err(Failure::refused(Win32Code::ERROR_CLUSTER_NODE_NOT_READY, "The cluster has not formed yet"));
     }
     for node in cluster.nodes.iter().filter(|node| nodes.iter().any(|known| known.id == node.id)) {
         let service = Client::connect(&Endpoint::unix(&node.socket)).await?;
         if !service.status().await?.member {
-            let message = format!("Node {} does not join", node.name);
+            let message = format!("Node {} has not joined", node.name);
             return Err(Failure::refused(Win32Code::ERROR_CLUSTER_NODE_NOT_READY, message));
         }
     }

@@ -25,9 +25,10 @@ struct BoundPort {
 pub(super) fn choose(count: u16, base: Option<u16>) -> Result<Vec<u16>, Failure> {
     if let Some(base) = base {
         let ports: Option<Vec<u16>> = (0..count).map(|offset| base.checked_add(offset)).collect();
-        let ports = ports.ok_or_else(|| Failure::usage(format!("There are no {count} ports from {base} on")))?;
+        let ports =
+            ports.ok_or_else(|| Failure::usage(format!("There are fewer than {count} ports starting at {base}")))?;
         for port in &ports {
-            bind(*port).map_err(|error| port_in_use(*port, "--base-port asks for", &error))?;
+            bind(*port).map_err(|error| port_in_use(*port, "--base-port requires", &error))?;
         }
         return Ok(ports);
     }
@@ -42,7 +43,7 @@ pub(super) fn choose(count: u16, base: Option<u16>) -> Result<Vec<u16>, Failure>
         bound.extend(bind(PORT_MIN + offset as u16));
     }
     if bound.len() < usize::from(count) {
-        let message = format!("No {count} free ports were found on 127.0.0.1 between {PORT_MIN} and {PORT_MAX}");
+        let message = format!("Cannot find {count} free ports on 127.0.0.1 between {PORT_MIN} and {PORT_MAX}");
         return Err(
             Failure::refused(Win32Code::ERROR_CLUSTER_IPADDR_IN_USE, message).next("quorate dev --base-port 40000")
         );
@@ -71,11 +72,11 @@ pub(super) fn assign_metrics_ports(cluster: &mut DevCluster) -> Result<(), Failu
 pub(super) fn check(cluster: &DevCluster, demo: bool) -> Result<(), Failure> {
     for node in &cluster.nodes {
         bind_with_retry(node.peer_port)
-            .map_err(|error| port_in_use(node.peer_port, &format!("the node {} uses", node.name), &error))?;
+            .map_err(|error| port_in_use(node.peer_port, &format!("node {} uses", node.name), &error))?;
     }
     if demo {
         let port = cluster.demo.port;
-        TcpListener::bind(loopback(port)).map_err(|error| port_in_use(port, "the page of the demo uses", &error))?;
+        TcpListener::bind(loopback(port)).map_err(|error| port_in_use(port, "the demo page uses", &error))?;
     }
     Ok(())
 }
@@ -99,7 +100,7 @@ fn bind(port: u16) -> std::io::Result<BoundPort> {
 }
 
 fn port_in_use(port: u16, user: &str, error: &std::io::Error) -> Failure {
-    let message = format!("The port {port} on 127.0.0.1, which {user}, is not free: {error}");
+    let message = format!("Port {port} on 127.0.0.1, which {user}, is not available: {error}");
     Failure::refused(Win32Code::ERROR_CLUSTER_IPADDR_IN_USE, message).next(format!("ss -lntup 'sport = :{port}'"))
 }
 

@@ -75,7 +75,7 @@ impl Supervisor {
                     }
                 }
                 Err(error) => {
-                    self.report(format!("{}: the service cannot be started: {error}", self.node.name));
+                    self.report(format!("{}: cannot start the service: {error}", self.node.name));
                     RESTART_DELAY
                 }
             };
@@ -125,7 +125,7 @@ impl Supervisor {
             () = wait_for_desired(&mut self.desired, DesiredState::Kill) => {}
             () = tokio::time::sleep(STOP_TIMEOUT) => {
                 let name = &self.node.name;
-                self.report(format!("{name}: the service does not stop within {} s and is killed", STOP_TIMEOUT.as_secs()));
+                self.report(format!("{name}: the service did not stop within {} s; killing it", STOP_TIMEOUT.as_secs()));
             }
         }
         // Ignore the error if it has already exited.
@@ -138,11 +138,11 @@ impl Supervisor {
         let _ = self.events.send(DevEvent::Exited { node: self.node.id, at: Instant::now() });
         let name = &self.node.name;
         if status.code() == Some(EXIT_RESTART) {
-            self.report(format!("{name}: this life of the service has ended; it starts a new one"));
+            self.report(format!("{name}: the service is restarting as a new incarnation"));
             return Some(Duration::ZERO);
         }
         if status.code() == Some(EXIT_EVICTED) {
-            self.report(format!("{name}: the node was evicted; its service is not started again"));
+            self.report(format!("{name}: the node was evicted; its service will not be restarted"));
             return None;
         }
         if status.code() == Some(EXIT_SHUT_DOWN) {
@@ -151,10 +151,10 @@ impl Supervisor {
         }
         let how = match (status.signal(), status.code()) {
             (Some(signal), _) => format!("was killed by signal {signal}"),
-            (None, Some(code)) => format!("ended with status {code} (see {})", self.node.log_file().display()),
+            (None, Some(code)) => format!("exited with status {code} (see {})", self.node.log_file().display()),
             (None, None) => "ended".to_owned(),
         };
-        self.report(format!("{name}: the service {how}; it is started again in {} s", RESTART_DELAY.as_secs()));
+        self.report(format!("{name}: the service {how}; restarting it in {} s", RESTART_DELAY.as_secs()));
         Some(RESTART_DELAY)
     }
 

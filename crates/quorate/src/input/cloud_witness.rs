@@ -18,7 +18,7 @@ pub(crate) fn parse_cloud_witness(
     match scheme.to_ascii_lowercase().as_str() {
         "s3" if !rest.is_empty() && !rest.contains('/') => {
             if non_empty("AWS_SESSION_TOKEN").is_some() {
-                return Err("These credentials end with their session (AWS_SESSION_TOKEN): the witness needs an access key of its own".into());
+                return Err("Temporary credentials (AWS_SESSION_TOKEN) expire with their session; the witness needs its own access key".into());
             }
             let endpoint = endpoint.or_else(|| non_empty("AWS_ENDPOINT_URL")).unwrap_or_default();
             let region = non_empty("AWS_REGION").or_else(|| non_empty("AWS_DEFAULT_REGION")).unwrap_or_default();

@@ -32,7 +32,7 @@ impl FromStr for Range {
         let to = if to.is_empty() && !rest.is_empty() { Some(f64::INFINITY) } else { number(to) };
         match (from, to) {
             (Some(from), Some(to)) if from <= to => Ok(Range { from, to, is_inverted }),
-            _ => Err(format!("{text:?} is no range such as 10, 10:, ~:10, 10:20 or @10:20")),
+            _ => Err(format!("{text:?} is not a range such as 10, 10:, ~:10, 10:20 or @10:20")),
         }
     }
 }

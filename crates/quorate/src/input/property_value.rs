@@ -12,7 +12,7 @@ use model::{Value, Win32Code, from_hex, to_hex};
 pub(crate) fn parse(name: &str, syntax: Syntax, texts: &[&str]) -> Result<Value, Failure> {
     let single = || match texts {
         [text] => Ok(*text),
-        _ => Err(Failure::usage(format!("{name} has one value, and {} were given", texts.len()))),
+        _ => Err(Failure::usage(format!("{name} takes one value, but {} were given", texts.len()))),
     };
     Ok(match syntax {
         Syntax::Sz => Value::Sz(single()?.to_owned()),
@@ -95,12 +95,12 @@ fn dword(name: &str, text: &str) -> Result<u32, Failure> {
     {
         return Ok(0u32.wrapping_sub(number));
     }
-    let number = number(text).ok_or_else(|| mismatch(name, "a number, decimal or 0x"))?;
+    let number = number(text).ok_or_else(|| mismatch(name, "a number in decimal or 0x hexadecimal"))?;
     u32::try_from(number).map_err(|_| too_large(name, text, "32"))
 }
 
 fn qword(name: &str, text: &str) -> Result<u64, Failure> {
-    let number = number(text).ok_or_else(|| mismatch(name, "a number, decimal or 0x"))?;
+    let number = number(text).ok_or_else(|| mismatch(name, "a number in decimal or 0x hexadecimal"))?;
     u64::try_from(number).map_err(|_| too_large(name, text, "64"))
 }
 
@@ -130,7 +130,7 @@ fn file_time(name: &str, text: &str) -> Result<u64, Failure> {
         let ticks = time.as_nanosecond() / 100 + FILE_TIME_EPOCH;
         return u64::try_from(ticks).map_err(|_| too_large(name, text, "64"));
     }
-    qword(name, text).map_err(|_| mismatch(name, "a time such as 2026-01-31T12:00:00Z, or 100 ns steps since 1601"))
+    qword(name, text).map_err(|_| mismatch(name, "a time such as 2026-01-31T12:00:00Z, or 100 ns ticks since 1601"))
 }
 
 fn bytes(text: &str) -> Option<Vec<u8>> {
@@ -142,7 +142,7 @@ fn mismatch(name: &str, expected: &str) -> Failure {
 }
 
 fn too_large(name: &str, text: &str, bits: &str) -> Failure {
-    let message = format!("{text} does not fit into {name}, which has {bits} bits");
+    let message = format!("{text} is too large for {name}, which has {bits} bits");
     Failure::refused(Win32Code::ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS, message)
 }
 

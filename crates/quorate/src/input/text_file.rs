@@ -13,7 +13,7 @@ pub(crate) fn read(file: &Path) -> Result<String, Failure> {
     } else {
         std::fs::read(file).map(|content| bytes = content)
     };
-    read.map_err(|error| Failure::io(format!("{} cannot be read", file.display()), &error))?;
+    read.map_err(|error| Failure::io(format!("Cannot read {}", file.display()), &error))?;
     saved_text(&bytes)
         .map_err(|why| Failure::refused(Win32Code::ERROR_INVALID_DATA, format!("{} {why}", file.display())))
 }

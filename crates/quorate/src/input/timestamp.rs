@@ -32,7 +32,7 @@ fn parse_at(text: &str, now: Timestamp) -> Result<Timestamp, String> {
         .or_else(|| text.parse::<DateTime>().ok().and_then(at))
         .or_else(|| text.parse::<Date>().ok().and_then(|date| at(date.into())))
         .or_else(time_of_day);
-    found.ok_or_else(|| format!("{text:?} is no time such as 2h, yesterday, 14:00 or \"2026-01-31 14:00\" (UTC)"))
+    found.ok_or_else(|| format!("{text:?} is not a time such as 2h, yesterday, 14:00 or \"2026-01-31 14:00\" (UTC)"))
 }
 
 #[cfg(test)]

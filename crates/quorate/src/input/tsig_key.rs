@@ -16,9 +16,9 @@ pub(crate) fn parse(text: &str) -> Result<DnsKey, String> {
         tokens => parse_statements(tokens)?,
     };
     let name = name.trim_end_matches('.').to_owned();
-    let secret = BASE64_STANDARD.decode(&secret).map_err(|_| "the secret of the key is not in Base64".to_owned())?;
+    let secret = BASE64_STANDARD.decode(&secret).map_err(|_| "the key's secret is not valid Base64".to_owned())?;
     if name.is_empty() || secret.is_empty() {
-        return Err("the key has no name, or no secret".into());
+        return Err("the key has no name or no secret".into());
     }
     Ok(DnsKey { name, algorithm, secret })
 }
@@ -63,7 +63,7 @@ fn parse_statements(tokens: &[String]) -> Result<KeyParts, String> {
             // In YAML, `key` is followed by a list dash and then `id`.
             "key" | "id" => name = value()?,
             "algorithm" => algorithm = value()?,
-            "secret" if secret.is_some() => return Err("it has several keys: leave only the one to use".into()),
+            "secret" if secret.is_some() => return Err("the file has several keys; keep only the one to use".into()),
             "secret" => secret = Some(value()?),
             _ => {}
         }
@@ -72,7 +72,7 @@ fn parse_statements(tokens: &[String]) -> Result<KeyParts, String> {
 }
 
 fn format_error() -> String {
-    "it has no key as `tsig-keygen NAME` writes it".into()
+    "the file has no key in the format of `tsig-keygen NAME`".into()
 }
 
 #[cfg(test)]

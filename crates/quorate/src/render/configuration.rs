@@ -36,7 +36,7 @@ pub(crate) fn configuration_page(view: &ConfigurationView) -> String {
     text.push('\n');
     for resource in view.to_restart.iter().take(OBJECTS_MAX) {
         let command = shell::quorate(&["resource", "restart", resource]);
-        let _ = writeln!(text, "{} takes what is new when it has been restarted: {command}", printable(resource));
+        let _ = writeln!(text, "{} must be restarted for the change to take effect: {command}", printable(resource));
     }
     let applied = view.change.map_or(&[][..], |_| &view.objects);
     let groups = applied.iter().filter(|object| object.fate == "made" && object.kind == "group");
@@ -45,18 +45,18 @@ pub(crate) fn configuration_page(view: &ConfigurationView) -> String {
         [] => {}
         [group] => {
             let command = shell::quorate(&["group", "online", group]);
-            let _ = writeln!(text, "{} is new, and offline: {command}", printable(group));
+            let _ = writeln!(text, "{} was created offline; to start it: {command}", printable(group));
         }
         groups => {
             let command = shell::quorate(&["group", "online", groups[0]]);
-            let _ = writeln!(text, "{} groups are new, and offline: {command}", groups.len());
+            let _ = writeln!(text, "{} groups were created offline; to start the first: {command}", groups.len());
         }
     }
     match view.left {
         0 => {}
-        1 => text.push_str("1 thing that the file does not have stays; --prune takes it away\n"),
+        1 => text.push_str("1 item that is not in the file was kept; --prune removes it\n"),
         left => {
-            let _ = writeln!(text, "{left} things that the file does not have stay; --prune takes them away");
+            let _ = writeln!(text, "{left} items that are not in the file were kept; --prune removes them");
         }
     }
     text
@@ -64,7 +64,7 @@ pub(crate) fn configuration_page(view: &ConfigurationView) -> String {
 
 pub(crate) fn history_page(page: &Page, changes: &[ChangeView]) -> String {
     if changes.is_empty() {
-        return "No changes. They are recorded from functional level 2 on, which `quorate cluster show` tells.\n"
+        return "No changes. They are recorded only at functional level 2 or higher; see `quorate cluster show`.\n"
             .to_owned();
     }
     let columns = [Column::fixed("CHANGE"), Column::fixed("TIME (UTC)"), Column::name("WHO"), Column::name("WHAT")];

@@ -7,7 +7,7 @@ use crate::view::{LossView, PlanView, PlannedGroupView};
 pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
     let mut text = String::new();
     if view.quorum_lost {
-        text.push_str("The nodes that are left have no majority, so everything stops.\n\n");
+        text.push_str("The remaining nodes have no majority, so everything stops.\n\n");
     }
     if view.groups.is_empty() {
         text.push_str("No group would move, start or stop.\n");
@@ -18,7 +18,7 @@ pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
             Column::name("FROM"),
             Column::name("TO"),
             Column::fixed("BEGINS"),
-            Column::fixed("NOT RUNNING FOR"),
+            Column::fixed("DOWNTIME"),
         ];
         text.push_str(&table(page, &columns, &view.groups.iter().map(row).collect::<Vec<_>>()));
     }
@@ -27,15 +27,15 @@ pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
     }
     text.push_str(&match (view.at_rest, view.duration_ms) {
         _ if view.quorum_lost || view.groups.is_empty() => String::new(),
-        (false, _) => "\nThis does not come to rest by itself.\n".to_owned(),
+        (false, _) => "\nThe cluster would not settle on its own.\n".to_owned(),
         (true, None) => {
-            "\nHow long it all takes is unknown: a resource has not started or stopped in this cluster before.\n"
+            "\nThe total time is unknown, because a resource has never been started or stopped in this cluster.\n"
                 .to_owned()
         }
-        (true, Some(ms)) => format!("\nEverything is at rest after {}.\n", format_duration(ms)),
+        (true, Some(ms)) => format!("\nThe cluster settles after {}.\n", format_duration(ms)),
     });
     if let Some(command) = &view.command {
-        text.push_str(&format!("\nNothing was changed. To do this, and nothing else:\n  {}\n", printable(command)));
+        text.push_str(&format!("\nNothing was changed. To apply exactly this plan, run:\n  {}\n", printable(command)));
     }
     text
 }
@@ -67,7 +67,7 @@ fn row(group: &PlannedGroupView) -> Vec<Cell> {
 fn explain_not_running(group: &PlannedGroupView) -> String {
     let because = group.because.as_deref().unwrap_or_default();
     let refused = group.refused.iter().map(|it| format!("; not {}: {}", it.node, it.reason.trim_end_matches('.')));
-    format!("{} does not run then, because {because}{}.", group.name, refused.collect::<String>())
+    format!("{} would not run, because {because}{}.", group.name, refused.collect::<String>())
 }
 
 pub(crate) fn losses_page(page: &Page, losses: &[LossView]) -> String {

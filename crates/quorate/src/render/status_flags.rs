@@ -15,16 +15,16 @@ const GROUP: &[(u64, &str)] = &[
     (0x1, "locked"),
     (0x2, "preempted"),
     (0x4, "a move is queued"),
-    (0x8, "physical resources are lacking"),
-    (0x10, "waits to start"),
+    (0x8, "not enough physical resources"),
+    (0x10, "waiting to start"),
     (0x20, "embedded failure"),
-    (0x40, "offline because of an anti-affinity"),
+    (0x40, "offline because of anti-affinity"),
     (0x80, "network failure"),
     (0x100, "unmonitored"),
-    (0x200, "operating system runs"),
+    (0x200, "operating system is running"),
     (0x400, "application is ready"),
     (0x800, "offline because another node owns its disk"),
-    (0x1000, "waits for other groups"),
+    (0x1000, "waiting for other groups"),
 ];
 
 /// CLUSRES_STATUS.
@@ -36,7 +36,7 @@ const RESOURCE: &[(u64, &str)] = &[
     (0x10, "not enough of a resource"),
     (0x20, "network failure"),
     (0x40, "unmonitored"),
-    (0x80, "operating system runs"),
+    (0x80, "operating system is running"),
     (0x100, "application is ready"),
     (0x200, "offline because another node owns its disk"),
 ];

@@ -14,7 +14,7 @@ pub(super) fn add(plan: &mut RolePlan, server: &FileServer, disk: Option<usize>)
         && server.clients.address.is_empty()
         && !server.role.properties.iter().any(has_addresses)
     {
-        let message = "clients find a file server by its address, as --address 10.0.0.90";
+        let message = "a file server needs an address for its clients, such as --address 10.0.0.90";
         return Err(Failure::usage(message).next("quorate role create file-server --help"));
     }
     let access_point = client_access::add(plan, &server.clients);
@@ -67,7 +67,7 @@ fn parse_share(share: &str) -> Result<(String, &str), Failure> {
     match name.filter(|name| !name.is_empty()).or_else(last) {
         Some(name) if path.starts_with('/') => Ok((name, path)),
         _ => {
-            let message = format!("{share:?} is no share: NAME=/FOLDER is expected, or /FOLDER");
+            let message = format!("{share:?} is not a valid share; expected NAME=/DIRECTORY or /DIRECTORY");
             Err(Failure::usage(message).next("quorate role create file-server --help"))
         }
     }

@@ -42,11 +42,10 @@ impl Agent {
     }
 }
 
-const ADVICE_PARAMETERS: &str =
-    "set what it asks for: PARAMETER=VALUE after its name. Where it starts all the same, the cluster starts it too";
+const ADVICE_PARAMETERS: &str = "pass the parameters it needs as PARAMETER=VALUE after its name. If it starts despite this, it also starts in a cluster";
 const ADVICE_IDEMPOTENT_STOP: &str =
-    "answer 0 when there is nothing to stop: a cluster that hears anything else starts it nowhere";
-const ADVICE_NOT_RUNNING: &str = "answer 7 (not running) when nothing runs: anything else counts as a failure";
+    "return 0 when there is nothing to stop; after any other status, the cluster does not start it anywhere";
+const ADVICE_NOT_RUNNING: &str = "return 7 (not running) when nothing is running; any other status counts as a failure";
 
 impl Contract for Agent {
     fn steps(&self) -> Vec<TestStep> {
@@ -55,46 +54,42 @@ impl Contract for Agent {
                 "is not running yet",
                 "monitor",
                 Expected::Stopped,
-                "stop the service first, and keep others from starting it: the test would end it",
+                "stop the service first and keep anything else from starting it, because the test would stop it",
             )
             .required(),
-            step("stops what was never started", "stop", Expected::Done, ADVICE_IDEMPOTENT_STOP),
-            step("starts", "start", Expected::Done, "set what it asks for: PARAMETER=VALUE after its name").required(),
-            step("is checked while it runs", "monitor", Expected::Running, "answer 0 as soon as `start` has returned"),
-            step("is started while it runs", "start", Expected::Done, "answer 0 when it runs already"),
-            step("stops", "stop", Expected::Done, "answer 0 only when nothing of it is left, and wait until then"),
-            step("is checked when it has stopped", "monitor", Expected::Stopped, ADVICE_NOT_RUNNING),
-            step("stops again", "stop", Expected::Done, ADVICE_IDEMPOTENT_STOP),
+            step("accepts a stop before any start", "stop", Expected::Done, ADVICE_IDEMPOTENT_STOP),
+            step("starts", "start", Expected::Done, "pass the parameters it needs as PARAMETER=VALUE after its name")
+                .required(),
             step(
-                "starts again",
-                "start",
-                Expected::Done,
-                "remove what an earlier run has left, such as a file with its process id",
+                "reports running after the start",
+                "monitor",
+                Expected::Running,
+                "return 0 as soon as `start` has returned",
             ),
-            TestStep { action: StepAction::Kill, ..step("is killed", "", Expected::Done, "") },
-            step("is checked when it was killed", "monitor", Expected::Dead, ADVICE_NOT_RUNNING).after_kill(),
-            step("stops what is left", "stop", Expected::Done, ADVICE_IDEMPOTENT_STOP),
+            step("accepts a start while running", "start", Expected::Done, "return 0 if it is already running"),
             step(
-                "starts after that",
-                "start",
-                Expected::Done,
-                "remove what a killed run has left, such as a file with its process id",
-            ),
-            step(
-                "stops at last",
+                "stops",
                 "stop",
                 Expected::Done,
-                "answer 0 only when nothing of it is left, and wait until then",
+                "wait until all of its processes have exited, and only then return 0",
             ),
+            step("reports stopped after the stop", "monitor", Expected::Stopped, ADVICE_NOT_RUNNING),
+            step("stops again", "stop", Expected::Done, ADVICE_IDEMPOTENT_STOP),
+            step("starts again", "start", Expected::Done, "clean up after the previous run, such as its pid file"),
+            TestStep { action: StepAction::Kill, ..step("is killed", "", Expected::Done, "") },
+            step("reports stopped after the kill", "monitor", Expected::Dead, ADVICE_NOT_RUNNING).after_kill(),
+            step("stops after the kill", "stop", Expected::Done, ADVICE_IDEMPOTENT_STOP),
+            step("starts after the kill", "start", Expected::Done, "clean up after a killed run, such as its pid file"),
             step(
-                "is asked for what it cannot do",
-                "no-such-action",
-                Expected::Refused,
-                "answer 3 to an action that it does not know",
+                "stops at the end",
+                "stop",
+                Expected::Done,
+                "wait until all of its processes have exited, and only then return 0",
             ),
+            step("rejects an unknown action", "no-such-action", Expected::Refused, "return 3 for an unknown action"),
         ];
         if self.definition.has_action("validate-all") {
-            steps.insert(0, step("checks its parameters", "validate-all", Expected::Done, ADVICE_PARAMETERS));
+            steps.insert(0, step("validates its parameters", "validate-all", Expected::Done, ADVICE_PARAMETERS));
         }
         steps
     }
@@ -129,7 +124,7 @@ impl Contract for Agent {
         match expected {
             Expected::Done | Expected::Running => "0 (success)",
             Expected::Stopped | Expected::Dead => "7 (not running)",
-            Expected::Refused => "3 (the agent cannot do that)",
+            Expected::Refused => "3 (not implemented)",
         }
     }
 

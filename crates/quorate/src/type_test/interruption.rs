@@ -12,7 +12,7 @@ static INTERRUPTED: Mutex<bool> = Mutex::new(false);
 
 /// Forwards stop signals to all descendants, which aborts the current step: SIGTERM the first time, SIGKILL after that.
 pub(super) fn watch() -> Result<(), Failure> {
-    let to_failure = |error: std::io::Error| Failure::io("The test cannot be started", &error);
+    let to_failure = |error: std::io::Error| Failure::io("Cannot start the test", &error);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build().map_err(to_failure)?;
     let mut signals = runtime.block_on(async { StopSignals::new() })?;
     let watch = move || {

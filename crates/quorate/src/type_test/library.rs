@@ -47,24 +47,24 @@ struct LibraryStep {
 const ONLINE: &str = "Online";
 const OFFLINE: &str = "Offline";
 const ONLINE_AGAIN: &str = "Online again";
-const ADVICE_STOP: &str = "end all that it has started, and report Offline only then";
+const ADVICE_STOP: &str = "stop everything that it started, and only then report Offline";
 
 const STEPS: &[LibraryStep] = &[
     LibraryStep {
         name: "starts",
         action: LibraryAction::Command("online"),
         expected: ONLINE,
-        advice: "set what it asks for: PROPERTY=VALUE after the file; and give the name that its Startup knows: --name TYPE",
+        advice: "pass the properties it needs as PROPERTY=VALUE after the file, and the type name that its Startup expects as --name TYPE",
     },
     LibraryStep {
-        name: "is checked while it runs",
+        name: "passes its health checks",
         action: LibraryAction::StayOnline,
         expected: ONLINE,
-        advice: "answer TRUE to LooksAlive and IsAlive as soon as Online is reported, and as long as it works",
+        advice: "return TRUE from LooksAlive and IsAlive as soon as Online is reported, and for as long as it works",
     },
     LibraryStep { name: "stops", action: LibraryAction::Command("offline"), expected: OFFLINE, advice: ADVICE_STOP },
     LibraryStep {
-        name: "has stopped",
+        name: "leaves no processes",
         action: LibraryAction::CheckNoLeftovers,
         expected: "nothing is left",
         advice: ADVICE_STOP,
@@ -73,28 +73,28 @@ const STEPS: &[LibraryStep] = &[
         name: "starts again",
         action: LibraryAction::Command("online"),
         expected: ONLINE,
-        advice: "have Offline leave the resource as Open did: the same process starts it again",
+        advice: "make Offline return the resource to its state after Open, because the same process starts it again",
     },
     LibraryStep {
-        name: "has its process killed",
+        name: "recovers when its process is killed",
         action: LibraryAction::KillProcess,
         expected: ONLINE_AGAIN,
-        advice: "start whatever a killed process has left behind: files, ports that are still in use",
+        advice: "make it start despite what a killed process leaves behind, such as files or ports that are still in use",
     },
     LibraryStep {
-        name: "has its programs killed",
+        name: "recovers when its programs are killed",
         action: LibraryAction::KillPrograms,
         expected: ONLINE_AGAIN,
-        advice: "answer FALSE to LooksAlive or IsAlive when they are gone, or give Online an event that says so",
+        advice: "return FALSE from LooksAlive or IsAlive when they are gone, or have Online provide an event that signals this",
     },
     LibraryStep {
-        name: "is ended at once",
+        name: "recovers after Terminate",
         action: LibraryAction::Fail,
         expected: ONLINE_AGAIN,
-        advice: "have Terminate end everything, also while Online or Offline is at work",
+        advice: "make Terminate stop everything, even while Online or Offline is in progress",
     },
     LibraryStep {
-        name: "stops at last",
+        name: "stops at the end",
         action: LibraryAction::Command("offline"),
         expected: OFFLINE,
         advice: ADVICE_STOP,
@@ -114,7 +114,7 @@ pub(super) fn run_steps(
     properties: &[(String, String)],
     output: &Output,
 ) -> Result<usize, Failure> {
-    let file = std::fs::canonicalize(path).map_err(|error| Failure::io(format!("{path} cannot be read"), &error))?;
+    let file = std::fs::canonicalize(path).map_err(|error| Failure::io(format!("Cannot read {path}"), &error))?;
     let type_name = type_name.map_or_else(|| type_name_of(&file), str::to_owned);
     let cluster = TestCluster::create()?;
     create_resource(&cluster, &file, &type_name, properties)?;
@@ -189,7 +189,7 @@ fn run_step(cluster: &TestCluster, step: &LibraryStep, programs: &mut Vec<i32>) 
             let (first, started_at) = (cluster.online_attempt(RESOURCE), Instant::now());
             while started_at.elapsed() < STAY_ONLINE_DURATION {
                 if cluster.online_attempt(RESOURCE) != first || first.is_none() {
-                    return Err("it has failed".to_owned());
+                    return Err("it failed".to_owned());
                 }
                 std::thread::sleep(POLL_INTERVAL);
             }
@@ -197,10 +197,16 @@ fn run_step(cluster: &TestCluster, step: &LibraryStep, programs: &mut Vec<i32>) 
         }
         LibraryAction::CheckNoLeftovers => {
             let left = programs.iter().filter(|program| is_alive(**program)).count();
-            if left == 0 { Ok(step.expected.to_owned()) } else { Err(format!("{left} of its processes run on")) }
+            if left == 0 {
+                Ok(step.expected.to_owned())
+            } else {
+                Err(format!("{left} of its processes are still running"))
+            }
         }
         LibraryAction::KillProcess => inject_and_await_recovery(cluster, || kill(&library_processes().libraries)),
-        LibraryAction::KillPrograms if library_processes().programs.is_empty() => Ok("it has started none".to_owned()),
+        LibraryAction::KillPrograms if library_processes().programs.is_empty() => {
+            Ok("it started no programs".to_owned())
+        }
         LibraryAction::KillPrograms => inject_and_await_recovery(cluster, || kill(&library_processes().programs)),
         LibraryAction::Fail => {
             inject_and_await_recovery(cluster, || drop(cluster.try_run(&["resource", "fail", RESOURCE])))
@@ -220,7 +226,7 @@ fn inject_and_await_recovery(cluster: &TestCluster, fault: impl FnOnce()) -> Res
             false if started_at.elapsed() < RECOVERY_TIMEOUT && !interruption::is_interrupted() => {
                 std::thread::sleep(POLL_INTERVAL)
             }
-            false => break Err(format!("it was not started again within {} s", RECOVERY_TIMEOUT.as_secs())),
+            false => break Err(format!("it was not restarted within {} s", RECOVERY_TIMEOUT.as_secs())),
         }
     };
     cluster.try_run(&["resource", "set", RESOURCE, NO_RESTART])?;

@@ -101,7 +101,9 @@ pub(crate) fn run(
     let parameters = parameters(given)?;
     let is_library = subject.ends_with(".so") && !AgentName::is_agent_type(subject);
     if type_name.is_some() && !is_library {
-        return Err(Failure::usage("--name is for libraries: the name of a script or an agent says which it is"));
+        return Err(Failure::usage(
+            "--name applies only to libraries; a script or an agent is identified by its own name",
+        ));
     }
     let contract: Option<Box<dyn Contract>> = if AgentName::is_agent_type(subject) {
         Some(Box::new(agent::Agent::new(subject, parameters.clone())?))
@@ -110,7 +112,8 @@ pub(crate) fn run(
     } else {
         Some(Box::new(script::Script::new(subject, parameters.clone())?))
     };
-    leftovers::become_subreaper().map_err(|error| Failure::io("What it leaves running cannot be followed", &error))?;
+    leftovers::become_subreaper()
+        .map_err(|error| Failure::io("Cannot track the processes that it leaves running", &error))?;
     interruption::watch()?;
     let output = &output.ignoring_closed_stdout();
     let failures = match contract {
@@ -119,16 +122,16 @@ pub(crate) fn run(
     };
     leftovers::kill_all();
     if interruption::is_interrupted() {
-        let message = format!("The test of {subject} was interrupted, and what it had started is ended");
+        let message = format!("The test of {subject} was interrupted, and everything it started has been stopped");
         return Err(Failure::refused(Win32Code::ERROR_CANCELLED, message));
     }
     match failures? {
         0 => {
-            output.note(&format!("{subject} keeps its promises"));
+            output.note(&format!("{subject} passed all steps"));
             Ok(())
         }
         failures => {
-            let message = format!("{subject}: {failures} of the steps went wrong");
+            let message = format!("{subject}: {failures} of the steps failed");
             output.note(&message);
             Err(Failure { exit: Exit::CheckFailed, ..Failure::refused(Win32Code::ERROR_RESOURCE_FAILED, message) })
         }
@@ -199,12 +202,9 @@ fn run_step(contract: &dyn Contract, step: &TestStep, argument: &'static str) ->
     let said = outcome.stderr.lines().rev().map(str::trim).find(|line| !line.is_empty());
     let said = said.map(|line| line.strip_prefix(EXIT_REASON_PREFIX).unwrap_or(line).to_owned());
     match outcome.status {
-        None => view(
-            false,
-            format!("it did not end within {} s", contract.timeout(argument).as_secs()),
-            outcome.elapsed,
-            said,
-        ),
+        None => {
+            view(false, format!("no exit within {} s", contract.timeout(argument).as_secs()), outcome.elapsed, said)
+        }
         Some(status) => match status.code() {
             Some(code) => {
                 view(contract.matches(step.expected, code), contract.describe_status(code), outcome.elapsed, said)
@@ -215,7 +215,8 @@ fn run_step(contract: &dyn Contract, step: &TestStep, argument: &'static str) ->
 }
 
 fn kill_step_view(step: &TestStep, was_killed: bool) -> StepView {
-    let came = if was_killed { "nothing of it is left" } else { "others run it, so there was nothing to kill" };
+    let came =
+        if was_killed { "no processes are left" } else { "another process manages it, so there was nothing to kill" };
     StepView {
         step: step.name,
         call: None,
@@ -233,10 +234,7 @@ fn format_step(view: &StepView) -> String {
     if view.good {
         return format!("good   {}{call}: {}", view.step, view.came);
     }
-    let stderr = view.said.as_ref().map_or(String::new(), |stderr| format!("\n       it said: {stderr}"));
+    let stderr = view.said.as_ref().map_or(String::new(), |stderr| format!("\n       stderr: {stderr}"));
     let advice = view.advice.unwrap_or_default();
-    format!(
-        "WRONG  {}{call}: expected {}, came {}{stderr}\n       to do: {advice}",
-        view.step, view.expected, view.came
-    )
+    format!("WRONG  {}{call}: expected {}, got {}{stderr}\n       to do: {advice}", view.step, view.expected, view.came)
 }

@@ -26,10 +26,9 @@ impl Script {
     }
 }
 
-const ADVICE_START: &str = "write why to standard error, and end with 0 only when the service answers";
-const ADVICE_NOT_RUNNING: &str = "ask the service itself, and end with another status than 0 when it does not answer";
-const ADVICE_IDEMPOTENT_STOP: &str =
-    "end with 0 when there is nothing to end: the cluster calls it again until it does";
+const ADVICE_START: &str = "exit with 0 only once the service responds; otherwise write the reason to standard error";
+const ADVICE_NOT_RUNNING: &str = "ask the service itself, and exit with a non-zero status if it does not respond";
+const ADVICE_IDEMPOTENT_STOP: &str = "exit with 0 when there is nothing to stop; the cluster retries until it does";
 
 impl Contract for Script {
     fn steps(&self) -> Vec<TestStep> {
@@ -38,41 +37,41 @@ impl Contract for Script {
                 "checks its settings",
                 "open",
                 Expected::Done,
-                "end with 0 when all settings are good, and change nothing",
+                "exit with 0 if all settings are valid, and change nothing",
             )
             .required(),
             step(
-                "looks closely before the start",
+                "reports stopped before the start",
                 "is-alive",
                 Expected::Stopped,
-                "stop the service first: the test would end it. If it is stopped, ask the service itself",
+                "stop the service first, because the test would stop it. If it is already stopped, make the script ask the service itself",
             )
             .required(),
-            step("ends what was never started", "terminate", Expected::Done, ADVICE_IDEMPOTENT_STOP),
+            step("accepts a terminate before any start", "terminate", Expected::Done, ADVICE_IDEMPOTENT_STOP),
             step("starts", "online", Expected::Done, ADVICE_START).required(),
-            step("looks while it runs", "looks-alive", Expected::Running, "end with 0 while the service runs"),
-            step("looks closely while it runs", "is-alive", Expected::Running, "end with 0 while the service answers"),
-            step("stops", "offline", Expected::Done, "end with 0 when nothing of the service is left"),
-            step("looks closely when it has stopped", "is-alive", Expected::Stopped, ADVICE_NOT_RUNNING),
+            step("passes the quick check while running", "looks-alive", Expected::Running, "exit with 0 while the service is running"),
+            step("passes the thorough check while running", "is-alive", Expected::Running, "exit with 0 while the service responds"),
+            step("stops", "offline", Expected::Done, "exit with 0 once all processes of the service have exited"),
+            step("reports stopped after the stop", "is-alive", Expected::Stopped, ADVICE_NOT_RUNNING),
             step("stops again", "offline", Expected::Done, ADVICE_IDEMPOTENT_STOP),
             step(
                 "starts again",
                 "online",
                 Expected::Done,
-                "remove what an earlier run has left, such as a file with its process id",
+                "clean up after the previous run, such as its pid file",
             ),
-            step("looks closely again", "is-alive", Expected::Running, "end with 0 while the service answers"),
+            step("passes the thorough check again", "is-alive", Expected::Running, "exit with 0 while the service responds"),
             TestStep { action: StepAction::Kill, ..step("is killed", "", Expected::Done, "") },
-            step("looks closely when it was killed", "is-alive", Expected::Dead, ADVICE_NOT_RUNNING).after_kill(),
-            step("ends what is left", "terminate", Expected::Done, ADVICE_IDEMPOTENT_STOP),
+            step("reports stopped after the kill", "is-alive", Expected::Dead, ADVICE_NOT_RUNNING).after_kill(),
+            step("terminates after the kill", "terminate", Expected::Done, ADVICE_IDEMPOTENT_STOP),
             step(
-                "starts after that",
+                "starts after the kill",
                 "online",
                 Expected::Done,
-                "remove what a killed run has left, such as a file with its process id",
+                "clean up after a killed run, such as its pid file",
             ),
-            step("is ended at once", "terminate", Expected::Done, "end with 0 when nothing of the service is left"),
-            step("frees what it took", "close", Expected::Done, "end with 0"),
+            step("terminates while running", "terminate", Expected::Done, "exit with 0 once all processes of the service have exited"),
+            step("releases what it holds", "close", Expected::Done, "exit with 0"),
         ]
     }
 
@@ -101,7 +100,7 @@ impl Contract for Script {
     }
 
     fn describe_expected(&self, expected: Expected) -> &'static str {
-        if self.matches(expected, 0) { "exit status 0" } else { "another exit status than 0" }
+        if self.matches(expected, 0) { "exit status 0" } else { "a non-zero exit status" }
     }
 
     fn describe_status(&self, status: i32) -> String {

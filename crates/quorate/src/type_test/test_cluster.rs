@@ -24,7 +24,7 @@ impl TestCluster {
 
     /// Starts the cluster and creates a group. The cluster is ready when this returns.
     pub(super) fn create() -> Result<TestCluster, Failure> {
-        let to_failure = |error: std::io::Error| Failure::io("A cluster for the test cannot be made", &error);
+        let to_failure = |error: std::io::Error| Failure::io("Cannot create the test cluster", &error);
         let program = std::env::current_exe().map_err(to_failure)?;
         // Use a random name rather than the pid: a killed test leaves its directory behind, and pids are reused.
         let dir = std::env::temp_dir().join(format!("quorate-test-{:08x}", uuid::Uuid::new_v4().as_fields().0));
@@ -37,7 +37,7 @@ impl TestCluster {
         let started_at = Instant::now();
         while let Err(why) = test_cluster.try_run(&["group", "create", TestCluster::GROUP]) {
             if started_at.elapsed() > FORM_TIMEOUT || !matches!(test_cluster.cluster.try_wait(), Ok(None)) {
-                let message = format!("A cluster for the test does not start: {why}");
+                let message = format!("The test cluster did not start: {why}");
                 let failure = Failure::refused(Win32Code::ERROR_CLUSTER_NODE_NOT_READY, message);
                 return Err(failure.next("quorate dev"));
             }

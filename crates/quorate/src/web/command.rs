@@ -39,8 +39,9 @@ pub(super) async fn handle(Extension(visit): Extension<WebSession>, body: Bytes)
 }
 
 fn run_command(visit: WebSession, body: &[u8]) -> Result<String, Failure> {
-    let typed: Vec<String> = serde_json::from_slice(body)
-        .map_err(|error| Failure::usage(format!("A question is a list of words: {error}")).next("quorate --help"))?;
+    let typed: Vec<String> = serde_json::from_slice(body).map_err(|error| {
+        Failure::usage(format!("The request must be a list of arguments: {error}")).next("quorate --help")
+    })?;
     let line = std::iter::once("quorate").chain(typed.iter().map(String::as_str));
     let Cli { command, global } = Cli::try_parse_from(line).map_err(|error| usage::to_failure(&error, &typed))?;
     check_allowed(&command, &global)?;
@@ -58,7 +59,7 @@ fn check_allowed(command: &Command, global: &Global) -> Result<(), Failure> {
     if is_read_only(command) || (is_planned && is_allowed_change(command)) {
         return Ok(());
     }
-    Err(Failure::usage("The page does not do this; type the command on a node").next("quorate --help"))
+    Err(Failure::usage("The web page does not support this command; run it on a node").next("quorate --help"))
 }
 
 /// Returns true for commands that change nothing and read no local file.

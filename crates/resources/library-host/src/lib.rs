@@ -63,7 +63,7 @@ fn find_resource(resource: u32) -> Option<Arc<Resource>> {
 pub fn run(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
     let Some(socket_name) = arguments.next() else { return ExitCode::FAILURE };
     if let Err(error) = serve(&socket_name) {
-        eprintln!("the resource host cannot be understood: {error}");
+        eprintln!("invalid message from the resource host: {error}");
     }
     // SAFETY: this only exits the process. It skips exit handlers because library threads may still be running.
     unsafe { libc::_exit(0) }
@@ -75,7 +75,7 @@ fn serve(socket_name: &OsStr) -> io::Result<()> {
     // Do not keep the initial working directory busy.
     std::env::set_current_dir("/")?;
     let shared = Host { out: Mutex::new(host.try_clone()?), resources: Mutex::default() };
-    HOST.set(shared).map_err(|_| io::Error::other("a process has one host"))?;
+    HOST.set(shared).map_err(|_| io::Error::other("the process is already connected to a host"))?;
     let mut library = None;
     while let Some(ToLibrary { resource, call, message }) = read_message(&mut host)? {
         match (message, library) {

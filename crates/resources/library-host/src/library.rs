@@ -103,7 +103,7 @@ fn functions(file: &File, type_name: &[u16]) -> Result<Functions, LoadError> {
             startup(type_name.as_ptr(), VERSION_1, VERSION_1, set_resource_status, quorate_log_event, &raw mut table)
         }
     } else {
-        let message = "it exports neither StartupEx nor Startup, so it is no resource library".into();
+        let message = "it exports neither StartupEx nor Startup, so it is not a resource library".into();
         return Err(LoadError { code: Win32Code::ERROR_INVALID_DATA, message });
     };
     if code != 0 {
@@ -119,7 +119,7 @@ fn functions(file: &File, type_name: &[u16]) -> Result<Functions, LoadError> {
 /// `table` must be null or point to a table of the version and size that its header declares.
 unsafe fn read_table(table: *const Head) -> Result<Functions, String> {
     if table.is_null() {
-        return Err("it gave no table of functions".into());
+        return Err("it returned no function table".into());
     }
     // SAFETY: guaranteed by the caller. `checked` verifies the size before any function pointer is read.
     unsafe {
@@ -128,7 +128,7 @@ unsafe fn read_table(table: *const Head) -> Result<Functions, String> {
             VERSION_2 => functions_v2(checked(table)?),
             VERSION_3 => functions_v3(checked(table)?),
             VERSION_4 => functions_v4(checked(table)?),
-            other => Err(format!("its table of functions has version {other:#x}, which was not offered")),
+            other => Err(format!("its function table has the unsupported version {other:#x}")),
         }
     }
 }
@@ -141,14 +141,14 @@ unsafe fn checked<'a, Functions>(table: *const Head) -> Result<&'a Functions, St
     let size = unsafe { (*table).size } as usize;
     if size != size_of::<Functions>() {
         let expected = size_of::<Functions>();
-        return Err(format!("its table of functions says that it has {size} bytes, and its version has {expected}"));
+        return Err(format!("its function table has {size} bytes, but its version requires {expected}"));
     }
     // SAFETY: guaranteed by the caller, and the size matches.
     Ok(unsafe { &(*table.cast::<Table<Functions>>()).functions })
 }
 
 fn needed<Function>(function: Option<Function>, name: &str) -> Result<Function, String> {
-    function.ok_or_else(|| format!("its table of functions has no {name}"))
+    function.ok_or_else(|| format!("its function table has no {name}"))
 }
 
 /// Defines one reader for each table version. The parameters name the entries that differ between versions.

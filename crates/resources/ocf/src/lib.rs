@@ -45,13 +45,13 @@ pub fn read_metadata(agent: &AgentName) -> Result<AgentMetadata, MetadataError> 
     variables.extend(action_variables("meta-data", &action));
     let timeout = META_DATA_TIMEOUT;
     let call = AgentCall { program: &path, argument: "meta-data", variables: &variables, timeout, on_poll: &|_| () };
-    let invalid = |why: String| MetadataError::Invalid(format!("the agent {agent} does not describe itself: {why}"));
+    let invalid = |why: String| MetadataError::Invalid(format!("cannot read the metadata of the agent {agent}: {why}"));
     let outcome = call.run().map_err(|error| invalid(error.to_string()))?;
     match outcome.status {
-        None => Err(invalid(format!("`meta-data` did not end within {} s", META_DATA_TIMEOUT.as_secs()))),
+        None => Err(invalid(format!("`meta-data` did not finish within {} s", META_DATA_TIMEOUT.as_secs()))),
         // Some agents print complete metadata and still exit with a non-zero status.
         Some(status) if outcome.stdout.trim().is_empty() => {
-            Err(invalid(format!("`meta-data` wrote nothing; {status}")))
+            Err(invalid(format!("`meta-data` printed nothing; {status}")))
         }
         Some(_) => AgentMetadata::parse(&outcome.stdout).map_err(invalid),
     }

@@ -54,10 +54,11 @@ impl AgentMetadata {
     pub fn parse(text: &str) -> Result<AgentMetadata, String> {
         let text = text.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
         let options = ParsingOptions { allow_dtd: true, nodes_limit: XML_NODES_MAX, ..ParsingOptions::default() };
-        let document = Document::parse_with_options(text, options).map_err(|error| format!("it is no XML: {error}"))?;
+        let document =
+            Document::parse_with_options(text, options).map_err(|error| format!("it is not valid XML: {error}"))?;
         let root = document.root_element();
         if !root.has_tag_name("resource-agent") {
-            return Err(format!("it begins with {:?} instead of resource-agent", root.tag_name().name()));
+            return Err(format!("its root element is {:?}, not resource-agent", root.tag_name().name()));
         }
         let all = |tag: &'static str| root.descendants().filter(move |node| node.has_tag_name(tag));
         let actions: Vec<Action> = all("action").filter_map(action).collect();
@@ -69,7 +70,7 @@ impl AgentMetadata {
         let parameters: Vec<Parameter> =
             all("parameter").filter_map(|node| parameter(node, reloadable_marker)).collect();
         if parameters.len() > PARAMETERS_MAX {
-            return Err(format!("it has {} parameters, and at most {PARAMETERS_MAX} are taken", parameters.len()));
+            return Err(format!("it has {} parameters, but at most {PARAMETERS_MAX} are supported", parameters.len()));
         }
         let definition = AgentMetadata { description: description(root, ""), parameters, actions };
         match ["start", "stop", "monitor"].into_iter().find(|name| !definition.has_action(name)) {

@@ -21,14 +21,14 @@ struct UnsupportedGroup {
 
 const IPV4_TYPE: &str = ADDRESS_TYPES[0];
 const IPV6_TYPE: &str = ADDRESS_TYPES[1];
-const ADDRESS_REASON: &str = "an address outlives the processes of a node, so it needs more than a lease, and the cluster has a resource type of its own for it";
+const ADDRESS_REASON: &str = "an address outlives the processes of a node, so it needs more than a lease; the cluster has a built-in resource type for it";
 
 /// Unsupported agents of the `heartbeat` provider (Debian's package `resource-agents`).
 const UNSUPPORTED: &[UnsupportedGroup] = &[
     UnsupportedGroup { why: ADDRESS_REASON, replacement: Some(IPV4_TYPE), agents: &["IPaddr", "IPaddr2", "VIPArip"] },
     UnsupportedGroup { why: ADDRESS_REASON, replacement: Some(IPV6_TYPE), agents: &["IPv6addr"] },
     UnsupportedGroup {
-        why: "a disk outlives the processes of a node, so it needs more than a lease, and no other node could know that it is free",
+        why: "a disk outlives the processes of a node, so it needs more than a lease, and no other node could tell when it is free",
         replacement: None,
         agents: &[
             "EvmsSCC",
@@ -61,7 +61,7 @@ const UNSUPPORTED: &[UnsupportedGroup] = &[
         ],
     },
     UnsupportedGroup {
-        why: "it only tells Pacemaker something; this cluster has health checks, events and notifications of its own",
+        why: "it only reports to Pacemaker; this cluster has its own health checks, events and notifications",
         replacement: None,
         agents: &[
             "ClusterMon",
@@ -93,7 +93,7 @@ pub fn check_allowed(agent: &AgentName, definition: &AgentMetadata) -> Result<()
         return refused(row.why, row.replacement);
     }
     if definition.has_action("promote") && !(is_heartbeat && SINGLE_INSTANCE_CAPABLE.contains(&name)) {
-        let why = "it runs several instances, of which the cluster promotes one, and here a resource runs on one node at a time";
+        let why = "it needs a cluster that runs several instances and promotes one, but here a resource runs on one node at a time";
         return refused(why, None);
     }
     Ok(())

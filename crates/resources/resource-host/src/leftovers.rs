@@ -35,9 +35,9 @@ impl fmt::Display for CleanupError {
         match self {
             CleanupError::StillRunning(pids) => {
                 let pids: Vec<String> = pids.iter().map(ToString::to_string).collect();
-                write!(f, "processes of an earlier life do not end: {}", pids.join(", "))
+                write!(f, "processes left by an earlier run of the service do not exit: {}", pids.join(", "))
             }
-            CleanupError::Io(error) => write!(f, "the remains of an earlier life cannot be looked for: {error}"),
+            CleanupError::Io(error) => write!(f, "cannot clean up after an earlier run of the service: {error}"),
         }
     }
 }

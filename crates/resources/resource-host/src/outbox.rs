@@ -35,7 +35,11 @@ impl Outbox {
         }
         let dropped = self.logs_dropped.take();
         if dropped > 0 {
-            self.push_log(&[], Stream::Host, &format!("{dropped} lines were left out: they were not taken in time"));
+            self.push_log(
+                &[],
+                Stream::Host,
+                &format!("{dropped} lines were left out: the service did not read them in time"),
+            );
         }
         self.push_log(resource, stream, line);
     }

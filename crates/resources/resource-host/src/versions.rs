@@ -86,7 +86,7 @@ pub fn query(path: &Path) -> io::Result<Versions> {
     if let Some(output) = child.stdout.take() {
         output.take(OUTPUT_BYTES_MAX).read_to_string(&mut text)?;
     }
-    let unknown = || io::Error::other("it does not say what it understands of a running node");
+    let unknown = || io::Error::other("it does not report which versions of a running node it supports");
     if status.success() { parse(&text).ok_or_else(unknown) } else { Err(unknown()) }
 }
 

@@ -43,7 +43,7 @@ pub struct ResourceSettings<'a> {
 pub const LEFTOVER: &str = "Leftover";
 pub(crate) const LEFTOVER_PROPERTY: Property = text(
     LEFTOVER,
-    "what it leaves when its processes are killed: none, service (such as a container) or exclusive (such as a mounted disk)",
+    "what remains after its processes are killed: none, service (such as a container) or exclusive (such as a mounted disk)",
 )
 .since(Version::THIRD.level as u32);
 

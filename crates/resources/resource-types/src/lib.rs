@@ -73,7 +73,8 @@ pub trait ResourceType {
     /// Prepares this node as the target of a live migration, without running the workload yet. Called after `open`; if
     /// the migration succeeds, `online` resumes the workload.
     fn receive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        let failure = Failure::new(Win32Code::ERROR_INVALID_FUNCTION, "the type cannot move while it runs");
+        let failure =
+            Failure::new(Win32Code::ERROR_INVALID_FUNCTION, "this resource type does not support live migration");
         Box::pin(async { Err(failure) })
     }
 

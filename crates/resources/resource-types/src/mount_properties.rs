@@ -10,9 +10,9 @@ pub(crate) const RUN_CHECK: Property = dword(
     "DiskRunChkDsk",
     0,
     Listed(&[(0, "when it needs it"), (2, "always"), (4, "never")]),
-    "when a file system is checked before it is mounted",
+    "when to check a file system before mounting it",
 );
-pub(crate) const MOUNT_OPTIONS: Property = text("MountOptions", "options of `mount`: noatime,discard");
+pub(crate) const MOUNT_OPTIONS: Property = text("MountOptions", "options for `mount`: noatime,discard");
 
 /// System directories that must not be mounted over. Their subdirectories are allowed.
 const SYSTEM_DIRECTORIES: &[&str] = &[
@@ -40,7 +40,7 @@ pub(crate) fn mounts(items: &[String]) -> Result<Vec<MountSpec>, String> {
             > 1
     };
     match mounts.iter().find(|mount| is_duplicate(mount)) {
-        Some(duplicate) => Err(format!("MountPoints has {} or its partition twice", duplicate.directory)),
+        Some(duplicate) => Err(format!("MountPoints lists {} or its partition twice", duplicate.directory)),
         None => Ok(mounts),
     }
 }
@@ -50,14 +50,14 @@ fn parse_mount(item: &str) -> Result<MountSpec, String> {
     let (partition, directory) = match item.trim().split_once('=') {
         Some((number, directory)) if !number.starts_with('/') => {
             let known = number.trim().parse().ok().filter(|number| *number > 0);
-            let number = known.ok_or_else(|| format!("MountPoints: `{number}` is no number of a partition"))?;
+            let number = known.ok_or_else(|| format!("MountPoints: `{number}` is not a partition number"))?;
             (Some(number), directory.trim())
         }
         _ => (None, item.trim()),
     };
     let mut components = directory.split('/').skip(1).filter(|component| !component.is_empty()).peekable();
     if !directory.starts_with('/') || components.clone().any(|component| [".", ".."].contains(&component)) {
-        return Err(format!("MountPoints: `{directory}` is no whole path, such as /srv/data"));
+        return Err(format!("MountPoints: `{directory}` is not an absolute path such as /srv/data"));
     }
     // Normalize the path to the form in which the kernel lists it.
     let directory = if components.peek().is_none() {
@@ -66,7 +66,7 @@ fn parse_mount(item: &str) -> Result<MountSpec, String> {
         components.map(|component| format!("/{component}")).collect()
     };
     match SYSTEM_DIRECTORIES.contains(&directory.as_str()) {
-        true => Err(format!("MountPoints: {directory} belongs to the system of the node")),
+        true => Err(format!("MountPoints: {directory} is a system directory of the node")),
         false => Ok(MountSpec { partition, directory }),
     }
 }

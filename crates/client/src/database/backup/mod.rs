@@ -96,7 +96,7 @@ impl Client {
 
 fn parse_backup(file: &[u8]) -> Result<Backup, Refusal> {
     decode_backup(file).map_err(|error| Refusal {
-        message: format!("This is not a sound backup of a cluster database ({error})"),
+        message: format!("This is not a valid backup of a cluster database ({error})"),
         ..decode_failed(&error)
     })
 }

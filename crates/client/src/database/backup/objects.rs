@@ -133,11 +133,11 @@ impl Difference {
         }
         let part = |what: &str, names: &[String]| (!names.is_empty()).then(|| format!("{what}: {}", names.join(", ")));
         let parts = [
-            part("deleted since, and with force made again, offline", &missing),
-            part("made since, and left alone", &created_since),
+            part("deleted since the backup (with force they are recreated, offline)", &missing),
+            part("created since the backup (they are left alone)", &created_since),
         ];
         let parts: Vec<String> = parts.into_iter().flatten().collect();
-        let message = format!("The cluster's objects are not those of the backup; {}", parts.join("; "));
+        let message = format!("The cluster's objects differ from those in the backup; {}", parts.join("; "));
         Err(Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("quorate cluster restore FILE --force"))
     }
 
@@ -149,8 +149,8 @@ impl Difference {
         match self.missing.iter().find_map(|object| taken.get(&name_key(object))) {
             None => Ok(()),
             Some(object) => {
-                let message = format!("{} was deleted, and another one of this name was made", object.title());
-                let next = "rename the one that was made, and restore again";
+                let message = format!("{} was deleted, and another one was created with the same name", object.title());
+                let next = "rename the new one, and restore again";
                 Err(Refusal::new(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(next))
             }
         }

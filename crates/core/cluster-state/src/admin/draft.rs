@@ -259,7 +259,7 @@ impl ValueChange {
             Some(value) => hive.set_value(&self.path, &self.name, value, now),
             None => hive.delete_value(&self.path, &self.name, now),
         };
-        result.unwrap_or_else(|refusal| panic!("the hive refused a change that was checked: {refusal}"));
+        result.unwrap_or_else(|refusal| panic!("the hive rejected a validated change: {refusal}"));
     }
 
     fn into_notification(self) -> RegistryChange {
@@ -348,7 +348,7 @@ impl Apply<'_> {
             Some(ValueChange { name, value, .. }) => config.derive_value(hive, object, name, value.as_ref()),
             None => config.derive(hive, object),
         };
-        derived.unwrap_or_else(|error| panic!("a checked command broke the configuration: {error}"));
+        derived.unwrap_or_else(|error| panic!("a validated command corrupted the configuration: {error}"));
     }
 
     fn mark_dirty(&mut self, touched: &BTreeSet<Object>) {

@@ -49,7 +49,8 @@ impl Apply<'_> {
         self.set_adapters(node, adapters.clone());
         let mut draft = Draft::new(self.state);
         let changes = self.state.draft_report(&mut draft, node, &chosen);
-        let changes = changes.unwrap_or_else(|refusal| panic!("the hive refused networks of a report: {refusal}"));
+        let changes = changes
+            .unwrap_or_else(|refusal| panic!("cannot write the networks of an adapter report to the hive: {refusal}"));
         self.commit_network_changes(draft, &changes);
         self.report_link_changes(&before);
         self.recover_addresses(node, &missed);
@@ -61,8 +62,9 @@ impl Apply<'_> {
     pub(super) fn remove_interfaces(&mut self, node: NodeId) {
         let mut draft = Draft::new(self.state);
         let changes = self.state.draft_report(&mut draft, node, &BTreeMap::new());
-        let changes =
-            changes.unwrap_or_else(|refusal| panic!("the hive kept interfaces of an evicted node: {refusal}"));
+        let changes = changes.unwrap_or_else(|refusal| {
+            panic!("cannot remove the interfaces of an evicted node from the hive: {refusal}")
+        });
         self.commit_network_changes(draft, &changes);
     }
 

@@ -78,7 +78,7 @@ impl Apply<'_> {
 
     pub(super) fn write(&mut self, change: impl FnOnce(&mut Draft) -> Result<(), Refused>) {
         let mut draft = Draft::new(self.state);
-        change(&mut draft).unwrap_or_else(|refusal| panic!("the hive refused a write of the policies: {refusal}"));
+        change(&mut draft).unwrap_or_else(|refusal| panic!("the hive rejected an internal write: {refusal}"));
         self.commit(draft);
     }
 }

@@ -343,7 +343,7 @@ impl Config {
         let owners = self.resources.values().map(|resource| &resource.possible_owners);
         let owners = owners.chain(self.types.values().map(|of_type| &of_type.possible_owners));
         if owners.flatten().flatten().any(|node| !self.nodes.contains_key(node)) {
-            return Err(Corruption("A possible owner is a node that is missing".into()));
+            return Err(Corruption("A possible owner refers to a missing node".into()));
         }
         for resource in self.resources.values() {
             let in_same_group =

@@ -74,10 +74,7 @@ impl Config {
     pub(super) fn check_network_references(&self) -> Result<(), Corruption> {
         for interface in self.interfaces.values() {
             if !self.nodes.contains_key(&interface.node) || !self.networks.contains_key(&interface.network) {
-                return Err(Corruption(format!(
-                    "\"{}\" connects a node and a network that are missing",
-                    interface.name
-                )));
+                return Err(Corruption(format!("\"{}\" refers to a missing node or network", interface.name)));
             }
         }
         match self.interface_index.len() == self.interfaces.len() {

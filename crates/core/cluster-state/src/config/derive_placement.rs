@@ -107,7 +107,10 @@ impl Config {
         for domain in self.fault_domains.values() {
             let above = domain.parent.map(|parent| self.fault_domains.get(&parent).map(|parent| parent.kind));
             if above.is_some_and(|above| above.is_none_or(|above| above >= domain.kind)) {
-                return Err(Corruption(format!("Fault domain \"{}\" is in none that can hold it", domain.name)));
+                return Err(Corruption(format!(
+                    "Fault domain \"{}\" has a parent that is missing or cannot contain it",
+                    domain.name
+                )));
             }
         }
         let is_missing = |domain: &FaultDomainId| !self.fault_domains.contains_key(domain);

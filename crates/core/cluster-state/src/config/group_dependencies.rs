@@ -134,7 +134,7 @@ impl Config {
 
     /// Checks that every group and set referenced in the start order exists.
     pub(super) fn check_start_order(&self) -> Result<(), Corruption> {
-        let missing = |name: &str| Err(Corruption(format!("\"{name}\" depends on what is missing")));
+        let missing = |name: &str| Err(Corruption(format!("\"{name}\" depends on a missing group or group set")));
         for group in self.groups.values() {
             let providers_exist = group.depends_on.iter().all(|provider| self.groups.contains_key(provider));
             if !providers_exist || group.depends_on_set.is_some_and(|set| !self.group_sets.contains_key(&set)) {

@@ -28,7 +28,7 @@ impl Apply<'_> {
         let events = self.state.next_event;
         self.reconcile_in_steps(group);
         let changed = self.dirty.contains(&group) || self.state.next_event != events;
-        assert!(!changed, "group {group} was taken to be at rest, and was not");
+        assert!(!changed, "group {group} was considered steady, but reconciliation changed it");
     }
 }
 

@@ -33,7 +33,7 @@ impl Apply<'_> {
                 Timer::LocalHour => self.handle_full_hour(),
                 Timer::LeftoverWait(group) => self.leftover_wait_expired(group),
             }
-            debug_assert!(!self.state.runtime.timers.contains(&(at, timer)), "{timer:?} was not ended by firing");
+            debug_assert!(!self.state.runtime.timers.contains(&(at, timer)), "{timer:?} was not cleared when it fired");
         }
     }
 

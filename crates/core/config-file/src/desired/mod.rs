@@ -42,18 +42,18 @@ pub fn desired_config(
     let version_hint = format!("a configuration begins with \"{VERSION_FIELD}: {}\"", file_format::API_VERSION);
     let start = Position { line: 1, column: 1 };
     let node = yaml_parser::read(text)?
-        .ok_or_else(|| ConfigFileError::new(start, format!("there is nothing in it; {version_hint}")))?;
+        .ok_or_else(|| ConfigFileError::new(start, format!("the file is empty; {version_hint}")))?;
     let file = Fields::read(&node, "a configuration", file_format::FILE)?;
     let version = file.get(VERSION_FIELD).ok_or_else(|| ConfigFileError::new(node.position, version_hint))?;
     if !file_format::text(version, VERSION_FIELD)?.trim().eq_ignore_ascii_case(file_format::API_VERSION) {
-        let message = format!("this program reads {}, and no other {VERSION_FIELD}", file_format::API_VERSION);
+        let message = format!("this program supports only {} as {VERSION_FIELD}", file_format::API_VERSION);
         return Err(ConfigFileError::new(version.position, message));
     }
     let is_whole_cluster = match file.get("scope") {
         None => false,
         Some(node) if file_format::text(node, "scope")?.trim().eq_ignore_ascii_case(SCOPE_CLUSTER) => true,
         Some(node) => {
-            return Err(ConfigFileError::new(node.position, format!("scope is {SCOPE_CLUSTER}, or is left out")));
+            return Err(ConfigFileError::new(node.position, format!("scope must be {SCOPE_CLUSTER} or be omitted")));
         }
     };
     let mut builder = Builder {
@@ -173,7 +173,7 @@ impl Builder<'_> {
             };
             let path = join(kind.class, &id);
             if let Some(first) = self.positions.insert(path.clone(), key.position) {
-                let message = format!("{:?} stands in line {} already", shorten(&key.text), first.line);
+                let message = format!("{:?} already appears in line {}", shorten(&key.text), first.line);
                 return Err(ConfigFileError::new(key.position, message));
             }
             items.push(FileObject { id, path, name: &key.text, position: key.position, fields });
@@ -280,7 +280,7 @@ impl Builder<'_> {
 
     fn resources_of<'f>(&mut self, group: &FileObject<'f>) -> Result<Vec<FileObject<'f>>, ConfigFileError> {
         if is_core_group(self.current, &group.id) {
-            let message = format!("{:?} is a group of the cluster itself, which no file has", group.name);
+            let message = format!("{:?} is a group of the cluster itself and cannot be defined in a file", group.name);
             return Err(ConfigFileError::new(group.position, message));
         }
         let resources = self.read_section(&group.fields, "resources", &RESOURCE)?;
@@ -288,7 +288,8 @@ impl Builder<'_> {
         match resources.iter().find(|resource| is_core(&resource.id)) {
             None => Ok(resources),
             Some(resource) => {
-                let message = format!("{:?} belongs to the cluster itself, and no file has it", resource.name);
+                let message =
+                    format!("{:?} belongs to the cluster itself and cannot be defined in a file", resource.name);
                 Err(ConfigFileError::new(resource.position, message))
             }
         }

@@ -42,7 +42,7 @@ impl Builder<'_> {
             let names = file_format::list(node, "nodes")?;
             for (id, (name, position)) in self.resolve_ids(keys::NODES, "node", &names)?.into_iter().zip(names) {
                 if let Some((_, first)) = assignments.insert(id, (&item.id, position)) {
-                    return Err(listed_twice(name, position, first, "a node is directly in one fault domain"));
+                    return Err(listed_twice(name, position, first, "a node can be directly in only one fault domain"));
                 }
             }
         }
@@ -68,7 +68,7 @@ impl Builder<'_> {
             let named = types.clone().find(|(_, name)| fold::equals(name, text)).map(|(number, _)| *number);
             named.or_else(|| text.parse().ok()).map(Value::Dword).ok_or_else(|| {
                 let near = near_name(text, types.map(|(_, name)| *name));
-                format!("a type of groups{}", near.map(|near| format!(" (did you mean {near}?)")).unwrap_or_default())
+                format!("a group type{}", near.map(|near| format!(" (did you mean {near}?)")).unwrap_or_default())
             })
         };
         self.set_immutable_type(item, keys::GROUP_TYPE, Some(Value::Dword(group_type::UNKNOWN)), read)?;
@@ -118,7 +118,7 @@ impl Builder<'_> {
         };
         let ids = self.resolve_ids(keys::NODES, "node", &file_format::list(node, "possibleOwners")?)?;
         if ids.is_empty() {
-            let message = "a resource needs a node that can run it; without possibleOwners every node can";
+            let message = "a resource needs at least one possible owner; omit possibleOwners to allow every node";
             return Err(ConfigFileError::new(node.position, message));
         }
         let is_all_nodes =
@@ -175,7 +175,7 @@ impl Builder<'_> {
             let names = file_format::list(node, "groups")?;
             for (id, (name, position)) in self.resolve_ids(keys::GROUPS, "group", &names)?.into_iter().zip(names) {
                 if let Some(first) = placed.insert(id, position) {
-                    return Err(listed_twice(name, position, first, "a group is in one group set"));
+                    return Err(listed_twice(name, position, first, "a group can be in only one group set"));
                 }
             }
         }
@@ -214,7 +214,7 @@ impl Builder<'_> {
         let names = file_format::list(node, "dependsOnRemote")?;
         if let Some((name, position)) = names.iter().find(|(name, _)| !name.contains('\\')) {
             let message =
-                format!("a group set of another cluster is written CLUSTER\\SET, and this is {:?}", shorten(name));
+                format!("a group set of another cluster must be written as CLUSTER\\SET, not {:?}", shorten(name));
             return Err(ConfigFileError::new(*position, message));
         }
         let names = names.into_iter().map(|(name, _)| name.to_owned()).collect();
@@ -226,7 +226,8 @@ impl Builder<'_> {
             Some(node) => {
                 let text = file_format::text(node, TYPE)?;
                 let number = rule_type(text).ok_or_else(|| {
-                    let message = format!("a rule is one of {}, and not {:?}", RULE_TYPES.join(", "), shorten(text));
+                    let message =
+                        format!("the type of a rule must be one of {}, not {:?}", RULE_TYPES.join(", "), shorten(text));
                     ConfigFileError::new(node.position, message)
                 })?;
                 self.set(&item.path, keys::RULE_TYPE, Some(Value::Dword(number)), node.position)?;
@@ -240,7 +241,7 @@ impl Builder<'_> {
                 let text = file_format::text(node, "enabled")?;
                 let on = parse_switch(text);
                 let on = on.ok_or_else(|| {
-                    ConfigFileError::new(node.position, format!("enabled is yes or no, and not {:?}", shorten(text)))
+                    ConfigFileError::new(node.position, format!("enabled must be yes or no, not {:?}", shorten(text)))
                 })?;
                 Some((on, node.position))
             }
@@ -285,7 +286,7 @@ impl Builder<'_> {
         match given {
             Some((value, position)) if current.is_some_and(|current| *current != value) => {
                 let message = format!(
-                    "{:?} is of another type, which cannot be changed: delete it first, or choose another name",
+                    "{:?} already exists with another type, which cannot be changed: delete it first, or choose another name",
                     item.name
                 );
                 Err(ConfigFileError::new(position, message))
@@ -346,5 +347,5 @@ fn needs_type(item: &FileObject<'_>) -> ConfigFileError {
 }
 
 fn listed_twice(name: &str, position: Position, first: Position, rule: &str) -> ConfigFileError {
-    ConfigFileError::new(position, format!("{:?} stands in line {} already, and {rule}", shorten(name), first.line))
+    ConfigFileError::new(position, format!("{:?} already appears in line {}, and {rule}", shorten(name), first.line))
 }

@@ -28,7 +28,10 @@ impl Builder<'_> {
                     _ => schema.find_private(&key.text),
                 };
                 if !mentioned.insert((resolved.scope, fold(&resolved.name))) {
-                    let message = format!("{} of {:?} stands in both sections", resolved.name, item.name);
+                    let message = format!(
+                        "{} of {:?} appears under both properties and privateProperties",
+                        resolved.name, item.name
+                    );
                     return Err(ConfigFileError::new(key.position, message));
                 }
                 self.property(item, schema, &resolved, node)?;

@@ -35,8 +35,8 @@ impl SplitBrain {
                 forced_from.iter().find(|origin| state.supersedes(**origin))?;
                 let node = name(node);
                 let description = format!(
-                    "Quorum was also forced on the side of {node}: another cluster runs the same groups there. On the side that is to go: \
-                     quorate cluster shutdown --force"
+                    "Quorum was also forced on the side of {node}: another cluster runs the same groups there. On \
+                     the side that you want to discard, run: quorate cluster shutdown --force"
                 );
                 (format!("other cluster at {node}"), description)
             }

@@ -81,10 +81,10 @@ pub enum HandOverBlocker {
 impl std::fmt::Display for HandOverBlocker {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            HandOverBlocker::Lease => "the cluster granted no longer lease",
-            HandOverBlocker::Leader => "no other node took the leadership",
-            HandOverBlocker::Host => "no resource host was there to go on",
-            HandOverBlocker::Reports => "the cluster did not take note of what the resources reported",
+            HandOverBlocker::Lease => "the cluster did not grant the longer lease",
+            HandOverBlocker::Leader => "no other node took over as leader",
+            HandOverBlocker::Host => "no resource host was running",
+            HandOverBlocker::Reports => "the cluster did not record the reports of the resources",
         })
     }
 }

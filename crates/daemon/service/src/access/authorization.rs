@@ -109,7 +109,7 @@ where
 }
 
 fn refuse(call: &str, principal: &Principal, refusal: &Refusal) -> Response<Body> {
-    tracing::info!(call, "{principal} was refused: {}", refusal.message);
+    tracing::info!(call, "denied access to {principal}: {}", refusal.message);
     refusal_to_status(refusal).into_http()
 }
 

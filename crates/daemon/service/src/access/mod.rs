@@ -113,14 +113,14 @@ fn access_denied(principal: &Principal, required: Rights) -> Refusal {
     let (verb, right) = if required == Rights::READ { ("read", "read") } else { ("change", "full") };
     let (subject, account) = match principal {
         Principal::Local { caller, .. } => (format!("The user {}", caller.uid), Account::User(caller.uid)),
-        Principal::Remote { key: Some(key), .. } => ("Who calls with this key".to_owned(), *key),
+        Principal::Remote { key: Some(key), .. } => ("The holder of this key".to_owned(), *key),
         Principal::Remote { key: None, .. } => {
-            let message = "Clients of other machines need a token, which encrypts what they say";
+            let message = "Clients on other machines need a token, which encrypts the connection";
             return Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message)
                 .next(format!("sudo quorate access token NAME {right}"));
         }
         Principal::Administrator { .. } | Principal::Network => {
-            ("Who calls over the network".to_owned(), Account::Anonymous)
+            ("An anonymous network user".to_owned(), Account::Anonymous)
         }
     };
     let next = format!("sudo quorate access grant {} {right}", account.sid());

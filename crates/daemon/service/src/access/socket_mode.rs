@@ -26,11 +26,11 @@ pub async fn sync_socket_mode(socket: PathBuf, mut latest: StateReader) {
             match set_mode(&socket, desired) {
                 Ok(()) if mode.is_some() || desired == MODE_EVERYONE => {
                     let audience =
-                        if desired == MODE_EVERYONE { "those in the access list" } else { "its own user alone" };
-                    tracing::info!("the socket {} is for {audience}", socket.display());
+                        if desired == MODE_EVERYONE { "the users in the access list" } else { "its owner only" };
+                    tracing::info!("the socket {} is open to {audience}", socket.display());
                 }
                 Ok(()) => {}
-                Err(error) => tracing::error!("the mode of {} cannot be set: {error}", socket.display()),
+                Err(error) => tracing::error!("cannot set the mode of {}: {error}", socket.display()),
             }
             mode = Some(desired);
         }

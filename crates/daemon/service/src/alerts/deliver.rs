@@ -33,7 +33,7 @@ pub async fn deliver(api: &ClientApi, state: &State, way: &Way, message: &Messag
         }
         Way::Mail { to } => {
             let sendmail =
-                sendmail().ok_or_else(|| format!("{} has no program sendmail, which sends mail", message.node))?;
+                sendmail().ok_or_else(|| format!("cannot send mail: sendmail is not installed on {}", message.node))?;
             let args = [sendmail.as_str(), "-i"].into_iter().chain(to.iter().map(String::as_str)).collect();
             Program { args, env: Vec::new(), input: message.to_mail(to) }.run_niced(PROGRAM_TIMEOUT).await
         }

@@ -167,7 +167,7 @@ impl Message {
             let _ =
                 writeln!(mail, "\nTime:    {}\nLevel:   {}\nObject:  {}", event.time, self.level, event.subject_name);
         }
-        let _ = writeln!(mail, "Cluster: {}\nAlert:   {}, told by {}", self.cluster, self.alert, self.node);
+        let _ = writeln!(mail, "Cluster: {}\nAlert:   {}, sent by {}", self.cluster, self.alert, self.node);
         mail.into_bytes()
     }
 }

@@ -167,11 +167,7 @@ async fn attempt_delivery(
         let (wall, left_out) = (wall_time(), message.left_out);
         let delivery = Delivery { wall, event, tries, left_out, failure, text: message.text };
         if let Err(refusal) = progress::record_delivery(&api.router, name, &delivery).await {
-            tracing::warn!(
-                alert = name,
-                "what was told could not be recorded, and may be told again: {}",
-                refusal.message
-            );
+            tracing::warn!(alert = name, "could not record the delivery, so it may be repeated: {}", refusal.message);
         }
     }
     DeliveryOutcome { alert: alert.name, event, is_final }

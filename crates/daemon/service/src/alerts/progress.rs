@@ -94,7 +94,8 @@ async fn update_health_fault(router: &Router, state: &State, name: &str, deliver
         "" if is_known => ClusterCommand::RemoveHealthFault { id },
         "" => return Ok(()),
         failure => {
-            let description = format!("The alert {name} was given up after {} tries: {failure}", delivery.tries);
+            let description =
+                format!("Delivery of alert {name} was given up after {} tries: {failure}", delivery.tries);
             let provider = FAULT_PROVIDER.into();
             ClusterCommand::AddHealthFault(HealthFault { id, description, provider, ..HealthFault::default() })
         }
@@ -132,7 +133,7 @@ pub async fn release_sender_lock(api: &ClientApi, state: &State) {
     let is_mine = BatchStep::ValueEquals { name: name.clone(), value };
     let steps = vec![BatchStep::CreateKey { path: DELIVERIES.into() }, is_mine, BatchStep::DeleteValue { name }];
     if let Err(refusal) = batch(&api.router, steps).await {
-        tracing::debug!(%refusal, "the turn to tell alerts could not be given back; it is tried again");
+        tracing::debug!(%refusal, "could not release the lock for sending alerts; retrying");
     }
 }
 

@@ -32,7 +32,7 @@ pub async fn watch(api: ClientApi) {
         let (published, now) = (api.router.latest.get(), boot_time());
         if published.state.version() < Version::SECOND || published.status.leader.is_some() {
             if reported {
-                let text = format!("{} reaches a majority of the votes again", api.settings.node_name);
+                let text = format!("{} has quorum again", api.settings.node_name);
                 notify_all(&api, &published, Level::Information, &text);
             }
             (since, reported) = (None, false);
@@ -59,7 +59,7 @@ fn describe_loss(api: &ClientApi, published: &PublishedState, reachable: &[NodeI
     let names: Vec<String> = reachable.iter().map(|node| node_name(&published.state, *node)).collect();
     let peers = if names.is_empty() { "no other node".to_owned() } else { names.join(", ") };
     format!(
-        "{} reaches no majority of the votes: it hears {peers}. Nothing runs or changes on this side until the others are back",
+        "{} has lost quorum: it reaches {peers}. Nothing runs or changes on this side until the other nodes are back",
         api.settings.node_name
     )
 }
@@ -82,7 +82,7 @@ async fn deliver_with_retries(api: ClientApi, published: Arc<PublishedState>, al
         match (deliver(&api, &published.state, &alert.way, &message).await, delay) {
             (Ok(()), _) => return tracing::info!(alert = alert.name, "the alert was delivered: {}", message.text),
             (Err(why), Some(delay)) => {
-                tracing::warn!(alert = alert.name, "the alert could not be delivered: {why}; it is tried again");
+                tracing::warn!(alert = alert.name, "the alert could not be delivered: {why}; retrying");
                 sleep(delay).await;
             }
             (Err(why), None) => tracing::warn!(alert = alert.name, "the alert could not be delivered: {why}"),

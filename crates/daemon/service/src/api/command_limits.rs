@@ -17,7 +17,7 @@ pub fn check(command: &Command) -> Result<(), Refusal> {
         }
         Command::Registry(RegistryCommand::Batch { steps, .. }) if steps.len() > BATCH_STEPS_MAX => {
             let message = format!(
-                "The batch has {} commands, and one batch has at most {BATCH_STEPS_MAX}; nothing was changed",
+                "The batch has {} commands, but at most {BATCH_STEPS_MAX} are allowed; nothing was changed",
                 steps.len()
             );
             Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message))
@@ -32,7 +32,7 @@ pub fn check(command: &Command) -> Result<(), Refusal> {
         | Command::ResourceType(ResourceTypeCommand::SetProperties { changes, .. }) => check_changes(changes),
         Command::Transaction(transaction) if transaction.steps.len() > TRANSACTION_STEPS_MAX => {
             let message = format!(
-                "This needs {} steps, and at most {TRANSACTION_STEPS_MAX} are done together; nothing was changed",
+                "This needs {} steps, but a transaction can have at most {TRANSACTION_STEPS_MAX}; nothing was changed",
                 transaction.steps.len()
             );
             Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message))

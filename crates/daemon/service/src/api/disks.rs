@@ -78,7 +78,7 @@ pub async fn list_all(router: &Router, me: NodeId) -> DisksReply {
             }
             match timeout(PEER_TIMEOUT, forwarder.disks(node)).await {
                 Ok(Ok(reply)) => reply,
-                Ok(Err(status)) if status.code() == Code::Unimplemented => missing(name, "its program is older"),
+                Ok(Err(status)) if status.code() == Code::Unimplemented => missing(name, "it runs an older version"),
                 Ok(Err(status)) => missing(name, status.message()),
                 Err(_) => missing(name, "it does not answer"),
             }

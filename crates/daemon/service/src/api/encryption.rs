@@ -33,7 +33,7 @@ impl ClientApi {
         if self.is_secure {
             return Ok(());
         }
-        let message = "This is not done in the clear: use the socket of the service, or a token";
+        let message = "This needs a secure connection: use the socket of the service, or a token";
         Err(Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message).next("quorate status"))
     }
 }

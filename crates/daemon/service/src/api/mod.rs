@@ -399,7 +399,7 @@ fn decode_command(command: Option<proto::log::Command>) -> Result<Command, Refus
     let command = command.ok_or_else(unsupported_request)?;
     let command = proto::command_from_wire(command).map_err(|error| match error {
         DecodeError::NotOfClients => {
-            let message = "This command is said by nodes about themselves, not by clients";
+            let message = "Only nodes can send this command, not clients";
             Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message)
         }
         error => Refusal::new(Win32Code::ERROR_INVALID_DATA, format!("The command cannot be read: {error}")),
@@ -414,5 +414,5 @@ fn decode_request_id(bytes: &[u8]) -> Result<RequestId, Refusal> {
 }
 
 fn unsupported_request() -> Refusal {
-    Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, "The request is not one that this version understands")
+    Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, "This version does not understand the request")
 }

@@ -23,7 +23,7 @@ pub async fn dispatch(
         return Ok(ControlResourceReply { built_in: true, ..ControlResourceReply::by_default() });
     }
     if request.input.len() > INPUT_BYTES_MAX {
-        let message = format!("A library takes at most {INPUT_BYTES_MAX} bytes with a control code");
+        let message = format!("The input of a control code is limited to {INPUT_BYTES_MAX} bytes");
         return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message));
     }
     let published = router.read().await?;
@@ -56,7 +56,7 @@ pub async fn dispatch(
         // That node runs a release without resource libraries.
         Err(status) if status.code() == tonic::Code::Unimplemented => Ok(ControlResourceReply::by_default()),
         Err(status) => {
-            let message = format!("The node that has to ask the library does not answer: {}", status.message());
+            let message = format!("The node that handles the control code does not answer: {}", status.message());
             Err(Refusal::new(Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE, message).next("quorate node list"))
         }
     }

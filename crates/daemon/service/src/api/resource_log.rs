@@ -127,7 +127,7 @@ pub fn stream_all(
 }
 
 fn missing(node: String, why: &str) -> ResourceLogLine {
-    let text = format!("what {node} has of it is not shown: {why}");
+    let text = format!("the output from {node} is not shown: {why}");
     ResourceLogLine { node, text, missing: true, ..ResourceLogLine::default() }
 }
 

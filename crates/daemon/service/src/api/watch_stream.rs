@@ -32,7 +32,7 @@ pub fn stream<T: Send + 'static>(
             };
             for notified in step.iter() {
                 let item = match &notified.update {
-                    WatchUpdate::Gap => Err(lagged("this node was behind and took a snapshot")),
+                    WatchUpdate::Gap => Err(lagged("this node was behind and installed a snapshot")),
                     notification => match select(notified.index, notification) {
                         Some(item) => Ok(item),
                         None => continue,

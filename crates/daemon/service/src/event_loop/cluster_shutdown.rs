@@ -30,12 +30,13 @@ impl EventLoop {
         let (reason, text) = match self.loop_state.health.cluster_exit {
             Some(ExitReason::Destroyed) => return,
             _ if destroyed => {
-                let text = "destroyed: what runs here is ended, and this machine forgets that it was a node";
+                let text = "destroyed: the resources on this node are stopped, and its settings and state are removed";
                 (ExitReason::Destroyed, text)
             }
-            _ if shut_down => {
-                (ExitReason::ShutDown, "shut down: what runs here is taken offline, and this service stops")
-            }
+            _ if shut_down => (
+                ExitReason::ShutDown,
+                "shut down: the resources on this node are taken offline, and this service stops",
+            ),
             _ => return,
         };
         tracing::warn!("the cluster was {text}");

@@ -45,7 +45,10 @@ impl Shell for EventLoop {
         for batch in batches {
             if let Some(snapshot) = &batch.snapshot {
                 let index = snapshot.index;
-                tracing::info!(index, "took over a snapshot: what this node missed is in no log any more");
+                tracing::info!(
+                    index,
+                    "installed a snapshot: the entries that this node missed are no longer in any log"
+                );
             }
             self.track_batch(batch.number);
             self.log_writer.write(batch);

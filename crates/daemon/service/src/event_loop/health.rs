@@ -76,7 +76,9 @@ impl EventLoop {
         let gone = self.loop_state.health.host_exited_at;
         if gone.is_some_and(|since| now.boot.since_ns(since) / 1_000_000 > LEADERLESS_TIMEOUT_MS) && !self.is_stopping()
         {
-            tracing::error!("the resource host has let go for good, and the cluster did not take note in time");
+            tracing::error!(
+                "the resource host has released everything and stopped, and the cluster did not record that in time"
+            );
             self.loop_state.exit_reason = Some(ExitReason::IncarnationEnded(EndCause::HostFinished));
         }
     }

@@ -37,7 +37,7 @@ impl EventLoop {
             return;
         }
         if health.stopping_since.is_some() {
-            tracing::error!("the resource host died while the service was stopping; everything it ran was ended");
+            tracing::error!("the resource host died while the service was stopping; everything it ran was killed");
             self.loop_state.exit_reason = Some(ExitReason::Stopped);
             return;
         }
@@ -51,7 +51,7 @@ impl EventLoop {
             self.loop_state.exit_reason = Some(ExitReason::Fatal(reason));
             return;
         }
-        tracing::error!("the resource host died; everything it ran was ended, and a new one is started");
+        tracing::error!("the resource host died; everything it ran was killed, and a new host is starting");
         if let Err(error) = self.host.restart(&self.heartbeats) {
             self.loop_state.exit_reason =
                 Some(ExitReason::Fatal(format!("the resource host cannot be started: {error}")));

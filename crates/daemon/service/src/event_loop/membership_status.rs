@@ -96,13 +96,13 @@ impl EventLoop {
         } else if !state.has_node(me) {
             "the cluster does not know it; it was evicted, or not added yet"
         } else if state.quarantine_of(me).is_some() {
-            "it is quarantined, because its service ended again and again; quorate node clear-quarantine ends that"
+            "it is quarantined, because its service failed repeatedly; quorate node clear-quarantine ends the quarantine"
         } else if state.active_incarnation(me).is_some() {
-            "the cluster still counts its earlier life as a member"
+            "the cluster still counts its previous incarnation as a member"
         } else if self.loop_state.health.release.is_some() {
-            "its resource host has let go for good"
+            "its resource host has released everything and stopped"
         } else {
-            "it has asked to join, and the cluster has not taken it in yet"
+            "it has asked to join, and the cluster has not admitted it yet"
         }
     }
 }

@@ -57,7 +57,7 @@ pub async fn watch(events: EventSender) {
             ready.clear_ready();
         },
         Err(error) => {
-            tracing::warn!("the kernel does not tell of changes of network adapters: {error}");
+            tracing::warn!("cannot subscribe to changes of network adapters: {error}");
             loop {
                 poll();
                 sleep(POLL_INTERVAL).await;

@@ -20,7 +20,7 @@ impl EventLoop {
 
     pub(crate) fn start_shutdown(&mut self, now: Now) {
         if !self.is_stopping() {
-            tracing::info!("stopping: resources are taken offline here");
+            tracing::info!("stopping: taking the resources on this node offline");
             crate::system::systemd_notify::stopping();
             self.loop_state.health.stopping_since = Some(now.boot);
             self.node.handle(now, Input::Stopping);
@@ -41,7 +41,9 @@ impl EventLoop {
         let timed_out = waited_ms > STOP_TIMEOUT_MS;
         if timed_out && !finished {
             let seconds = STOP_TIMEOUT_MS / 1_000;
-            tracing::warn!("not everything was taken offline within {seconds} s: what still runs is ended now");
+            tracing::warn!(
+                "not everything was taken offline within {seconds} s: whatever is still running is killed now"
+            );
         }
         if released || leaderless || timed_out {
             self.loop_state.exit_reason = Some(ExitReason::Stopped);

@@ -187,7 +187,7 @@ impl Heartbeats {
         };
         spawn_thread("heartbeats", move || {
             if !resource_host::realtime::set_thread_priority() {
-                tracing::info!("heartbeats run without real-time priority: on a busy machine they may come late");
+                tracing::info!("heartbeats run without real-time priority: on a busy machine they may be late");
             }
             thread.run();
         });
@@ -482,7 +482,7 @@ impl HeartbeatThread {
                 self.handle(Input::Received { from: node, message: Message::Released(released) });
             }
             ReleaseVerdict::AlreadyApplied(acknowledgement) => drop(self.socket_at(at).send_to(&acknowledgement, from)),
-            ReleaseVerdict::Invalid => tracing::debug!(%from, "a release that cannot be believed was dropped"),
+            ReleaseVerdict::Invalid => tracing::debug!(%from, "dropped a release message that cannot be verified"),
         }
     }
 

@@ -48,8 +48,8 @@ pub async fn watch(latest: StateReader, me: NodeId, from: IpAddr, instance: Guid
             match found {
                 Some(size) if lost.insert(node) => tracing::warn!(
                     %node, address,
-                    "packets of {size} bytes do not arrive at this node, small ones do: something between the nodes passes on less than \
-                     the network cards are set to; set the same MTU everywhere"
+                    "packets of {size} bytes do not arrive at this node, but small ones do: a device between the \
+                     nodes has a smaller MTU than their network cards; set the same MTU everywhere"
                 ),
                 Some(_) => {}
                 None => drop(lost.remove(&node)),

@@ -71,7 +71,7 @@ fn add(pending: &mut PendingDescriptions, update: Described) {
             let before = pending.remove(&update.resource);
             pending.insert(update.resource, merge(before, update));
         }
-        Err(error) => tracing::error!(%error, "what the resource host says of a resource cannot be read"),
+        Err(error) => tracing::error!(%error, "a resource description from the resource host cannot be decoded"),
     }
 }
 

@@ -280,7 +280,7 @@ impl Host {
     pub fn restore_signals(&self) {
         let _on_runtime = self.runtime.enter();
         if let Err(error) = tokio::signal::unix::signal(tokio::signal::unix::SignalKind::pipe()) {
-            tracing::error!(%error, "the signal of broken pipes cannot be taken");
+            tracing::error!(%error, "the handler for SIGPIPE cannot be installed");
         }
     }
 
@@ -498,7 +498,7 @@ async fn read_host(
             Ok(None) => return,
             // Fatal, because the host runs resources about which this service would get no more reports.
             Err(error) => {
-                let reason = format!("the resource host cannot be understood: {error}");
+                let reason = format!("a message from the resource host cannot be decoded: {error}");
                 return context.events.send(Event::Fatal(reason));
             }
         }
@@ -523,7 +523,7 @@ fn handle_message(message: FromHost, context: &ReaderContext) {
         FromHost::Described(description) => context.descriptions.send(description),
         FromHost::Finished(last) => {
             let Some(Ok(signed)) = last.released.map(released::from_message) else {
-                return events.send(Event::Fatal("the resource host finished without a last word".into()));
+                return events.send(Event::Fatal("the resource host finished without a valid release message".into()));
             };
             finished.store(true, Ordering::Release);
             events.send(Event::HostFinished(signed.released));

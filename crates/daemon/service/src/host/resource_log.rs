@@ -151,7 +151,7 @@ impl LogFileWriter {
                     Ok(()) => self.failure_logged = false,
                     Err(error) if !self.failure_logged => {
                         self.failure_logged = true;
-                        tracing::warn!(%error, dir = %self.dir.display(), "what resources print cannot be kept");
+                        tracing::warn!(%error, dir = %self.dir.display(), "the output of resources cannot be stored");
                     }
                     Err(_) => {}
                 }

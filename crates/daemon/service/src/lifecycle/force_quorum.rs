@@ -35,7 +35,7 @@ type Failure = Box<dyn std::error::Error + Send + Sync>;
 pub fn force_quorum(settings_file: &Path) -> Result<ForcedNode, Refusal> {
     let failed = |error: Failure| {
         if error.downcast_ref::<StorageError>().is_some_and(|error| matches!(error, StorageError::InUse { .. })) {
-            let message = "The service of this node runs: stop it first";
+            let message = "The service of this node is running: stop it first";
             return Refusal::new(Win32Code::ERROR_CLUSTER_NODE_UP, message).next("systemctl stop quorate");
         }
         let message = format!("Quorum cannot be forced: {error}");

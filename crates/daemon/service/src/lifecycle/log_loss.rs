@@ -47,8 +47,8 @@ pub(crate) fn condemn_and_explain(start: &StartOptions, loss: LogLoss) -> String
         }
     }
     let reason = match loss {
-        LogLoss::LeftBehind { .. } => format!("{loss}. What only this node has is kept when it is reset."),
-        _ => format!("the log of this node is not what it was: {loss}. Put the latest copy back, if there is one."),
+        LogLoss::LeftBehind { .. } => format!("{loss}. Changes that only this node has are kept when it is reset."),
+        _ => format!("the log of this node is not what it was: {loss}. Restore the latest copy, if there is one."),
     };
     reason + &recovery_steps(start)
 }
@@ -79,8 +79,8 @@ pub(crate) fn recovery_steps(start: &StartOptions) -> String {
         let _ = write!(reset, " --settings {}", start.settings.display());
     }
     format!(
-        " Otherwise have the cluster take this machine in as a new node: 1. here: systemctl stop quorate; {reset}; 2. on another node: \
-         quorate node evict {node}; 3. here: systemctl start quorate; quorate node join-code; 4. on the other node: quorate node add {node} \
-         --address {address} --code CODE"
+        " Otherwise add this machine to the cluster as a new node: 1. here: systemctl stop quorate; {reset}; 2. on \
+         another node: quorate node evict {node}; 3. here: systemctl start quorate; quorate node join-code; 4. on \
+         the other node: quorate node add {node} --address {address} --code CODE"
     )
 }

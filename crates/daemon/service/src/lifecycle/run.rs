@@ -77,21 +77,19 @@ pub fn run(start: &StartOptions, format: LogFormat, inherited: Option<Inherited>
         }
         Ok(ExitReason::IncarnationEnded(EndCause::Evicted)) => {
             tracing::error!(
-                "this node was evicted from the cluster; to take its machine in again: quorate node reset --force, then systemctl start \
-                 quorate, then quorate node join-code"
+                "this node was evicted from the cluster; to add its machine again: quorate node reset --force, then \
+                 systemctl start quorate, then quorate node join-code"
             );
             ExitCode::from(EXIT_EVICTED)
         }
         Ok(ExitReason::IncarnationEnded(EndCause::LogLost(loss))) => fail(&log_loss::condemn_and_explain(start, loss)),
         Ok(ExitReason::IncarnationEnded(cause)) => {
-            tracing::warn!("this incarnation is over: {cause}; the service starts again");
+            tracing::warn!("this incarnation is over: {cause}; the service restarts");
             ExitCode::from(EXIT_RESTART)
         }
         Ok(ExitReason::Destroyed) => match cluster_shutdown::reset_node(start) {
             Ok(()) => {
-                tracing::warn!(
-                    "this machine is not a node any more; the service starts again, and waits to be configured"
-                );
+                tracing::warn!("this machine is not a node any more; the service restarts and waits to be configured");
                 ExitCode::from(EXIT_RESTART)
             }
             Err(refusal) => fail(&refusal.message),
@@ -117,7 +115,7 @@ fn configure_and_run(start: &StartOptions, inherited: Option<Inherited>) -> Resu
         let outcome = setup::run(start, &stop).map_err(|error| {
             // Name the path, which may just be mistyped.
             let settings = start.settings.display();
-            format!("there are no settings in {settings}, and to wait until this machine is made a node fails: {error}")
+            format!("there are no settings in {settings}, and the service cannot wait to be configured: {error}")
         })?;
         if outcome == SetupOutcome::Stopped {
             return Ok(ExitReason::Stopped);
@@ -188,7 +186,7 @@ fn run_incarnation(
     let event_loop = start(opened, &runtime, events, stop)?;
     let exit_reason = event_loop.run(&inbox);
     if let Err(error) = shared_volume::abandon(&places) {
-        tracing::warn!(%error, "shared volumes are still mounted; the next life of the node ends that");
+        tracing::warn!(%error, "shared volumes are still mounted; they are unmounted when the service next starts");
     }
     runtime.shutdown_timeout(Duration::from_millis(500));
     drop(std::fs::remove_file(&settings.socket));
@@ -236,7 +234,7 @@ fn resume(start: &StartOptions, settings: Settings, mut inherited: Inherited) ->
     let mut opened = OpenedService::load(context, listeners, log, locked_at)?;
     opened.host = Some(inherited.host()?);
     let before = inherited.predecessor_version();
-    tracing::info!(before, now = env!("CARGO_PKG_VERSION"), "this program goes on where another one stopped");
+    tracing::info!(before, now = env!("CARGO_PKG_VERSION"), "took over from the previous program");
     Ok(opened)
 }
 
@@ -416,7 +414,7 @@ impl ServiceContext {
         let secret = key_file::load_or_create(&self.settings.state_dir).map_err(|error| error.to_string());
         if let Err(reason) = &secret {
             tracing::error!(
-                "this node's own key cannot be used, so the others do not believe it, and nothing can be encrypted here: {reason}"
+                "this node's own key cannot be used, so the other nodes reject its messages and nothing can be encrypted here: {reason}"
             );
         }
         secret.map(Arc::new)
@@ -541,7 +539,7 @@ fn clean_up_leftovers(settings: &Settings) -> Result<(), Failure> {
     shared_volume::abandon(&resource_types::volumes_directory(&settings.state_dir))?;
     let killed = resource_host::leftovers::clean_up(&settings.state_dir)?;
     if !killed.is_empty() {
-        tracing::warn!(processes = ?killed, "processes of an earlier life of this node were still running and were ended");
+        tracing::warn!(processes = ?killed, "killed processes left over from an earlier incarnation of this node");
     }
     Ok(())
 }

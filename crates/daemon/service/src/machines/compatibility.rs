@@ -59,18 +59,18 @@ pub(super) async fn collect_requirements(qmp: &mut QmpConnection) -> Result<(Str
 /// Checks that this node meets the requirements. `options` are the machine's extra QEMU options: if they set a CPU
 /// model or machine type, that compatibility is the administrator's responsibility.
 pub(super) async fn check(requirements: &str, options: &str, qmp: &mut QmpConnection) -> Result<(), String> {
-    let requirements: Requirements =
-        serde_json::from_str(requirements).map_err(|error| format!("what it needs cannot be read: {error}"))?;
+    let requirements: Requirements = serde_json::from_str(requirements)
+        .map_err(|error| format!("cannot read the requirements of the machine: {error}"))?;
     let (version, accelerator, processor) = query_host(qmp).await?;
     let has_option = |option: &str| options.split_ascii_whitespace().any(|word| word == option);
     if requirements.version != version && !has_option("-machine") && !has_option("-M") {
-        return Err("the other node has another version of QEMU".into());
+        return Err("the other node has a different version of QEMU".into());
     }
     if requirements.accelerator != accelerator {
         return Err("only one of the nodes has KVM".into());
     }
     if requirements.processor != processor && !has_option("-cpu") {
-        return Err("the other node has another processor".into());
+        return Err("the other node has a different processor".into());
     }
     let checked = spawn_blocking(move || requirements.disks.iter().try_for_each(check_same_disk)).await;
     checked.map_err(|error| error.to_string())?
@@ -89,7 +89,7 @@ async fn query_host(qmp: &mut QmpConnection) -> Result<(Value, Value, Value), St
 async fn execute(qmp: &mut QmpConnection, command: Value) -> Result<Value, String> {
     let response = qmp.execute(&command.to_string()).await?;
     let mut response: Value =
-        serde_json::from_str(&response).map_err(|error| format!("QEMU cannot be understood: {error}"))?;
+        serde_json::from_str(&response).map_err(|error| format!("cannot parse the response from QEMU: {error}"))?;
     Ok(response["return"].take())
 }
 
@@ -113,7 +113,7 @@ fn create_markers(files: Vec<String>) -> Result<(Vec<Disk>, MarkerFiles), String
         let real = canonicalize(&path).map_err(with_path)?;
         if metadata(&real).map_err(with_path)?.file_type().is_block_device() {
             let device = device_id(&real)
-                .ok_or_else(|| format!("{} has no id by which the other node could know it", path.display()))?;
+                .ok_or_else(|| format!("{} has no id by which the other node could identify it", path.display()))?;
             disks.push(Disk { path, mark: None, device: Some(device) });
             continue;
         }

@@ -71,7 +71,7 @@ impl LiveMigrations {
             send_best_effort(&self.socket_directory(id), CANCEL).await;
             tries += 1;
             let (to, why) = (migration.to, &problem.why);
-            tracing::warn!(resource = %id, %to, tries, "the memory of a virtual machine is not copied: {why}");
+            tracing::warn!(resource = %id, %to, tries, "cannot copy the memory of a virtual machine: {why}");
             if problem.is_permanent || tries == ATTEMPTS_MAX {
                 self.report_copy_result(id, migration, &problem.why).await;
             }
@@ -184,7 +184,7 @@ impl LiveMigrations {
                 _ => return pending().await,
             }
         }
-        Err(CopyError::from("its last memory took too long".to_owned()))
+        Err(CopyError::from("copying the last of its memory took too long".to_owned()))
     }
 
     /// Reports the result of the copy to the cluster, and retries until the state reflects it.

@@ -25,8 +25,9 @@ impl LiveMigrations {
     where
         S: Stream<Item = Result<MachineFrame, Status>> + Send + Unpin + 'static,
     {
-        let first = frames.next().await.ok_or_else(|| Status::invalid_argument("it is not said which machine"))??;
-        let id = first.resource.as_ref().try_into().map_err(|_| Status::invalid_argument("an id has 16 bytes"))?;
+        let first = frames.next().await.ok_or_else(|| Status::invalid_argument("the request names no machine"))??;
+        let id =
+            first.resource.as_ref().try_into().map_err(|_| Status::invalid_argument("the id is not 16 bytes long"))?;
         let (id, attempt, me) = (ResourceId(Guid(id)), Attempt(first.attempt), self.api.me());
         drop(timeout(CATCH_UP_TIMEOUT, self.wait_until(|state| state.index() >= first.index)).await);
         let start = self.api.router.latest.get().state.incoming_migration(id, from, attempt, me);

@@ -37,14 +37,14 @@ macro_rules! metrics {
 
 metrics! {
     // This node.
-    INFO Gauge "quorate_info" ["cluster" "node" "version"] "Always 1: which node of which cluster this is, and the version of its program";
+    INFO Gauge "quorate_info" ["cluster" "node" "version"] "Always 1; the labels give the cluster, the node and its software version";
     UPTIME Gauge "quorate_uptime_seconds" [] "Time since the service started";
     MEMBER Gauge "quorate_member" [] "1 while this node is a member of the cluster";
     QUORUM Gauge "quorate_quorum" [] "1 while this node knows a leader with a majority behind it";
     LEADER Gauge "quorate_leader" [] "1 on the leader";
     LEASE Gauge "quorate_lease_seconds" [] "Length of a lease";
-    LEASE_REMAINING Gauge "quorate_lease_remaining_seconds" [] "Time that is left of this node's lease; at 0 the node stops what it runs";
-    LEASE_MARGIN Histogram "quorate_lease_margin_seconds" [] "Time that was left of the lease when it was renewed";
+    LEASE_REMAINING Gauge "quorate_lease_remaining_seconds" [] "Time left on this node's lease; at 0 the node stops its resources";
+    LEASE_MARGIN Histogram "quorate_lease_margin_seconds" [] "Time left on the lease when it was renewed";
     PEER_CONNECTED Gauge "quorate_peer_connected" ["peer"] "1 while there is a connection to that node";
     PEER_SILENCE Gauge "quorate_peer_silence_seconds" ["peer"] "Time since the last message from that node";
     LOG_TERM Gauge "quorate_log_term" [] "Term of the replicated log; it grows with each election";
@@ -54,12 +54,12 @@ metrics! {
     LOG_SYNC Histogram "quorate_log_sync_seconds" [] "Time until a batch of entries is on this node's disk";
     COMMIT Histogram "quorate_commit_seconds" [] "On the leader: time from the arrival of a change until it is done";
     DATABASE_SIZE Gauge "quorate_database_bytes" [] "Size of the log and the snapshots on this node's disk";
-    DISK_FREE Gauge "quorate_disk_free_bytes" [] "Free space where they are";
+    DISK_FREE Gauge "quorate_disk_free_bytes" [] "Free space on the filesystem that holds the log and the snapshots";
     // The cluster, as seen from this node.
     LEVEL Gauge "quorate_functional_level" [] "Functional level of the cluster";
     VOTES Gauge "quorate_votes" ["voter"] "Votes of each node that has any, and of the witness";
     VOTES_PRESENT Gauge "quorate_votes_present" [] "Votes of nodes that are up, and of the witness";
-    VOTES_NEEDED Gauge "quorate_votes_needed" [] "Votes without which the cluster stops";
+    VOTES_NEEDED Gauge "quorate_votes_needed" [] "Votes needed for quorum";
     NODE_STATE Gauge "quorate_node_state" ["node" "state"] "1 for the present state of each node: Up, Down, Paused, Joining";
     NETWORK_STATE Gauge "quorate_network_state" ["network" "state"] "1 for the present state of each network: Up, Down, Partitioned, Unavailable";
     GROUP_STATE Gauge "quorate_group_state" ["group" "owner" "state" "wanted"]
@@ -73,7 +73,7 @@ metrics! {
     FAILURES Counter "quorate_resource_failures_total" ["resource"] "Failures of a resource";
     RESTARTS Counter "quorate_resource_restarts_total" ["resource"] "Restarts of a resource on the same node after a failure";
     GAP Histogram "quorate_gap_seconds" ["cause" "phase"]
-        "How long groups were offline on their way to a node, in each phase; cause: node (it was lost) or move (asked for, or a resource failed)";
+        "Downtime of groups while they moved to another node, by phase; cause: node (a node was lost) or move (requested, or a resource failed)";
     ALERTS Counter "quorate_alerts_total" ["outcome"] "On the leader: deliveries of alerts that succeeded (told), or that the cluster has given up (given_up)";
 }
 

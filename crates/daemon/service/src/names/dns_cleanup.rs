@@ -26,7 +26,7 @@ pub(crate) async fn watch(api: ClientApi) {
         if published.is_led_by(api.me())
             && let Err(why) = remove_all(&api, &published.state).await
         {
-            tracing::warn!("names of deleted resources are still in the DNS, and it is tried again: {why}");
+            tracing::warn!("names of deleted resources are still in the DNS; will retry: {why}");
             match timeout(RETRY_INTERVAL, changed_since(&mut latest, &published.state)).await {
                 Ok(false) => return,
                 _ => continue,

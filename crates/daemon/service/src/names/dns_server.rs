@@ -39,7 +39,7 @@ fn decrypt_secret(vault: &Vault, state: &State, sealed: &str) -> Result<Vec<u8>,
     let decrypted = vault.decrypt_text(state, owner, sealed);
     let decrypted =
         decrypted.map_err(|refusal| format!("the secret of its key cannot be read: {}", refusal.message))?;
-    from_hex(&decrypted).ok_or_else(|| "the secret of its key is not in hexadecimal digits".to_owned())
+    from_hex(&decrypted).ok_or_else(|| "the secret of its key is not hexadecimal".to_owned())
 }
 
 fn for_host(vault: &Vault, state: &State) -> wire::NameServer {

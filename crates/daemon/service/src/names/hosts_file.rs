@@ -55,7 +55,7 @@ pub(crate) async fn watch(api: ClientApi) {
 async fn sync_hosts_file(api: &ClientApi, desired: Vec<String>) -> String {
     let cluster = api.settings.cluster.instance.clone();
     match spawn_blocking(move || update_file(Path::new(PATH), &cluster, &desired)).await {
-        Ok(Err(error)) => format!("{PATH} cannot have the names of the cluster: {error}"),
+        Ok(Err(error)) => format!("cannot write the names of the cluster to {PATH}: {error}"),
         _ => String::new(),
     }
 }

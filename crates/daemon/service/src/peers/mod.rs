@@ -279,7 +279,8 @@ fn resolve_names(requests: &std::sync::mpsc::Receiver<BTreeMap<NodeId, String>>,
                 }
                 // Logged once until the name resolves again.
                 failed if failing.insert(name.clone()) => {
-                    let reason = failed.err().map_or_else(|| "there is none".into(), |error| error.to_string());
+                    let reason =
+                        failed.err().map_or_else(|| "the name has no address".into(), |error| error.to_string());
                     tracing::warn!(%node, name, reason, "the address of a node cannot be found");
                 }
                 _ => {}

@@ -71,7 +71,7 @@ fn needs_fencing(api: &ClientApi, state: &State, node: NodeId, timer: &SilenceTi
 }
 
 async fn fence_node(api: ClientApi, node: NodeId, incarnation: Option<Incarnation>, agent: Result<FenceAgent, String>) {
-    tracing::warn!(%node, "node {node} is silent: its power agent switches its machine off");
+    tracing::warn!(%node, "node {node} is silent: its power agent is switching its machine off");
     let timed_out = |_| Err(format!("the agent took longer than {} s", AGENT_TIMEOUT.as_secs()));
     let result = timeout(AGENT_TIMEOUT, power_off_and_confirm(&api, node, agent)).await.unwrap_or_else(timed_out);
     match &result {

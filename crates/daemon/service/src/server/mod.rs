@@ -47,8 +47,8 @@ impl Listeners {
             && !settings.allow_beyond_loopback
         {
             let reason = format!(
-                "clients of other machines reach {address}, and what they say goes there in the clear; set allow_beyond_loopback = true in \
-                 the settings to serve them all the same"
+                "{address} is reachable from other machines, and client traffic to it is sent in the clear; set \
+                 allow_beyond_loopback = true in the settings to serve it anyway"
             );
             return Err(Error::new(ErrorKind::PermissionDenied, reason));
         }
@@ -82,7 +82,7 @@ pub fn warnings(settings: &Settings, state: &State) -> Vec<String> {
         let may = if all {
             "anyone who reaches it may change the cluster"
         } else {
-            "the access list says what they may do"
+            "the access list determines what they may do"
         };
         format!("The service serves clients of other machines on {address}, in the clear, and {may}; with a token they need no port of their own: quorate access token")
     });
@@ -106,7 +106,7 @@ fn with_address_context<T>(address: SocketAddr, bound: Result<T>) -> Result<T> {
 pub fn bind_socket(path: &Path) -> Result<UnixListener> {
     if let Some(directory) = path.parent() {
         std::fs::create_dir_all(directory)
-            .map_err(|error| Error::new(error.kind(), format!("{} cannot be made: {error}", directory.display())))?;
+            .map_err(|error| Error::new(error.kind(), format!("{} cannot be created: {error}", directory.display())))?;
     }
     if std::os::unix::net::UnixStream::connect(path).is_ok() {
         return Err(Error::new(ErrorKind::AddrInUse, format!("another service serves {}", path.display())));
@@ -188,7 +188,7 @@ async fn accept_local(
         let stream = match listener.accept().await.and_then(|(stream, _)| LocalStream::new(stream)) {
             Ok(stream) => stream,
             Err(error) => {
-                tracing::warn!("a client cannot be taken in: {error}");
+                tracing::warn!("a client connection cannot be accepted: {error}");
                 tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
                 continue;
             }

@@ -58,7 +58,7 @@ impl PeerHandler for PeerRequestHandler {
                 Forwarded::Answered(Ok(Reply::Done))
             }
             AllowedOrigin::Node(_) | AllowedOrigin::KeyOwner(_) | AllowedOrigin::Leader => {
-                let message = format!("Node {} cannot say this for another", from.node);
+                let message = format!("Node {} cannot send this command on behalf of another node", from.node);
                 Forwarded::Answered(Err(Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message)))
             }
         }

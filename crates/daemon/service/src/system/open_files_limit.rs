@@ -11,7 +11,7 @@ pub fn raise() {
     let original = *ORIGINAL_LIMIT.get_or_init(|| getrlimit(Resource::Nofile));
     let highest = Rlimit { current: original.maximum, maximum: original.maximum };
     if let Err(error) = setrlimit(Resource::Nofile, highest) {
-        tracing::info!(%error, "the limit of open files stays as it is");
+        tracing::info!(%error, "the limit on open files cannot be raised");
     }
 }
 
@@ -28,6 +28,6 @@ pub fn restore_for_child(pid: u32) {
     if let (Some(original), Some(pid)) = (ORIGINAL_LIMIT.get(), Pid::from_raw(pid.cast_signed()))
         && let Err(error) = prlimit(Some(pid), Resource::Nofile, *original)
     {
-        tracing::warn!(%error, "the resource host has the service's limit of open files, and so has what it runs");
+        tracing::warn!(%error, "the limit on open files of a child process cannot be lowered, so it and its children keep the service's limit");
     }
 }

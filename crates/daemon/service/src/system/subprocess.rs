@@ -57,7 +57,7 @@ impl Program<'_> {
             status = wait_and_capture(child, pipe, &mut captured) => status,
             status = writing => status,
         };
-        let status = status.map_err(|error| format!("what became of it is not known: {error}"))?;
+        let status = status.map_err(|error| format!("its exit status cannot be determined: {error}"))?;
         Ok(ProgramExit {
             status,
             stderr: String::from_utf8_lossy(&captured).into_owned(),

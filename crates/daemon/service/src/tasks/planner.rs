@@ -84,7 +84,7 @@ pub fn findings(state: &State, losses: &[NodeLoss]) -> Vec<Finding> {
         })
         .collect();
     if warnings.is_empty() && losses.len() > 1 {
-        let text = "every group that several nodes may run goes on if any one node fails";
+        let text = "every group with several possible owners survives the failure of any one node";
         return vec![found(Severity::Passed, text.into(), String::new())];
     }
     warnings

@@ -36,7 +36,7 @@ pub async fn watch(api: ClientApi) {
                 // Without systemd there is nothing to unbind, and nothing needs binding.
                 Err(UnitError::NoSystemd(_)) if desired.is_empty() => applied = Some(desired),
                 Err(error) => {
-                    tracing::warn!("services of the system may start beside the cluster: {error}");
+                    tracing::warn!("systemd services may start outside the cluster's control: {error}");
                     sleep(RETRY_DELAY).await;
                 }
             }
@@ -98,7 +98,7 @@ async fn stop_if_unmanaged(api: &ClientApi, service: &Service, resource: Resourc
     sleep(RECHECK_DELAY).await;
     if runs_unmanaged(api, service, resource).await? {
         service.stop().await?;
-        tracing::warn!("{} ran beside the cluster, and was stopped", service.name());
+        tracing::warn!("{} was running outside the cluster's control and was stopped", service.name());
         let (node, incarnation, service) = (api.me(), api.incarnation, service.name().to_owned());
         let report = MemberCommand::RanOutsideCluster { node, incarnation, resource, service };
         // Without a leader the event is missing from the history, but the daemon's log has it.

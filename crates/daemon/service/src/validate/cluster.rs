@@ -32,21 +32,21 @@ pub fn findings(published: &PublishedState, me: NodeId, own: &MachineFacts, repo
 
 fn compare(node: &str, own: &MachineFacts, report: &PeerReport, lease_ms: u64, findings: &mut Vec<Finding>) {
     let PeerReport { facts, round_trip_ms, ahead_ms, .. } = report;
-    let text = format!("a question and its answer take {round_trip_ms} ms; a lease lasts {lease_ms} ms");
+    let text = format!("a round trip takes {round_trip_ms} ms; a lease lasts {lease_ms} ms");
     let latency = if 4 * round_trip_ms > lease_ms { Warning } else { Passed };
     findings.push(finding(latency, node, "latency", text, ""));
     let direction = if *ahead_ms < 0 { "behind" } else { "ahead" };
     let skew_ms = ahead_ms.unsigned_abs();
     findings.push(match skew_ms > CLOCK_SKEW_MAX_MS + round_trip_ms {
         true => finding(Warning, node, "clock", format!("its clock is {skew_ms} ms {direction}"), "timedatectl"),
-        false => finding(Passed, node, "clock", "its clock agrees", ""),
+        false => finding(Passed, node, "clock", "its clock is in sync", ""),
     });
     if facts.zone_offset_s != own.zone_offset_s {
-        let text = "its time zone is another one: hours of failback windows mean something else when it leads";
+        let text = "its time zone differs: failback windows shift while it is the leader";
         findings.push(finding(Warning, node, "time zone", text, "timedatectl"));
     }
     if facts.version != own.version {
-        let text = format!("it runs version {}, and the asked node {}", facts.version, own.version);
+        let text = format!("it runs version {}, but the queried node runs {}", facts.version, own.version);
         findings.push(finding(Warning, node, "version", text, "quorate node list"));
     }
 }
@@ -79,7 +79,7 @@ fn check_votes(published: &PublishedState) -> Finding {
         }
         (second, spare) => {
             let spare = spare - usize::from(second.is_some());
-            finding(Passed, "", check, format!("the cluster bears the loss of {spare} voting nodes"), "")
+            finding(Passed, "", check, format!("the cluster survives the loss of {spare} voting nodes"), "")
         }
     }
 }

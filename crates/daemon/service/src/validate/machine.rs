@@ -122,7 +122,7 @@ impl Machine {
                 let severity = if 4 * ms > self.lease_ms { Warning } else { Passed };
                 return Some(finding(severity, &self.name, check, text, ""));
             }
-            Ok(None) => "the witness has no record here: it is another place, or the share is not mounted".into(),
+            Ok(None) => "the witness has no record here: the location differs, or the share is not mounted".into(),
             Err(error) => format!("the witness does not work: {error}"),
         };
         Some(finding(Error, &self.name, check, text, "quorate quorum show"))
@@ -185,9 +185,9 @@ impl Machine {
 
     fn check_cgroups(&self) -> Finding {
         match resource_host::check_cgroups() {
-            Ok(()) => finding(Passed, &self.name, "cgroups", "what a resource starts is ended as a whole", ""),
+            Ok(()) => finding(Passed, &self.name, "cgroups", "all processes of a resource can be stopped together", ""),
             Err(error) => {
-                let text = format!("applications are ended process by process, without cgroup version 2: {error}");
+                let text = format!("without cgroup version 2, applications are stopped process by process: {error}");
                 finding(Warning, &self.name, "cgroups", text, "stat -fc %T /sys/fs/cgroup")
             }
         }

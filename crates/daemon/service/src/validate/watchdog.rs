@@ -30,7 +30,9 @@ fn check_device(node: &str, device: &Path, class: &Path) -> Finding {
             "",
         ),
         (Ok(_), _) => finding(Error, node, check, format!("{shown} is not used: another program may have it"), "wdctl"),
-        (Err(error), _) => finding(Error, node, check, format!("{shown} is no watchdog here: {error}"), "wdctl"),
+        (Err(error), _) => {
+            finding(Error, node, check, format!("{shown} is not a watchdog on this machine: {error}"), "wdctl")
+        }
     }
 }
 

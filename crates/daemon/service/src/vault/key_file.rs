@@ -83,7 +83,7 @@ pub fn load_or_create(directory: &Path) -> Result<NodeSecret> {
 fn load(path: &Path, mut file: File) -> Result<NodeSecret> {
     let mode = file.metadata()?.mode();
     if mode & GROUP_OTHER_BITS != 0 {
-        let reason = format!("{} may be used by others (mode {:o}); chmod 600", path.display(), mode & 0o7777);
+        let reason = format!("{} is accessible to other users (mode {:o}); chmod 600", path.display(), mode & 0o7777);
         return Err(Error::new(ErrorKind::PermissionDenied, reason));
     }
     let mut bytes = Vec::new();

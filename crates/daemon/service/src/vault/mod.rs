@@ -74,7 +74,7 @@ impl Vault {
             if state.config().nodes.contains_key(&self.me)
                 && let Err(refusal) = self.distribute_keys(&state).await
             {
-                tracing::debug!(%refusal, "keys could not be handed on; it is tried again");
+                tracing::debug!(%refusal, "could not distribute keys; retrying");
             }
             tokio::time::sleep(POLL_INTERVAL).await;
             if !latest.changed().await {
@@ -254,7 +254,7 @@ fn invalid_ciphertext() -> Refusal {
 }
 
 fn not_ready(generation: u32) -> Refusal {
-    let message = format!("This node was not given generation {generation} of the cluster's key yet");
+    let message = format!("This node has not received generation {generation} of the cluster's key yet");
     Refusal::new(Win32Code::ERROR_CLUSTER_NODE_NOT_READY, message).next("quorate node list")
 }
 

@@ -24,8 +24,9 @@ impl Volumes {
     where
         S: Stream<Item = Result<VolumeFrame, Status>> + Send + Unpin + 'static,
     {
-        let first = frames.next().await.ok_or_else(|| Status::invalid_argument("it is not said which volume"))??;
-        let id = first.resource.as_ref().try_into().map_err(|_| Status::invalid_argument("an id has 16 bytes"))?;
+        let first = frames.next().await.ok_or_else(|| Status::invalid_argument("the request names no volume"))??;
+        let id =
+            first.resource.as_ref().try_into().map_err(|_| Status::invalid_argument("the id is not 16 bytes long"))?;
         let volume = ResourceId(Guid(id));
         self.fence.reached(first.index).await;
         let coordinator = self.api.router.latest.get().state.coordinator(volume);
@@ -48,7 +49,7 @@ impl Volumes {
         let member = (from, Incarnation(first.incarnation));
         match self.fence.admit(member, relay) {
             true => Ok(receiver),
-            false => Err(Status::unavailable("the node is no member in this life")),
+            false => Err(Status::unavailable("this incarnation of the node is not a member")),
         }
     }
 

@@ -98,7 +98,7 @@ impl Volumes {
         for volume in state.shared_volumes() {
             let (place, names) = (self.place(volume.resource), names.clone());
             if let Err(error) = blocking(move || shared_volume::expire_others(&place, &names)).await {
-                tracing::warn!(volume = volume.name, %error, "a node that was removed cannot be fenced yet, and others wait");
+                tracing::warn!(volume = volume.name, %error, "cannot fence a removed node yet, so other nodes have to wait");
                 return false;
             }
         }

@@ -69,7 +69,7 @@ impl Volumes {
                 accepted = listener.accept() => match accepted {
                     Ok((kernel, _)) => drop(relays.spawn(self.clone().relay(volume, kernel))),
                     Err(error) => {
-                        tracing::warn!(%volume, %error, "the kernel is not heard");
+                        tracing::warn!(%volume, %error, "cannot accept a connection from the kernel");
                         sleep(RETRY_INTERVAL).await;
                     }
                 },

@@ -49,7 +49,7 @@ impl Volumes {
             match timeout(CONNECT_TIMEOUT, self.connect(volume, coordinator.0)).await {
                 Ok(Ok((frames, responses))) => return (coordinator, frames, responses),
                 Ok(Err(status)) => {
-                    tracing::debug!(%volume, "the coordinator takes no connection: {}", status.message())
+                    tracing::debug!(%volume, "the coordinator refused the connection: {}", status.message())
                 }
                 Err(_) => {}
             }

@@ -99,7 +99,7 @@ impl Web {
             listen_address().ok_or_else(|| refuse("web_listen in its settings is empty, or the port is taken"))?;
         let address = loopback_address(address)
             .ok_or_else(|| refuse("web_listen in its settings is not on 127.0.0.1, where the page is served"))?;
-        let unknown = || refuse("who calls over client_listen is not known");
+        let unknown = || refuse("callers on client_listen are anonymous");
         let ticket = self.sessions.issue_ticket(principal, boot_time()).ok_or_else(unknown)?;
         Ok(format!("http://{address}/#ticket={ticket}"))
     }
@@ -142,12 +142,13 @@ async fn require_local(
     let mut response = if !from.ip().to_canonical().is_loopback() {
         let port = listen_address().map_or(0, |served| served.port());
         let text = format!(
-            "The page of {node} is for browsers on {node} alone, because what it says would go over the network in the clear.\n\n\
-             From your machine: ssh -N -L {port}:127.0.0.1:{port} {node}\nand then, on {node}: quorate web\n"
+            "The page of {node} is only for browsers on {node}, because its traffic would cross the network \
+             unencrypted.\n\nFrom your machine: ssh -N -L {port}:127.0.0.1:{port} {node}\nand then, on {node}: \
+             quorate web\n"
         );
         (StatusCode::FORBIDDEN, text).into_response()
     } else if !is_same_origin_loopback(request.headers()) {
-        let text = "This page is at http://127.0.0.1 or http://localhost, and answers no other one.\n";
+        let text = "This page is served only at http://127.0.0.1 or http://localhost.\n";
         (StatusCode::MISDIRECTED_REQUEST, text).into_response()
     } else {
         next.run(request).await
@@ -199,7 +200,7 @@ impl Authenticator {
             }
             LoginRequest { token: Some(file), .. } => {
                 let key = parse_token(file).ok_or_else(|| {
-                    let message = "There is no token in this text, as quorate access token prints it";
+                    let message = "This text has no token in the format that quorate access token prints";
                     Refusal::new(Win32Code::ERROR_INVALID_DATA, message).next("sudo quorate access token NAME read")
                 })?;
                 Principal::Remote { key: Some(Account::of_key(&key)), from: None }
@@ -212,7 +213,7 @@ impl Authenticator {
 }
 
 fn log_in_again() -> Refusal {
-    Refusal::new(Win32Code::ERROR_ACCESS_DENIED, "This service does not know you any more").next("quorate web")
+    Refusal::new(Win32Code::ERROR_ACCESS_DENIED, "Your session is no longer valid").next("quorate web")
 }
 
 /// Returns the public key of the token in a cluster file or a PEM key file.

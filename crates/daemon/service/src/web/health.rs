@@ -16,7 +16,7 @@ struct LeaseStatus {
 /// Succeeds if this node is a member, holds a lease and knows a leader.
 pub fn check_node(api: &ClientApi) -> Result<String, String> {
     let published = api.router.latest.get();
-    lease_status(api).check(&published).map(|()| format!("{} is well", api.settings.node_name))
+    lease_status(api).check(&published).map(|()| format!("{} is healthy", api.settings.node_name))
 }
 
 /// Succeeds if this node is healthy and the group is online on it.

@@ -62,7 +62,7 @@ pub async fn serve(api: ClientApi, entrance: LocalConnector) {
                 drop(tokio::spawn(serve_connection(stream, RemoteAddr(from), routes.clone(), permit)))
             }
             Err(error) => {
-                tracing::warn!("a connection to {address} cannot be taken in: {error}");
+                tracing::warn!("cannot accept a connection on {address}: {error}");
                 sleep(ACCEPT_RETRY_INTERVAL).await;
             }
         }

@@ -36,7 +36,7 @@ impl WitnessCaller {
             let response = store.and_then(|store| caller.execute(store, call));
             caller.log(call.witness, &response);
             let response = response.unwrap_or(WitnessResponse::NoAnswer);
-            tracing::debug!(step = ?call.request, answer = ?response, "asked the witness");
+            tracing::debug!(step = ?call.request, answer = ?response, "called the witness");
             caller.router.events.input(Input::Witness { witness: call.witness, response });
         });
     }

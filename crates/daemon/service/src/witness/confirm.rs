@@ -20,9 +20,11 @@ impl WitnessStores {
             Ok(resource) => open_candidate(self, state, resource, number),
             Err(_) => self.store_of(state, VoterId { node: NodeId(0), storage: number }),
         };
-        let mut store = store.unwrap_or_else(|| Err(WitnessStoreError::new("it does not know the place yet")))?;
+        let mut store = store.unwrap_or_else(|| Err(WitnessStoreError::new("it does not know the location yet")))?;
         let found = self.call(number, move || store.read()).await?;
-        found.map(drop).ok_or_else(|| WitnessStoreError::new("it is another place there, or the share is not mounted"))
+        found
+            .map(drop)
+            .ok_or_else(|| WitnessStoreError::new("the location is different there, or the share is not mounted"))
     }
 }
 

@@ -73,7 +73,7 @@ impl WitnessStores {
                 let owner = state.config().cluster.cluster_group.map_or_else(String::new, |group| group.to_string());
                 Ok(AnyWitnessStore::Disk(SharedDisk::new(blocks, &owner, cluster, number)))
             }
-            None => Err(WitnessStoreError::new("this node does not know its place yet")),
+            None => Err(WitnessStoreError::new("this node does not know its location yet")),
         }
     }
 

@@ -30,7 +30,7 @@ fn operation_error(disk: &Disk, refused: DeviceError) -> OperationError {
     match refused {
         DeviceError::Unsupported => OperationError(
             DiskExit::Unsupported,
-            format!("{name} cannot compare and write in one step, as the witness has to"),
+            format!("{name} does not support atomic compare-and-write, which the witness needs"),
         ),
         refused => OperationError::failed(format!("{name}: {refused}")),
     }

@@ -184,7 +184,10 @@ impl Gate for Nftables {
             let encoded = self.netlink.encode(batch);
             (self.before_sending)();
             self.netlink.send(&encoded).map_err(|error| match is_absent(&error) {
-                true => io::Error::new(error.kind(), "the gate's tables were removed: nothing is guarded any more"),
+                true => io::Error::new(
+                    error.kind(),
+                    "the gate's nftables tables were removed, so no address is guarded any more",
+                ),
                 false => error,
             })?;
             let elapsed_ns = boot_now().since_ns(started_at);
@@ -193,7 +196,7 @@ impl Gate for Nftables {
                 continue;
             }
             if timeout_ms.is_none() && margin_ns > 0 && boot_now() < deadline {
-                let message = "renewing a gate takes too long on this machine: all is shut";
+                let message = "renewing the gate takes too long on this machine, so all addresses are shut";
                 return Err(io::Error::new(io::ErrorKind::TimedOut, message));
             }
             return Ok(());
@@ -255,7 +258,7 @@ pub fn remove_leftovers(name: &GateName) -> io::Result<()> {
     for family in FAMILIES {
         remove_table(&mut netlink, &name.table(), family).map_err(|error| match error.kind() {
             io::ErrorKind::PermissionDenied => {
-                io::Error::new(error.kind(), "gates of this name belong to a process that still runs")
+                io::Error::new(error.kind(), "gates with this name belong to a process that is still running")
             }
             _ => error,
         })?;
@@ -277,7 +280,7 @@ fn explain_error(error: &io::Error) -> io::Error {
     let message = match error.kind() {
         io::ErrorKind::PermissionDenied => "CAP_NET_ADMIN is missing".to_string(),
         io::ErrorKind::AlreadyExists => {
-            "an earlier life left gates of this name; they have to be removed first".to_string()
+            "an earlier run left gates with this name; they must be removed first".to_string()
         }
         _ if is_absent(error) || is_unsupported(error) => {
             format!("the kernel has no nf_tables for inet and arp ({error})")

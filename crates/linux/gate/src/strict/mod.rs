@@ -73,7 +73,7 @@ pub struct LoadedPrograms(Ebpf);
 impl LoadedPrograms {
     pub fn load(name: &GateName) -> io::Result<LoadedPrograms> {
         if has_time_namespace_offset() {
-            let message = "this process is in a time namespace, and its boot clock is not the kernel's";
+            let message = "this process is in a time namespace whose boot clock differs from the kernel's";
             return Err(io::Error::new(io::ErrorKind::Unsupported, message));
         }
         load(name).map(LoadedPrograms)
@@ -121,7 +121,7 @@ impl Strict {
                 Err(error) if is_gone(&error) => {}
                 Err(error) if error.kind() == io::ErrorKind::AlreadyExists => return Err(error),
                 Err(error) => {
-                    let message = format!("no filter can be put on {}: {error}", interface.name);
+                    let message = format!("cannot attach a filter to {}: {error}", interface.name);
                     return Err(io::Error::new(error.kind(), message));
                 }
             }
@@ -237,12 +237,13 @@ impl Strict {
                     // Leftovers always include the ingress filter: it is attached first and detached last.
                     (io::ErrorKind::AlreadyExists, Direction::In) => io::Error::new(
                         error.kind(),
-                        "an earlier life left gates of this name; they have to be removed first",
+                        "an earlier run left gates with this name; they must be removed first",
                     ),
                     // The old ingress qdisc accepts an egress filter and runs it at ingress.
-                    (io::ErrorKind::AlreadyExists, Direction::Out) => {
-                        io::Error::new(io::ErrorKind::Unsupported, "it has an ingress queue instead of clsact")
-                    }
+                    (io::ErrorKind::AlreadyExists, Direction::Out) => io::Error::new(
+                        io::ErrorKind::Unsupported,
+                        "the interface has an ingress qdisc instead of clsact",
+                    ),
                     _ => error,
                 }
             })

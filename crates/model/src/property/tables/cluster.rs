@@ -5,16 +5,16 @@ use crate::property::Range::{Any, Listed, Within};
 use crate::property::row::{ALL_BITS, SWITCH, dword, file_time, list, security_descriptor, text};
 
 pub(in crate::property) const CLUSTER: &[Property] = &[
-    dword("AddEvictDelay", 60, Within(0, 600), "wait after an eviction before a node may be added").unit("s"),
+    dword("AddEvictDelay", 60, Within(0, 600), "time after an eviction before a node may be added").unit("s"),
     dword(
         "AdminAccessPoint",
         1,
         Listed(&[(0, "none"), (1, "CNO"), (2, "DNS only"), (3, "CNO only")]),
-        "kind of the management point",
+        "type of the administrative access point",
     )
     .read_only(),
-    dword("AutoAssignNodeSite", 0, SWITCH, "assign nodes to sites from what the network says"),
-    dword("AutoBalancerLevel", 1, Within(1, 3), "how eagerly the balancer moves groups"),
+    dword("AutoAssignNodeSite", 0, SWITCH, "assign nodes to sites based on their networks"),
+    dword("AutoBalancerLevel", 1, Within(1, 3), "how aggressively the balancer moves groups"),
     dword(
         "AutoBalancerMode",
         2,
@@ -23,28 +23,45 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
     ),
     dword("BackupInProgress", 0, SWITCH, "a backup of the database is running"),
     dword("BlockCacheSize", 0, Any, "read cache of shared volumes").unit("MB"),
-    dword("ClusSvcHangTimeout", 60, Within(6, ALL_BITS), "silence of the service after which it counts as hung")
+    dword(
+        "ClusSvcHangTimeout",
+        60,
+        Within(6, ALL_BITS),
+        "time without a response after which the service counts as hung",
+    )
+    .unit("s")
+    .read_only(),
+    dword("ClusSvcRegroupOpeningTimeout", 5, Within(1, 20), "timeout of the opening stage of a membership change")
         .unit("s")
         .read_only(),
-    dword("ClusSvcRegroupOpeningTimeout", 5, Within(1, 20), "wait in the opening stage of membership")
+    dword("ClusSvcRegroupPruningTimeout", 5, Within(1, 30), "time to wait for full connectivity").unit("s").read_only(),
+    dword("ClusSvcRegroupStageTimeout", 5, Within(2, 30), "timeout of one stage of a membership change")
         .unit("s")
         .read_only(),
-    dword("ClusSvcRegroupPruningTimeout", 5, Within(1, 30), "wait for full connectivity").unit("s").read_only(),
-    dword("ClusSvcRegroupStageTimeout", 5, Within(2, 30), "wait in one stage of membership").unit("s").read_only(),
-    dword("ClusSvcRegroupTickInMilliseconds", 300, Within(50, 1000), "period of membership messages")
+    dword("ClusSvcRegroupTickInMilliseconds", 300, Within(50, 1000), "interval between membership messages")
         .unit("ms")
         .read_only(),
     dword("ClusterEnforcedAntiAffinity", 0, SWITCH, "AntiAffinityClassNames is a hard rule"),
     dword("ClusterFunctionalLevel", 0, Any, "level at which the cluster operates").read_only(),
-    dword("ClusterGroupWaitDelay", 120, Within(0, 3600), "wait of a group for its preferred node at cluster start")
-        .unit("s"),
-    dword("ClusterLogLevel", 3, Within(0, 5), "how much the cluster log says"),
+    dword(
+        "ClusterGroupWaitDelay",
+        120,
+        Within(0, 3600),
+        "how long a group waits for its preferred node at cluster start",
+    )
+    .unit("s"),
+    dword("ClusterLogLevel", 3, Within(0, 5), "verbosity of the cluster log"),
     dword("ClusterLogSize", 300, Within(8, 1024), "size of the cluster log of a node").unit("MB"),
     dword("ClusterUpgradeVersion", 0, Any, "upgrade revision within the functional level").read_only(),
     dword("CrossSiteDelay", 250, Within(250, 4000), "heartbeat interval between nodes of different sites").unit("ms"),
-    dword("CrossSiteThreshold", 4, Within(3, 120), "missed heartbeats between nodes of different sites"),
+    dword("CrossSiteThreshold", 4, Within(3, 120), "missed heartbeats before a node in another site counts as down"),
     dword("CrossSubnetDelay", 250, Within(250, 4000), "heartbeat interval between different subnets").unit("ms"),
-    dword("CrossSubnetThreshold", 4, Within(3, 120), "missed heartbeats between different subnets"),
+    dword(
+        "CrossSubnetThreshold",
+        4,
+        Within(3, 120),
+        "missed heartbeats before a node in another subnet counts as down",
+    ),
     dword("CsvBalancer", 1, SWITCH, "balance the owners of shared volumes"),
     dword(
         "DatabaseReadWriteMode",
@@ -60,7 +77,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "DefaultNetworkRole",
         3,
         Listed(&[(0, "none"), (1, "internal use"), (2, "client access"), (3, "internal and client")]),
-        "role of newly found networks",
+        "role of newly discovered networks",
     ),
     text("Description", "comment"),
     dword(
@@ -74,14 +91,14 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "DisableGroupPreferredOwnerRandomization",
         0,
         SWITCH,
-        "take nodes in the order of the node list instead of a random one",
+        "choose nodes in the order of the node list instead of at random",
     ),
     dword("DrainOnShutdown", 1, SWITCH, "move the groups of a node away before its service stops"),
     dword("DynamicQuorum", 1, SWITCH, "manage votes dynamically"),
     list("EnabledEventLogs", "logs that diagnostics collect"),
     dword("EnableSharedVolumes", 1, SWITCH, "shared volumes are enabled").read_only(),
     dword("FixQuorum", 0, SWITCH, "the cluster runs under forced quorum").read_only(),
-    dword("GroupDependencyTimeout", 600, Any, "wait for the providers of a group").unit("s"),
+    dword("GroupDependencyTimeout", 600, Any, "how long a group waits for the groups that it depends on").unit("s"),
     dword(
         "HangRecoveryAction",
         6,
@@ -104,51 +121,64 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         Any,
         "id of the node that loses its vote first when votes split evenly; 0 for none",
     ),
-    dword("MaximumParallelMigrations", 1, Any, "live migrations at one time"),
-    dword("MessageBufferLength", 50, Within(1, 1000), "messages a node keeps for a slow receiver"),
+    dword("MaximumParallelMigrations", 1, Any, "maximum number of concurrent live migrations"),
+    dword("MessageBufferLength", 50, Within(1, 1000), "messages that a node buffers for a slow receiver"),
     dword("MinimumNeverPreemptPriority", 3000, Within(0, 4999), "groups of this priority or above are never preempted"),
     dword("MinimumPreemptorPriority", 1, Within(0, 4999), "lowest priority of a group that may preempt"),
     dword("MixedMode", 0, SWITCH, "nodes of different versions are present").read_only(),
-    dword("NetftIPSecEnabled", 1, SWITCH, "encrypt traffic between nodes by IPsec"),
+    dword("NetftIPSecEnabled", 1, SWITCH, "encrypt traffic between nodes with IPsec"),
     dword(
         "PlacementOptions",
         0,
         Within(0, 0x3FF),
-        "bits: 1 no dependency of machines on shared volumes, 2 count offline machines, 4 ignore memory, 8 ignore CPU",
+        "bits: 1 virtual machines do not depend on shared volumes, 2 count offline virtual machines, 4 ignore memory, 8 ignore CPU",
     ),
     dword("PlumbAllCrossSubnetRoutes", 0, Within(0, 2), "try every route between subnets"),
     text("PreferredSite", "name of the preferred site"),
-    dword("PreventQuorum", 0, SWITCH, "the node was started so that it forms no cluster").read_only(),
-    dword("QuarantineDuration", 7200, Any, "time a quarantined node is kept out; 0xFFFFFFFF until it is cleared")
-        .unit("s"),
+    dword("PreventQuorum", 0, SWITCH, "the node was started so that it cannot form a cluster").read_only(),
+    dword(
+        "QuarantineDuration",
+        7200,
+        Any,
+        "how long a node stays quarantined; 0xFFFFFFFF for until the quarantine is cleared",
+    )
+    .unit("s"),
     dword(
         "QuarantineThreshold",
         3,
         Any,
-        "how often the service of a node may end within an hour without being stopped, before the node is quarantined; 0 for no limit",
+        "number of unexpected exits of a node's service within an hour at which the node is quarantined; 0 for no limit",
     ),
-    dword("QuorumArbitrationTimeMax", 20, Within(1, 3600), "longest arbitration for the witness").unit("s"),
-    dword("QuorumArbitrationTimeMin", 7, Within(1, 3600), "shortest arbitration for the witness; obsolete").unit("s"),
+    dword("QuorumArbitrationTimeMax", 20, Within(1, 3600), "maximum time to arbitrate for the witness").unit("s"),
+    dword("QuorumArbitrationTimeMin", 7, Within(1, 3600), "minimum time to arbitrate for the witness; obsolete")
+        .unit("s"),
     file_time("RecentEventsResetTime", "events before this time are not counted as recent"),
     dword(
         "RequestReplyTimeout",
         60,
         Within(5, 1440),
-        "wait for the answer of a node to an update; a node that does not answer is removed",
+        "timeout for a node's reply to an update; a node that does not reply is removed",
     )
     .unit("min"),
-    dword("ResiliencyDefaultPeriod", 240, Any, "how long the machines of an isolated node are left alone").unit("s"),
+    dword("ResiliencyDefaultPeriod", 240, Any, "how long the virtual machines of an isolated node keep running there")
+        .unit("s"),
     dword(
         "ResiliencyLevel",
         1,
         Listed(&[(1, "isolate on a special heartbeat"), (2, "always isolate")]),
-        "when a silent node is isolated instead of removed",
+        "when an unresponsive node is isolated instead of removed",
     ),
     dword("ResourceDllDeadlockPeriod", 1800, Within(180, ALL_BITS), "period of deadlock detection; obsolete").unit("s"),
-    dword("RootMemoryReserved", ALL_BITS, Within(64, ALL_BITS), "memory kept for the host; not supported").unit("MB"),
-    dword("RouteHistoryLength", 10, Within(0, 40), "heartbeats kept for the diagnosis of routes"),
+    dword("RootMemoryReserved", ALL_BITS, Within(64, ALL_BITS), "memory reserved for the host; not supported")
+        .unit("MB"),
+    dword("RouteHistoryLength", 10, Within(0, 40), "heartbeats retained for diagnosing routes"),
     dword("SameSubnetDelay", 250, Within(50, 2000), "heartbeat interval in one subnet").unit("ms"),
-    dword("SameSubnetThreshold", 4, Within(3, 120), "missed heartbeats in one subnet"),
+    dword(
+        "SameSubnetThreshold",
+        4,
+        Within(3, 120),
+        "missed heartbeats before a node in the same subnet counts as down",
+    ),
     security_descriptor("Security Descriptor", "who may read and who may change the cluster"),
     dword(
         "SecurityLevel",
@@ -159,18 +189,18 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
     .read_only(),
     list("SharedVolumeCompatibleFilters", "filters that shared volumes work with"),
     list("SharedVolumeIncompatibleFilters", "filters that shared volumes do not work with"),
-    text("SharedVolumesRoot", "folder in which shared volumes appear").read_only(),
-    dword("SharedVolumeVssWriterOperationTimeout", 1800, Any, "longest backup operation on a shared volume").unit("s"),
+    text("SharedVolumesRoot", "directory in which shared volumes appear").read_only(),
+    dword("SharedVolumeVssWriterOperationTimeout", 1800, Any, "timeout of a backup operation on a shared volume")
+        .unit("s"),
     dword(
         "ShutdownTimeoutInMinutes",
         20,
         Within(0, 1440),
-        "wait for its groups to be moved away before a service stops",
+        "how long a stopping service waits for its groups to move away",
     )
     .unit("min"),
     dword("UseClientAccessNetworksForSharedVolumes", 0, Within(0, 2), "shared volumes also use client networks"),
-    dword("WitnessDatabaseWriteTimeout", 300, Within(1, 86400), "after this a slow write to the witness is given up")
-        .unit("s"),
+    dword("WitnessDatabaseWriteTimeout", 300, Within(1, 86400), "timeout of a write to the witness").unit("s"),
     dword("WitnessDynamicWeight", 0, SWITCH, "current vote of the witness").read_only(),
     dword("WitnessRestartInterval", 15, Within(5, 1440), "time between attempts to restart a failed witness")
         .unit("min"),

@@ -17,7 +17,7 @@ pub(in crate::property) const NETWORK: &[Property] = &[
         "Metric",
         100,
         Within(1, 0x0FFF_FFFF),
-        "the route with the lowest sum of metrics is taken; setting it turns AutoMetric off",
+        "the route with the lowest sum of metrics is used; setting it turns AutoMetric off",
     ),
     text("Name", "name").read_only(),
     dword(
@@ -36,7 +36,7 @@ pub(in crate::property) const NETWORK_INTERFACE: &[Property] = &[
     dword("DhcpEnabled", 0, SWITCH, "the address comes from DHCP").read_only(),
     list("IPv4Addresses", "IPv4 addresses").read_only(),
     list("IPv6Addresses", "IPv6 addresses").read_only(),
-    text("Name", "name, made by the cluster").read_only(),
+    text("Name", "name, assigned by the cluster").read_only(),
     text("Network", "name of the network").read_only(),
     text("Node", "name of the node").read_only(),
 ];

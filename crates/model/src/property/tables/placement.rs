@@ -5,8 +5,8 @@ use crate::property::Range::Listed;
 use crate::property::row::{SWITCH, dword, list, text};
 
 pub(in crate::property) const AFFINITY_RULE: &[Property] = &[
-    dword("Enabled", 0, SWITCH, "whether the rule has effect"),
-    list("Groups", "names of the groups that the rule is about").read_only(),
+    dword("Enabled", 0, SWITCH, "whether the rule is in effect"),
+    list("Groups", "names of the groups that the rule applies to").read_only(),
     text("Name", "name").read_only(),
     dword(
         "RuleType",
@@ -24,14 +24,14 @@ pub(in crate::property) const AFFINITY_RULE: &[Property] = &[
 
 pub(in crate::property) const FAULT_DOMAIN: &[Property] = &[
     text("Description", "comment"),
-    text("Location", "where it is, for people"),
+    text("Location", "physical location, as free text"),
     text("Name", "name").read_only(),
-    text("Parent", "name of the fault domain it is in").read_only(),
+    text("Parent", "name of the parent fault domain").read_only(),
     dword(
         "Type",
         0,
         Listed(&[(0, "invalid"), (1000, "site"), (2000, "rack"), (3000, "chassis"), (4000, "node")]),
-        "what it is (CLUSTER_FAULT_DOMAIN)",
+        "type of the fault domain (CLUSTER_FAULT_DOMAIN)",
     )
     .read_only(),
 ];

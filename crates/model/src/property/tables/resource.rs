@@ -5,8 +5,8 @@ use crate::property::Range::{Any, Listed, Within};
 use crate::property::row::{ALL_BITS, SWITCH, dword, list, qword, text};
 
 pub(in crate::property) const RESOURCE: &[Property] = &[
-    dword("CpuNeeded", 0, Any, "processor time the resource needs; 0 for none in particular").unit("% of a CPU"),
-    dword("DeadlockTimeout", 300_000, Within(1000, ALL_BITS), "longest call of the resource type").unit("ms"),
+    dword("CpuNeeded", 0, Any, "CPU time the resource needs; 0 for no requirement").unit("% of a CPU"),
+    dword("DeadlockTimeout", 300_000, Within(1000, ALL_BITS), "timeout of one call to the resource type").unit("ms"),
     text("Description", "comment"),
     dword(
         "EmbeddedFailureAction",
@@ -18,22 +18,28 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
         "IsAlivePollInterval",
         ALL_BITS,
         Within(10, ALL_BITS),
-        "time between thorough checks; 0xFFFFFFFF for the type's",
+        "time between thorough health checks; 0xFFFFFFFF to use the value of the type",
     )
     .unit("ms"),
-    qword("LastOperationStatusCode", 0, "code of the last online or offline").read_only(),
+    qword("LastOperationStatusCode", 0, "result code of the last online or offline operation").read_only(),
     dword(
         "LooksAlivePollInterval",
         ALL_BITS,
         Within(10, ALL_BITS),
-        "time between cheap checks; 0xFFFFFFFF for the type's",
+        "time between quick health checks; 0xFFFFFFFF to use the value of the type",
     )
     .unit("ms"),
-    dword("MemoryNeeded", 0, Any, "memory the resource needs; 0 for none in particular").unit("MB"),
+    dword("MemoryNeeded", 0, Any, "memory the resource needs; 0 for no requirement").unit("MB"),
     dword("MonitorProcessId", 0, Any, "process id of the resource host").read_only(),
     text("Name", "name").read_only(),
-    dword("PendingTimeout", 180_000, Within(10, ALL_BITS), "silence allowed between reports while pending").unit("ms"),
-    dword("PersistentState", 0, SWITCH, "bring the resource online with its group; while not set, the group's value"),
+    dword(
+        "PendingTimeout",
+        180_000,
+        Within(10, ALL_BITS),
+        "maximum time between progress reports while the resource is pending",
+    )
+    .unit("ms"),
+    dword("PersistentState", 0, SWITCH, "bring the resource online with its group; defaults to the group's value"),
     qword("ResourceSpecificData1", 0, "set by the type").read_only(),
     qword("ResourceSpecificData2", 0, "set by the type").read_only(),
     text("ResourceSpecificStatus", "text set by the type").read_only(),
@@ -41,16 +47,16 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
         "RestartAction",
         2,
         Listed(&[(0, "do not restart"), (1, "restart without failover"), (2, "restart, then failover")]),
-        "what follows a failure",
+        "what happens after a failure",
     ),
-    dword("RestartDelay", 500, Any, "wait before a restart").unit("ms"),
-    dword("RestartPeriod", 900_000, Any, "period in which RestartThreshold counts").unit("ms"),
-    dword("RestartThreshold", 3, Any, "restarts in a period before the group fails over"),
+    dword("RestartDelay", 500, Any, "delay before a restart").unit("ms"),
+    dword("RestartPeriod", 900_000, Any, "period over which restarts count towards RestartThreshold").unit("ms"),
+    dword("RestartThreshold", 3, Any, "maximum number of restarts within RestartPeriod before the group fails over"),
     dword(
         "RetryPeriodOnFailure",
         3_600_000,
         Any,
-        "wait before a failed resource is tried again; not below RestartPeriod; 0xFFFFFFFF for never",
+        "delay before a failed resource is retried; at least RestartPeriod; 0xFFFFFFFF for never",
     )
     .unit("ms"),
     dword("SeparateMonitor", 0, SWITCH, "run in a resource host of its own"),
@@ -60,15 +66,21 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
 
 pub(in crate::property) const RESOURCE_TYPE: &[Property] = &[
     list("AdminExtensions", "obsolete"),
-    dword("DeadlockTimeout", 300_000, Within(30_000, ALL_BITS), "longest call of the resource type").unit("ms"),
+    dword("DeadlockTimeout", 300_000, Within(30_000, ALL_BITS), "timeout of one call to the resource type").unit("ms"),
     text("Description", "comment"),
     text("DllName", "implementation").read_only(),
     list("DumpLogQuery", "queries whose events diagnostics collect"),
     list("DumpServices", "services whose dumps diagnostics collect"),
     list("EnabledEventLogs", "logs that diagnostics collect"),
-    dword("IsAlivePollInterval", 60_000, Within(1, ALL_BITS), "time between thorough checks").unit("ms"),
-    dword("LooksAlivePollInterval", 5000, Within(1, ALL_BITS), "time between cheap checks").unit("ms"),
-    dword("MaximumMonitors", 1, Any, "resource hosts for resources of the type"),
-    text("Name", "name to display"),
-    dword("PendingTimeout", 180_000, Within(10, ALL_BITS), "silence allowed between reports while pending").unit("ms"),
+    dword("IsAlivePollInterval", 60_000, Within(1, ALL_BITS), "time between thorough health checks").unit("ms"),
+    dword("LooksAlivePollInterval", 5000, Within(1, ALL_BITS), "time between quick health checks").unit("ms"),
+    dword("MaximumMonitors", 1, Any, "maximum number of resource hosts for resources of the type"),
+    text("Name", "display name"),
+    dword(
+        "PendingTimeout",
+        180_000,
+        Within(10, ALL_BITS),
+        "maximum time between progress reports while a resource is pending",
+    )
+    .unit("ms"),
 ];

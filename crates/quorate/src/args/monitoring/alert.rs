@@ -88,7 +88,7 @@ pub(crate) struct DeliveryOptions {
 fn parse_choice(text: &str) -> Result<Choice, String> {
     match text.parse::<Choice>()? {
         Choice::Sentence(number) if model::message::event_kind(number).is_none() => {
-            Err(format!("no kind of event has the number {number}; `quorate events -o json` shows that of each event"))
+            Err(format!("there is no event number {number}; `quorate events -o json` shows the number of each event"))
         }
         choice => Ok(choice),
     }
@@ -101,6 +101,6 @@ fn trimmed(text: &str) -> Result<String, String> {
 
 fn event_keywords() -> String {
     let event_keywords = Choice::words().map(|(word, description)| format!("  {word:<16} {description}\n"));
-    let numbers = "  NUMBER           events of one kind; quorate events -o json has it as number";
+    let numbers = "  NUMBER           events of one kind; see the field number in quorate events -o json";
     format!("Events:\n{}{numbers}", event_keywords.collect::<String>())
 }

@@ -3,15 +3,9 @@
 use crate::input::nagios_range::Range;
 use clap::Args;
 
-pub(crate) const EXAMPLES: &str = "\
-Examples:
-  quorate check
-  quorate check --group Web
-  quorate check --critical losses_left=1: --warning nodes_down=1
-
-A RANGE is that of the plugins of Nagios: 10 is 0 to 10, 10: is 10 or more. The line has the names of the measures.
-
-Exit status: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.";
+pub(crate) const EXAMPLES: &str = "Examples:\n  quorate check\n  quorate check --group Web\n  quorate check --critical losses_left=1: --warning \
+ nodes_down=1\n\nRANGE uses the Nagios plugin syntax: 10 means 0 to 10, and 10: means 10 or more.\nThe output lists \
+ the names of the measures.\n\nExit status: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.";
 
 #[derive(Args, Debug)]
 pub(crate) struct Check {

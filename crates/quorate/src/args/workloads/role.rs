@@ -183,21 +183,21 @@ pub(crate) struct Address {
 }
 
 fn parse_non_empty(text: &str) -> Result<String, String> {
-    if text.trim().is_empty() { Err("it is empty".to_owned()) } else { Ok(text.to_owned()) }
+    if text.trim().is_empty() { Err("the value must not be empty".to_owned()) } else { Ok(text.to_owned()) }
 }
 
 /// Requires an absolute path, because the nodes do not resolve it against the user's working directory.
 fn parse_absolute_path(text: &str) -> Result<String, String> {
-    if text.starts_with('/') { Ok(text.to_owned()) } else { Err("a whole path is needed, from / on".to_owned()) }
+    if text.starts_with('/') { Ok(text.to_owned()) } else { Err("the path must be absolute".to_owned()) }
 }
 
 fn parse_address(text: &str) -> Result<Address, String> {
     let (address, prefix) = text.split_once('/').map_or((text, None), |(address, prefix)| (address, Some(prefix)));
-    let address: IpAddr = address.parse().map_err(|_| format!("{address:?} is no address such as 10.0.0.80"))?;
+    let address: IpAddr = address.parse().map_err(|_| format!("{address:?} is not an IP address such as 10.0.0.80"))?;
     let prefix_max = if address.is_ipv4() { 32 } else { 128 };
     let prefix = prefix.map(|prefix| prefix.parse().ok().filter(|bits| (1..=prefix_max).contains(bits)));
     match prefix {
-        Some(None) => Err(format!("behind the / stands how many bits are the network's: 1 to {prefix_max}")),
+        Some(None) => Err(format!("the prefix length after the / must be 1 to {prefix_max}")),
         prefix => Ok(Address { address, prefix: prefix.flatten() }),
     }
 }

@@ -48,7 +48,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Delete { alert } => {
             client.delete_alert(&alert).await?;
-            session.report_done(Reply::Done, format!("Alert {alert} is deleted"));
+            session.report_done(Reply::Done, format!("Deleted alert {alert}"));
         }
         Arguments::Test { alert } => return test(session, &alert).await,
         Arguments::Log { alert } => return log(session, alert.as_deref()).await,
@@ -118,7 +118,7 @@ fn delivery_method(options: DeliveryOptions, before: Option<Way>) -> Result<Way,
             Ok(Way::Webhook { url, host, secret, text_only: text_only || text })
         }
         Way::Mail { to } if user.is_none() && secret.is_none() && !text => Ok(Way::Mail { to }),
-        _ => Err("--user is for a command, and --secret and --text are for a webhook"),
+        _ => Err("--user applies only to a command, and --secret and --text apply only to a webhook"),
     }
 }
 
@@ -129,11 +129,11 @@ fn usage_error(why: &str, command: &str) -> Failure {
 async fn test(session: &Session<'_>, name: &str) -> Result<(), Failure> {
     let delivery = session.client.test_alert(name, session.global.timeout.min(TEST_TIMEOUT)).await?;
     if !delivery.failure.is_empty() {
-        let message = format!("The alert {name} could not be delivered: {}", delivery.failure);
+        let message = format!("Alert {name} could not be delivered: {}", delivery.failure);
         let next = shell::quorate(&["alert", "show", name]);
         return Err(Failure::refused(Win32Code::ERROR_INVALID_STATE, message).next(next));
     }
-    session.report_done(Reply::Done, format!("The alert {name} has told of a test"));
+    session.report_done(Reply::Done, format!("Sent a test message through alert {name}"));
     Ok(())
 }
 

@@ -22,11 +22,11 @@ pub(crate) fn run(args: &Check, global: &Global, output: &Output) -> Result<(), 
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| Failure::io("The program cannot be started", &error))?;
+        .map_err(|error| Failure::io("Cannot start the async runtime", &error))?;
     let timeout = global.timeout.min(CHECK_TIMEOUT);
     let result = runtime.block_on(async { tokio::time::timeout(timeout, run_check(args, global, output)).await });
     let result = result.unwrap_or_else(|_| {
-        let message = format!("there was no answer within {} s", timeout.as_secs_f64());
+        let message = format!("no response within {} s", timeout.as_secs_f64());
         Err(Failure::refused(Win32Code::ERROR_TIMEOUT, message))
     });
     report(&result.unwrap_or_else(|failure| view_of_failure(&failure)), output)
@@ -102,7 +102,7 @@ fn evaluate_cluster(service: StatusView, overview: Overview) -> CheckView {
         problems.push(format!("and {more} more"));
     }
     if !view.quorum {
-        let text = format!("cluster {cluster} has no quorum: {} reaches no majority", view.service.node_name);
+        let text = format!("cluster {cluster} has no quorum: {} cannot reach a majority", view.service.node_name);
         return CheckView::new(CheckStatus::Critical, text, measures);
     }
     let text = match problems.is_empty() {
@@ -139,8 +139,8 @@ fn check_group(group: &GroupView) -> CheckView {
 fn check_node(service: &StatusView) -> CheckView {
     let name = &service.node_name;
     let (status, text) = match &service.leader {
-        _ if !service.member => (CheckStatus::Critical, format!("{name} is not a member of the cluster now")),
-        None => (CheckStatus::Critical, format!("{name} knows no leader with a majority")),
+        _ if !service.member => (CheckStatus::Critical, format!("{name} is not currently a member of the cluster")),
+        None => (CheckStatus::Critical, format!("{name} sees no leader with a majority")),
         Some(leader) => {
             (CheckStatus::Ok, format!("{name} is a member of cluster {}, led by {leader}", service.cluster_name))
         }

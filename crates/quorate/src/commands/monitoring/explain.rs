@@ -11,7 +11,7 @@ use model::Win32Code;
 
 pub(crate) async fn run(session: &Session<'_>, args: Explain) -> Result<(), Failure> {
     if args.at.is_some_and(|at| at > Timestamp::now()) {
-        return Err(Failure::usage("This time is yet to come").next("quorate explain --help"));
+        return Err(Failure::usage("That time is in the future").next("quorate explain --help"));
     }
     let at_ms = args.at.map(|at| u64::try_from(at.as_millisecond()).unwrap_or(0));
     let name = args.name.unwrap_or_default();
@@ -24,7 +24,8 @@ pub(crate) async fn run(session: &Session<'_>, args: Explain) -> Result<(), Fail
 /// Explains an event number. Needs no cluster.
 pub(crate) fn explain_event_number(output: &Output, number: u32) -> Result<(), Failure> {
     let Some(kind) = model::message::event_kind(number) else {
-        let message = format!("No event has the number {number}; `quorate events -o json` shows that of each event");
+        let message =
+            format!("There is no event number {number}; `quorate events -o json` shows the number of each event");
         return Err(Failure::refused(Win32Code::ERROR_FILE_NOT_FOUND, message).next("quorate events"));
     };
     let view = EventKindView::from(*kind);

@@ -25,13 +25,13 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
                 flags: fault.flags,
                 reserved: 0,
             };
-            let sentence = format!("Health fault {} is reported", fault.id);
+            let sentence = format!("Reported health fault {}", fault.id);
             session.client.add_health_fault(fault).await?;
             session.report_done(Reply::Done, sentence);
         }
         Arguments::Remove { id } => {
             session.client.remove_health_fault(&id).await?;
-            session.report_done(Reply::Done, format!("Health fault {id} is removed"));
+            session.report_done(Reply::Done, format!("Removed health fault {id}"));
         }
     }
     Ok(())

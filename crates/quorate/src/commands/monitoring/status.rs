@@ -58,7 +58,7 @@ fn check_result(check: bool, is_healthy: bool) -> Result<(), Failure> {
     if is_healthy || !check {
         return Ok(());
     }
-    let found = Failure::refused(Win32Code::ERROR_INVALID_STATE, "Not everything is as wanted");
+    let found = Failure::refused(Win32Code::ERROR_INVALID_STATE, "Not everything is running as expected");
     Err(Failure { exit: Exit::CheckFailed, ..found })
 }
 

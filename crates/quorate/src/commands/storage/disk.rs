@@ -57,7 +57,7 @@ pub(crate) async fn with_online_disk<T>(
     // Wait even with --no-wait, because `work` needs the disk online.
     let result = async { Ok(work(&bring_online(session, &id, true).await?.name).await?) }.await;
     if result.is_err() && restore(session, &id, is_new).await.is_err() {
-        session.output.warn("the disk could not be put back as it was: quorate disk list");
+        session.output.warn("the disk could not be restored to its previous state; see quorate disk list");
     }
     result
 }
@@ -117,7 +117,7 @@ pub(crate) async fn spare_resource(
     if is_spare(session, &resource).await? {
         return Ok(Some(resource));
     }
-    let message = format!("The disk {} is that of resource \"{}\" already", disk.id, resource.name);
+    let message = format!("Disk {} already belongs to resource \"{}\"", disk.id, resource.name);
     let next = shell::quorate(&["resource", "show", &resource.name]);
     Err(Failure::refused(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(next))
 }
@@ -130,14 +130,14 @@ fn check_usable(disk: &Disk, new: &NewDisk) -> Result<(), Failure> {
         return Err(refuse(Win32Code::ERROR_NOT_SUPPORTED, format!("The disk cannot be clustered: {obstacle}")));
     }
     if disk.takes_reservations == Some(false) && !new.without_reservations {
-        let message = "The disk takes no reservations, so a silent node could go on writing to it; with --without-reservations \
-                       its group waits for such a node";
+        let message = "The disk does not support reservations, so an unresponsive node could keep writing to it; with \
+         --without-reservations, its group waits for such a node";
         return Err(refuse(Win32Code::ERROR_NOT_SUPPORTED, message.to_owned()));
     }
     if !new.mount.is_empty() && disk.file_systems.is_empty() {
         let path = disk.paths.first();
         let (node, device) = path.map_or(("", ""), |path| (path.node.as_str(), path.device.as_str()));
-        let message = format!("There is no file system on the disk {}; make one on {node}", disk.id);
+        let message = format!("There is no file system on disk {}; create one on {node}", disk.id);
         return Err(Failure::refused(Win32Code::ERROR_INVALID_STATE, message).next(format!("mkfs.xfs /dev/{device}")));
     }
     Ok(())
@@ -175,7 +175,7 @@ pub(crate) async fn fill_available_storage(session: &Session<'_>) -> Result<(), 
     for disk in available_disks(session, disks).await? {
         session.client.add_disk(client::NewDisk { id: disk.id.clone(), ..client::NewDisk::default() }).await?;
         if !session.output.is_json() {
-            session.output.note(&format!("All nodes see the disk {}: it is in Available Storage now", disk.id));
+            session.output.note(&format!("Added disk {} to Available Storage, because all nodes see it", disk.id));
         }
     }
     Ok(())
@@ -184,7 +184,7 @@ pub(crate) async fn fill_available_storage(session: &Session<'_>) -> Result<(), 
 async fn add_all(session: &Session<'_>, disks: Vec<Disk>, group: Option<String>) -> Result<(), Failure> {
     let disks = available_disks(session, disks).await?;
     if disks.is_empty() {
-        session.report_done(Reply::Done, "No disk is available that all nodes see: quorate disk list says why");
+        session.report_done(Reply::Done, "No available disk is visible to all nodes; quorate disk list shows why");
         return Ok(());
     }
     let mut added = Vec::new();

@@ -76,7 +76,7 @@ pub(crate) fn run_handler(args: &Arguments, global: &Global, output: &Output) ->
     }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let result = runtime
-        .map_err(|error| Failure::io("The program cannot be started", &error))
+        .map_err(|error| Failure::io("Cannot start the async runtime", &error))
         .and_then(|runtime| runtime.block_on(dispatch_handler(args, global, output)));
     let status = result.unwrap_or_else(|Failure { refusal, .. }| {
         let next = if refusal.next.is_empty() { String::new() } else { format!(": `{}`", refusal.next) };
@@ -167,20 +167,20 @@ fn refusal(error: &PromotionError<'_>, resource: &str, me: &str, group: &str, ow
     let (message, next) = match error {
         PromotionError::BehindNode(node) => (
             format!(
-                "{me} lacks writes of {resource} that {node} has. If {node} is lost, `{force}` on {me} gives them up; else \
-                 move the group there"
+                "{me} lacks writes of {resource} that {node} has. If {node} is lost, `{force}` on {me} discards \
+                 them; otherwise move the group there"
             ),
             shell::quorate(&["group", "move", group, node]),
         ),
         PromotionError::BehindUnknownNode => (
             format!(
-                "{me} lacks writes of {resource} that another node has, and is not connected to it. If that node is lost, \
-                 `{force}` on {me} gives them up"
+                "{me} lacks writes of {resource} that another node has, and is not connected to it. If that node is \
+                 lost, `{force}` on {me} discards them"
             ),
             state,
         ),
-        PromotionError::Incomplete => (format!("the copy of {resource} on {me} is not complete yet"), state),
-        PromotionError::NoData => (format!("{me} has no copy of {resource} that can be used ({own})"), state),
+        PromotionError::Incomplete => (format!("the replica of {resource} on {me} is not complete yet"), state),
+        PromotionError::NoData => (format!("{me} has no usable replica of {resource} ({own})"), state),
     };
     Failure::refused(Win32Code::ERROR_INVALID_STATE, message).next(next)
 }
@@ -194,21 +194,24 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     let refuse =
         |message: String, next: String| Err(Failure::refused(Win32Code::ERROR_INVALID_STATE, message).next(next));
     if !["UpToDate", "Consistent", "Outdated"].contains(&replicas.local.as_str()) {
-        let message = format!("The copy of {resource} on {me} is not complete ({})", replicas.local);
+        let message = format!("The replica of {resource} on {me} is not complete ({})", replicas.local);
         return refuse(message, format!("drbdadm status {resource}"));
     }
     if replicas.in_sync {
         let next = shell::quorate(&["group", "move", &disk.group, &me]);
-        return refuse(format!("The copies of {resource} are equal, so nothing has to be forced"), next);
+        return refuse(format!("The replicas of {resource} are in sync, so there is nothing to force"), next);
     }
     let is_used = ![ResourceState::Offline, ResourceState::Failed].contains(&disk.state());
     if is_used && !fold::equals(&disk.owner, &me) {
-        let message = format!("{resource} is in use on {}, whose copy has every write", disk.owner);
+        let message = format!("{resource} is in use on {}, whose replica has every write", disk.owner);
         return refuse(message, shell::quorate(&["group", "offline", &disk.group]));
     }
     client.set_current_copy(&resource, current.as_ref(), &me).await?;
     let online = shell::quorate(&["group", "online", &disk.group, "--node", &me]);
-    session.report_done(Reply::Done, format!("The copy of {resource} on {me} counts from now on: `{online}`"));
+    session.report_done(
+        Reply::Done,
+        format!("The replica of {resource} on {me} is now authoritative; to use it, run `{online}`"),
+    );
     Ok(())
 }
 

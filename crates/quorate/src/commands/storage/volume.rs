@@ -28,10 +28,10 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let unavailable = VolumeState::Unavailable.number().unsigned_abs();
             let unmounted = volume.nodes.iter().filter(|node| node.state == unavailable);
             let unmounted: String =
-                unmounted.map(|node| format!("\n{} does not have it: {}", node.node, node.reason)).collect();
+                unmounted.map(|node| format!("\nNot mounted on {}: {}", node.node, node.reason)).collect();
             let view = VolumeView::from(volume);
             session.output.print_result(&view, |_| match unmounted.is_empty() {
-                true => format!("{disk} is a shared volume: every node has it at {}", view.folder),
+                true => format!("{disk} is a shared volume, mounted on every node at {}", view.folder),
                 false => format!("{disk} is a shared volume at {}{unmounted}", view.folder),
             });
             Ok(())
@@ -53,8 +53,8 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let volume = client.volume(&volume).await?;
             let on = mode == MaintenanceMode::On;
             let sentence = match on {
-                true => format!("{} is in maintenance mode: its disk is with its owner alone", volume.name),
-                false => format!("{} is no longer in maintenance mode: every node has it again", volume.name),
+                true => format!("{} is in maintenance mode and is mounted only on its owner", volume.name),
+                false => format!("{} is no longer in maintenance mode and is mounted on every node again", volume.name),
             };
             session.apply_change(client.set_resource_maintenance(&volume.resource_id, on), sentence).await
         }
@@ -63,8 +63,8 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let (on, seconds) = (mode == MaintenanceMode::On, limit.as_secs_f64().ceil() as u32);
             client.set_volume_backup(&volume, on, seconds).await?;
             let sentence = match on {
-                true => format!("Programs that write to {} wait, for {seconds} s at most", volume.name),
-                false => format!("Programs that write to {} go on", volume.name),
+                true => format!("Writes to {} are frozen for at most {seconds} s", volume.name),
+                false => format!("Writes to {} have resumed", volume.name),
             };
             session.report_done(Reply::Done, sentence);
             Ok(())

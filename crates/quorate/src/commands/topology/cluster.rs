@@ -24,7 +24,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             properties::set(session, Object::Cluster, &set, "the cluster").await?;
         }
         Arguments::Rename { name } => {
-            let sentence = format!("The cluster's name is {name}");
+            let sentence = format!("Renamed the cluster to {name}");
             session.apply_change(session.client.rename_cluster(&name), sentence).await?;
         }
         Arguments::TransferLeader { node } => {
@@ -34,14 +34,14 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Backup { file } => {
             let bytes = session.client.backup().await?;
-            write_atomically(&file, &bytes).map_err(|error| Failure::io("The backup cannot be written", &error))?;
+            write_atomically(&file, &bytes).map_err(|error| Failure::io("Cannot write the backup", &error))?;
             session.report_done(
                 Reply::Done,
-                format!("The cluster database is in {}, {} bytes", file.display(), bytes.len()),
+                format!("Saved the cluster database to {} ({} bytes)", file.display(), bytes.len()),
             );
         }
         Arguments::Restore { file, force } => {
-            let bytes = std::fs::read(&file).map_err(|error| Failure::io("The backup cannot be read", &error))?;
+            let bytes = std::fs::read(&file).map_err(|error| Failure::io("Cannot read the backup", &error))?;
             let restored = session.client.restore(&bytes, force).await.map_err(|mut refusal| {
                 refusal.next = refusal.next.replace("FILE", &shell::shell_word(&file.display().to_string()));
                 refusal
@@ -88,7 +88,7 @@ async fn create(
     let view = ClusterView::from(session.client.cluster().await?);
     session.output.print_result(&view, |_| {
         format!(
-            "The cluster {name} has one node, {}, which other nodes reach at {}",
+            "Created cluster {name} with one node, {}, which other nodes can reach at {}",
             created.node_name, created.address
         )
     });
@@ -123,15 +123,15 @@ async fn destroy(session: &Session<'_>, force: bool) -> Result<(), Failure> {
     if !force {
         let groups = describe_groups(session).await?;
         let message = format!(
-            "This would end the cluster {name}: {groups} would be taken offline and deleted, and all its machines would forget that \
-             they were nodes, with all that the cluster database holds"
+            "This would destroy the cluster {name}: {groups} would be taken offline and deleted, and every node \
+             would be reset and lose the cluster database"
         );
         return Err(Failure::usage(message).next("quorate cluster destroy --force"));
     }
     let mut listener = |step: &Step| {
         let line = match step.kind {
-            StepKind::End if step.phase == Phase::DeleteGroup => format!("The group {} is deleted", step.object),
-            StepKind::End if step.phase == Phase::CleanupNode => format!("{} is no node any more", step.object),
+            StepKind::End if step.phase == Phase::DeleteGroup => format!("Deleted group {}", step.object),
+            StepKind::End if step.phase == Phase::CleanupNode => format!("{} is no longer a node", step.object),
             _ => step.message.clone(),
         };
         if !line.is_empty() && step.severity != Severity::Fatal && !session.output.is_json() {
@@ -140,7 +140,7 @@ async fn destroy(session: &Session<'_>, force: bool) -> Result<(), Failure> {
         true
     };
     session.client.destroy_cluster(&mut Course::new(&mut listener)).await?;
-    session.report_done(Reply::Done, format!("The cluster {name} is over, and its machines wait to be configured"));
+    session.report_done(Reply::Done, format!("Destroyed cluster {name}; its machines are waiting to be configured"));
     Ok(())
 }
 
@@ -160,10 +160,10 @@ async fn upgrade(session: &Session<'_>, check: bool, clear: bool) -> Result<(), 
     let (level, target) = (view.functional_level, view.upgrade_target);
     session.output.print_result(&view, |_| match target {
         Some(target) if check && target != level => {
-            format!("The cluster can go from functional level {level} to {target}")
+            format!("The cluster can be upgraded from functional level {level} to {target}")
         }
-        _ if level != before.functional_level => format!("The cluster runs at functional level {level} now"),
-        _ => format!("The cluster runs at functional level {level}, the highest that its nodes can run"),
+        _ if level != before.functional_level => format!("The cluster now runs at functional level {level}"),
+        _ => format!("The cluster runs at functional level {level}, the highest that its nodes support"),
     });
     Ok(())
 }

@@ -31,17 +31,17 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Set(_) => {
             client.keep_names_in_hosts_files().await?;
-            session.report_done(Reply::Done, "Each node keeps the names in its /etc/hosts");
+            session.report_done(Reply::Done, "Each node lists the names in its /etc/hosts");
         }
         Arguments::Test => {
             client.test_name_server().await?;
-            session.report_done(Reply::Done, "The name server has made a test name, and removed it again");
+            session.report_done(Reply::Done, "The name server registered and removed a test name");
             quorum::print_validation_warnings(session, VALIDATION_CHECK).await;
         }
         Arguments::Register { resource } => register(session, &resource).await?,
         Arguments::Clear => {
             client.clear_name_server().await?;
-            session.report_done(Reply::Done, "Names are registered nowhere from now on");
+            session.report_done(Reply::Done, "Names are no longer registered");
         }
     }
     Ok(())

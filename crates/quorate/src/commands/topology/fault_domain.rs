@@ -24,7 +24,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Remove { domain } => {
             client.remove_fault_domain(&domain).await?;
-            session.report_done(Reply::Done, format!("Fault domain {domain} is removed"));
+            session.report_done(Reply::Done, format!("Removed fault domain {domain}"));
             Ok(())
         }
         Arguments::Properties { domain, which } => properties::list(session, Object::FaultDomain(&domain), which).await,

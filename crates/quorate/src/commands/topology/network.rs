@@ -24,7 +24,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Rename { network, name } => {
             client.rename_network(&network, &name).await?;
-            session.report_done(Reply::Done, format!("Network {network} is now called {name}"));
+            session.report_done(Reply::Done, format!("Renamed network {network} to {name}"));
             Ok(())
         }
         Arguments::Set { network, properties } => {

@@ -48,15 +48,14 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::Pause { node, options } if options.drain => drain(session, node, options.options).await,
         Arguments::Drain { node, options } => drain(session, node, options).await,
         Arguments::Pause { options, .. } if options.options.any_set() => {
-            Err(Failure::usage("These options are about a drain, and --drain is missing")
-                .next("quorate node pause --help"))
+            Err(Failure::usage("These options require --drain").next("quorate node pause --help"))
         }
         Arguments::Pause { node, .. } => {
             let sentence = format!("Node {node} is paused");
             session.apply_change(client.pause_node(&node), sentence).await
         }
         Arguments::Resume { node, failback } => {
-            let sentence = format!("Node {node} takes up group activity again");
+            let sentence = format!("Resumed node {node}");
             let failback = match failback {
                 Failback::None => ResumeFailback::None,
                 Failback::Immediate => ResumeFailback::Immediate,
@@ -73,18 +72,18 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let sentence = match agent {
                 Some(agent) => {
                     session.client.set_power_agent(&node, &agent, &options, timeout).await?;
-                    format!("{agent} switches the machine of {node} off when the others need to be sure that it is")
+                    format!("{agent} will power off {node} when the other nodes need to be sure that it is off")
                 }
                 None if session.client.remove_power_agent(&node, timeout).await? => {
-                    format!("Nothing switches the machine of {node} off")
+                    format!("Removed the power agent of {node}")
                 }
-                None => format!("Nothing switched the machine of {node} off"),
+                None => format!("{node} has no power agent"),
             };
             session.report_done(Reply::Done, sentence);
             Ok(())
         }
         Arguments::ConfirmOff { node } => {
-            let sentence = format!("Nothing is left on node {node}");
+            let sentence = format!("Node {node} is confirmed off");
             session.apply_change(client.confirm_node_off(&node), sentence).await
         }
         Arguments::Evict { node } => evict(session, &node).await,
@@ -110,11 +109,14 @@ async fn join_code(session: &Session<'_>) -> Result<(), Failure> {
         let address = view.addresses.first().map_or("IP", String::as_str);
         let add = shell::quorate(&["node", "add", &view.host_name, "--address", address, "--code", &view.code]);
         let several = if view.addresses.len() > 1 {
-            format!("\nThis machine has the addresses {}: take the one that the nodes reach", view.addresses.join(", "))
+            format!(
+                "\nThis machine has several addresses ({}); use the one that the other nodes can reach",
+                view.addresses.join(", ")
+            )
         } else {
             String::new()
         };
-        format!("{}\n\nOn a node of the cluster that is to take this machine in:\n  {add}{several}", view.code)
+        format!("{}\n\nTo add this machine, run this on a node of the cluster:\n  {add}{several}", view.code)
     });
     Ok(())
 }
@@ -122,7 +124,7 @@ async fn join_code(session: &Session<'_>) -> Result<(), Failure> {
 async fn hand_over(session: &Session<'_>) -> Result<(), Failure> {
     let status = session.client.hand_over().await?;
     let sentence = format!(
-        "The service of {} goes on as version {}; what runs there was not touched",
+        "The service on {} now runs version {}; its resources were not interrupted",
         status.node_name, status.version
     );
     session.report_done(Reply::Done, sentence);
@@ -133,17 +135,17 @@ async fn hand_over(session: &Session<'_>) -> Result<(), Failure> {
 pub(crate) fn reset(output: &Output, force: bool, settings: &Path, state_dir: &Path) -> Result<(), Failure> {
     if !force {
         let message = format!(
-            "This would remove {} and all that the node has in its state directory from this machine; the node has to be evicted \
-             from the cluster first, and its service stopped",
+            "This would delete {} and everything in the node's state directory from this machine; first evict the \
+             node from the cluster and stop its service",
             settings.display()
         );
         return Err(Failure::usage(message).next("quorate node reset --force"));
     }
     let reset = service::reset(settings, state_dir)?;
     let message = match (&reset.node_name, reset.removed.is_empty()) {
-        (_, true) => "This machine was no node, and had nothing of one".to_owned(),
+        (_, true) => "This machine is not a node; there was nothing to remove".to_owned(),
         (Some(node), false) => format!("This machine is no longer node {node}; its service can be started again"),
-        (None, false) => "What was left of a node on this machine was removed".to_owned(),
+        (None, false) => "Removed the leftovers of a node from this machine".to_owned(),
     };
     let kept = reset.preserved_log.map(|kept| format!(". Its log is kept in {}", kept.display()));
     let message = message + &kept.unwrap_or_default();
@@ -163,7 +165,7 @@ async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Re
     let stopped = if options.remain_on_error { Vec::new() } else { stopped_by_drain(session, &node).await? };
     if !stopped.is_empty() && !options.force {
         let groups = stopped.join(", ");
-        let warning = format!("{groups} can run on no other node and will be offline until {node} is resumed");
+        let warning = format!("{groups} cannot run on any other node and will be offline until {node} is resumed");
         if !session.output.is_interactive() {
             session.output.warn(&warning);
         } else if !session.output.confirm(&warning) {
@@ -179,7 +181,7 @@ async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Re
     let flags = flags.into_iter().filter(|(given, _)| *given).fold(DrainFlags::NONE, |all, (_, flag)| all | flag);
     let reply = session.client.drain_node(&node, options.target.as_deref(), flags).await?;
     if session.global.no_wait {
-        session.report_done(reply, format!("Draining {node}, which is paused"));
+        session.report_done(reply, format!("Paused {node} and started draining it"));
         return Ok(());
     }
     let view = NodeView::from(wait::drained(session, &node).await?);
@@ -233,7 +235,7 @@ async fn print_owner_lists(session: &Session<'_>, node: &str) -> Result<(), Fail
     let lists: Vec<String> = groups.chain(resources.map(|it| format!("resource \"{}\"", it.name))).collect();
     if !lists.is_empty() {
         let lists = lists.join(", ");
-        session.output.note(&format!("An eviction takes {name} from the owner lists of {lists}."));
+        session.output.note(&format!("Evicting {name} removes it from the owner lists of {lists}."));
     }
     Ok(())
 }

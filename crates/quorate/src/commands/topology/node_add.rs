@@ -33,11 +33,10 @@ pub(crate) struct NodePaths {
 
 pub(crate) fn parse_address(text: &str) -> Result<SocketAddr, Failure> {
     let with_port = |ip: IpAddr| SocketAddr::new(ip, DEFAULT_PEER_PORT);
-    text.parse().map(with_port).or_else(|_| text.parse()).map_err(|_| {
-        Failure::usage(format!(
-            "{text:?} is not the IP address of a machine, or one with the port of its node-to-node service"
-        ))
-    })
+    text.parse()
+        .map(with_port)
+        .or_else(|_| text.parse())
+        .map_err(|_| Failure::usage(format!("{text:?} is not an IP address, with or without a port")))
 }
 
 /// Appends the default port to an `Address` property without one, since the cluster requires a port.
@@ -51,7 +50,7 @@ pub(crate) fn add_default_port(change: &mut PropertyChange) {
 }
 
 pub(crate) fn missing_code_error() -> Failure {
-    let message = "The join code of the machine is missing: its service shows it there to root";
+    let message = "The machine's join code is missing; run the command below as root on that machine to get it";
     Failure::usage(message).next("quorate node join-code")
 }
 
@@ -69,7 +68,7 @@ pub(crate) async fn add_over_network(
     let wait = AddWait { to_add, to_be_up: None };
     session.client.take_in(&node, wait, &mut Course::new(&mut listener)).await?;
     if session.global.no_wait {
-        session.report_done(Reply::Pending, format!("Node {name} was added, and joins"));
+        session.report_done(Reply::Pending, format!("Node {name} was added and is joining"));
         return Ok(());
     }
     let view = NodeView::from(wait::node_up(session, &name).await?);
@@ -87,16 +86,14 @@ pub(crate) async fn replace_node(session: &Session<'_>, node: &str, new: NodeSpe
     let mut listener = warning_listener(session);
     let view = session.client.replace_node_by(node, &new, wait, &mut Course::new(&mut listener)).await?;
     let view = NodeView::from(view);
-    session
-        .output
-        .print_result(&view, |_| format!("{} is {}, and has taken the place of {node}", view.name, view.state));
+    session.output.print_result(&view, |_| format!("{} is {} and has replaced {node}", view.name, view.state));
     Ok(())
 }
 
 impl NodeSpec {
     fn with_code(self, code: &str) -> Result<NewNode, Failure> {
         let code: JoinCode = code.parse().map_err(|_| {
-            let message = format!("{code:?} is not a join code: those have four groups of four letters and digits");
+            let message = format!("{code:?} is not a join code; expected four groups of four letters and digits");
             Failure::usage(message).next("quorate node join-code")
         })?;
         Ok(NewNode { name: self.name, address: self.address.to_string(), code, storage: self.storage })
@@ -151,14 +148,14 @@ pub(crate) async fn add_with_settings_file(
     let file = (paths.file != Path::new("-")).then_some(paths.file);
     if let Some(file) = &file {
         std::fs::write(file, settings.to_toml())
-            .map_err(|error| Failure::io(format!("{} cannot be written", file.display()), &error))?;
+            .map_err(|error| Failure::io(format!("Cannot write {}", file.display()), &error))?;
     }
     let view = AddedView { id: settings.node_id, name: new.name, settings, settings_file: file };
     session.output.print_result(&view, |_| match &view.settings_file {
         None => view.settings.to_toml(),
         Some(file) => {
             let start = shell::quorate(&["serve", "--settings", &file.display().to_string()]);
-            format!("Node {} has the id {}. On its machine, start its service with:\n  {start}", view.name, view.id)
+            format!("Node {} has ID {}. Start the service on its machine with:\n  {start}", view.name, view.id)
         }
     });
     Ok(())

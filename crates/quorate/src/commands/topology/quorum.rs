@@ -80,21 +80,22 @@ pub(crate) async fn print_validation_warnings(session: &Session<'_>, check: &str
 
 pub(crate) fn force(output: &Output, others_are_off: bool, settings: &Path) -> Result<(), Failure> {
     if !others_are_off {
-        let message = "This node would go on alone, and what only the other nodes have would be lost; what they still run would run twice";
+        let message = "This node would continue alone: changes that only the other nodes have would be lost, and whatever they are still running would run twice";
         return Err(Failure::usage(message).next("quorate quorum force --others-are-off"));
     }
     let forced = service::force_quorum(settings)?;
     let time = Timestamp::from_millisecond(forced.last_change.0 as i64).unwrap_or_default();
     let service::ForcedNode { node, cluster, others, old_log, .. } = forced;
     let mut message = format!(
-        "Node {node} is cluster {cluster} alone, as of {}; its log before is in {}. Start it: systemctl start quorate",
+        "Node {node} is now the only node of cluster {cluster}, with its data as of {}; its previous log is in {}. Start it with: systemctl start quorate",
         time.strftime("%Y-%m-%d %H:%M:%S UTC"),
         old_log.display()
     );
     if !others.is_empty() {
         message += &format!(
-            ". Add each of the others ({}) again: there `quorate node reset --force`, and `quorate node join-code` when its service has been \
-             started; here `quorate node evict NODE`, then `quorate node add NODE --address ADDRESS --code CODE`",
+            ". Then add each of the other nodes ({}) again: on that node, run `quorate node reset --force`, start \
+             its service and run `quorate node join-code`; on this node, run `quorate node evict NODE`, then \
+             `quorate node add NODE --address ADDRESS --code CODE`",
             others.join(", ")
         );
     }

@@ -23,7 +23,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Delete { rule } => {
             client.delete_affinity_rule(&rule).await?;
-            session.report_done(Reply::Done, format!("Affinity rule {rule} is deleted"));
+            session.report_done(Reply::Done, format!("Deleted affinity rule {rule}"));
             Ok(())
         }
         Arguments::Add { rule, groups } => {

@@ -25,7 +25,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::Create { name, group_type, owner } => create(session, &name, group_type, owner).await,
         Arguments::Delete { group, force } => delete(session, group, force).await,
         Arguments::Rename { group, name } => {
-            let sentence = format!("Group {group} is now called {name}");
+            let sentence = format!("Renamed group {group} to {name}");
             session.apply_change(client.rename_group(&group, &name), sentence).await
         }
         Arguments::Set { group, set } => {
@@ -92,7 +92,7 @@ async fn delete(session: &Session<'_>, group: String, force: bool) -> Result<(),
     if reply == Reply::Pending {
         wait::group_deleted(session, &group, &id).await?;
     }
-    session.report_done(Reply::Done, format!("Group {group} is deleted"));
+    session.report_done(Reply::Done, format!("Deleted group {group}"));
     Ok(())
 }
 
@@ -120,7 +120,7 @@ fn move_flags(options: &MoveOptions) -> MoveFlags {
 /// Parses `TYPE=VALUE`. A numeric value becomes a DWORD, anything else a string.
 fn parse_move_parameter(text: &str) -> Result<(String, Value), Failure> {
     let Some((name, value)) = text.split_once('=') else {
-        let message = format!("\"{text}\" is no parameter: TYPE=VALUE is expected");
+        let message = format!("\"{text}\" is not a valid parameter; expected TYPE=VALUE");
         return Err(Failure::usage(message).next("quorate group move --help"));
     };
     let value = value.parse().map_or_else(|_| Value::Sz(value.into()), Value::Dword);
@@ -153,7 +153,7 @@ pub(crate) async fn run_operation(
     }
     let queued = session.client.group(&before.id).await?.status_information & WAITING_IN_QUEUE_FOR_MOVE != 0;
     if reply == Reply::Pending && matches!(goal, GroupGoal::Moved(_)) && queued {
-        session.report_done(reply, format!("The move of {} is queued until nothing stands against it", before.name));
+        session.report_done(reply, format!("The move of {} is queued until it becomes possible", before.name));
         return Ok(());
     }
     let after = if reply == Reply::Pending {
@@ -201,7 +201,7 @@ async fn set_allowed(session: &Session<'_>, group: &str, nodes: &[String], allow
         false => ResourceCommand::RemovePossibleOwner { resource, node: node.clone() },
     })
     .await?;
-    let may = if allowed { "may run" } else { "never runs" };
+    let may = if allowed { "may run" } else { "may no longer run" };
     session.report_done(Reply::Done, format!("Group {group} {may} on {}", nodes.join(", ")));
     Ok(())
 }
@@ -217,7 +217,7 @@ async fn for_each_resource<T>(
     let client = &session.client;
     let resources = client.resources_of(group).await?;
     if resources.is_empty() {
-        let message = format!("Group {group} has no resources to which this could be done");
+        let message = format!("Group {group} has no resources to apply this to");
         return Err(
             Failure::refused(Win32Code::ERROR_RESOURCE_NOT_FOUND, message).next("quorate resource create --help")
         );

@@ -17,23 +17,23 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::Show { set } => show(session, &set).await,
         Arguments::Create { name, groups } => create(session, &name, groups).await,
         Arguments::Delete { set } => {
-            let sentence = format!("Group set {set} is deleted");
+            let sentence = format!("Deleted group set {set}");
             session.apply_change(client.delete_group_set(&set), sentence).await
         }
         Arguments::Rename { set, name } => {
-            let sentence = format!("Group set {set} is now called {name}");
+            let sentence = format!("Renamed group set {set} to {name}");
             session.apply_change(client.rename_group_set(&set, &name), sentence).await
         }
         Arguments::Add { set, groups } => {
             for group in groups {
-                let sentence = format!("Group {group} is in group set {set}");
+                let sentence = format!("Added group {group} to group set {set}");
                 session.apply_change(client.add_to_group_set(&set, &group), sentence).await?;
             }
             Ok(())
         }
         Arguments::Remove { set, groups } => {
             for group in groups {
-                let sentence = format!("Group {group} is not in group set {set} any more");
+                let sentence = format!("Removed group {group} from group set {set}");
                 session.apply_change(client.remove_from_group_set(&set, &group), sentence).await?;
             }
             Ok(())
@@ -89,7 +89,7 @@ async fn depend(session: &Session<'_>, set: &str, change: SetDependencyChange) -
     let set = client.group_set(set).await?;
     let view = SetDependenciesView { group_set: set.name, depends_on: set.depends_on };
     session.output.print_result(&view, |_| match view.depends_on.as_slice() {
-        [] => format!("{} starts after no other set.", view.group_set),
+        [] => format!("{} does not depend on any other set.", view.group_set),
         sets => format!("{} starts after {}", view.group_set, sets.join(", ")),
     });
     Ok(())
@@ -128,7 +128,7 @@ pub(crate) async fn depend_group(
         let set = view.depends_on_set.iter().map(|set| format!("group set {set}"));
         let all: Vec<String> = view.depends_on.iter().cloned().chain(set).collect();
         match all.is_empty() {
-            true => format!("{} starts after no other group.", view.group),
+            true => format!("{} does not depend on any other group.", view.group),
             false => format!("{} starts after {}", view.group, all.join(", ")),
         }
     });

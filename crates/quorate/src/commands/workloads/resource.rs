@@ -40,11 +40,11 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             show(session, &id).await
         }
         Arguments::Delete { resource } => {
-            let sentence = format!("Resource {resource} is deleted");
+            let sentence = format!("Deleted resource {resource}");
             session.apply_change(client.delete_resource(&resource), sentence).await
         }
         Arguments::Rename { resource, name } => {
-            let sentence = format!("Resource {resource} is now called {name}");
+            let sentence = format!("Renamed resource {resource} to {name}");
             session.apply_change(client.rename_resource(&resource, &name), sentence).await
         }
         Arguments::Set { resource, set } => {
@@ -68,7 +68,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             run_operation(session, &resource, client.restart_resource(&resource), ResourceGoal::Restarted).await
         }
         Arguments::Fail { resource } => {
-            let sentence = format!("Resource {resource} is declared failed");
+            let sentence = format!("Marked resource {resource} as failed");
             session.apply_change(client.fail_resource(&resource), sentence).await
         }
         Arguments::Maintenance { resource, mode } => {
@@ -83,7 +83,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::Owners { resource, add, remove } => owners(session, resource, add, remove).await,
         Arguments::Checkpoint { resource, change } => checkpoint::run(session, &resource, change).await,
         Arguments::MoveToGroup { resource, group } => {
-            let sentence = format!("Resource {resource} is in group {group}");
+            let sentence = format!("Moved resource {resource} to group {group}");
             session.apply_change(client.change_resource_group(&resource, &group), sentence).await
         }
     }
@@ -115,7 +115,8 @@ async fn warn_if_agent_unclassified(session: &Session<'_>, resource: &str, type_
     }
     let next = format!("quorate resource set {} {LEFTOVER}=exclusive", shell_word(resource));
     session.output.warn(&format!(
-        "It is not known what {type_name} leaves on a lost node. Set {LEFTOVER} to none, to service, or, if it holds a disk or an address: {next}"
+        "The cluster does not know what {type_name} leaves behind on a lost node. Set {LEFTOVER} to none or service \
+         or, if it holds a disk or an address, run: {next}"
     ));
     Ok(())
 }
@@ -229,7 +230,7 @@ async fn depend(session: &Session<'_>, resource: &str, change: DependencyChange)
     let resource = client.resource(resource).await?;
     let view = DependenciesView { resource: resource.name, dependencies: resource.dependencies };
     session.output.print_result(&view, |_| match view.dependencies.as_str() {
-        "" => format!("{} depends on nothing.", view.resource),
+        "" => format!("{} has no dependencies.", view.resource),
         expression => format!("{} depends on {expression}", view.resource),
     });
     Ok(())
@@ -243,6 +244,6 @@ async fn owners(session: &Session<'_>, resource: String, add: Vec<String>, remov
         session.client.remove_possible_owner(&resource, &node).await?;
     }
     let owners = session.client.resource(&resource).await?.possible_owners;
-    session.output.print_result(&owners, |_| render::lines(&owners, "No node may own it."));
+    session.output.print_result(&owners, |_| render::lines(&owners, "No possible owners."));
     Ok(())
 }

@@ -44,7 +44,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             show(session, &type_name).await
         }
         Arguments::Delete { type_name } => {
-            let sentence = format!("Resource type {type_name} is deleted");
+            let sentence = format!("Deleted resource type {type_name}");
             session.apply_change(client.delete_resource_type(&type_name), sentence).await
         }
         Arguments::Set { type_name, set } => {

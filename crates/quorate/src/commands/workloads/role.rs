@@ -54,9 +54,9 @@ async fn resolve_disk(session: &Session<'_>, plan: &mut RolePlan, role: &Role) -
         Err(refusal)
             if refusal.code == Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED && (role.offline || role.dry_run) =>
         {
-            session.output.warn(&format!(
-                "no node sees a disk {disk_arg}; its {DISK_ID} has to be the ID from `quorate disk list`"
-            ));
+            session
+                .output
+                .warn(&format!("no node sees disk {disk_arg}; its {DISK_ID} must be the ID from `quorate disk list`"));
             return Ok(None);
         }
         found => found?,
@@ -84,7 +84,7 @@ async fn check(session: &Session<'_>, plan: &RolePlan) -> Result<(), Failure> {
         }
         client.resource_type(resource.type_name).await?;
         if client.resource(&resource.name).await.is_ok() {
-            let message = format!("There is a resource {:?} already", resource.name);
+            let message = format!("Resource {:?} already exists", resource.name);
             let next = format!("quorate resource show {}", shell_word(&resource.name));
             return Err(Failure::refused(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(next));
         }
@@ -177,7 +177,7 @@ async fn roll_back(session: &Session<'_>, plan: &RolePlan, group: &str, cause: F
     };
     if deleted.is_err() {
         let next = format!("quorate group delete {} --force", shell_word(&plan.group));
-        session.output.warn(&format!("what was made of {} before that could not be deleted: {next}", plan.group));
+        session.output.warn(&format!("the partly created role {} could not be deleted; run: {next}", plan.group));
     }
     cause
 }

@@ -7,14 +7,14 @@ use crate::view::{AlertView, DeliveryView};
 
 pub(crate) fn alert_list(page: &Page, alerts: &[AlertView]) -> String {
     if alerts.is_empty() {
-        return "There is no alert.".to_owned();
+        return "No alerts.".to_owned();
     }
     let columns = [
         Column::name("ALERT"),
         Column::fixed("ENABLED"),
         Column::name("EVENTS"),
         Column::name("OBJECTS"),
-        Column::name("TELLS BY"),
+        Column::name("DELIVERY"),
     ];
     let row = |alert: &AlertView| {
         vec![
@@ -30,22 +30,22 @@ pub(crate) fn alert_list(page: &Page, alerts: &[AlertView]) -> String {
 
 pub(crate) fn alert_page(page: &Page, alert: &AlertView) -> String {
     let signed = if alert.signed { ", signed" } else { "" };
-    let only = if alert.text_only { ", only the text" } else { "" };
+    let only = if alert.text_only { ", text only" } else { "" };
     let user = alert.user.as_ref().map_or(String::new(), |user| format!(", as {user}"));
     let list = [
         ("Alert", Cell::new(&alert.name)),
         ("Enabled", Cell::new(yes_or_no(alert.enabled))),
         ("Events", Cell::new(alert.events.join(", "))),
         ("Objects", Cell::new(objects(alert))),
-        ("Tells by", Cell::new(format!("{}{user}{signed}{only}", delivery_method(alert)))),
-        ("At most", Cell::new(format!("{} times in 10 minutes", alert.at_most))),
+        ("Delivery", Cell::new(format!("{}{user}{signed}{only}", delivery_method(alert)))),
+        ("Rate limit", Cell::new(format!("{} times in 10 minutes", alert.at_most))),
     ];
     key_values(page, &list)
 }
 
 pub(crate) fn delivery_list(page: &Page, deliveries: &[DeliveryView]) -> String {
     if deliveries.is_empty() {
-        return "Nothing was told yet.".to_owned();
+        return "No deliveries yet.".to_owned();
     }
     let columns = [
         Column::fixed("TIME (UTC)"),
@@ -58,7 +58,7 @@ pub(crate) fn delivery_list(page: &Page, deliveries: &[DeliveryView]) -> String 
         let (outcome, colour) = if delivery.failure.is_some() { ("given up", "Error") } else { ("told", "Online") };
         let mut text = delivery.text.trim_end_matches('.').to_owned();
         if delivery.left_out > 0 {
-            text.push_str(&format!("; {} before it left out", delivery.left_out));
+            text.push_str(&format!("; {} earlier events skipped", delivery.left_out));
         }
         if let Some(failure) = &delivery.failure {
             text.push_str(&format!("; tries: {}, {failure}", delivery.tries));

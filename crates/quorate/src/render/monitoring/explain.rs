@@ -12,8 +12,8 @@ pub(crate) fn explanation_page(page: &Page, view: &ExplanationView) -> String {
     // Explanations of the past always have gaps, and those of the present never do.
     let is_past = !view.not_recorded.is_empty();
     let [obstacles, placement, ahead] = match is_past {
-        true => ["What stood in the way", "Why it was there", "What came next"],
-        false => ["What stands in the way", "Why it is there", "What comes next"],
+        true => ["What was blocking it", "Why it was on that node", "What happened next"],
+        false => ["What is blocking it", "Why it is on this node", "What happens next"],
     };
     let sentence = |statement: &StatementView| sentence(statement, is_past);
     add_section(&mut text, obstacles, view.obstacles.iter().map(sentence));
@@ -22,13 +22,13 @@ pub(crate) fn explanation_page(page: &Page, view: &ExplanationView) -> String {
     add_section(&mut text, ahead, view.ahead.iter().map(sentence));
     if !view.chain.is_empty() {
         // The cluster may have recovered since.
-        let title = if view.kind == Some("cluster") { "The latest trouble" } else { "How it came to this" };
+        let title = if view.kind == Some("cluster") { "Most recent incident" } else { "What led to this" };
         text.push_str(&format!("\n{title}:\n"));
         text.push_str(&chain(page, &view.chain));
     }
     add_section(&mut text, "Not recorded", view.not_recorded.iter().map(|gap| printable(gap).into_owned()));
     for other in &view.others {
-        text.push_str(&format!("\nThere is a {other} with this name too: --kind {other}\n"));
+        text.push_str(&format!("\nA {other} also has this name; use --kind {other}\n"));
     }
     for (position, next) in view.next.iter().enumerate() {
         text.push_str(&format!("{}{}\n", if position == 0 { "\nnext:  " } else { "       " }, printable(next)));

@@ -47,5 +47,5 @@ pub(crate) fn findings_page(page: &Page, findings: &[FindingView]) -> String {
     ];
     let rows: Vec<Vec<Cell>> = found.iter().map(row).collect();
     let table = if rows.is_empty() { String::new() } else { table(page, &columns, &rows) + "\n" };
-    format!("{table}{passed} checks passed, {} found something.\n", found.len())
+    format!("{table}{passed} checks passed, {} found a problem.\n", found.len())
 }

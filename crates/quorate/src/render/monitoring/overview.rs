@@ -23,14 +23,14 @@ pub(crate) fn overview_page(page: &Page, view: &OverviewView) -> String {
     if !omitted.is_empty() {
         text.push_str(&format!("{} other nodes are Up\n", omitted.len()));
     }
-    add_list(&mut text, "Not as wanted", view.problems.iter().map(problem_sentence));
+    add_list(&mut text, "Problems", view.problems.iter().map(problem_sentence));
     add_list(&mut text, "Held by an administrator", view.held.iter().map(held_sentence));
     add_list(&mut text, "Warnings", view.service.warnings.iter().cloned().chain(finding_lines(&view.findings)));
     if let Some(next) = &view.next {
         text.push_str(&format!("\nnext:  {next}\n"));
     }
     if view.as_wanted {
-        text.push_str("\nEverything runs as wanted.\n");
+        text.push_str("\nEverything is running as expected.\n");
     }
     text
 }
@@ -56,7 +56,7 @@ fn add_list(text: &mut String, title: &str, lines: impl Iterator<Item = String>)
     text.push_str(&format!("\n{title}:\n"));
     lines.iter().take(LINES_MAX).for_each(|line| text.push_str(&format!("  {}\n", printable(line))));
     if lines.len() > LINES_MAX {
-        text.push_str(&format!("  and {} more; `quorate status -o json` has all\n", lines.len() - LINES_MAX));
+        text.push_str(&format!("  and {} more; `quorate status -o json` lists all\n", lines.len() - LINES_MAX));
     }
 }
 
@@ -71,12 +71,12 @@ fn quorum_sentence(view: &OverviewView) -> String {
         );
     }
     let tolerance = match view.votes.decisive.as_slice() {
-        [] => format!("the loss of {} of them would end it", view.losses_left + 1),
-        [only] => format!("the loss of {only} would end it"),
-        all => format!("the loss of any of them ({}) would end it", all.join(", ")),
+        [] => format!("losing {} of them would break quorum", view.losses_left + 1),
+        [only] => format!("losing {only} would break quorum"),
+        all => format!("losing any of them ({}) would break quorum", all.join(", ")),
     };
     let witness = view.votes.witness.as_ref().is_some_and(|witness| witness.votes);
-    let witness = if witness { " beside a witness" } else { "" };
+    let witness = if witness { " with a witness" } else { "" };
     format!("Cluster {cluster} has quorum: {up} of {voters} voting nodes are up{witness}, and {tolerance}")
 }
 
@@ -93,8 +93,8 @@ fn held_sentence(held: &Held) -> String {
 
 /// Returns the warning printed above output that may be stale.
 pub(crate) fn no_quorum_line(time: &str) -> String {
-    let Ok(time) = time.parse::<Timestamp>() else { return "no quorum, and nothing is known".to_owned() };
+    let Ok(time) = time.parse::<Timestamp>() else { return "no quorum, and no known state".to_owned() };
     let today = Timestamp::now().strftime("%Y-%m-%d").to_string() == time.strftime("%Y-%m-%d").to_string();
     let time_format = if today { "%H:%M:%S" } else { "%Y-%m-%d %H:%M:%S" };
-    format!("no quorum, last known state of {} UTC", time.strftime(time_format))
+    format!("no quorum, last known state as of {} UTC", time.strftime(time_format))
 }

@@ -44,9 +44,9 @@ fn status(disk: &DiskView) -> Cell {
         (Some(resource), Some(obstacle)) => Cell::coloured_as("Warning", &format!("{resource}; {obstacle}")),
         (None, Some(obstacle)) => Cell::new(obstacle),
         (None, None) if disk.available => Cell::new("available"),
-        (None, None) if disk.reserved_by.is_some() => Cell::new("it is reserved"),
-        (None, None) if disk.takes_reservations == Some(false) => Cell::new("it takes no reservations"),
-        (None, None) => Cell::new("it is not known whether it takes reservations"),
+        (None, None) if disk.reserved_by.is_some() => Cell::new("reserved"),
+        (None, None) if disk.takes_reservations == Some(false) => Cell::new("does not support reservations"),
+        (None, None) => Cell::new("reservation support unknown"),
     }
 }
 

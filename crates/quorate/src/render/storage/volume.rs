@@ -6,7 +6,7 @@ use crate::view::{VolumeOnNodeView, VolumeView};
 
 pub(crate) fn volume_list(page: &Page, volumes: &[VolumeView]) -> String {
     if volumes.is_empty() {
-        return "There is no shared volume.".to_owned();
+        return "No shared volumes.".to_owned();
     }
     let columns = [
         Column::name("VOLUME"),

@@ -31,8 +31,8 @@ fn functional_level(cluster: &ClusterView) -> String {
         text.push_str(&format!(".{}", cluster.upgrade_version));
     }
     match cluster.upgrade_target {
-        None => text.push_str(", not all nodes can go higher"),
-        Some(target) if target > cluster.functional_level => text.push_str(&format!(", can go to {target}")),
+        None => text.push_str(", not all nodes support a higher level"),
+        Some(target) if target > cluster.functional_level => text.push_str(&format!(", can be upgraded to {target}")),
         Some(_) => {}
     }
     if cluster.mixed_mode {
@@ -59,7 +59,7 @@ pub(crate) fn status_page(page: &Page, status: &StatusView) -> String {
         ("Resource host", Cell::new(host)),
         ("Listens on", Cell::new(names(&status.listen_addresses))),
         ("Version", Cell::new(&status.version)),
-        ("Up for", Cell::new(format!("{} s", status.uptime_ms / 1000))),
+        ("Uptime", Cell::new(format!("{} s", status.uptime_ms / 1000))),
     ];
     list.extend(status.warnings.iter().map(|warning| ("Warning", Cell::new(warning))));
     let mut text = key_values(page, &list);

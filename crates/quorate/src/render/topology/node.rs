@@ -54,7 +54,7 @@ pub(crate) fn node_page(page: &Page, node: &NodeView) -> String {
         ("Node", Cell::new(&node.name)),
         ("Id", Cell::number(node.id)),
         ("State", Cell::state(&node.state)),
-        ("Pid of the service", Cell::new(node.pid.map_or("-".to_owned(), |pid| pid.to_string()))),
+        ("Service pid", Cell::new(node.pid.map_or("-".to_owned(), |pid| pid.to_string()))),
         ("Role", Cell::new(role(node))),
         ("Address", Cell::new(&node.address)),
         ("Groups", Cell::new(names(&node.groups))),

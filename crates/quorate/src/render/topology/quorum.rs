@@ -21,14 +21,14 @@ pub(crate) fn quorum_page(page: &Page, quorum: &QuorumView) -> String {
         (decisive, _) if decisive.len() == quorum.voters_up.len() => "none".to_owned(),
         (decisive, _) => format!("any node but {}", decisive.join(", ")),
     };
-    let second = quorum.second_vote.as_ref().map_or(String::new(), |node| format!(", two of them of {node}"));
+    let second = quorum.second_vote.as_ref().map_or(String::new(), |node| format!(", including two for {node}"));
     let list = [
         ("Quorum", Cell::new(if quorum.quorum { "yes" } else { "no" })),
         ("Voting nodes", Cell::new(names(&quorum.voters))),
-        ("Of these up", Cell::new(names(&quorum.voters_up))),
+        ("Voters up", Cell::new(names(&quorum.voters_up))),
         ("Witness", Cell::new(witness)),
         ("Votes", Cell::new(format!("{}{second}; {} are needed", quorum.votes, quorum.votes_needed))),
-        ("Can be lost", Cell::new(losses)),
+        ("Can lose", Cell::new(losses)),
     ];
     key_values(page, &list)
 }

@@ -6,7 +6,7 @@ use crate::view::CheckpointView;
 
 pub(crate) fn checkpoint_list(page: &Page, checkpoints: &[CheckpointView]) -> String {
     if checkpoints.is_empty() {
-        return "No file moves with it.".to_owned();
+        return "No files move with this resource.".to_owned();
     }
     let columns = [
         Column::name("FILE OR KEY"),
@@ -33,9 +33,9 @@ pub(crate) fn checkpoint_list(page: &Page, checkpoints: &[CheckpointView]) -> St
 
 fn saved(checkpoint: &CheckpointView) -> String {
     match (&checkpoint.problem, &checkpoint.saved) {
-        (Some(why), _) => format!("not as it is now: {why}"),
+        (Some(why), _) => format!("out of date: {why}"),
         (None, Some(at)) => at.clone(),
-        (None, None) if checkpoint.kind == "key" => "every node has it".into(),
-        (None, None) => "not yet; it is when the resource is online".into(),
+        (None, None) if checkpoint.kind == "key" => "on every node".into(),
+        (None, None) => "not yet; will be saved when the resource is online".into(),
     }
 }

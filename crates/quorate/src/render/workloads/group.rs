@@ -37,7 +37,7 @@ pub(crate) fn group_page(page: &Page, detail: &GroupDetailView) -> String {
         list.push(("Url", Cell::new(url)));
     }
     if let Some(waiting) = &group.waiting {
-        list.push(("Waits, because", Cell::new(waiting)));
+        list.push(("Waiting because", Cell::new(waiting)));
     }
     let set = group.depends_on_set.iter().map(|set| format!("group set {set}"));
     let after: Vec<String> = group.depends_on.iter().cloned().chain(set).collect();
@@ -48,7 +48,7 @@ pub(crate) fn group_page(page: &Page, detail: &GroupDetailView) -> String {
         list.push(("Group set", Cell::new(set)));
     }
     if let Some(failback) = &group.failback {
-        list.push(("Goes back", Cell::new(failback)));
+        list.push(("Failback", Cell::new(failback)));
     }
     list.extend([
         ("Reason", Cell::new(or_dash(group.reason.as_deref()))),

@@ -6,7 +6,7 @@ use crate::view::GroupSetView;
 
 pub(crate) fn group_set_list(page: &Page, sets: &[GroupSetView]) -> String {
     if sets.is_empty() {
-        return "There is no group set.".to_owned();
+        return "No group sets.".to_owned();
     }
     let columns = [
         Column::name("GROUP SET"),
@@ -39,17 +39,17 @@ fn ready(set: &GroupSetView) -> String {
 }
 
 pub(crate) fn group_set_page(page: &Page, set: &GroupSetView) -> String {
-    let count = set.startup_count.map_or("all of them".into(), |count| count.to_string());
+    let count = set.startup_count.map_or("all".into(), |count| count.to_string());
     let setting = or_dash(set.startup_setting.as_deref());
     let list = [
         ("Group set", Cell::new(&set.name)),
         ("Ready", Cell::new(ready(set))),
         ("Groups", Cell::new(names(&set.groups))),
-        ("Groups it takes", Cell::new(format!("{count}, at {setting}, and {} s more", set.startup_delay_s))),
+        ("Groups required", Cell::new(format!("{count}, in state {setting}, plus {} s delay", set.startup_delay_s))),
         ("Starts after", Cell::new(names(&set.depends_on))),
         ("Other clusters", Cell::new(names(&set.depends_on_remote))),
-        ("Sets after it", Cell::new(names(&set.dependent_sets))),
-        ("Groups after it", Cell::new(names(&set.dependent_groups))),
+        ("Dependent sets", Cell::new(names(&set.dependent_sets))),
+        ("Dependent groups", Cell::new(names(&set.dependent_groups))),
         ("Global", Cell::new(if set.is_global { "yes: everything else starts after it" } else { "no" })),
         ("Id", Cell::new(&set.id)),
     ];

@@ -40,7 +40,7 @@ pub(crate) fn log_line(line: &LogLineView) -> String {
 pub(crate) fn resource_page(page: &Page, detail: &ResourceDetailView) -> String {
     let mut text = resource_details(page, &detail.resource);
     if !detail.last_words.is_empty() {
-        text.push_str("\nWhat it printed last:\n");
+        text.push_str("\nLast output:\n");
         detail.last_words.iter().for_each(|line| text.push_str(&format!("  {}\n", log_line(line))));
     }
     text
@@ -64,7 +64,7 @@ fn resource_details(page: &Page, resource: &ResourceView) -> String {
         ("Id", Cell::new(&resource.id)),
     ];
     if resource.maintenance {
-        list.insert(3, ("Maintenance", Cell::new("on: its health does not count")));
+        list.insert(3, ("Maintenance", Cell::new("on: failed health checks are ignored")));
     }
     if let Some(status) = status_flags::of_resource(resource.status_information) {
         list.insert(3, ("Condition", Cell::new(status)));
@@ -100,8 +100,8 @@ pub(crate) fn resource_type_page(page: &Page, resource_type: &ResourceTypeView) 
         ("Resource type", Cell::new(&resource_type.name)),
         ("Display name", Cell::new(&resource_type.display_name)),
         ("Run by", Cell::new(&resource_type.dll_name)),
-        ("Looks alive every", Cell::new(format!("{} ms", resource_type.looks_alive_ms))),
-        ("Is alive every", Cell::new(format!("{} ms", resource_type.is_alive_ms))),
+        ("LooksAlive interval", Cell::new(format!("{} ms", resource_type.looks_alive_ms))),
+        ("IsAlive interval", Cell::new(format!("{} ms", resource_type.is_alive_ms))),
         ("Possible owners", Cell::new(names(&resource_type.possible_owners))),
         ("Resources", Cell::new(names(&resource_type.resources))),
         ("Class", Cell::number(resource_type.resource_class)),
@@ -112,9 +112,9 @@ pub(crate) fn resource_type_page(page: &Page, resource_type: &ResourceTypeView) 
 
 pub(crate) fn agent_list(page: &Page, agents: &[AgentView]) -> String {
     if agents.is_empty() {
-        return "No OCF agent is installed on this machine; Debian has 140 in its package resource-agents.".to_owned();
+        return "No OCF agents are installed on this machine; Debian's resource-agents package has 140.".to_owned();
     }
-    let columns = [Column::name("TYPE"), Column::fixed("USABLE"), Column::text("WHAT IT RUNS")];
+    let columns = [Column::name("TYPE"), Column::fixed("USABLE"), Column::text("DESCRIPTION")];
     let row = |agent: &AgentView| {
         let usable = if agent.refused.is_none() { "yes" } else { "no" };
         let description =

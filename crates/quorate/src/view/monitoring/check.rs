@@ -80,9 +80,9 @@ impl CheckView {
                     let known: Vec<&str> = self.measures.iter().map(|measure| measure.name).collect();
                     let hint = match near_name(name, known.iter().copied()) {
                         Some(near) => format!("did you mean {near}?"),
-                        None => format!("there are {}", known.join(", ")),
+                        None => format!("the measures are {}", known.join(", ")),
                     };
-                    return Err(format!("There is no measure {name:?} here; {hint}"));
+                    return Err(format!("This check has no measure {name:?}; {hint}"));
                 };
                 let limit = if is_critical { &mut measure.critical } else { &mut measure.warning };
                 *limit = Some(*range);

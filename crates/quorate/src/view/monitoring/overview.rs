@@ -130,7 +130,7 @@ impl Problem {
         const DRAIN_FAILED: u32 = 3;
         match node.state() {
             NodeState::Up | NodeState::Paused if node.drain_status == DRAIN_FAILED => {
-                let cause = format!("its drain has failed, and {} stayed there", node.groups.join(", "));
+                let cause = format!("its drain failed, and {} stayed on it", node.groups.join(", "));
                 Some(Problem::new("node", &node.name, &node.state, &cause))
             }
             NodeState::Up | NodeState::Paused => None,

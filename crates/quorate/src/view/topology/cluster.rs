@@ -85,9 +85,9 @@ impl RestoredView {
             [] => String::new(),
             objects => format!("; {what}: {}", objects.join(", ")),
         };
-        let (again, left) = (part("made again, offline", &self.made_again), part("left alone", &self.made_since));
+        let (again, left) = (part("recreated offline", &self.made_again), part("left unchanged", &self.made_since));
         let (values, keys, changes) = (self.values, self.keys, self.changes);
-        format!("{values} values, {keys} keys and {changes} other changes as in the backup{again}{left}")
+        format!("Restored {values} values, {keys} keys and {changes} other changes from the backup{again}{left}")
     }
 }
 
@@ -112,9 +112,9 @@ impl RotatedKeyView {
         let (generation, holders) = (self.generation, self.holders.join(", "));
         let later = match self.missing.is_empty() {
             true => String::new(),
-            false => format!("; {} will be given it when they are there", self.missing.join(", ")),
+            false => format!("; {} will get it after rejoining", self.missing.join(", ")),
         };
-        format!("The cluster encrypts with generation {generation} of its key, which {holders} can open{later}")
+        format!("The cluster now encrypts with key generation {generation}, held by {holders}{later}")
     }
 }
 

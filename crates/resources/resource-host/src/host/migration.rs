@@ -36,7 +36,7 @@ impl IncomingMigration {
             if let Ok(Some(migrated)) = self.receiving.await {
                 return Some(migrated);
             }
-            reporter.log(Stream::Host, "what came from another node is lost: it starts afresh");
+            reporter.log(Stream::Host, "the state migrated from another node is lost: it starts afresh");
         } else {
             self.receiving.abort();
         }
@@ -94,7 +94,7 @@ async fn prepare(context: &Context) -> Result<Box<dyn ResourceType>, Failure> {
         incoming.open(context).await?;
         incoming.receive(context).await
     };
-    let timed_out = |_| Err(Failure::new(Win32Code::ERROR_TIMEOUT, "it took too long to prepare for it"));
+    let timed_out = |_| Err(Failure::new(Win32Code::ERROR_TIMEOUT, "timed out preparing for the migration"));
     timeout(context.start.call_timeout(), preparing).await.unwrap_or_else(timed_out)?;
     Ok(incoming)
 }
@@ -114,7 +114,7 @@ async fn hold_until_claimed(
     tokio::select! {
         biased;
         failure = failed => {
-            context.log(Stream::Host, &format!("it does not come from another node: {}", failure.message));
+            context.log(Stream::Host, &format!("the migration from another node failed: {}", failure.message));
             return None;
         }
         _ = claimed => {}

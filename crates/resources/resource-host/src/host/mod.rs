@@ -202,7 +202,7 @@ impl fmt::Display for ProtocolError {
         match self {
             ProtocolError::Wire(error) => error.fmt(f),
             ProtocolError::Message(error) => error.fmt(f),
-            ProtocolError::SecondHello => f.write_str("Hello was said twice"),
+            ProtocolError::SecondHello => f.write_str("Hello was sent twice"),
         }
     }
 }
@@ -265,7 +265,7 @@ impl Host {
         if self.terminations.is_empty() {
             return self.send_ready();
         }
-        self.outbox.log_host("an earlier host has left resources that only `terminate` ends: it is called first");
+        self.outbox.log_host("an earlier host left resources that only `terminate` can stop; calling it first");
         self.preparing = Some(spawn_local(Rc::clone(&self.terminations).terminate_leftovers()));
     }
 
@@ -285,11 +285,11 @@ impl Host {
         match self.serve_messages(reader).await {
             Ok(cause) => cause,
             Err(ServeError::Protocol(error)) => {
-                self.outbox.log_host(&format!("the service cannot be understood: {error}"));
+                self.outbox.log_host(&format!("invalid message from the service: {error}"));
                 ReleaseCause::ServiceDied
             }
             Err(ServeError::Io(error)) => {
-                self.outbox.log_host(&format!("the host cannot go on: {error}"));
+                self.outbox.log_host(&format!("the host cannot continue: {error}"));
                 ReleaseCause::ServiceDied
             }
         }
@@ -438,7 +438,7 @@ impl Host {
             if !record.completion.is_done() {
                 if record.refused < Some(start.attempt) {
                     record.refused = Some(start.attempt);
-                    let message = format!("attempt {} is not over", record.attempt.0);
+                    let message = format!("attempt {} has not finished", record.attempt.0);
                     let failure = Failure::new(Win32Code::ERROR_INVALID_STATE, message);
                     AttemptReporter::new(Rc::clone(&self.outbox), &start).report_failed(&failure, true);
                 }

@@ -134,7 +134,7 @@ impl Keeper {
 
     async fn call<T>(&self, request: impl FnOnce(ReplySender<T>) -> KeeperRequest) -> io::Result<T> {
         let (reply, response) = oneshot::channel();
-        let gone = || io::Error::other("the keeper thread has ended");
+        let gone = || io::Error::other("the keeper thread has exited");
         self.requests.send(request(reply)).map_err(|_| gone())?;
         self.wake();
         response.await.map_err(|_| gone())?
@@ -295,7 +295,7 @@ impl KeeperThread {
         let lifetime_s = self.renewals.until().and_then(lifetime_s).ok_or_else(no_lease)?;
         let (Some(state @ AddressState::Missing), Some(kernel)) = (self.served.get_mut(&address), &mut self.kernel)
         else {
-            return Err(io::Error::other("it was taken off meanwhile"));
+            return Err(io::Error::other("it was removed in the meantime"));
         };
         match kernel.add(&address, lifetime_s) {
             // Added again by a renewal that ran before the loss was noticed, or by the program that removed it.

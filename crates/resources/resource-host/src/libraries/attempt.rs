@@ -46,8 +46,9 @@ impl AttemptLibrary {
 
     pub(super) fn channel(&self) -> Result<Rc<Channel>, Failure> {
         let channel = self.channel.borrow().clone();
-        channel
-            .ok_or_else(|| Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the library was not asked to open it"))
+        channel.ok_or_else(|| {
+            Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the library has not opened the resource")
+        })
     }
 
     async fn open(&self, context: &Context) -> Result<(), Failure> {
@@ -202,14 +203,14 @@ fn is_pending(status: &Status) -> bool {
 fn failure_from_status(status: &Status) -> Failure {
     let what = match status.state {
         state::FAILED => "the library reports that it has failed".to_owned(),
-        other => format!("the library reports the state {other}, which it was not asked for"),
+        other => format!("the library reports the unexpected state {other}"),
     };
     Failure::new(Win32Code::ERROR_RESOURCE_FAILED, with_code(what, status.application_code))
 }
 
 fn signalled(failure: &SignalledFailure) -> Failure {
     let what = match failure.kind {
-        1 => "the library signals a failure of what runs in it",
+        1 => "the library signals a failure of an embedded resource",
         2 => "the library signals that it has lost its network",
         _ => "the library signals a failure",
     };

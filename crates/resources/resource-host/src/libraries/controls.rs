@@ -60,7 +60,7 @@ impl LibraryHosts {
             }
             Ok(Err(failure)) => {
                 self.outbox.log_host(&format!(
-                    "a control code for {} is answered by default: {}",
+                    "a control code for {} gets the default handling: {}",
                     start.type_name, failure.message
                 ));
                 self.release(host, false).await;

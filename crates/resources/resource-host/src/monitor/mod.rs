@@ -209,7 +209,7 @@ impl Monitor {
         let limit = self.context.start.call_timeout();
         let restored = timeout(limit, self.checkpoints.restore(&self.reporter)).await;
         if let Err(reason) =
-            restored.unwrap_or_else(|_| Err("the files that move with it cannot be written in time".into()))
+            restored.unwrap_or_else(|_| Err("timed out writing the files that move with the resource".into()))
         {
             let failure = Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, reason);
             return self.reporter.report_failed(&failure, true);
@@ -260,7 +260,7 @@ impl Monitor {
         if self.context.start.may_outlive_host()
             && let Err(error) = self.terminations.record(self.start_sequence, &self.context.start).await
         {
-            let message = format!("it cannot be noted that it has to be terminated: {error}");
+            let message = format!("the record that it must be terminated cannot be written: {error}");
             return Outcome::Failed(Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, message));
         }
         // Leases 7, C6: a migrated resource resumes without a new process, so check the lease here.
@@ -370,10 +370,10 @@ impl Monitor {
         if self.terminations.is_recorded(start.resource)
             && let Err(error) = self.terminations.record(self.start_sequence, start).await
         {
-            self.reporter.log(Stream::Host, &format!("its new properties cannot be noted: {error}"));
+            self.reporter.log(Stream::Host, &format!("its new properties cannot be recorded: {error}"));
         }
         match self.call(resource_type, EntryPoint::Change).await {
-            Ok(()) => self.reporter.log(Stream::Host, "it goes on with its new properties"),
+            Ok(()) => self.reporter.log(Stream::Host, "its new properties are now in effect"),
             Err(CallError::Command(command)) => return Err(command),
             Err(CallError::Failed(failure) | CallError::TimedOut(failure) | CallError::Unhealthy(failure)) => {
                 let message = format!("its new properties take effect when it has been restarted: {}", failure.message);
@@ -392,7 +392,7 @@ impl Monitor {
             Ok(()) => Win32Code::ERROR_SUCCESS,
             Err(CallError::Command(command)) => return Err(command),
             Err(CallError::Failed(failure) | CallError::TimedOut(failure) | CallError::Unhealthy(failure)) => {
-                let message = format!("it cannot do what it was asked for: {}", failure.message);
+                let message = format!("a control request failed: {}", failure.message);
                 self.reporter.log(Stream::Host, &message);
                 failure.code
             }
@@ -507,7 +507,7 @@ impl Monitor {
         self.checkpoints.save_final(&self.reporter).await;
         self.terminations.delete_record(self.context.start.resource);
         if timeout(limit, resource_type.close(&self.context)).await.is_err() {
-            self.reporter.log(Stream::Host, "`close` did not return in time and was cut off");
+            self.reporter.log(Stream::Host, "`close` did not return in time and was aborted");
         }
         self.clean_up().await;
     }
@@ -521,15 +521,15 @@ impl Monitor {
             let failure = match timeout(start.call_timeout(), resource_type.terminate(&self.context)).await {
                 Ok(Ok(())) => return,
                 Ok(Err(failure)) => failure.message,
-                Err(_) => "it did not return in time and was cut off".into(),
+                Err(_) => "it did not return in time and was aborted".into(),
             };
             if !self.terminations.is_recorded(start.resource) {
                 return self.reporter.log(Stream::Host, &format!("`terminate` failed: {failure}"));
             }
             let seconds = delay.as_secs();
             let text = format!(
-                "`terminate` failed, so something of the resource may still run and no other node starts it; it is called again in \
-                 {seconds} s: {failure}"
+                "`terminate` failed, so part of the resource may still be running and no other node will start it; \
+                 it is called again in {seconds} s: {failure}"
             );
             self.reporter.log(Stream::Host, &text);
             self.clean_up().await;
@@ -542,7 +542,7 @@ impl Monitor {
         self.library.cleanup(self.context.start.call_timeout()).await;
         self.addresses.remove_all().await;
         self.services.stop_all().await;
-        let reason = "a process of it cannot be killed, as when a disk or a mount hangs; no node starts the resource until it has ended";
+        let reason = "one of its processes cannot be killed, as when a disk or a mount hangs; no node starts the resource until that process has exited";
         log_if_slow(&self.context, UNKILLABLE_WARNING_DELAY, reason, self.processes.kill_all()).await;
     }
 }

@@ -159,8 +159,9 @@ impl Terminations {
             Ok(Err(failure)) => failure.message,
             Err(_) => format!("it did not return within {} ms", limit.as_millis()),
         };
-        self.outbox
-            .log_host(&format!("`terminate` of resource `{name}` failed, so something of it may still run: {reason}"));
+        self.outbox.log_host(&format!(
+            "`terminate` of resource `{name}` failed, so part of it may still be running: {reason}"
+        ));
         false
     }
 }
@@ -190,7 +191,8 @@ fn read_records(directory: &Path) -> io::Result<BTreeMap<ResourceId, Termination
         // Skip temporary files: if a record was never completed, `online` was never called.
         if path.extension().is_none() {
             let record = decode_record(&fs::read(&path)?).ok_or_else(|| {
-                let message = format!("{} cannot be read: it says what has to be terminated first", path.display());
+                let message =
+                    format!("{} cannot be read: it records a resource that must be terminated first", path.display());
                 io::Error::new(io::ErrorKind::InvalidData, message)
             })?;
             records.insert(record.start.resource, record);

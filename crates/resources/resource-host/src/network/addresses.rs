@@ -233,7 +233,7 @@ fn prepare(
     let ip = request.address;
     let interfaces = Interfaces::read().map_err(|error| kernel_failure("the interfaces cannot be read", &error))?;
     if let Some(interface) = interfaces.with_address(ip) {
-        return Err(in_use(format!("this machine has {ip} already, on {}", interface.name)));
+        return Err(in_use(format!("this machine already has {ip}, on {}", interface.name)));
     }
     let (interface, prefix, needs_route) = select_interface(&interfaces, request, held)?;
     if !interface.ready {
@@ -242,7 +242,7 @@ fn prepare(
     }
     probe_for_duplicate(interface, ip, probe_slot)?;
     let address = ClientAddress { interface: interface.index, subnet: Subnet { address: ip, prefix }, needs_route };
-    journal::record(state_dir, &address).map_err(|error| kernel_failure("the address cannot be noted", &error))?;
+    journal::record(state_dir, &address).map_err(|error| kernel_failure("the address cannot be recorded", &error))?;
     Ok((interface.clone(), address))
 }
 
@@ -252,7 +252,7 @@ fn probe_for_duplicate(interface: &Interface, ip: IpAddr, probe_slot: &mut Optio
         Some(probe) => probe_slot.insert(probe).who_has(),
         None => Ok(None),
     });
-    match found.map_err(|error| kernel_failure("the neighbours cannot be asked for the address", &error))? {
+    match found.map_err(|error| kernel_failure("the duplicate address check failed", &error))? {
         Some(other) => {
             let other: Vec<String> = other.iter().map(|byte| format!("{byte:02x}")).collect();
             Err(in_use(format!("the machine {} on {} has {ip}", other.join(":"), interface.name)))
@@ -286,7 +286,7 @@ fn select_interface<'a>(
     };
     if own_prefix.is_none() && !request.outside_subnet {
         let message = format!(
-            "{ip} is not in a subnet of {}; OverrideAddressMatch=1 serves it there all the same",
+            "{ip} is not in a subnet of {}; set OverrideAddressMatch=1 to serve it there anyway",
             interface.name
         );
         return Err(Failure::new(Win32Code::ERROR_CLUSTER_INVALID_NETWORK, message));
@@ -318,5 +318,5 @@ pub(crate) fn kernel_failure(what: &str, error: &io::Error) -> Failure {
 }
 
 pub(crate) fn add_failure(address: &ClientAddress, error: &io::Error) -> Failure {
-    kernel_failure(&format!("{} cannot be put on", address.ip()), error)
+    kernel_failure(&format!("{} cannot be added", address.ip()), error)
 }

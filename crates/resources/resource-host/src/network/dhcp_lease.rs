@@ -41,7 +41,7 @@ pub(crate) async fn obtain(host: &HostAddresses, request: DhcpLeaseSpec) -> Resu
     let was_silent = silent_since.is_some_and(|since| since.elapsed() < NO_RESPONSE_MEMORY);
     let response =
         with_client(&interface, request.resource, move |client| client.obtain(request.previous, was_silent)).await;
-    let granted = match response.map_err(|error| kernel_failure("no DHCP server can be asked", &error))? {
+    let granted = match response.map_err(|error| kernel_failure("the DHCP request cannot be sent", &error))? {
         DhcpOutcome::Leased(granted) => granted,
         DhcpOutcome::Refused(reason) => return Err(refused(&interface, &reason)),
         DhcpOutcome::NoReply => {
@@ -53,7 +53,7 @@ pub(crate) async fn obtain(host: &HostAddresses, request: DhcpLeaseSpec) -> Resu
     // This happens with a server that identifies clients only by hardware address.
     if let Some(other) = interfaces.with_address(granted.address.into()) {
         let message = format!(
-            "the DHCP server {} gives {}, which this machine has already on {}: it does not know its clients by their identifiers",
+            "the DHCP server {} offers {}, which this machine already has on {}: the server ignores client identifiers",
             granted.server, granted.address, other.name
         );
         return Err(in_use(message));
@@ -91,7 +91,7 @@ fn select_interface<'a>(
         [only] => Ok(only),
         _ => {
             let names: Vec<&str> = candidates.iter().map(|interface| interface.name.as_str()).collect();
-            let message = format!("Network has to say which network the address is for: {}", names.join(", "));
+            let message = format!("set Network to the network that the address is for: {}", names.join(", "));
             Err(Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message))
         }
     }
@@ -113,7 +113,7 @@ async fn with_client<T: Send + 'static>(
 
 fn refused(interface: &Interface, reason: &str) -> Failure {
     let reason = if reason.is_empty() { String::new() } else { format!(": {reason}") };
-    let message = format!("the DHCP server on {} takes the address back{reason}", interface.name);
+    let message = format!("the DHCP server on {} revoked the address{reason}", interface.name);
     Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
 }
 
@@ -134,7 +134,7 @@ impl LeasedAddress {
                 Ok(true)
             }
             Ok(DhcpOutcome::Leased(granted)) => {
-                Err(refused(&self.interface, &format!("it gives {} instead", granted.address)))
+                Err(refused(&self.interface, &format!("it offers {} instead", granted.address)))
             }
             Ok(DhcpOutcome::Refused(reason)) => Err(refused(&self.interface, &reason)),
             // There is time to retry until the lease expires.
@@ -148,7 +148,7 @@ impl LeasedAddress {
             let left = self.expires_at.map(|ends| ends.saturating_duration_since(Instant::now()));
             if left.is_some_and(|left| left.is_zero()) {
                 let message = format!(
-                    "the lease of {} has ended: the DHCP server {} did not renew it",
+                    "the lease of {} has expired: the DHCP server {} did not renew it",
                     self.granted.address, self.granted.server
                 );
                 return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));

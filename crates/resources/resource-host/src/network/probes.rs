@@ -61,7 +61,7 @@ async fn run_probe(target: &ProbeTarget) -> Result<(), String> {
         get(&mut connection, &authority, path).await.map_err(|error| format!("{authority} did not answer: {error}"))?;
     match parse_status(&line) {
         Some(200..=299) => Ok(()),
-        Some(300..=399) => Err(format!("{authority} answered {}, and is not followed elsewhere", line.trim_end())),
+        Some(300..=399) => Err(format!("{authority} answered {}, and redirects are not followed", line.trim_end())),
         Some(_) => Err(format!("{authority} answered {}", line.trim_end())),
         None => Err(format!("{authority} does not speak HTTP")),
     }

@@ -76,8 +76,8 @@ impl ActiveAddress {
         self.restored_at.retain(|then| then.elapsed() < RESTORE_WINDOW);
         if self.restored_at.len() >= RESTORES_MAX {
             let message = format!(
-                "another program has taken {ip} off {interface} {} times within {} minutes: it manages the interface and is \
-                 to leave addresses alone that it does not know",
+                "another program has taken {ip} off {interface} {} times within {} minutes: it manages the \
+                 interface and must be configured to leave unknown addresses alone",
                 RESTORES_MAX + 1,
                 RESTORE_WINDOW.as_secs() / 60
             );
@@ -89,7 +89,7 @@ impl ActiveAddress {
         keeper.restore_address(self.address).await.map_err(|error| add_failure(&self.address, &error))?;
         self.missing.set(false);
         self.restored_at.push(Instant::now());
-        context.log(Stream::Host, &format!("another program took {ip} off {interface}; it is there again"));
+        context.log(Stream::Host, &format!("another program removed {ip} from {interface}; it has been restored"));
         let announcing = self.host.announce(&self.interface, ip);
         let announcing = announcing.map_err(|error| kernel_failure("the address cannot be announced", &error))?;
         std::mem::replace(&mut self.announcing, announcing).abort();

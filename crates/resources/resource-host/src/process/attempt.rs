@@ -91,7 +91,7 @@ impl AttemptProcesses {
         let needs_one = self.policy == SpawnPolicy::UnderLease && self.cgroup.borrow().is_none();
         let Some(parent) = self.spawner.children.cgroup.as_ref().filter(|_| needs_one) else { return Ok(()) };
         let created = parent.create_for_resource(self.owner.resource).map_err(|error| {
-            Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("its cgroup cannot be made: {error}"))
+            Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("its cgroup cannot be created: {error}"))
         })?;
         self.cgroup.replace(Some(created));
         Ok(())

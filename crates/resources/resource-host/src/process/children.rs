@@ -119,7 +119,7 @@ impl Children {
         let pid = match events.first() {
             Some(JobEvent::Ready(pid)) => *pid,
             Some(JobEvent::Failed(_, number)) => return Err(io::Error::from_raw_os_error(*number)),
-            _ => return Err(io::Error::other("the process that makes others has ended")),
+            _ => return Err(io::Error::other("the fork server has exited")),
         };
         self.add(pid, control)
     }
@@ -152,7 +152,7 @@ impl Children {
     fn add(&self, pid: i32, control: UnixStream) -> io::Result<Rc<Subreaper>> {
         // Order matters: as long as the connection is open, the pid still belongs to the subreaper.
         let process = procfs::stat(pid).filter(|_| !is_closed(&control));
-        let start_time = process.ok_or_else(|| io::Error::other("its subreaper has ended"))?.start_time;
+        let start_time = process.ok_or_else(|| io::Error::other("its subreaper has exited"))?.start_time;
         let id = Pid::from_raw(pid).ok_or_else(|| io::Error::other("a process has no id"))?;
         let subreaper = Rc::new(Subreaper::new(id, start_time, control));
         self.subreapers.borrow_mut().insert(pid, Rc::clone(&subreaper));
@@ -368,7 +368,7 @@ fn is_closed(control: &UnixStream) -> bool {
 }
 
 fn guard_error(error: io::Error) -> io::Error {
-    io::Error::new(error.kind(), format!("the guard does not take it: {error}"))
+    io::Error::new(error.kind(), format!("the guard cannot be notified: {error}"))
 }
 
 /// Counts a requested subreaper until it is dropped.

@@ -160,7 +160,7 @@ fn change_user(account: &Account, group: Gid) -> io::Result<()> {
 pub(crate) fn describe_failure(identity: &Identity, step: ExecStep, error: &io::Error) -> Option<String> {
     let Identity { user, group, .. } = identity;
     let reason = match error.kind() {
-        io::ErrorKind::NotFound => "there is no such one on this node".to_owned(),
+        io::ErrorKind::NotFound => "it does not exist on this node".to_owned(),
         io::ErrorKind::PermissionDenied => "the service does not run as root".to_owned(),
         _ => error.to_string(),
     };
@@ -168,7 +168,7 @@ pub(crate) fn describe_failure(identity: &Identity, step: ExecStep, error: &io::
         ExecStep::BecomeUser if user.is_empty() => Some(format!("run as group `{group}`: {reason}")),
         ExecStep::BecomeUser => Some(format!("run as user `{user}`: {reason}")),
         ExecStep::BecomeGroup => Some(format!("run as group `{group}`: {reason}")),
-        ExecStep::SetLimits => Some(format!("have its limits: {error}")),
+        ExecStep::SetLimits => Some(format!("set its limits: {error}")),
         _ => None,
     }
 }

@@ -109,7 +109,10 @@ impl HostServices {
             service.systemd().reload().await?;
         }
         if !service.active_state().await?.is_stopped() {
-            self.outbox.log_host(&format!("{} ran beside the cluster, and is stopped first", service.name()));
+            self.outbox.log_host(&format!(
+                "{} was running outside the cluster's control, and is stopped first",
+                service.name()
+            ));
             service.stop().await?;
         }
         let group = service.expected_control_group().await?;
@@ -122,7 +125,7 @@ impl HostServices {
     /// Records the service on disk, registers it with the guard, and then permits it to start.
     fn permit(&self, held: &HeldService) -> Result<(), Failure> {
         let known = held.record(&self.node.state_dir).and_then(|()| self.children.register_service(held));
-        known.map_err(|error| not_permitted("it could not be ended", &error))?;
+        known.map_err(|error| not_permitted("the cluster would be unable to stop it", &error))?;
         // Leases 7, C6: check the lease as late as possible.
         if !self.lease.is_held() {
             return Err(no_lease());
@@ -254,8 +257,8 @@ impl SystemServices for AttemptServices {
     }
 
     fn hold_cgroup(&self, group: &str) -> Result<Rc<dyn HeldCgroup>, Failure> {
-        let mounted =
-            cgroup::directory_of(Path::new(group)).map_err(|error| not_permitted("it could not be ended", &error))?;
+        let mounted = cgroup::directory_of(Path::new(group))
+            .map_err(|error| not_permitted("the cluster would be unable to stop it", &error))?;
         let group = Rc::new(ServiceCgroup::new(&self.host.node, mounted));
         // From here on, the attempt's cleanup kills the cgroup.
         self.host.groups.borrow_mut().push(Rc::clone(&group));

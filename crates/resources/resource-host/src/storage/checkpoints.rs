@@ -101,9 +101,11 @@ impl Checkpoints {
             let (file, target) = (path.clone(), PathBuf::from(&path));
             let written = spawn_blocking(move || restore(&target, &image, is_own)).await;
             match written.unwrap_or_else(|error| Err(io::Error::other(error))) {
-                Ok(true) => reporter.log(Stream::Host, &format!("{file} is as its last node had it")),
+                Ok(true) => reporter.log(Stream::Host, &format!("{file} was restored from its last node")),
                 Ok(false) => {}
-                Err(error) => return Err(format!("the file {file}, which moves with it, cannot be written: {error}")),
+                Err(error) => {
+                    return Err(format!("the file {file}, which moves with the resource, cannot be written: {error}"));
+                }
             }
         }
         Ok(())
@@ -126,8 +128,7 @@ impl Checkpoints {
         if self.was_online.replace(false)
             && timeout(FINAL_SAVE_TIMEOUT, self.save_changed(reporter, Duration::ZERO)).await.is_err()
         {
-            reporter
-                .log(Stream::Host, "what has changed last in the files that move with it could not be read in time");
+            reporter.log(Stream::Host, "timed out reading the latest changes to the files that move with the resource");
         }
     }
 
@@ -184,7 +185,7 @@ fn read(path: &Path, before: Option<&Fingerprint>) -> ReadOutcome {
         return ReadOutcome::Unchanged;
     }
     if !metadata.is_file() {
-        return ReadOutcome::Read(fingerprint, Err("it is no file".into()));
+        return ReadOutcome::Read(fingerprint, Err("it is not a regular file".into()));
     }
     if metadata.len() > FILE_BYTES_MAX as u64 {
         let reason = format!("it has {} bytes, and at most {FILE_BYTES_MAX} are kept", metadata.len());

@@ -135,8 +135,9 @@ impl AttemptDisks {
         match wait_for_exit(context, process.as_mut()).await {
             Exit::Status(status) if status & FSCK_ERRORS_UNCORRECTED == 0 => Ok(()),
             exit => {
-                let message =
-                    format!("the file system on {device} has errors that fsck does not repair by itself: fsck {exit}");
+                let message = format!(
+                    "the file system on {device} has errors that fsck cannot repair automatically: fsck {exit}"
+                );
                 Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message))
             }
         }
@@ -280,7 +281,7 @@ impl DiskOutcome {
 
 async fn run_disk_command(context: &Context, request: &DiskOperation) -> Result<DiskOutcome, Failure> {
     let not_found = |error: std::io::Error| {
-        Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("this program is not found: {error}"))
+        Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("the quorate executable cannot be found: {error}"))
     };
     let program = subcommands::own_program().map_err(not_found)?.display().to_string();
     let arguments = std::iter::once(subcommands::DISK.to_owned()).chain(request.to_args()).collect();
@@ -305,7 +306,7 @@ async fn run_disk_command(context: &Context, request: &DiskOperation) -> Result<
     let stderr = first_line.borrow().clone();
     Ok(DiskOutcome {
         ended,
-        message: if stderr.is_empty() { format!("the process that asked the disk {exit}") } else { stderr },
+        message: if stderr.is_empty() { format!("the process that accessed the disk {exit}") } else { stderr },
     })
 }
 
@@ -339,8 +340,8 @@ fn acquire_failure(context: &Context, ended: DiskExit, reason: String) -> Failur
         DiskExit::Unsupported => {
             let next = set("UseReservations=0");
             let message = format!(
-                "the disk takes no reservations, so a silent node could go on writing to it. To use it all the same, and have \
-                 the group wait for such a node: `{next}`"
+                "the disk does not support reservations, so an unresponsive node could keep writing to it. To use \
+                 it anyway, and have the group wait for such a node: `{next}`"
             );
             Failure::new(Win32Code::ERROR_NOT_SUPPORTED, message)
         }

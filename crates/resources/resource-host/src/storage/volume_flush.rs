@@ -24,9 +24,9 @@ pub(crate) async fn flush_shared_volumes(context: &Context) {
     if !may_have_written(&context.start.type_name) || !volumes_directory(&context.node.state_dir).exists() {
         return;
     }
-    let message = "what was written to a shared volume is not there yet: quorate volume list";
+    let message = "writes to a shared volume have not been flushed yet: quorate volume list";
     if let Err(error) = log_if_slow(context, SLOW_FLUSH_THRESHOLD, message, flush()).await {
-        context.log(Stream::Host, &format!("what was written to a shared volume may be lost: {error}"));
+        context.log(Stream::Host, &format!("writes to a shared volume may be lost: {error}"));
     }
 }
 

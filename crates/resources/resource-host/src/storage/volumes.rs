@@ -34,7 +34,7 @@ pub(crate) async fn stop_serving(context: &Context) -> Result<(), Failure> {
     run_to_completion(
         context,
         &VolumeOperation::Stop { volume_dir: volume_path(context) },
-        "the server of the volume does not end",
+        "the server of the volume does not stop",
     )
     .await
 }
@@ -49,8 +49,12 @@ pub(crate) async fn freeze(context: &Context, seconds: u32) -> Result<Box<dyn Pr
 }
 
 pub(crate) async fn thaw(context: &Context) -> Result<(), Failure> {
-    run_to_completion(context, &VolumeOperation::Thaw { volume_dir: volume_path(context) }, "its writers cannot go on")
-        .await
+    run_to_completion(
+        context,
+        &VolumeOperation::Thaw { volume_dir: volume_path(context) },
+        "its writers cannot be resumed",
+    )
+    .await
 }
 
 /// Starts a long-running process and waits until it reports that it is ready.
@@ -88,7 +92,7 @@ fn volume_path(context: &Context) -> String {
 
 fn build_command(request: &VolumeOperation) -> Result<(ProcessCommand, Rc<VolumeOutput>), Failure> {
     let program = subcommands::own_program().map_err(|error| {
-        Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("this program is not found: {error}"))
+        Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("the quorate executable cannot be found: {error}"))
     })?;
     let output = Rc::new(VolumeOutput::default());
     let captured = Rc::clone(&output);

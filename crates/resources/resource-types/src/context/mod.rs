@@ -116,7 +116,7 @@ impl Context {
         // This runs before every health check, and a stat is cheaper than a mkdir.
         match if directory.is_dir() { Ok(()) } else { std::fs::create_dir_all(&directory) } {
             Ok(()) => Ok(directory),
-            Err(error) => Err(format!("the directory {} cannot be made: {error}", directory.display())),
+            Err(error) => Err(format!("cannot create the directory {}: {error}", directory.display())),
         }
     }
 
@@ -128,7 +128,9 @@ impl Context {
     /// Starts a process of this attempt. Resolves once the program is executing or has failed to start.
     pub fn start_process(&self, command: ProcessCommand) -> Call<'_, Result<Box<dyn Process>, Failure>> {
         let (program, directory) = (&command.program, command.directory.display());
-        let why = format!("`{program}` has not begun, as when its file system or that of {directory} does not answer");
+        let why = format!(
+            "`{program}` has not started, perhaps because its file system or that of {directory} does not answer"
+        );
         Box::pin(self.waiting(why, self.capabilities.processes.start(command)))
     }
 
@@ -184,8 +186,8 @@ impl Context {
     pub fn network_variables(&self) -> Vec<(String, String)> {
         if self.start.dword("UseNetworkName", 0) == 1 && self.start.network_names.is_none() {
             let why = match self.start.level {
-                1 => "before functional level 2 that has no effect: quorate cluster upgrade",
-                _ => "its group has no Network Name: it sees the name of its node",
+                1 => "it has no effect before functional level 2: quorate cluster upgrade",
+                _ => "its group has no Network Name, so it sees the name of its node",
             };
             self.log(Stream::Host, &format!("UseNetworkName is set, but {why}"));
         }

@@ -42,13 +42,14 @@ impl FromStr for ResourceLimit {
         let name = LIMITS
             .into_iter()
             .find(|known| known.eq_ignore_ascii_case(name.trim()))
-            .ok_or_else(|| format!("there is no limit `{}`; there are {}", name.trim(), LIMITS.join(", ")))?;
+            .ok_or_else(|| format!("unknown limit `{}`; the limits are {}", name.trim(), LIMITS.join(", ")))?;
         let (soft, hard) = value.split_once(':').unwrap_or((value, value));
-        let amount =
-            |text: &str| amount(text.trim()).ok_or_else(|| format!("`{}` is no amount for {name}", text.trim()));
+        let amount = |text: &str| {
+            amount(text.trim()).ok_or_else(|| format!("`{}` is not a valid value for {name}", text.trim()))
+        };
         let (soft, hard) = (amount(soft)?, amount(hard)?);
         if soft.unwrap_or(u64::MAX) > hard.unwrap_or(u64::MAX) {
-            return Err(format!("{name} cannot be higher than it may become: `{value}`"));
+            return Err(format!("the soft limit of {name} cannot exceed its hard limit: `{value}`"));
         }
         Ok(ResourceLimit { name, soft, hard })
     }

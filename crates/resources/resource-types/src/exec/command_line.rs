@@ -16,7 +16,7 @@ impl fmt::Display for CommandLineError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             CommandLineError::Empty => f.write_str("the command line is empty"),
-            CommandLineError::OpenQuote(quote) => write!(f, "the command line has a {quote} without its other end"),
+            CommandLineError::OpenQuote(quote) => write!(f, "the command line has an unclosed {quote}"),
             CommandLineError::TrailingBackslash => f.write_str("the command line ends with a backslash"),
         }
     }

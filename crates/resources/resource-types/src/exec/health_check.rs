@@ -14,13 +14,13 @@ use std::time::Duration;
 
 pub(crate) const HEALTH_CHECK: Property = text(
     "HealthCheck",
-    "checks whether it works: http://127.0.0.1:8080/health, tcp://127.0.0.1:5432, or a command that succeeds with exit status 0",
+    "health check: http://127.0.0.1:8080/health, tcp://127.0.0.1:5432, or a command that exits with status 0 when healthy",
 )
 .since(2);
 pub(crate) const HEALTH_CHECK_TIMEOUT: Property =
-    dword("HealthCheckTimeout", 5_000, Within(1, 3_600_000), "how long the health check may take").unit("ms").since(2);
+    dword("HealthCheckTimeout", 5_000, Within(1, 3_600_000), "timeout for the health check").unit("ms").since(2);
 pub(crate) const STARTUP_TIME: Property =
-    dword("StartupTime", 100, Within(0, 3_600_000), "how long it has to run before it counts as online")
+    dword("StartupTime", 100, Within(0, 3_600_000), "how long it must run before it counts as online")
         .unit("ms")
         .since(2);
 
@@ -104,7 +104,7 @@ impl Health {
             waited += pause;
             let Err(why) = self.run_check(context, &run).await else { return Ok(waited) };
             if last_logged != why {
-                context.log(Stream::Host, &format!("its health check is not good yet: {why}"));
+                context.log(Stream::Host, &format!("its health check has not passed yet: {why}"));
                 last_logged = why;
             }
             pause = (pause * 2).min(BACKOFF_MAX);
@@ -119,9 +119,11 @@ fn parse(text: &str) -> Result<Option<HealthCheck>, String> {
     match scheme.as_deref() {
         _ if text.is_empty() => Ok(None),
         Some("http" | "tcp") => parse_target(text).map(|target| Some(HealthCheck::Probe(target))),
-        Some("https") => Err(format!("HealthCheck asks without TLS; a command can do it: curl --fail --silent {text}")),
+        Some("https") => {
+            Err(format!("HealthCheck does not support TLS; use a command instead: curl --fail --silent {text}"))
+        }
         Some(other) if other.bytes().all(|c| c.is_ascii_alphanumeric()) => {
-            Err(format!("HealthCheck knows http:// and tcp://, not {other}://"))
+            Err(format!("HealthCheck supports http:// and tcp://, not {other}://"))
         }
         _ => Ok(Some(HealthCheck::Command(text.to_owned()))),
     }
@@ -129,20 +131,20 @@ fn parse(text: &str) -> Result<Option<HealthCheck>, String> {
 
 fn parse_target(text: &str) -> Result<ProbeTarget, String> {
     let bad = |why: &str| format!("HealthCheck `{text}` {why}");
-    let address: Uri = text.parse().map_err(|error| bad(&format!("is no address: {error}")))?;
+    let address: Uri = text.parse().map_err(|error| bad(&format!("is not a valid URL: {error}")))?;
     let is_http = address.scheme_str().is_some_and(|scheme| scheme.eq_ignore_ascii_case("http"));
     let authority = address.authority().map_or("", |authority| authority.as_str());
     if authority.contains('@') {
-        return Err(bad("has a user's name, which is not sent"));
+        return Err(bad("contains a user name, which is not supported"));
     }
     let has_port = authority.rsplit(']').next().is_some_and(|end| end.contains(':'));
     let host = address.host().unwrap_or_default().trim_start_matches('[').trim_end_matches(']');
     let port = if has_port { address.port_u16() } else { is_http.then_some(80) }.filter(|port| *port != 0);
     let path = address.path_and_query().map_or("/", |path| path.as_str());
     match port {
-        _ if host.is_empty() => Err(bad("names no host")),
+        _ if host.is_empty() => Err(bad("has no host")),
         None => Err(bad("needs a port from 1 to 65535")),
-        Some(_) if !is_http && path != "/" => Err(bad("has a path, which only http:// asks for")),
+        Some(_) if !is_http && path != "/" => Err(bad("has a path, but only http:// supports one")),
         Some(port) => Ok(ProbeTarget { host: host.to_owned(), port, path: is_http.then(|| path.to_owned()) }),
     }
 }

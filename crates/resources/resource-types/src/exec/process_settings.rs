@@ -9,15 +9,15 @@ use model::property::row::{list, text};
 use std::path::PathBuf;
 
 pub(crate) const GROUP: Property =
-    text("Group", "the group with whose rights the program runs; when empty, that of User").since(2);
+    text("Group", "the group that the program runs as; if empty, the primary group of User").since(2);
 pub(crate) const LIMITS: Property =
-    list("Limits", "limits of the kernel for the program: nofile=65536, core=unlimited, memlock=1G:2G").since(2);
+    list("Limits", "resource limits of the program: nofile=65536, core=unlimited, memlock=1G:2G").since(2);
 pub(crate) const SHELL: Property =
-    text("Shell", "the shell that runs CommandLine, such as /bin/sh; when empty, the program runs without a shell")
+    text("Shell", "the shell that runs CommandLine, such as /bin/sh; if empty, the program runs without a shell")
         .since(2);
 pub(crate) const USER: Property = text(
     "User",
-    "the user with whose rights the program runs, and with its groups and HOME; when empty, the user of the cluster service, mostly root",
+    "the user that the program runs as, with that user's groups and HOME; if empty, the user of the cluster service, usually root",
 )
 .since(2);
 
@@ -58,7 +58,7 @@ impl ProcessSettings {
             let (name, value) = item
                 .split_once('=')
                 .filter(|(name, _)| !name.is_empty() && !item.contains('\0'))
-                .ok_or_else(|| format!("Environment has `{item}`, which is not NAME=VALUE"))?;
+                .ok_or_else(|| format!("Environment contains `{item}`, which is not NAME=VALUE"))?;
             environment.push((name.to_owned(), value.to_owned()));
         }
         Ok(ProcessSettings { directory, environment, identity, shell: start.text(SHELL.name).trim().to_owned() })

@@ -108,7 +108,7 @@ impl ActionResult {
     fn failure(self, action: Action) -> Failure {
         let action_name = action.name();
         let exit = match self.exit {
-            Exit::Status(status) => format!("`{action_name}` answered {}", describe_status(status)),
+            Exit::Status(status) => format!("`{action_name}` returned {}", describe_status(status)),
             exit @ Exit::Signal(_) => format!("`{action_name}` {exit}"),
         };
         let code = match self.status_matches(exit_status::is_configuration_error) {
@@ -193,7 +193,7 @@ impl OcfAgent {
         // On an error the directory already exists, or the agent can do without it.
         let _ = std::fs::create_dir(RUN_DIRECTORY);
         if self.call(context, Action::Probe).await?.status_matches(exit_status::is_running) {
-            context.log(Stream::Host, "it runs already, started outside the cluster: it is stopped first");
+            context.log(Stream::Host, "it was already running outside the cluster, so it is stopped first");
             self.stop(context).await?;
         }
         self.expect(context, Action::Start, |status| status == exit_status::SUCCESS).await
@@ -207,7 +207,7 @@ impl OcfAgent {
     async fn check(&self, context: &Context) -> Result<(), Failure> {
         let outcome = self.call(context, Action::Monitor(0)).await?;
         if outcome.status() == Some(exit_status::DEGRADED) {
-            context.log(Stream::Host, &format!("`monitor` answered {}", describe_status(exit_status::DEGRADED)));
+            context.log(Stream::Host, &format!("`monitor` returned {}", describe_status(exit_status::DEGRADED)));
         }
         if outcome.status_matches(exit_status::is_running) {
             self.check_processes_are_ours()
@@ -221,7 +221,8 @@ impl OcfAgent {
     fn check_processes_are_ours(&self) -> Result<(), Failure> {
         let calls = self.service.borrow();
         if !calls.is_empty() && calls.iter().all(|call| call.is_gone()) {
-            let message = "the processes that the cluster started have ended, and what runs now was started outside it";
+            let message =
+                "the processes that the cluster started have exited, and the running instance was started outside it";
             return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
         }
         Ok(())
@@ -250,7 +251,7 @@ impl OcfAgent {
         self.thorough = ThoroughCheck::Unusable;
         let why = failure.message;
         let message =
-            format!("the check at depth {depth} was never good, so the one at depth 0 stands in for it: {why}");
+            format!("the check at depth {depth} has never passed, so the check at depth 0 is used instead: {why}");
         context.log(Stream::Host, &message);
         Ok(())
     }

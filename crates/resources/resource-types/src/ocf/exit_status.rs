@@ -10,18 +10,18 @@ const DEGRADED_PROMOTED: i32 = 191;
 const DESCRIPTIONS: &[(i32, &str)] = &[
     (SUCCESS, "success"),
     (1, "error"),
-    (2, "wrong parameter on this machine"),
-    (UNIMPLEMENTED, "the agent cannot do that"),
-    (4, "missing permission"),
-    (5, "something that it needs is not installed"),
-    (6, "wrong parameter"),
+    (2, "invalid parameter on this machine"),
+    (UNIMPLEMENTED, "action not implemented"),
+    (4, "insufficient permissions"),
+    (5, "a required component is not installed"),
+    (6, "invalid parameter"),
     (NOT_RUNNING, "not running"),
-    (PROMOTED, "running as the promoted one"),
-    (9, "failed as the promoted one"),
+    (PROMOTED, "running, promoted"),
+    (9, "failed, promoted"),
     (189, "connection lost"),
-    (DEGRADED, "running, and likely to fail soon"),
-    (DEGRADED_PROMOTED, "running as the promoted one, and likely to fail soon"),
-    (193, "not known"),
+    (DEGRADED, "running, but degraded"),
+    (DEGRADED_PROMOTED, "running and promoted, but degraded"),
+    (193, "unknown"),
 ];
 
 /// Formats a status with its description, such as `7 (not running)`.

@@ -31,15 +31,15 @@ use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
 pub(crate) static TYPE: BuiltInType = BuiltInType {
     optional: &[
         LEFTOVER_PROPERTY,
-        dword(MONITOR_DEPTH, 0, Range::Any, "the depth of the agent's `monitor` that is the thorough check; 0 is the cheap one"),
-        dword(MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS as u64, Range::Any, "how long a `monitor` of the agent may take").unit("ms"),
-        text(RELOAD_ACTION, "the action by which the agent takes changed parameters of an online resource"),
-        list(RELOADABLE, "the parameters that it takes so; any other change needs a restart"),
+        dword(MONITOR_DEPTH, 0, Range::Any, "depth of the agent's `monitor` action for the thorough check; 0 uses the basic check"),
+        dword(MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS as u64, Range::Any, "timeout for the agent's `monitor` action").unit("ms"),
+        text(RELOAD_ACTION, "the agent's action that applies changed parameters to an online resource"),
+        list(RELOADABLE, "the parameters that this action can apply; any other change needs a restart"),
         dword(
             TERMINATE_TIMEOUT,
             TERMINATE_TIMEOUT_MS as u64,
             Range::Any,
-            "how long `stop` may take when the node lets go of everything; 0 for an agent that starts nothing outside its own processes",
+            "timeout for `stop` when the node releases all its resources; 0 for an agent that starts nothing outside its own processes",
         )
         .unit("ms"),
     ],

@@ -23,13 +23,15 @@ impl AgentName {
 
     /// Parses a resource type name. The error message says what is invalid.
     pub fn parse(type_name: &str) -> Result<AgentName, String> {
-        let invalid = |why: &str| Err(format!("{type_name:?} names no agent: {why}"));
+        let invalid = |why: &str| Err(format!("{type_name:?} is not a valid agent name: {why}"));
         let Some(rest) = type_name.strip_prefix(PREFIX) else { return invalid("it does not begin with ocf:") };
         let Some((provider, name)) = rest.split_once(':') else {
-            return invalid("it has to be ocf:PROVIDER:NAME, as ocf:heartbeat:pgsql");
+            return invalid("it must have the form ocf:PROVIDER:NAME, such as ocf:heartbeat:pgsql");
         };
         if ![provider, name].into_iter().all(is_valid_part) {
-            return invalid("its parts have letters, digits, `.`, `_` and `-`, and begin with a letter or a digit");
+            return invalid(
+                "its parts may contain only letters, digits, `.`, `_` and `-`, and must begin with a letter or a digit",
+            );
         }
         Ok(AgentName { provider: provider.to_owned(), name: name.to_owned() })
     }

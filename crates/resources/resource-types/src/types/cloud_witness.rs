@@ -12,12 +12,12 @@ pub const CLOUD_WITNESS: &str = "Cloud Witness";
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
         text("AccountName", "the storage account, or the id of an access key").required(),
-        text("ContainerName", "the container or bucket; msft-cloud-witness when empty"),
-        text("EndpointInfo", "domain or URL of the service; that of the provider when empty"),
+        text("ContainerName", "the container or bucket; if empty, msft-cloud-witness"),
+        text("EndpointInfo", "domain or URL of the service; if empty, the provider's default"),
         text("PrimaryKey", "the key; `quorate quorum set --cloud` stores it encrypted"),
         text("PrimaryToken", "a shared access signature, instead of a key"),
-        text("Provider", "S3 for what speaks like it; else Azure Blob Storage"),
-        text("Region", "of a bucket; us-east-1 when empty"),
+        text("Provider", "S3 for S3-compatible storage; otherwise Azure Blob Storage"),
+        text("Region", "region of the bucket; if empty, us-east-1"),
     ],
     level: 2,
     characteristics: CAN_BE_QUORUM,

@@ -23,12 +23,12 @@ use std::time::Duration;
 
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
-        text("Command", "the command and its arguments; that of the image when empty"),
-        text("Engine", "podman or docker; when empty the first of them that the node has"),
+        text("Command", "the command and its arguments; if empty, the image's default"),
+        text("Engine", "podman or docker; if empty, the first of these that is installed on the node"),
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
         text("Image", "the image: docker.io/library/nginx:1.27").required(),
-        text("Options", "further options of `podman run`: --publish 80:80 --volume /srv/web:/usr/share/nginx/html"),
+        text("Options", "additional options for `podman run`: --publish 80:80 --volume /srv/web:/usr/share/nginx/html"),
         STARTUP_TIME,
         dword(TERMINATE_DELAY, 10_000, Range::Any, "how long it may take to stop before it is killed").unit("ms"),
     ],
@@ -76,7 +76,7 @@ impl Container {
         let (options, command, image) = (split("Options")?, split("Command")?, start.text("Image").trim());
         check_options(&options)?;
         if image.is_empty() || image.starts_with('-') || image.contains(char::is_whitespace) {
-            return Err(format!("Image `{image}` is no name of an image"));
+            return Err(format!("Image `{image}` is not a valid image name"));
         }
         self.engine = find_engine(start.text("Engine").trim())?;
         self.name = format!("quorate-{}", start.resource);
@@ -176,7 +176,7 @@ impl Container {
         }
         let _ = self.run_engine(context, &["rm", "--force", &self.name], COMMAND_TIMEOUT).await;
         let message = format!(
-            "{} runs it where the cluster cannot kill it when the node has to let go: it needs control groups of version 2",
+            "{} runs the container where the cluster cannot kill it when the node has to release it: cgroup v2 is required",
             self.engine
         );
         Err(Failure::new(Win32Code::ERROR_NOT_SUPPORTED, message))
@@ -202,7 +202,7 @@ impl Container {
         let exit = exit.ok_or_else(|| failed(format!("{} did not stop it", self.engine)))?;
         if exit == KILLED {
             context.report_forced_stop(&format!(
-                "it had not ended {delay_ms} ms after it was asked to ({TERMINATE_DELAY})"
+                "it was still running {delay_ms} ms after it was asked to stop ({TERMINATE_DELAY})"
             ));
         }
         self.needs_removal = stopping.exited_within(COMMAND_TIMEOUT).await != Some(Exit::Status(0));
@@ -218,7 +218,7 @@ impl Container {
         }
         let check = async |line: &str, limit| self.run_check(context, line, limit).await;
         let result = self.health.run_check(context, check).await;
-        result.map_err(|why| failed(format!("its health check was not good: {why}")))
+        result.map_err(|why| failed(format!("its health check failed: {why}")))
     }
 }
 
@@ -238,7 +238,7 @@ async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &Outpu
 fn find_engine(named: &str) -> Result<String, String> {
     let engines: Vec<&str> = ENGINES.into_iter().filter(|engine| named.is_empty() || *engine == named).collect();
     if engines.is_empty() {
-        return Err(format!("Engine is podman or docker, not `{named}`"));
+        return Err(format!("Engine must be podman or docker, not `{named}`"));
     }
     let path = std::env::var_os("PATH").unwrap_or_default();
     let is_installed = |engine: &&str| std::env::split_paths(&path).any(|directory| directory.join(engine).is_file());
@@ -252,7 +252,7 @@ fn check_options(options: &[String]) -> Result<(), String> {
         // Several flags may be combined in one argument: -dit.
         let flags = option.strip_prefix('-').filter(|flags| flags.bytes().all(|c| b"ditPq".contains(&c)));
         if RESERVED_OPTIONS.contains(&name) || flags.is_some_and(|flags| flags.contains('d')) {
-            return Err(format!("Options cannot have {name}: the cluster starts and ends the container"));
+            return Err(format!("Options cannot contain {name}: the cluster starts and stops the container"));
         }
     }
     Ok(())

@@ -72,11 +72,11 @@ fn read(context: &Context) -> Result<(&str, DiskSpec), Failure> {
 fn check_name(resource: &str) -> Result<(), String> {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
     match resource {
-        "" => Err("DrbdResource is not set: `drbdadm status` shows the resources of DRBD".to_owned()),
+        "" => Err("DrbdResource is not set: `drbdadm status` lists the DRBD resources".to_owned()),
         // drbdadm interprets this as every resource.
-        "all" => Err("DrbdResource names one resource, not all".to_owned()),
+        "all" => Err("DrbdResource must name one resource, not all".to_owned()),
         _ if resource.starts_with(['-', '.']) || !resource.chars().all(is_allowed) => {
-            Err(format!("DrbdResource: `{}` is no name of a resource of DRBD", model::name::shorten(resource)))
+            Err(format!("DrbdResource: `{}` is not a valid DRBD resource name", model::name::shorten(resource)))
         }
         _ => Ok(()),
     }
@@ -156,7 +156,7 @@ impl Drbd {
     async fn release(&self, context: &Context) -> Result<(), Failure> {
         let (resource, spec) = read(context)?;
         context.disks().release(context, &spec).await?;
-        let unknown = |why| failed(format!("whether {resource} is still primary here is not known: {why}"));
+        let unknown = |why| failed(format!("cannot tell whether {resource} is still primary here: {why}"));
         if !is_primary(context, resource).await.map_err(unknown)? {
             return Ok(());
         }
@@ -181,7 +181,7 @@ impl Drbd {
             Ok(states) => states,
             // Someone may be editing DRBD's configuration right now.
             Err(why) => {
-                context.log(Stream::Host, &format!("the state of the copies is not known: {why}"));
+                context.log(Stream::Host, &format!("cannot determine the state of the copies: {why}"));
                 return Ok(());
             }
         };

@@ -35,31 +35,28 @@ pub(crate) const STATE_DIRECTORY: &str = "StateDirectory";
 
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
-        list(FILE_SHARE_ADDRESSES, "SMB: the addresses at which it is served; those of its group when empty"),
-        list(
-            CLIENTS,
-            "who may use it: 10.0.0.0/24, names of machines; with SMB everyone when empty, with NFS required",
-        ),
-        dword(MAX_USERS, ALL_BITS, Any, "SMB: how many may be connected at once"),
+        list(FILE_SHARE_ADDRESSES, "SMB: the addresses to listen on; if empty, those of its group"),
+        list(CLIENTS, "who may use it: 10.0.0.0/24, host names; required for NFS; for SMB, everyone if empty"),
+        dword(MAX_USERS, ALL_BITS, Any, "SMB: maximum number of simultaneous connections"),
         list(
             OPTIONS,
-            "further settings of the share: lines of smb.conf (valid users = @staff), or options of exportfs (no_root_squash)",
+            "additional settings of the share: smb.conf lines (valid users = @staff) or exportfs options (no_root_squash)",
         ),
-        text(PATH, "the folder, by the same path on every node").required(),
-        text(FILE_SHARE_PROTOCOL, "SMB or NFS; SMB when empty"),
+        text(PATH, "the directory, with the same path on every node").required(),
+        text(FILE_SHARE_PROTOCOL, "SMB or NFS; if empty, SMB"),
         dword(READ_ONLY, 0, SWITCH, "clients cannot change anything"),
-        text(REMARK, "SMB: what clients read beside its name"),
-        text(FILE_SHARE_SERVER, "SMB: the name of its server; the network name of its group when empty"),
+        text(REMARK, "SMB: the comment that clients see next to the share's name"),
+        text(FILE_SHARE_SERVER, "SMB: the server name; if empty, the network name of its group"),
         dword(
             SHARE_FLAGS,
             0,
             Any,
-            "SMB, bits: 0x10 to 0x30 how clients keep files for use offline, 0x800 only files are listed that the user may read, 0x8000 encrypted",
+            "SMB flags: 0x10 to 0x30 offline caching mode, 0x800 list only files that the user may read, 0x8000 require encryption",
         ),
-        text(SHARE_NAME, "SMB: its name; NFS clients use the path").required(),
+        text(SHARE_NAME, "SMB: the share's name; NFS clients use the path").required(),
         text(
             STATE_DIRECTORY,
-            "SMB: where the server keeps its databases, as a folder on the group's disk; when empty a folder of the node",
+            "SMB: directory for the server's databases, such as one on the group's disk; if empty, a local directory on the node",
         ),
     ],
     level: 2,
@@ -98,7 +95,7 @@ impl Share {
             protocol if protocol.is_empty() || protocol.eq_ignore_ascii_case("smb") => {
                 SmbShare::read(context).map(Share::Smb).map_err(invalid)
             }
-            protocol => Err(invalid(format!("Protocol is SMB or NFS, not `{protocol}`"))),
+            protocol => Err(invalid(format!("Protocol must be SMB or NFS, not `{protocol}`"))),
         }
     }
 }
@@ -108,7 +105,7 @@ pub(crate) fn shared_path(start: &Start) -> Result<&str, String> {
     let path = start.text(PATH).trim();
     match path.starts_with('/') && !path.contains(char::is_control) {
         true => Ok(path),
-        false => Err(format!("Path is `{path}`, and has to begin with /")),
+        false => Err(format!("Path is `{path}`, but has to begin with /")),
     }
 }
 
@@ -116,7 +113,7 @@ async fn check_directory(context: &Context) -> Result<(), Failure> {
     let path = context.start.text(PATH).trim();
     let why = match UserPath::new(context, path, CHECK_TIMEOUT).run("test", &["-d"]).await {
         Ok(_) => return Ok(()),
-        Err(PathError::Failed(_)) => format!("{path} is no folder here"),
+        Err(PathError::Failed(_)) => format!("{path} is not a directory on this node"),
         Err(PathError::TimedOut(why)) => why,
     };
     Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, why))

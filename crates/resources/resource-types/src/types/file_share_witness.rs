@@ -18,7 +18,7 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
         dword("ArbitrationDelay", 6, Within(0, 60), "kept for old clients; has no effect").unit("s"),
         dword("ImpersonateCNO", 1, SWITCH, "kept for old clients; has no effect").read_only(),
-        text(SHARE_PATH, "the directory, by the same path on every node").required(),
+        text(SHARE_PATH, "the directory, with the same path on every node").required(),
     ],
     level: 2,
     characteristics: CAN_BE_QUORUM,
@@ -46,7 +46,7 @@ impl FileShareWitness {
         if process.exited().await.success() {
             return Ok(());
         }
-        let message = format!("{path} is no directory that this node can write to");
+        let message = format!("{path} is not a directory that this node can write to");
         Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message))
     }
 }

@@ -20,7 +20,7 @@ use std::time::Duration;
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
         text("CommandLine", "the program and its arguments").required(),
-        text("CurrentDirectory", "the folder in which the program starts").required(),
+        text("CurrentDirectory", "the working directory of the program").required(),
         list("Environment", "NAME=value strings that are added to the environment of the program"),
         process_settings::GROUP,
         HEALTH_CHECK,
@@ -29,15 +29,15 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
         process_settings::LIMITS,
         process_settings::SHELL,
         STARTUP_TIME,
-        text(STOP_SIGNAL, "the signal that asks the program to end: SIGINT, SIGQUIT ...; SIGTERM when empty").since(2),
-        dword("UseNetworkName", 0, SWITCH, "the program sees the network name of its group as the name of its machine"),
+        text(STOP_SIGNAL, "the signal that asks the program to stop: SIGINT, SIGQUIT ...; if empty, SIGTERM").since(2),
+        dword("UseNetworkName", 0, SWITCH, "the program sees the network name of its group as its host name"),
         process_settings::USER,
     ],
     optional: &[dword(
         TERMINATE_DELAY,
         TERMINATE_DELAY_MS as u64,
         Range::Any,
-        "how long the program may take to end after StopSignal, before it gets SIGKILL",
+        "how long the program may take to exit after StopSignal before it gets SIGKILL",
     )
     .unit("ms")],
     ..BuiltInType::new("Generic Application", "generic-application", LeftoverRule::Always(Leftover::Nothing), || {
@@ -69,7 +69,8 @@ impl GenericApplication {
         self.stop_signal = match start.text(STOP_SIGNAL) {
             "" => None,
             text => Some(
-                Signal::parse(text).ok_or_else(|| format!("StopSignal `{text}` is no signal that ends a program"))?,
+                Signal::parse(text)
+                    .ok_or_else(|| format!("StopSignal `{text}` is not a signal that stops a program"))?,
             ),
         };
         Ok(())
@@ -102,11 +103,11 @@ impl GenericApplication {
         let poll_group = async |timeout| process.wait_for_group(timeout).await.then_some(());
         if context.wait_for_exit(Duration::from_millis(delay_ms.into()), poll_group).await.is_none() {
             return context
-                .report_forced_stop(&format!("it had not ended {delay_ms} ms after {signal} ({TERMINATE_DELAY})"));
+                .report_forced_stop(&format!("it was still running {delay_ms} ms after {signal} ({TERMINATE_DELAY})"));
         }
         match process.leftover_count().await {
             0 => {}
-            count => context.report_forced_stop(&format!("it had left {count} of its processes running when it ended")),
+            count => context.report_forced_stop(&format!("it left {count} of its processes running when it exited")),
         }
     }
 
@@ -118,9 +119,10 @@ impl GenericApplication {
             return Err(exit_failure(process.as_mut(), exit, &self.output_tail).await);
         }
         let checker = async |line: &str, limit| run_check(context, &self.settings, line, limit).await;
-        self.health.run_check(context, checker).await.map_err(|why| {
-            Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("its health check was not good: {why}"))
-        })
+        self.health
+            .run_check(context, checker)
+            .await
+            .map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("its health check failed: {why}")))
     }
 }
 
@@ -138,7 +140,7 @@ async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &Outpu
     process.output_received().await;
     let mut message = format!("the application {exit}");
     if is_in_background {
-        message.push_str(" and went on in the background, but has to stay in the foreground");
+        message.push_str(" and kept running in the background, but has to stay in the foreground");
     }
     match output_tail.last_line() {
         line if line.is_empty() => {}

@@ -24,12 +24,12 @@ use std::rc::Rc;
 use std::time::Duration;
 
 pub(super) const TYPE: BuiltInType = BuiltInType {
-    private: &[text("ScriptFilepath", "the executable that is called").required()],
+    private: &[text("ScriptFilepath", "the executable to call").required()],
     optional: &[LEFTOVER_PROPERTY, dword(
         TERMINATE_TIMEOUT,
         TERMINATE_TIMEOUT_MS as u64,
         Range::Any,
-        "how long `terminate` may take when the node lets go of everything; 0 for a script that starts nothing outside its own processes",
+        "timeout for `terminate` when the node releases all its resources; 0 for a script that starts nothing outside its own processes",
     )
     .unit("ms")],
     ..BuiltInType::new("Generic Script", "generic-script", LeftoverRule::Depends(leftover), || Box::<GenericScript>::default())

@@ -12,7 +12,7 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
         text(SERVICE_NAME, "the systemd service: nginx, postgresql@15-main").required(),
         text("StartupParameters", "value of the variable STARTUP_PARAMETERS in the environment of the service"),
-        dword("UseNetworkName", 0, SWITCH, "the service sees the network name of its group as the name of its machine"),
+        dword("UseNetworkName", 0, SWITCH, "the service sees the network name of its group as its host name"),
     ],
     level: 2,
     ..BuiltInType::new(GENERIC_SERVICE, "generic-service", LeftoverRule::Always(Leftover::Nothing), || {

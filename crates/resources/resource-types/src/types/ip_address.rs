@@ -22,21 +22,18 @@ pub const ADDRESS_TYPES: [&str; 2] = [IPV4_TYPE.name, IPV6_TYPE.name];
 pub(super) const IPV4_TYPE: BuiltInType = BuiltInType {
     private: &[
         text("Address", "IPv4 address; not needed with DHCP").required(),
-        text(DHCP_ADDRESS, "address that DHCP gave").read_only(),
-        text("DhcpServer", "server that gave it").read_only(),
-        text("DhcpSubnetMask", "mask that DHCP gave").read_only(),
-        dword("EnableDhcp", 0, SWITCH, "take the address from DHCP"),
+        text(DHCP_ADDRESS, "address assigned by DHCP").read_only(),
+        text("DhcpServer", "DHCP server that assigned the address").read_only(),
+        text("DhcpSubnetMask", "subnet mask assigned by DHCP").read_only(),
+        dword("EnableDhcp", 0, SWITCH, "obtain the address from DHCP"),
         dword("EnableNetBIOS", 1, WithinOr(0, 1, &[(2, "as the adapter")]), "NetBIOS on this address"),
         file_time("LeaseExpiresTime", "end of the DHCP lease").read_only(),
         file_time("LeaseObtainedTime", "start of the DHCP lease").read_only(),
-        text(
-            "Network",
-            "network, by the name of its interface or by its subnet; while empty, the one that the address is in",
-        ),
+        text("Network", "network, by interface name or subnet; if empty, the one that contains the address"),
         dword("OverrideAddressMatch", 0, SWITCH, "the address may lie outside the subnet of the network"),
-        dword(PROBE_THRESHOLD, 0, Any, "missed probes of a load balancer before the address counts as failed"),
-        dword(PROBE_PORT, 0, Within(0, 65535), "port on which probes of a load balancer are answered; 0 for none"),
-        text("SubnetMask", "IPv4 mask; while empty, that of the network"),
+        dword(PROBE_THRESHOLD, 0, Any, "number of missed load balancer probes before the address counts as failed"),
+        dword(PROBE_PORT, 0, Within(0, 65535), "port on which to answer load balancer probes; 0 for none"),
+        text("SubnetMask", "IPv4 subnet mask; if empty, that of the network"),
     ],
     class: ResourceClass::Network,
     subclass: SUBCLASS,
@@ -50,11 +47,8 @@ pub(super) const IPV4_TYPE: BuiltInType = BuiltInType {
 pub(super) const IPV6_TYPE: BuiltInType = BuiltInType {
     private: &[
         text("Address", "IPv6 address, or the prefix to make one in").required(),
-        text(
-            "Network",
-            "network, by the name of its interface or by its subnet; while empty, the one that the address is in",
-        ),
-        dword("PrefixLength", 0, Within(0, 128), "length of the prefix; while 0, that of the network"),
+        text("Network", "network, by interface name or subnet; if empty, the one that contains the address"),
+        dword("PrefixLength", 0, Within(0, 128), "prefix length; if 0, that of the network"),
     ],
     class: ResourceClass::Network,
     subclass: SUBCLASS,
@@ -155,7 +149,7 @@ impl IpAddress {
     fn check(&self) -> Result<(), Failure> {
         match &self.served {
             Some(served) => served.check(),
-            None => Err(Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the address was not put on")),
+            None => Err(Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the address was not assigned")),
         }
     }
 }
@@ -189,7 +183,7 @@ fn read_source(read: ReadAddress, start: &Start) -> Result<AddressSource, Failur
         return read_spec(read, start).map(AddressSource::Static);
     }
     if start.level < 2 {
-        let message = "EnableDhcp is set, and has an effect from functional level 2 on: quorate cluster upgrade";
+        let message = "EnableDhcp is set, but needs functional level 2: quorate cluster upgrade";
         return Err(Failure::new(Win32Code::ERROR_NOT_SUPPORTED, message));
     }
     let network = Some(start.text("Network").to_owned()).filter(|network| !network.is_empty());

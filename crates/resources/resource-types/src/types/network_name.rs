@@ -19,33 +19,28 @@ use std::time::{Duration, Instant};
 
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
-        dword("ADAware", ALL_BITS, WithinOr(0, 2, &[(ALL_BITS, "not set")]), "how the name is kept in the directory"),
-        text(ALIASES, "further names, separated by commas"),
-        text("CreatingDC", "directory server that made the computer object").read_only(),
+        dword("ADAware", ALL_BITS, WithinOr(0, 2, &[(ALL_BITS, "not set")]), "how the name is stored in the directory"),
+        text(ALIASES, "additional names, separated by commas"),
+        text("CreatingDC", "directory server that created the computer object").read_only(),
         text("CryptoContainerGUID", "id of the key container").read_only(),
-        text(DNS_NAME, "DNS label; while not set, Name"),
-        list(DNS_RECORDS, "what is registered in the DNS: names, and addresses that have the name")
+        text(DNS_NAME, "DNS label; if not set, Name"),
+        list(DNS_RECORDS, "the records registered in the DNS: names, and addresses with a reverse record")
             .read_only()
             .since(2),
         text("DnsSuffix", "DNS domain").read_only(),
-        dword(TTL, 1200, Any, "life of the host record").unit("s"),
+        dword(TTL, 1200, Any, "time to live of the host record").unit("s"),
         file_time("LastDNSUpdateTime", "last registration in DNS").read_only(),
         text(NAME, "the name").required(),
         text("ObjectGUID", "id of the computer object").read_only(),
         dword(REVERSE, 0, SWITCH, "also register reverse records"),
         dword(ALL_ADDRESSES, 0, SWITCH, "register the address of every provider, online or not"),
-        dword("RemapPipeNames", 0, SWITCH, "map names of pipes to the name"),
+        dword("RemapPipeNames", 0, SWITCH, "map pipe names to the name"),
         binary("ResourceData", "secret of the computer object").read_only(),
-        dword("StatusDNS", ALL_BITS, Any, "code of the last registration in DNS").read_only(),
-        dword("StatusKerberos", ALL_BITS, Any, "code of the last registration in the directory").read_only(),
-        dword("StatusNetBIOS", ALL_BITS, Any, "code of the last NetBIOS registration").read_only(),
-        dword(
-            "TimerCallbackAdditionalThreshold",
-            5,
-            Within(0, 0x7FFF_FFFF),
-            "time added to the timer of registrations",
-        ),
-        text("VcoContainer", "folder of the computer object in the directory").read_only(),
+        dword("StatusDNS", ALL_BITS, Any, "result code of the last registration in DNS").read_only(),
+        dword("StatusKerberos", ALL_BITS, Any, "result code of the last registration in the directory").read_only(),
+        dword("StatusNetBIOS", ALL_BITS, Any, "result code of the last NetBIOS registration").read_only(),
+        dword("TimerCallbackAdditionalThreshold", 5, Within(0, 0x7FFF_FFFF), "time added to the registration timer"),
+        text("VcoContainer", "directory container of the computer object").read_only(),
     ],
     required_class: Some(ResourceClass::Network),
     name_only: true,
@@ -183,9 +178,9 @@ fn registration_status(spec: &DnsRecordSpec, result: &Registration) -> StatusUpd
         Some(failure) => {
             properties.push(status(failure.code));
             let text = match &result.missing[..] {
-                [] => format!("{registered}, and the rest is tried again: {}", failure.message),
+                [] => format!("{registered}, and the rest will be retried: {}", failure.message),
                 missing => format!(
-                    "{} not registered in the DNS with the present addresses, and that is tried again: {}",
+                    "{} not registered in the DNS with the current addresses; this will be retried: {}",
                     are(missing),
                     failure.message
                 ),

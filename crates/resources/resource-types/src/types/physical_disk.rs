@@ -27,14 +27,14 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
         MOUNT_OPTIONS,
         list(
             MOUNT_POINTS,
-            "where its file system is mounted: /srv/data. With several partitions each with its number: 1=/srv/data,2=/srv/log",
+            "where its file system is mounted: /srv/data. With several partitions, prefix each with its number: 1=/srv/data,2=/srv/log",
         ),
-        dword("TakeFromOthers", 0, SWITCH, "also take the disk from a cluster or program that has reserved it"),
+        dword("TakeFromOthers", 0, SWITCH, "take the disk even if another cluster or program has reserved it"),
         dword(
             USE_RESERVATIONS,
             1,
             SWITCH,
-            "reserve the disk for its owner. With 0 its group waits until a silent node is back, or known to be off",
+            "reserve the disk for its owner. If 0, its group waits until an unreachable node is back or known to be off",
         ),
     ],
     level: 2,
@@ -88,7 +88,7 @@ fn read_spec(context: &Context) -> Result<DiskSpec, Failure> {
             false => mount_properties::mounts(start.list(MOUNT_POINTS))?,
         };
         if is_shared(context) && start.dword(USE_RESERVATIONS, 1) == 0 {
-            return Err("a shared volume has to be on a disk that takes reservations (UseReservations)".to_owned());
+            return Err("a shared volume has to be on a disk that supports reservations (UseReservations)".to_owned());
         }
         Ok(DiskSpec {
             id: id.to_owned(),
@@ -170,7 +170,10 @@ impl ResourceType for PhysicalDisk {
         Box::pin(async move {
             let spec = read_spec(context)?;
             let Some(served) = &mut self.served else {
-                return Err(Failure::new(Win32Code::ERROR_CLUSTER_NOT_SHARED_VOLUME, "the disk is no shared volume"));
+                return Err(Failure::new(
+                    Win32Code::ERROR_CLUSTER_NOT_SHARED_VOLUME,
+                    "the disk is not a shared volume",
+                ));
             };
             served.control(context, &spec, code, input).await
         })

@@ -12,10 +12,10 @@ pub const POWER_AGENT: &str = "Power Agent";
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
         text("Agent", "the program: fence_ipmilan, fence_redfish, fence_vmware_rest ...").required(),
-        text("Node", "the name of the node whose machine it switches off").required(),
+        text("Node", "the name of the node that it powers off").required(),
         text(
             "Options",
-            "NAME=VALUE, one a line, as the program takes them; `quorate node power-agent` stores them encrypted",
+            "the program's options as NAME=VALUE, one per line; `quorate node power-agent` stores them encrypted",
         ),
     ],
     level: 2,
@@ -53,7 +53,7 @@ pub fn check_power_agent(agent: &str) -> Result<(), String> {
     let is_name = |rest: &str| !rest.is_empty() && rest.bytes().all(|c| c.is_ascii_alphanumeric() || c == b'_');
     if !agent.strip_prefix("fence_").is_some_and(is_name) {
         return Err(format!(
-            "\"{}\" is no program of fence-agents: their names begin with fence_",
+            "\"{}\" is not a program of fence-agents: their names begin with fence_",
             model::name::shorten(agent)
         ));
     }

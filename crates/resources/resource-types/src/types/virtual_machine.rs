@@ -33,31 +33,31 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
         text(
             "Bridge",
-            "the bridge of the node to which its network card is connected; when empty it can only connect to others, through the node",
+            "the bridge on the node to which its network card is connected; if empty, it can only make outgoing connections, through the node",
         ),
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
-        text(IMAGE, "its disk: a file or a device, by the same path on every node").required(),
-        dword("Memory", 1024, Within(16, 16 * 1024 * 1024), "its memory").unit("MB"),
-        text("Options", "further options of QEMU: -cdrom /srv/debian.iso -vnc :1"),
-        dword("Processors", 1, Within(1, 1024), "how many it has"),
+        text(IMAGE, "its disk: a file or a device, with the same path on every node").required(),
+        dword("Memory", 1024, Within(16, 16 * 1024 * 1024), "memory size").unit("MB"),
+        text("Options", "additional QEMU options: -cdrom /srv/debian.iso -vnc :1"),
+        dword("Processors", 1, Within(1, 1024), "number of virtual processors"),
         STARTUP_TIME,
         dword(
             TERMINATE_DELAY,
             180_000,
             Any,
-            "how long its operating system may take to shut down before the machine is switched off",
+            "how long its operating system may take to shut down before the machine is powered off",
         )
         .unit("ms"),
     ],
     optional: &[
-        dword(TAKE_FROM_OTHERS, 0, SWITCH, "also take its device from a cluster or program that has reserved it")
+        dword(TAKE_FROM_OTHERS, 0, SWITCH, "take its device even if another cluster or program has reserved it")
             .since(3),
         dword(
             USE_RESERVATIONS,
             1,
             SWITCH,
-            "reserve an Image that is a device. With 0 its group waits until a silent node is back, or known to be off",
+            "reserve an Image that is a device. If 0, its group waits until an unreachable node is back or known to be off",
         )
         .since(3),
     ],
@@ -180,11 +180,11 @@ impl VirtualMachine {
     async fn resume(&self, context: &Context) -> Result<(), Failure> {
         let socket = self.directory.join(MONITOR);
         let resumed = match context.probes().qmp_command(&socket, &STATUS, MONITOR_TIMEOUT).await {
-            Ok(status) if !has_status(&status, "paused") => Err(format!("its memory is not whole: {status}")),
+            Ok(status) if !has_status(&status, "paused") => Err(format!("its memory is incomplete: {status}")),
             Ok(_) => context.probes().qmp_command(&socket, &RESUME, MONITOR_TIMEOUT).await.map(drop),
             Err(why) => Err(why),
         };
-        let failed = |why| format!("the machine came from another node and does not go on: {why}");
+        let failed = |why| format!("the machine was migrated from another node but cannot resume: {why}");
         resumed.map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, failed(why)))
     }
 
@@ -229,9 +229,10 @@ impl VirtualMachine {
             return Err(exit_failure(process.as_mut(), exit, &self.output_tail).await);
         }
         let check = async |line: &str, timeout| self.run_check(context, line, timeout).await;
-        self.health.run_check(context, check).await.map_err(|why| {
-            Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("its health check was not good: {why}"))
-        })
+        self.health
+            .run_check(context, check)
+            .await
+            .map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("its health check failed: {why}")))
     }
 }
 

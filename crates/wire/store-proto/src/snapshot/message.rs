@@ -49,7 +49,7 @@ fn argument_to_wire(fact: &MessageArg) -> wire::Fact {
 }
 
 fn arguments_from_wire(facts: Vec<wire::Fact>, depth: usize) -> Result<Vec<MessageArg>, DecodeError> {
-    let depth = depth.checked_sub(1).ok_or(DecodeError::Invalid("a sentence that is too deep"))?;
+    let depth = depth.checked_sub(1).ok_or(DecodeError::Invalid("a message that is nested too deeply"))?;
     facts.into_iter().map(|fact| argument_from_wire(fact, depth)).collect()
 }
 

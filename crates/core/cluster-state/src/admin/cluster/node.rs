@@ -72,7 +72,8 @@ impl Apply<'_> {
         let reply = self.evict_node_runtime(id)?;
         self.remove_interfaces(id);
         let drafted = self.draft_eviction(id);
-        let (draft, changed) = drafted.unwrap_or_else(|refusal| panic!("the hive kept an evicted node: {refusal}"));
+        let (draft, changed) =
+            drafted.unwrap_or_else(|refusal| panic!("cannot remove an evicted node from the hive: {refusal}"));
         self.commit(draft);
         let down = dword_buffer(state.number() as u32);
         self.announce_object(object_type::NODE, id, String::new(), name.clone(), node_flag::DELETED, down);

@@ -28,7 +28,8 @@ impl Apply<'_> {
     /// Gives a new node the owner list positions of an evicted node with the same name.
     pub(crate) fn restore_owner_positions(&mut self, id: NodeId, name: &str) {
         let drafted = self.state.draft_restored_positions(id, name);
-        let (draft, objects) = drafted.unwrap_or_else(|refusal| panic!("the hive refused owner lists: {refusal}"));
+        let (draft, objects) =
+            drafted.unwrap_or_else(|refusal| panic!("cannot write owner lists to the hive: {refusal}"));
         let Some(draft) = draft else { return };
         self.commit(draft);
         for object in &objects {

@@ -121,7 +121,7 @@ impl Apply<'_> {
         let mut draft = Draft::new(self.state);
         for (name, version) in [(keys::LOWEST_VERSION, versions.lowest), (keys::HIGHEST_VERSION, versions.highest)] {
             let written = draft.set(&object, name, Value::Dword(version.as_dword()));
-            written.unwrap_or_else(|refusal| panic!("the hive refused the versions of a node: {refusal}"));
+            written.unwrap_or_else(|refusal| panic!("cannot write the versions of a node to the hive: {refusal}"));
         }
         self.commit(draft);
         if before.is_some() {

@@ -75,7 +75,9 @@ impl Apply<'_> {
         let mut draft = Draft::new(self.state);
         config.resources.iter().for_each(|id| self.state.queue_dns_cleanup(&mut draft, *id));
         let mut remove = |object: &Object| {
-            draft.remove(object).unwrap_or_else(|refusal| panic!("the hive kept a deleted object: {refusal}"));
+            draft
+                .remove(object)
+                .unwrap_or_else(|refusal| panic!("cannot remove a deleted object from the hive: {refusal}"));
         };
         for resource in &config.resources {
             notifications.push(self.state.resource_deleted_notification(*resource));
@@ -84,7 +86,7 @@ impl Apply<'_> {
         }
         remove(&object);
         let removed = self.state.remove_group_from_rules(&mut draft, id);
-        removed.unwrap_or_else(|refusal| panic!("a rule kept a deleted group: {refusal}"));
+        removed.unwrap_or_else(|refusal| panic!("cannot remove a deleted group from an affinity rule: {refusal}"));
         notifications.push(notification(group_flag::DELETED, Vec::new()));
         self.clear_provider_status(id);
         let dependents = self.remove_from_start_order(&mut draft, id);
@@ -111,7 +113,7 @@ impl Apply<'_> {
     /// Removes a deleted group from its set and from the dependencies of other groups (policies 11.21). Returns its
     /// former dependents.
     fn remove_from_start_order(&self, draft: &mut Draft, id: GroupId) -> Vec<GroupId> {
-        let fail = |refusal| -> () { panic!("the hive kept a deleted group: {refusal}") };
+        let fail = |refusal| -> () { panic!("cannot remove a deleted group from the start order: {refusal}") };
         self.state.remove_member(draft, id).unwrap_or_else(fail);
         let dependents = self.state.config.group_dependencies.group_dependents.get(&id);
         let dependents: Vec<GroupId> = dependents.into_iter().flatten().copied().collect();

@@ -52,7 +52,7 @@ impl State {
     fn cluster_upcoming(&self) -> Vec<Statement> {
         let startup = self.runtime.startup;
         let preferred = startup.preferred_until.map(|until| {
-            let text = "Groups that wait for a node that they prefer start without it.";
+            let text = "Groups that are waiting for a preferred node start without it.";
             Statement::new(text).with_rule("policies 7.10").due_in(until.since_ms(self.time))
         });
         let level = startup.level_until.map(|until| {

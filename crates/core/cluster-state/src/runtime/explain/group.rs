@@ -42,7 +42,7 @@ impl State {
             return format!("{prefix}, and is being deleted.");
         }
         if let Some(moving) = runtime.moving {
-            return format!("{prefix}, and goes to {}.", self.node_name(moving.to));
+            return format!("{prefix}, and is moving to {}.", self.node_name(moving.to));
         }
         if let Some(waiting) = waiting {
             return format!("{prefix}, because {}.", self.describe_wait(waiting));
@@ -54,7 +54,7 @@ impl State {
         let last = self.latest_about(ObjectKind::Group, &id.to_string(), is_cause);
         let was_requested = last.is_some_and(|event| matches!(event.text.id(), MessageKind::RequestOffline { .. }));
         if was_requested && state == GroupState::Offline {
-            return format!("{prefix}, as it was asked to be.");
+            return format!("{prefix}, as requested.");
         }
         let cause = self.group_cause(id, &self.group_causes(Some(id)));
         // A cause that only repeats the state explains nothing.
@@ -69,10 +69,10 @@ impl State {
         let arrival = self.latest_about(ObjectKind::Group, &id.to_string(), |event| chain::is_arrival(&event.text));
         let statement = match (arrival, self.group(id).last_move) {
             (Some(event), _) => Statement::from_event(self.companion_move(event).unwrap_or(event)),
-            _ if self.is_new(id) => Statement::new(format!("Nothing of it was ever started; it begins on {owner}.")),
+            _ if self.is_new(id) => Statement::new(format!("It has never been started; its initial owner is {owner}.")),
             (None, None) => Statement::new(format!("It has been on {owner} since it was created.")),
             (None, Some(_)) => {
-                Statement::new(format!("It came to {owner} so long ago that the events do not say why any more."))
+                Statement::new(format!("It moved to {owner} so long ago that the events no longer show why."))
             }
         };
         Statement { node: owner, possible: true, ..statement }
@@ -101,12 +101,12 @@ impl State {
             }
             let statement = match self.penalty_of(id, node) {
                 Some((why, rule)) if first == Some(node) => {
-                    Statement::new(format!("{name} {why}, and takes it only because no node is better."))
+                    Statement::new(format!("{name} {why}, and would take it only because there is no better node."))
                         .with_rule(rule)
                 }
                 Some((why, rule)) => Statement::new(format!("{name} could run it, but {why}.")).with_rule(rule),
                 None if first == Some(node) => {
-                    Statement::new(format!("{name} could run it, and takes it if its owner fails."))
+                    Statement::new(format!("{name} could run it, and would take it if its owner fails."))
                 }
                 None => Statement::new(format!("{name} could run it.")),
             };
@@ -120,7 +120,7 @@ impl State {
         let (config, runtime) = (self.config.group(id), self.group(id));
         let mut found = Vec::new();
         if config.deleting {
-            let text = "It is being deleted: nothing of it starts any more.";
+            let text = "It is being deleted, so none of its resources will start.";
             found.push(Statement::new(text).next(group_command("show", &config.name)));
         }
         found.extend(waiting.map(|waiting| self.wait_statement(id, waiting)));
@@ -169,7 +169,9 @@ impl State {
         let is_offline = self.group_state(config.id) != GroupState::Online;
         let next = || self.suggest_group_online(config.id).unwrap_or_else(|| group_command("show", &config.name));
         is_offline.then(|| {
-            Statement::new("It is not to be online: only a request starts it.").with_rule("policies 8.1").next(next())
+            Statement::new("It is set to stay offline: only a request starts it.")
+                .with_rule("policies 8.1")
+                .next(next())
         })
     }
 
@@ -178,7 +180,7 @@ impl State {
         let mut upcoming = Vec::new();
         if let Some(moving) = runtime.moving {
             let (owner, to) = (self.node_name(runtime.owner), self.node_name(moving.to));
-            let text = format!("It starts on {to} as soon as nothing of it runs on {owner} any more.");
+            let text = format!("It starts on {to} as soon as it has fully stopped on {owner}.");
             upcoming.push(Statement::new(text).with_rule("policies 6.5"));
         }
         upcoming.extend(waiting.and_then(|waiting| self.wait_timeout_statement(id, waiting)));
@@ -187,7 +189,7 @@ impl State {
         if let Some(home) = runtime.drained_from {
             let name = self.node_name(home);
             let text =
-                format!("It comes back to {name}, from which it was drained, when that is resumed with failback.");
+                format!("It returns to {name}, from which it was drained, when that node is resumed with failback.");
             let next = self.suggest_resume(home).map(|next| format!("{next} --failback immediate"));
             upcoming.push(Statement::new(text).with_rule("policies 12.23").next(next.unwrap_or_default()));
         }
@@ -206,13 +208,13 @@ impl State {
             WaitReason::ForNode { until, .. } => at(*until, "It starts elsewhere.", "policies 7.10"),
             WaitReason::ForTurn => {
                 let until = self.runtime.startup.level_until?;
-                at(until, "It starts although groups of higher priority are still on their way.", "policies 8.16")
+                at(until, "It starts even if groups of higher priority are still starting.", "policies 8.16")
             }
             WaitReason::StartDelay(until) => at(*until, "It starts.", "policies 8.12"),
             WaitReason::Leftovers(LeftoverWait { until: Some(until), .. }) => at(*until, "It starts.", "policies 22.1"),
             WaitReason::Provider(_) => {
                 let until = self.group(id).provider_wait?.until?;
-                at(until, "It starts although what it depends on is not ready.", "policies 11.19")
+                at(until, "It starts even if its dependencies are not ready.", "policies 11.19")
             }
             WaitReason::ShutDown => {
                 let text = "It starts with the cluster: `systemctl start quorate` on each node.";
@@ -235,7 +237,7 @@ impl State {
         let better = config.preferred_owners.first().filter(|node| **node != runtime.owner)?;
         let (better, owner) = (self.node_name(*better), self.node_name(runtime.owner));
         if config.failback_allowed {
-            let text = format!("It goes back to {better}, which it prefers, when that can take it again.");
+            let text = format!("It goes back to its preferred node {better} when that node can take it again.");
             return Some(Statement::new(text).with_rule("policies 7.4"));
         }
         let text = format!("It stays on {owner} although it prefers {better}: its AutoFailbackType is 0.");
@@ -265,13 +267,15 @@ impl State {
                 Statement::new("It does not fail over when a resource fails: its limit is 0.")
                     .with_rule("policies 6.12")
             }
-            0 => Statement::new("It may fail over again when a resource fails; until then it stays.")
+            0 => Statement::new("It may fail over again when a resource fails; until then it stays on its node.")
                 .with_rule("policies 6.9")
                 .due_in(left.period_ms),
             attempts => {
                 let times = if attempts == 1 { "once more".into() } else { format!("{attempts} more times") };
-                Statement::new(format!("When a resource fails for good, it may fail over {times} within {period}."))
-                    .with_rule("policies 6.8")
+                Statement::new(format!(
+                    "If a resource fails and has no restarts left, the group may fail over {times} within {period}."
+                ))
+                .with_rule("policies 6.8")
             }
         }
     }

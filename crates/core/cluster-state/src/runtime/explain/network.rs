@@ -11,10 +11,10 @@ impl State {
         let state = self.network_state(id);
         let name = &self.config.networks[&id].name;
         let why = match state {
-            NetworkState::Up => "the interfaces there that work reach each other",
+            NetworkState::Up => "its working interfaces can reach each other",
             NetworkState::Down => "none of its interfaces works",
-            NetworkState::Partitioned => "some of its interfaces do not reach each other",
-            NetworkState::Unavailable | NetworkState::Unknown => "no node is up that has an interface there",
+            NetworkState::Partitioned => "some of its interfaces cannot reach each other",
+            NetworkState::Unavailable | NetworkState::Unknown => "no node with an interface in it is up",
         };
         let nodes = self.config.interfaces_of_network(id).map(|interface| self.interface_statement(interface));
         let is_degraded = matches!(state, NetworkState::Down | NetworkState::Partitioned);
@@ -38,10 +38,10 @@ impl State {
         let (what, rule) = match state {
             NetInterfaceState::Up => ("works", "policies 16.13"),
             NetInterfaceState::Failed if self.has_working_adapter(interface.id) => {
-                ("reaches no other interface of the network", "policies 16.24")
+                ("cannot reach any other interface in the network", "policies 16.24")
             }
             NetInterfaceState::Failed => ("has no carrier, or no address", "policies 16.11"),
-            NetInterfaceState::Unreachable => ("does not reach every other interface", "policies 16.24"),
+            NetInterfaceState::Unreachable => ("cannot reach some of the other interfaces", "policies 16.24"),
             NetInterfaceState::Unavailable | NetInterfaceState::Unknown => {
                 ("does not count: its node is down", "policies 16.12")
             }

@@ -37,16 +37,20 @@ impl State {
         let Some(runtime) = self.runtime.nodes.get(&id) else { return Vec::new() };
         let mut found = Vec::new();
         if runtime.quarantine.is_some() {
-            let text = "It is quarantined and may not join, because its service ended again and again.";
+            let text = "It is quarantined and may not join, because its service failed repeatedly.";
             found.push(Statement::new(text).with_rule("policies 13.5").next(node_command("clear-quarantine", &name)));
         }
         if runtime.incarnation.is_none() {
             found.push(self.down_statement(id));
         }
         if runtime.shut_down {
-            found.push(Statement::new("It stops, because the cluster is shut down.").with_rule("policies 12.35"));
+            found.push(
+                Statement::new("It is stopping because the cluster is shutting down.").with_rule("policies 12.35"),
+            );
         } else if runtime.stopping {
-            found.push(Statement::new("Its service is about to stop: it takes no groups.").with_rule("policies 12.19"));
+            found.push(
+                Statement::new("Its service is about to stop, so it accepts no groups.").with_rule("policies 12.19"),
+            );
         }
         if runtime.state == NodeState::Paused {
             let next = self.suggest_resume(id).unwrap_or_default();
@@ -64,7 +68,7 @@ impl State {
             found.push(Statement::new(text).with_rule("policies 9.21"));
         }
         if self.waits_for_leftovers_on(id, 0) {
-            let text = "Something may still run there, and a group waits until that is certain to be over.";
+            let text = "Something may still be running there, and a group is waiting until it has certainly stopped.";
             found.push(Statement::new(text).with_rule("policies 22").next(node_command("confirm-off", &name)));
         }
         found
@@ -77,7 +81,7 @@ impl State {
         };
         match self.latest_about(ObjectKind::Node, &id.to_string(), ended) {
             Some(event) => Statement::from_event(event).next("quorate node list"),
-            None => Statement::new("Its service has not joined the cluster yet, as far as the events go back.")
+            None => Statement::new("The retained events do not show that its service ever joined the cluster.")
                 .next("quorate node list"),
         }
     }
@@ -91,11 +95,11 @@ impl State {
         let may_join = runtime.incarnation.is_none() && runtime.quarantine.is_none();
         let joins = may_join.then(|| {
             Statement::new(
-                "It joins by itself as soon as its service runs: `systemctl start quorate` there; `journalctl -u quorate` says why it ended.",
+                "It joins automatically once its service is running: run `systemctl start quorate` there; `journalctl -u quorate` shows why it stopped.",
             )
         });
         let back = (drained > 0).then(|| {
-            let text = "What was drained from it comes back when it is resumed with failback.";
+            let text = "The groups drained from it return when it is resumed with failback.";
             let next = self.suggest_resume(id).map(|next| format!("{next} --failback immediate"));
             Statement::new(text).with_rule("policies 12.23").next(next.unwrap_or_default())
         });

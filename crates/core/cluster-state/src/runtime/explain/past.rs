@@ -96,15 +96,15 @@ impl State {
     fn gaps(&self, kind: ObjectKind, at: WallTime, has_refused: bool) -> Vec<String> {
         let mut gaps = Vec::new();
         if self.events.front().is_none_or(|oldest| oldest.wall > at) {
-            gaps.push("The events that are kept do not go back that far.");
+            gaps.push("The retained events do not go back that far.");
         }
         if matches!(kind, ObjectKind::Group | ObjectKind::Resource) && !has_refused {
-            gaps.push("What spoke against other nodes is recorded only when a group is placed.");
+            gaps.push("The reasons against other nodes are recorded only when a group is placed.");
         }
         if kind == ObjectKind::Resource {
-            gaps.push("Of a resource only failures and requests are recorded, not each of its states.");
+            gaps.push("For a resource, only failures and requests are recorded, not every state change.");
         }
-        gaps.push("What was due next is not recorded: instead it says what happened next.");
+        gaps.push("What was scheduled next is not recorded; what actually happened next is shown instead.");
         gaps.into_iter().map(Into::into).collect()
     }
 }
@@ -113,8 +113,8 @@ fn summary(subject: &Subject, status: &PastStatus) -> String {
     let (kind, name) = (subject.kind.name(), &subject.name);
     let label = if subject.kind == ObjectKind::Node { name.clone() } else { format!("{kind} \"{name}\"") };
     match (status.state.as_str(), status.owner.as_str()) {
-        ("", "") => format!("The events do not say in which state {label} was."),
-        ("", owner) => format!("The events say of {label} only that it was on {owner}."),
+        ("", "") => format!("The events do not show what state {label} was in."),
+        ("", owner) => format!("The events show only that {label} was on {owner}."),
         (state, "") => format!("According to the events, {label} was {state}."),
         (state, owner) => format!("According to the events, {label} was {state} on {owner}."),
     }

@@ -25,7 +25,7 @@ impl State {
             Some(obstacle) if !matches!(runtime.state, ResourceState::Online) => {
                 summary = format!("{summary} {}", obstacle.text);
             }
-            _ if !status.is_empty() => summary = format!("{summary} It says: {}", with_period(&status)),
+            _ if !status.is_empty() => summary = format!("{summary} It reports: {}", with_period(&status)),
             _ => {}
         }
         let mut upcoming = self.resource_upcoming(id);
@@ -56,7 +56,7 @@ impl State {
             waiting.iter().map(|waiting| self.wait_statement(config.group, waiting)).collect();
         found.extend(self.resource_obstacle(id));
         if config.in_maintenance && runtime.recovery != Recovery::AfterMaintenance {
-            let text = "It is in maintenance mode: its health does not count, and it is not recovered.";
+            let text = "It is in maintenance mode: its health checks are ignored, and it is not recovered.";
             let next = format!("{} off", resource_command("maintenance", &config.name));
             found.push(Statement::new(text).with_rule("policies 4.12").next(next));
         }
@@ -75,7 +75,7 @@ impl State {
         match runtime.state {
             ResourceState::Failed => Some(self.failure_statement(id, runtime)),
             ResourceState::Offline if !self.desired_online(id) => {
-                let text = format!("Resource \"{name}\" is not to be online: only a request starts it.");
+                let text = format!("Resource \"{name}\" is set to stay offline: only a request starts it.");
                 Some(
                     Statement::new(text)
                         .with_rule("policies 2")
@@ -136,7 +136,7 @@ impl State {
                 upcoming.push(Statement::new(text).with_rule("policies 5.2").due_in(at.since_ms(self.time)));
             }
             Recovery::RetryAt(at) => {
-                let text = format!("Resource \"{name}\" is tried again, with a fresh budget of restarts.");
+                let text = format!("Resource \"{name}\" is retried with a fresh restart budget.");
                 upcoming.push(Statement::new(text).with_rule("policies 5.4").due_in(at.since_ms(self.time)));
             }
             _ => {}
@@ -152,7 +152,7 @@ impl State {
             upcoming.push(Statement::new(text).due_in(ready.since_ms(self.time)));
         }
         if let Some(until) = runtime.pending_until {
-            let text = format!("Resource \"{name}\" is ended, unless its host has reported progress by then.");
+            let text = format!("Resource \"{name}\" is terminated unless its host has reported progress by then.");
             upcoming.push(Statement::new(text).with_rule("policies 3.4").due_in(until.since_ms(self.time)));
         }
         upcoming
@@ -174,7 +174,7 @@ impl State {
             _ => "its group fails over",
         };
         let text = match self.restarts_left(id).attempts {
-            0 => format!("If it fails now, {then}: no restart is left."),
+            0 => format!("If it fails now, {then}: no restarts are left."),
             restarts => {
                 let period = rounded_duration(config.restart_period_ms.into());
                 let times = if restarts == 1 { "once".into() } else { format!("{restarts} times") };

@@ -141,7 +141,7 @@ async fn send(
 }
 
 async fn run_blocking<T: Send + 'static>(build: impl FnOnce() -> T + Send + 'static) -> Result<T, Status> {
-    spawn_blocking(build).await.map_err(|error| Status::internal(format!("the answer cannot be made: {error}")))
+    spawn_blocking(build).await.map_err(|error| Status::internal(format!("cannot build the response: {error}")))
 }
 
 fn refused(refusal: &Refusal) -> ChunkedList {

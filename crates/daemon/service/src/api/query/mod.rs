@@ -262,7 +262,8 @@ fn subject_id(state: &State, filter: &wire::SubjectFilter) -> Result<(ObjectKind
 /// Reads all values from one published state, so the batch is consistent (CLUSREG_DATABASE_ISOLATE_READ).
 fn read_batch(state: &State, request: wire::ReadBatchQuery) -> Result<wire::ReadBatchResult, Refusal> {
     if request.steps.len() > BATCH_READS_MAX {
-        let message = format!("A batch reads at most {BATCH_READS_MAX} values, this one {}", request.steps.len());
+        let message =
+            format!("A batch can read at most {BATCH_READS_MAX} values, but this one reads {}", request.steps.len());
         return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message));
     }
     let read = |step: &wire::ReadStep| {
@@ -322,5 +323,5 @@ fn key_not_found(path: &str) -> Refusal {
 }
 
 pub fn unsupported_query() -> Refusal {
-    Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, "The query is not one that this version understands")
+    Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, "This version does not understand the query")
 }

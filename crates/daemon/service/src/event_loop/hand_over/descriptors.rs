@@ -51,7 +51,8 @@ fn seal(memory: &[u8]) -> Result<File> {
 
 /// Receives what [`pack`] sent, leaving the socket empty.
 pub(super) fn unpack(socket: BorrowedFd<'_>) -> Result<(Vec<u8>, Vec<OwnedFd>)> {
-    let invalid_input = || Error::new(ErrorKind::InvalidData, "standard input is not what a service hands over");
+    let invalid_input =
+        || Error::new(ErrorKind::InvalidData, "standard input does not contain the hand-over data of a service");
     let mut space = [MaybeUninit::uninit(); cmsg_space!(ScmRights(DESCRIPTORS_MAX))];
     let mut ancillary = RecvAncillaryBuffer::new(&mut space);
     let mut marker = [0];

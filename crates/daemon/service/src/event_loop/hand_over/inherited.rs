@@ -33,9 +33,9 @@ impl Inherited {
         let (bytes, descriptors) = descriptors::unpack(socket.as_fd())?;
         drop(socket);
         let memory = host_proto::handover::decode_memory(&bytes)
-            .map_err(|error| invalid(format!("what the service handed over cannot be read: {error}")))?;
+            .map_err(|error| invalid(format!("the hand-over data cannot be decoded: {error}")))?;
         if memory.pid != std::process::id() {
-            return Err(invalid(format!("what was handed over is for the process {}, not for this one", memory.pid)));
+            return Err(invalid(format!("the hand-over data is for process {}, not for this one", memory.pid)));
         }
         if descriptors.len() != memory.descriptors.len() {
             return Err(invalid("not all descriptors were handed over".into()));
@@ -66,7 +66,11 @@ impl Inherited {
         let same = settings.node_id == self.memory.node
             && settings.storage == self.memory.storage
             && instance.is_some_and(|instance| instance.0[..] == self.memory.cluster_instance[..]);
-        if same { Ok(()) } else { Err(Error::other("the settings are of another node than the one that goes on")) }
+        if same {
+            Ok(())
+        } else {
+            Err(Error::other("the settings belong to a different node than the one being handed over"))
+        }
     }
 
     pub(crate) fn identity(&self) -> Result<Identity> {

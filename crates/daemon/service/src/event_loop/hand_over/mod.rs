@@ -78,7 +78,7 @@ impl EventLoop {
         if self.loop_state.hand_over.responder.is_some()
             || self.node.hand_over_step(crate::system::clock::boot_time()) != HandOverStep::None
         {
-            return Err(refusal("This service is being replaced already").next("quorate status"));
+            return Err(refusal("This service is already being replaced").next("quorate status"));
         }
         if self.is_stop_requested() {
             return Err(stopping_refusal());
@@ -117,7 +117,7 @@ impl EventLoop {
     }
 
     fn refuse_hand_over(&mut self, refusal: Refusal) {
-        tracing::warn!("the service is not replaced: {}", refusal.message);
+        tracing::warn!("the service was not replaced: {}", refusal.message);
         if let Some(responder) = self.loop_state.hand_over.responder.take() {
             drop(responder.send(Err(refusal)));
         }
@@ -138,7 +138,7 @@ impl EventLoop {
             }
             HandOverStep::Ready if self.host.has_finished() => {
                 self.node.handle(now, Input::HandOverFailed);
-                let message = "The service was not replaced: what it runs is being taken offline";
+                let message = "The service was not replaced: its resources are being taken offline";
                 self.refuse_hand_over(Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("quorate status"));
             }
             HandOverStep::Ready if self.is_log_flushed() => self.hand_over(inbox),
@@ -194,7 +194,7 @@ impl EventLoop {
             return Err(Error::other("the service was asked to stop"));
         }
         crate::system::systemd_notify::reloading();
-        tracing::info!("this program ends here, and the next one goes on");
+        tracing::info!("handing over to the next program");
         let error = descriptors::exec_program(&self.loop_state.hand_over.program, &successor_args(), inheritance);
         rustix::stdio::dup2_stdin(&input)?;
         self.host.restore_signals();
@@ -238,10 +238,10 @@ fn probe_program(program: &std::path::Path, protocol: u32, events: &EventSender)
     let result = match resource_host::versions::query(program) {
         Err(error) => Err(error.to_string()),
         Ok(versions) if !versions.host_protocols.contains(&protocol) => {
-            Err(format!("it does not understand version {protocol} of the resource host that runs"))
+            Err(format!("it does not support protocol version {protocol} of the running resource host"))
         }
         Ok(versions) if !versions.hand_over_formats.contains(&FORMAT_VERSION) => {
-            Err("it does not understand what this version hands over".into())
+            Err("it does not support the hand-over format of this version".into())
         }
         Ok(versions) => Ok(versions.levels),
     };
@@ -255,8 +255,8 @@ fn stopping_refusal() -> Refusal {
 
 fn incompatible_refusal(reason: &str) -> Refusal {
     let message = format!(
-        "The service cannot be replaced by the program that is installed now: {reason}. What runs here goes on under the present one; a \
-         restart, which moves it to other nodes, brings the new one"
+        "The service cannot be replaced by the installed program: {reason}. Resources keep running under the \
+         current program; a restart moves them to other nodes and starts the new one"
     );
     Refusal::new(Win32Code::ERROR_REVISION_MISMATCH, message).next("systemctl restart quorate")
 }

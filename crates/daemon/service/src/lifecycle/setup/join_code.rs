@@ -52,14 +52,15 @@ impl JoinVerifier {
     pub fn check(&mut self, now: Instant, transcript: &Said<'_>, proof: &[u8]) -> std::result::Result<(), Refusal> {
         if let Some(left) = self.locked_until.and_then(|until| until.checked_duration_since(now)) {
             let seconds = left.as_secs() + 1;
-            let message =
-                format!("Too many wrong join codes were tried on this machine: it takes none for another {seconds} s");
+            let message = format!(
+                "Too many wrong join codes were tried on this machine: it accepts none for another {seconds} s"
+            );
             return Err(Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message).next("quorate node join-code"));
         }
         let used = self.nonces.iter().position(|(nonce, _)| nonce == transcript.nonce);
         let fresh = used.and_then(|at| self.nonces.remove(at));
         if fresh.is_none_or(|(_, issued_at)| now.duration_since(issued_at) >= NONCE_LIFETIME) {
-            let message = "The proof of the join code comes too late, or for the second time";
+            let message = "The proof of the join code has expired or was already used";
             return Err(Refusal::new(Win32Code::ERROR_INVALID_DATA, message).next("quorate node add"));
         }
         if self.code.check(transcript, proof) {
@@ -83,7 +84,7 @@ impl JoinVerifier {
         self.failures = 0;
         self.locked_until = Some(now + self.lockout);
         tracing::error!(
-            "{FAILURES_MAX} wrong join codes were tried: there is a new code, and none is taken for {} s",
+            "{FAILURES_MAX} wrong join codes were tried: the code was replaced, and none is accepted for {} s",
             self.lockout.as_secs()
         );
         self.lockout = (self.lockout * 2).min(LOCKOUT_MAX);

@@ -51,7 +51,7 @@ impl UnconfiguredMachine {
     pub fn check_unconfigured(&self) -> Result<(), Status> {
         match *self.configured.borrow() {
             false => Ok(()),
-            true => Err(Status::unavailable("this machine is just becoming a node")),
+            true => Err(Status::unavailable("this machine is being configured as a node")),
         }
     }
 
@@ -63,8 +63,8 @@ impl UnconfiguredMachine {
             return Ok(());
         }
         let message = format!(
-            "This machine has the state of a node in {} and no settings for it in {}: put the settings back, or remove the state when \
-             the cluster has evicted that node",
+            "This machine has the state of a node in {} and no settings for it in {}: restore the settings, or \
+             remove the state if the cluster has evicted that node",
             state_dir.display(),
             self.options.settings.display()
         );
@@ -87,8 +87,10 @@ impl UnconfiguredMachine {
     }
 
     pub fn challenge(&self) -> Result<wire::Unconfigured, Refusal> {
-        let nonce =
-            self.verifier().challenge(Instant::now()).map_err(|error| io_refusal("No nonce could be drawn", &error))?;
+        let nonce = self
+            .verifier()
+            .challenge(Instant::now())
+            .map_err(|error| io_refusal("A nonce cannot be generated", &error))?;
         let version = env!("CARGO_PKG_VERSION").to_owned();
         let cloud_type = super::cloud_type().into();
         Ok(wire::Unconfigured { nonce: nonce.to_vec().into(), host_name: host_name(), version, cloud_type })
@@ -223,7 +225,7 @@ impl UnconfiguredMachine {
             ("", []) => return refuse("This machine has no address that other machines could reach".into()),
             ("", _) => {
                 return refuse(format!(
-                    "This machine has several addresses ({}): say which other nodes are to use",
+                    "This machine has several addresses ({}): specify which one other nodes should use",
                     list()
                 ));
             }
@@ -235,7 +237,7 @@ impl UnconfiguredMachine {
         // Test with UDP, which heartbeats need on this address too; this service still holds the TCP port.
         match UdpSocket::bind(address) {
             _ if address.ip().is_unspecified() || address.port() == 0 => {
-                refuse(format!("{address} is not where other nodes could reach this machine"))
+                refuse(format!("{address} is not an address at which other nodes could reach this machine"))
             }
             Err(error) if error.kind() == ErrorKind::AddrNotAvailable => {
                 refuse(format!("{} is not an address of this machine, which has {}", address.ip(), list()))
@@ -261,7 +263,7 @@ fn host_name() -> String {
 fn default_node_name() -> Result<String, Refusal> {
     let name = host_name();
     name::check_node_name(&name).map_err(|refusal| {
-        let message = format!("The host name of this machine does not do as the name of a node: {}", refusal.message);
+        let message = format!("The host name of this machine is not a valid node name: {}", refusal.message);
         Refusal::new(refusal.code, message).next("quorate cluster create NAME --node-name NODE")
     })?;
     Ok(name)

@@ -93,7 +93,7 @@ async fn wait(
     let outcome = tokio::select! {
         _ = configured.wait_for(|configured| *configured) => SetupOutcome::Configured,
         _ = stop.requested() => SetupOutcome::Stopped,
-        result = &mut servers => return Err(result.err().unwrap_or_else(|| Error::other("a server ended by itself"))),
+        result = &mut servers => return Err(result.err().unwrap_or_else(|| Error::other("a server stopped unexpectedly"))),
     };
     // Finish in-flight requests before the listeners are closed.
     shutdown_sender.send_replace(true);
@@ -154,8 +154,8 @@ fn announce(machine: &UnconfiguredMachine) {
     tracing::warn!(
         socket = %options.socket.display(),
         listen = %machine.listen(),
-        "this machine is not a node of a cluster yet, because there is no {}: make a cluster with `quorate cluster create NAME`, or \
-         show the code with which a cluster takes this machine in with `quorate node join-code`",
+        "this machine is not a node of a cluster yet, because there is no {}: create a cluster with `quorate \
+         cluster create NAME`, or show the code for adding this machine to a cluster with `quorate node join-code`",
         options.settings.display()
     );
     if let Err(refusal) = machine.check_no_leftover_state() {

@@ -37,7 +37,7 @@ pub fn reset(settings_file: &Path, state_dir: &Path) -> std::result::Result<Rese
         Refusal::new(Win32Code::ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP, message).next("quorate node reset --force")
     };
     let Some(_lock) = lock(state_dir).map_err(failed)? else {
-        let message = format!("The service of node {} runs: stop it first", node_name.as_deref().unwrap_or("?"));
+        let message = format!("The service of node {} is running: stop it first", node_name.as_deref().unwrap_or("?"));
         return Err(Refusal::new(Win32Code::ERROR_CLUSTER_NODE_UP, message).next("systemctl stop quorate"));
     };
     resource_host::leftovers::clean_up(state_dir).map_err(|error| failed(std::io::Error::other(error)))?;

@@ -19,8 +19,8 @@ impl UnconfiguredCluster {
     fn refusal(&self) -> Result<wire::Refusal, Status> {
         self.0.check_unconfigured()?;
         let refusal = self.0.check_no_leftover_state().err().unwrap_or_else(|| {
-            let message = "This machine is not a node of a cluster yet: make a cluster here, or have one take this machine in with the \
-                           code that quorate node join-code shows";
+            let message = "This machine is not a node of a cluster yet: create a cluster here, or add this machine to one with \
+             the code that quorate node join-code shows";
             Refusal::new(Win32Code::ERROR_CLUSTER_NOT_INSTALLED, message).next("quorate cluster create NAME")
         });
         Ok((&refusal).into())

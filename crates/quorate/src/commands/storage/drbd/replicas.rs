@@ -17,7 +17,7 @@ pub(super) fn check_settings(resource: &str) -> Result<(), Failure> {
     };
     let volumes = drbdadm(&["sh-dev", resource])?.lines().filter(|line| !line.trim().is_empty()).count();
     if volumes != 1 {
-        let message = format!("{resource} has {volumes} volumes: make a resource of DRBD for each");
+        let message = format!("{resource} has {volumes} volumes; create a separate DRBD resource for each");
         return refuse(message, format!("drbdadm dump {resource}"));
     }
     let Ok(settings) = run("drbdsetup", &["show", resource]) else {
@@ -25,7 +25,7 @@ pub(super) fn check_settings(resource: &str) -> Result<(), Failure> {
     };
     match missing_setting(&settings) {
         Some(setting) => {
-            let message = format!("writes of {resource} could be lost without `{setting}` in /etc/drbd.d");
+            let message = format!("writes to {resource} could be lost without `{setting}` in /etc/drbd.d");
             refuse(message, format!("drbdadm adjust {resource}"))
         }
         None => Ok(()),
@@ -54,7 +54,7 @@ fn run(program: &str, args: &[&str]) -> Result<String, Failure> {
         ErrorKind::NotFound => {
             refuse(format!("{program} is not installed on this node")).next("apt install drbd-utils")
         }
-        _ => refuse(format!("{program} cannot be run: {error}")),
+        _ => refuse(format!("cannot run {program}: {error}")),
     })?;
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     if output.status.success() {
@@ -63,8 +63,8 @@ fn run(program: &str, args: &[&str]) -> Result<String, Failure> {
     let combined_output = text(&output.stdout) + &text(&output.stderr);
     // Skip the noise around the reason: DRBD's version numbers and the trace of its programs calling each other.
     let is_reason = |line: &&str| !line.is_empty() && !line.starts_with("Command '");
-    let reason = combined_output.lines().map(str::trim).rfind(is_reason).unwrap_or("it does not say why");
-    Err(refuse(format!("`{program} {}` was refused: {reason}", args.join(" "))))
+    let reason = combined_output.lines().map(str::trim).rfind(is_reason).unwrap_or("no reason given");
+    Err(refuse(format!("`{program} {}` failed: {reason}", args.join(" "))))
 }
 
 #[cfg(test)]

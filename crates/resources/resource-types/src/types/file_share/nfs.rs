@@ -36,15 +36,18 @@ impl Export {
         let path = shared_path(start)?.trim_end_matches('/').to_owned();
         if path.is_empty() || path.contains(char::is_whitespace) {
             return Err(format!(
-                "Path `{path}` cannot be exported: NFS wants a folder below / without blanks in its path"
+                "Path `{path}` cannot be exported: NFS needs a directory below / with no spaces in its path"
             ));
         }
         let clients: Vec<String> = start.list(CLIENTS).iter().map(|client| client.trim().to_owned()).collect();
         if clients.is_empty() {
-            return Err("Clients has to say who may use it, as 10.0.0.0/24: NFS asks for no password".into());
+            return Err(
+                "Clients has to say who may use it, such as 10.0.0.0/24, because NFS does not ask for a password"
+                    .into(),
+            );
         }
         if let Some(bad) = clients.iter().find(|client| client.is_empty() || client.contains(char::is_whitespace)) {
-            return Err(format!("Clients has `{bad}`, which is no client"));
+            return Err(format!("Clients contains `{bad}`, which is not a valid client"));
         }
         let access = if start.dword(READ_ONLY, 0) == 1 { "ro" } else { "rw" };
         let mut options = format!("{access},sync,no_subtree_check,fsid={}", start.resource);
@@ -58,7 +61,7 @@ impl Export {
 
     pub(crate) async fn publish(&self, context: &Context) -> Result<(), Failure> {
         if server_threads() == 0 {
-            let message = "the kernel's NFS server does not run on this node: systemctl enable --now nfs-server";
+            let message = "the kernel's NFS server is not running on this node: systemctl enable --now nfs-server";
             return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
         }
         for client in &self.clients {
@@ -82,7 +85,7 @@ impl Export {
             return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
         }
         for client in close_files(context, &self.path).await {
-            context.log(Stream::Host, &format!("the files were closed that client {client} had open on the disk"));
+            context.log(Stream::Host, &format!("closed the files that client {client} had open on the disk"));
         }
         Ok(())
     }

@@ -65,16 +65,18 @@ impl SmbShare {
         let start = &context.start;
         let name = start.text(SHARE_NAME).trim().to_owned();
         check_share_name(&name)?;
-        let address = |text: &String| text.trim().parse().map_err(|_| format!("Addresses has `{text}`, which is none"));
+        let address = |text: &String| {
+            text.trim().parse().map_err(|_| format!("Addresses contains `{text}`, which is not an IP address"))
+        };
         let addresses: Vec<IpAddr> = start.list(FILE_SHARE_ADDRESSES).iter().map(address).collect::<Result<_, _>>()?;
         if addresses.is_empty() {
-            return Err("its group has no IP Address at which clients could find it".into());
+            return Err("its group has no IP Address through which clients could reach it".into());
         }
         let directory = context.node.state_dir.join("file-servers").join(start.group.to_string());
         let state = match start.text(STATE_DIRECTORY).trim() {
             "" => directory.clone(),
             given if given.starts_with('/') => PathBuf::from(given),
-            given => return Err(format!("StateDirectory is `{given}`, and has to begin with /")),
+            given => return Err(format!("StateDirectory is `{given}`, but has to begin with /")),
         };
         let server_name = match start.text(FILE_SHARE_SERVER).trim() {
             "" => net_bios_name(&start.group_name),
@@ -183,7 +185,7 @@ impl SmbShare {
             // The other shares may be stopping the server right now.
             && server.exited_within(STOP_TIMEOUT).await.is_none()
         {
-            context.log(Stream::Host, &format!("smbd could not be told to {}: {why}", args.join(" ")));
+            context.log(Stream::Host, &format!("could not send {} to smbd: {why}", args.join(" ")));
         }
     }
 
@@ -232,13 +234,13 @@ fn check_port(addresses: &[IpAddr]) -> Result<(), Failure> {
     match addresses.iter().find(is_in_use) {
         None => Ok(()),
         Some(address) => Err(failed(format!(
-            "another program listens at port {PORT} of {address}; the machine's own Samba is ended by `systemctl disable --now smbd` (Red Hat: smb)"
+            "another program listens on port {PORT} of {address}; stop the machine's own Samba with `systemctl disable --now smbd` (Red Hat: smb)"
         ))),
     }
 }
 
 pub(crate) fn exit_failure(exit: Exit) -> Failure {
-    failed(format!("smbd {exit}; quorate resource log has what it said"))
+    failed(format!("smbd {exit}; quorate resource log shows its output"))
 }
 
 fn failed(message: String) -> Failure {
@@ -253,10 +255,10 @@ pub fn check_share_name(name: &str) -> Result<(), String> {
     match name {
         "" => Err("ShareName is not set".into()),
         _ if name.chars().count() > 80 || name.contains(is_bad) => Err(format!(
-            "ShareName `{name}` cannot be the name of a share: it has at most 80 characters, and none of {FORBIDDEN}"
+            "ShareName `{name}` is not a valid share name: it may have at most 80 characters, and none of {FORBIDDEN}"
         )),
         _ if RESERVED.iter().any(|reserved| name.eq_ignore_ascii_case(reserved)) => {
-            Err(format!("ShareName `{name}` means something else to Samba"))
+            Err(format!("ShareName `{name}` is reserved by Samba"))
         }
         _ => Ok(()),
     }
@@ -278,7 +280,7 @@ fn literal_path(start: &Start) -> Result<&str, String> {
     let path = shared_path(start)?;
     match path.contains('%') {
         false => Ok(path),
-        true => Err(format!("Path is `{path}`, and Samba cannot serve a folder with a % in its path")),
+        true => Err(format!("Path is `{path}`, but Samba cannot serve a directory with a % in its path")),
     }
 }
 
@@ -317,7 +319,7 @@ fn section(name: &str, start: &Start) -> Result<String, String> {
             true => lines.push(option.trim().to_owned()),
             false => {
                 return Err(format!(
-                    "Options has `{option}`, which is no NAME = VALUE; in a value, a comma is typed as \\,"
+                    "Options contains `{option}`, which is not NAME = VALUE; type a comma in a value as \\,"
                 ));
             }
         }
@@ -326,9 +328,7 @@ fn section(name: &str, start: &Start) -> Result<String, String> {
         return Err(format!("`{}` has to be one line", line.escape_debug()));
     }
     if let Some(line) = lines.iter().find(|line| line.trim_end().ends_with('\\')) {
-        return Err(format!(
-            "`{line}` cannot end with a backslash: Samba would take the next setting for a part of it"
-        ));
+        return Err(format!("`{line}` cannot end with a backslash: Samba would treat the next setting as part of it"));
     }
     Ok(format!("\n[{name}]\n\t{}\n", lines.join("\n\t")))
 }

@@ -38,8 +38,8 @@ impl LoadBalancerProbes {
 
     pub(crate) fn description(&self) -> String {
         match self.responder.problem() {
-            None => format!("load balancers are answered on port {}", self.port),
-            Some(why) => format!("load balancers are not answered on port {}: {why}", self.port),
+            None => format!("answering load balancer probes on port {}", self.port),
+            Some(why) => format!("not answering load balancer probes on port {}: {why}", self.port),
         }
     }
 

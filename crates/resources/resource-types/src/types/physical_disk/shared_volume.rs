@@ -29,7 +29,7 @@ impl ServedVolume {
     /// Starts serving the volume. `mounts` describes where the disk is mounted.
     pub(crate) async fn start(context: &Context, mounts: &str) -> Result<ServedVolume, Failure> {
         let server = context.disks().serve(context, context.start.list(VOLUME_MEMBERS)).await?;
-        let mounts = format!("{mounts}, which all nodes have as {}", context.start.text(SHARED_VOLUME));
+        let mounts = format!("{mounts}, available on all nodes as {}", context.start.text(SHARED_VOLUME));
         context.set_status(&mounts);
         Ok(ServedVolume { server, status: mounts, frozen: None, lost: None })
     }
@@ -83,7 +83,7 @@ impl ServedVolume {
             request.seconds <= BACKUP_S_MAX && (named.is_empty() || fold::equals(named, name))
         });
         let request = request.ok_or_else(|| {
-            let message = format!("a backup has the name of the volume, and lasts {BACKUP_S_MAX} s at most");
+            let message = format!("a backup request must name this volume and last at most {BACKUP_S_MAX} s");
             Failure::new(Win32Code::ERROR_INVALID_PARAMETER, message)
         })?;
         self.set_backup(context, &request).await
@@ -99,7 +99,7 @@ impl ServedVolume {
         // Kill the process of any earlier freeze, which would thaw the volume too soon.
         self.frozen = None;
         self.frozen = Some(context.disks().freeze(context, seconds).await?);
-        let text = format!("{}; nothing is written for {seconds} s at most, for a backup", self.status);
+        let text = format!("{}; writes are frozen for up to {seconds} s for a backup", self.status);
         context.update_status(&StatusUpdate::healthy(text));
         Ok(())
     }

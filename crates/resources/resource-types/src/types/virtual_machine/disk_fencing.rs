@@ -46,7 +46,7 @@ pub(crate) async fn disk_to_reserve(context: &Context) -> Result<Option<DiskSpec
     let (configured, real) = (start.text(IMAGE).trim(), query("realpath", &[]).await?);
     let device = real.strip_prefix(DEVICES).filter(|_| configured.starts_with(DEVICES));
     let device =
-        device.ok_or_else(|| format!("Image {configured} is a device: name it by its path in /dev/disk/by-id"))?;
+        device.ok_or_else(|| format!("Image {configured} is a device: specify it by its path in /dev/disk/by-id"))?;
     let is_group_disk = start.list(GROUP_DISKS).iter().any(|id| disks.has_device(id, device));
     if is_group_disk || start.dword(USE_RESERVATIONS, 1) == 0 {
         return Ok(None);
@@ -54,8 +54,8 @@ pub(crate) async fn disk_to_reserve(context: &Context) -> Result<Option<DiskSpec
     let id = disks.id_of(device).ok_or_else(|| {
         let next = format!("quorate resource set {} {USE_RESERVATIONS}=0", shell_word(&start.resource_name));
         format!(
-            "Image {configured} is not a whole disk by its path in /dev/disk/by-id, so it cannot be reserved. To use it all the same, and have the \
-             group wait for a silent node: `{next}`"
+            "Image {configured} is not a whole disk in /dev/disk/by-id, so it cannot be reserved. To use it anyway, and \
+             make the group wait for an unreachable node: `{next}`"
         )
     })?;
     let from_others = start.dword(TAKE_FROM_OTHERS, 0) == 1;

@@ -47,7 +47,7 @@ pub(crate) async fn read_format(context: &Context, image: &str) -> Result<&'stat
 pub fn detect_format(image: &str, header: &[u8]) -> Result<ImageFormat, &'static str> {
     let has_extension = |format| Path::new(image).extension().is_some_and(|end| end.eq_ignore_ascii_case(format));
     if header.len() < HEADER_BYTES {
-        return Err("is empty or cut short");
+        return Err("is empty or truncated");
     }
     if has_extension("raw") || !header.starts_with(MAGIC) {
         return if has_extension("qcow2") { Err("is damaged: it has no qcow2 header") } else { Ok(ImageFormat::Raw) };
