@@ -158,7 +158,7 @@ gone() {
     must role create file-server Home --protocol nfs --share /srv/files/home --client 10.0.0.0/24 --address 10.0.0.91 --owner n1 \
         LooksAlivePollInterval=1000 IsAlivePollInterval=2000 $ONCE
     on 1 rmdir /srv/files/home
-    says Home-home "is no folder"
+    says Home-home "is not a directory"
     nothing_else_waits
     must group delete Home --force
 }
