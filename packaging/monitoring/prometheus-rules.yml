@@ -9,7 +9,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} gives no metrics: its service is stopped, or cannot be reached"
+          summary: "{{ $labels.instance }} provides no metrics: its service is stopped or unreachable"
       - alert: QuorateNoQuorum
         expr: max by (job) (quorate_quorum) == 0
         for: 30s
@@ -29,18 +29,18 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "Group {{ $labels.group }} is to run, and is {{ $labels.state }}"
+          summary: "Group {{ $labels.group }} should be online, but is {{ $labels.state }}"
       - alert: QuorateNoVoteToSpare
         expr: max by (job) (quorate_votes_present - quorate_votes_needed) == 0 and max by (job) (quorate_votes_needed) > 1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The next loss of a vote stops the cluster of {{ $labels.job }}"
+          summary: "Losing one more vote would stop the cluster of {{ $labels.job }}"
       - alert: QuorateFlapping
         expr: max by (job, group) (increase(quorate_failovers_total[1h])) > 2
         labels: { severity: warning }
         annotations:
-          summary: "Group {{ $labels.group }} fails over again and again"
+          summary: "Group {{ $labels.group }} fails over repeatedly"
       - alert: QuorateHealthFault
         expr: max by (job) (quorate_health_faults) > 0
         for: 5m
@@ -64,13 +64,13 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The disk of {{ $labels.instance }} takes long to write: every change of the cluster waits for it"
+          summary: "The disk of {{ $labels.instance }} writes slowly, which delays every change to the cluster"
       - alert: QuorateDiskAlmostFull
         expr: quorate_disk_free_bytes < 500e6
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has little room left; without any its service ends"
+          summary: "{{ $labels.instance }} is low on disk space; its service stops when the disk is full"
       - alert: QuorateAlertGivenUp
         expr: sum by (job) (increase(quorate_alerts_total{outcome="given_up"}[1h])) > 0
         labels: { severity: warning }

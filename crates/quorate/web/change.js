@@ -101,16 +101,12 @@ export class ChangeDialog extends Component {
             h('h2', { id: 'change-title' }, asked.title),
             choice && h('label', null, `${choice.label} `, h('select', { onChange: choose }, options)),
             isOutdated &&
-                h(
-                    'p',
-                    { role: 'alert' },
-                    'Something has happened since the plan, so nothing was done. This is the plan now:',
-                ),
+                h('p', { role: 'alert' }, 'The cluster has changed, so nothing was done. This is the new plan:'),
             h('section', { 'aria-live': 'polite', 'aria-busy': !plan && !refusal }, this.outcome(plan, refusal)),
             h(
                 'label',
                 null,
-                'Why (kept with the event) ',
+                'Reason (recorded in the event) ',
                 h('input', {
                     value: reason,
                     maxLength: 512,
@@ -121,7 +117,7 @@ export class ChangeDialog extends Component {
             h(
                 'p',
                 { class: 'buttons' },
-                h('button', { type: 'submit', class: 'do', disabled: !plan?.token || isBusy }, 'Do it'),
+                h('button', { type: 'submit', class: 'do', disabled: !plan?.token || isBusy }, 'Apply'),
                 h('button', { type: 'button', onClick: () => this.element?.close() }, 'Cancel'),
             ),
         ];
@@ -141,7 +137,7 @@ export class ChangeDialog extends Component {
     /** @param {Plan | null} plan @param {Refusal | null} refusal */
     outcome(plan, refusal) {
         if (refusal) return refused(refusal);
-        return plan ? planned(plan) : h('p', { class: 'quiet' }, 'Working out what would happen …');
+        return plan ? planned(plan) : h('p', { class: 'quiet' }, 'Calculating the plan …');
     }
 }
 
@@ -160,18 +156,18 @@ export function planned(plan) {
             name: 'Downtime',
             cell: (/** @type {PlannedGroup} */ it) => (it.effect === 'changes' ? '' : lasting(it.lasts_ms)),
         },
-        { name: 'Why', class: 'text', cell: (/** @type {PlannedGroup} */ it) => it.because },
+        { name: 'Reason', class: 'text', cell: (/** @type {PlannedGroup} */ it) => it.because },
     ];
     if (groups.length === 0 && !isLost) return h('p', null, 'No group moves, stops or starts.');
     return [
         isLost &&
-            h('p', { class: 'bad' }, h('strong', null, 'The nodes that are left have no majority: everything stops.')),
+            h('p', { class: 'bad' }, h('strong', null, 'The remaining nodes have no majority, so everything stops.')),
         h(
             'p',
             null,
             h('strong', null, `${counted(groups.length, 'group')} would change`),
             stops.length > 0 && h('strong', { class: 'bad' }, `, ${stops.length} would stop`),
-            atRest && duration != null ? `. It is over in ${lasting(duration)}.` : '.',
+            atRest && duration != null ? `. Estimated time: ${lasting(duration)}.` : '.',
         ),
         table('Plan', columns, [...stops, ...groups.filter(it => !stops.includes(it))].slice(0, ROWS_MAX)),
         groups.length > ROWS_MAX && h('p', { class: 'quiet' }, `and ${groups.length - ROWS_MAX} more`),

@@ -101,8 +101,8 @@ export class Detail extends Component {
             refusal && refused(refusal),
             verbs(kind, title, now),
             kind === 'node' && this.load(title, now?.state ?? '', loss),
-            isOld && h('p', { class: 'quiet' }, 'It has just changed. Asking again …'),
-            explained ? help(explained) : !refusal && h('p', { class: 'quiet' }, 'Asking why …'),
+            isOld && h('p', { class: 'quiet' }, 'The state has changed. Refreshing …'),
+            explained ? help(explained) : !refusal && h('p', { class: 'quiet' }, 'Loading the explanation …'),
             shown &&
                 'resource_details' in shown &&
                 h('section', null, h('h3', null, 'Resources'), drawing(shown.resource_details)),
@@ -116,7 +116,7 @@ export class Detail extends Component {
         return h(
             'section',
             null,
-            h('p', null, h('a', { href: '#/groups' }, counted(own.length, 'group')), ' here'),
+            h('p', null, h('a', { href: '#/groups' }, counted(own.length, 'group')), ' on this node'),
             loss
                 ? h('div', null, h('h3', null, `If ${node} failed now`), planned(loss))
                 : now !== 'Down' &&
@@ -139,12 +139,7 @@ function focusOnce(element) {
 function verbs(kind, name, now) {
     if (!now) return null;
     if (!mayChange()) {
-        return h(
-            'p',
-            { class: 'quiet' },
-            'You may look and not change anything: ',
-            h('code', null, 'quorate access grant'),
-        );
+        return h('p', { class: 'quiet' }, 'You have read-only access. See ', h('code', null, 'quorate access grant'));
     }
     const button = (/** @type {import('./verbs.js').Verb} */ [verb, words, choice]) =>
         h(

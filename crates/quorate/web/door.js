@@ -79,10 +79,10 @@ export async function follow(tell, lost) {
                 tell(JSON.parse(line));
                 pause = PAUSE_MS;
             }
-            lost('it has ended the connection');
+            lost('it closed the connection');
         } catch (error) {
             if (error instanceof Refused && error.isStranger) return;
-            lost(stop.signal.aborted ? 'it says nothing' : refusalOf(error).message);
+            lost(stop.signal.aborted ? 'the connection timed out' : refusalOf(error).message);
         } finally {
             clearTimeout(silence);
         }
@@ -111,7 +111,7 @@ async function* lines(body, heard) {
 
 /** @param {string} method @param {string} path @param {string} [body] @param {AbortSignal} [signal] */
 async function request(method, path, body = '', signal) {
-    if (!pass) throw new Error('nobody is logged in');
+    if (!pass) throw new Error('not logged in');
     if (!life) await meet();
     const signature = toHex(await crypto.subtle.sign('HMAC', pass.key, encode(`${life}\n${method}\n${path}\n${body}`)));
     const headers = { Authorization: `Quorate ${pass.name} ${signature}` };
@@ -126,7 +126,7 @@ async function meet() {
     const answer = await read(await fetch('/life', { method: 'POST', body: greeting }));
     const said = encode(`service\n${nonce}\n${answer.life}`);
     if (!(await crypto.subtle.verify('HMAC', pass.key, fromHex(answer.proof), said))) {
-        throw new Error('another program has its port');
+        throw new Error('another program is using its port');
     }
     life = answer.life;
 }

@@ -13,7 +13,7 @@ const providers = ({ dependencies }) => [...(dependencies ?? '').matchAll(/\[([^
 
 /** @param {Resource[]} resources */
 export function drawing(resources) {
-    if (resources.length === 0) return h('p', { class: 'none' }, 'It has no resources.');
+    if (resources.length === 0) return h('p', { class: 'none' }, 'This group has no resources.');
     const places = place(resources);
     const at = (/** @type {string} */ name) => places.get(name);
     const lines = resources.flatMap(resource => {
@@ -35,7 +35,7 @@ export function drawing(resources) {
     const height = Math.max(...[...places.values()].map(({ y }) => y)) + HEIGHT;
     return h(
         'div',
-        { class: 'drawing', tabIndex: 0, role: 'region', 'aria-label': 'Resources and what they depend on' },
+        { class: 'drawing', tabIndex: 0, role: 'region', 'aria-label': 'Resources and their dependencies' },
         h('svg', { width, height, 'aria-hidden': 'true' }, lines),
         h(
             'ul',

@@ -58,7 +58,7 @@ export class Events extends Component {
             refusal && refused(refusal),
             h('ol', { class: 'events' }, rows.slice(0, shown).map(event)),
             (older.length === 0 || rows.length > shown) &&
-                h('button', { type: 'button', onClick: () => this.more() }, 'Show older ones'),
+                h('button', { type: 'button', onClick: () => this.more() }, 'Show older events'),
         );
     }
 }

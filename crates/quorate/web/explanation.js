@@ -52,9 +52,9 @@ const part = (title, of, content) => of.length > 0 && h('section', null, h('h3',
 /** What is wrong, and what helps. @param {Explanation} explained */
 export const help = ({ summary, obstacles, ahead, next: commands }) => [
     h('p', { class: 'summary' }, summary),
-    part('What keeps it from running', obstacles, h('ul', null, obstacles.map(statement))),
+    part('What is blocking it', obstacles, h('ul', null, obstacles.map(statement))),
     part(
-        'To try',
+        'What to try',
         commands,
         h(
             'ul',
@@ -62,21 +62,21 @@ export const help = ({ summary, obstacles, ahead, next: commands }) => [
             commands.map(line => h('li', { key: line }, next(line))),
         ),
     ),
-    part('What comes next by itself', ahead, h('ul', null, ahead.map(statement))),
+    part('What happens next', ahead, h('ul', null, ahead.map(statement))),
 ];
 
 /** @type {import('./grid.js').Column<Statement>[]} */
 const NODES = [
     { name: 'Node', cell: it => it.node },
     { name: 'Could run it', cell: it => (it.possible ? 'yes' : 'no') },
-    { name: 'Why', class: 'text', cell: it => [it.text, rule(it.rule)] },
+    { name: 'Reason', class: 'text', cell: it => [it.text, rule(it.rule)] },
 ];
 
 /** How it came to this state. @param {Explanation} explained */
 export const background = ({ placed, nodes, chain, not_recorded: gaps }) => [
-    placed && part('Why it is there', [placed], h('ul', null, statement(placed))),
-    part('The other nodes', nodes, table('The other nodes', NODES, nodes)),
-    part('How it came to this', chain, h('ol', { class: 'events' }, chain.map(event))),
+    placed && part('Why it is on this node', [placed], h('ul', null, statement(placed))),
+    part('Other nodes', nodes, table('Other nodes', NODES, nodes)),
+    part('What led to this', chain, h('ol', { class: 'events' }, chain.map(event))),
     gaps.map(gap => h('p', { class: 'quiet' }, gap)),
 ];
 

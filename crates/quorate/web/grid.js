@@ -146,7 +146,7 @@ export class Grid extends Component {
             ),
             rows.length > 0
                 ? h('div', { role: 'rowgroup', class: 'rows', style: { height: `${rows.length * ROW_PX}px` } }, drawn)
-                : h('p', { class: 'none' }, none ?? 'There are none.'),
+                : h('p', { class: 'none' }, none ?? 'No entries.'),
         );
     }
 }

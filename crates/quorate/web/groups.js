@@ -11,7 +11,7 @@ const CHOICES = [
     ['With a problem', group => group.problem !== null],
     ['Online', group => group.state === 'Online'],
     ['Offline', group => group.state === 'Offline'],
-    ['Under way', group => group.state === 'Pending'],
+    ['In progress', group => group.state === 'Pending'],
 ];
 
 /** @type {import('./grid.js').Column<Group>[]} */
@@ -19,7 +19,7 @@ const COLUMNS = [
     { name: 'Group', class: 'name', cell: group => group.name },
     { name: 'State', class: 'now', cell: group => state(group.state) },
     { name: 'Node', class: 'node', cell: group => group.owner },
-    { name: 'Why', class: 'text', cell: group => group.problem?.cause ?? group.waiting ?? group.failback },
+    { name: 'Reason', class: 'text', cell: group => group.problem?.cause ?? group.waiting ?? group.failback },
     { name: 'Resources', class: 'text more', cell: group => group.resources.join(', ') },
 ];
 
@@ -65,7 +65,7 @@ export class Groups extends Component {
                 keyOf: group => group.id,
                 open: group => show('group', group.id),
                 shown,
-                none: 'No group is like this.',
+                none: 'No matching groups.',
             }),
         );
     }

@@ -135,9 +135,9 @@ function lost() {
         'p',
         { class: 'lost' },
         h('strong', null, `The service of ${node} does not answer: ${why}. `),
-        'What you see is as of ',
+        'This page shows the state as of ',
         time(since.toISOString()),
-        '. The page tries again by itself. On another node: ',
+        ' and reconnects automatically. To use another node, run this there: ',
         h('code', null, 'quorate web'),
     );
 }

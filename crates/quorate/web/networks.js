@@ -14,7 +14,7 @@ export function Networks() {
     const columns = [
         { name: 'Network', cell: network => network.name },
         { name: 'State', cell: network => state(network.state) },
-        { name: 'For', cell: network => ROLES[network.role] },
+        { name: 'Used for', cell: network => ROLES[network.role] },
         { name: 'Subnets', cell: network => network.subnets.join(', ') },
     ];
     const at = (/** @type {ClusterNode} */ node, /** @type {Network} */ network) =>

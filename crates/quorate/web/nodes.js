@@ -17,8 +17,8 @@ export function Nodes({ sought, shown, show }) {
         { name: 'State', class: 'now', cell: node => state(node.state) },
         { name: 'Groups', class: 'number', cell: node => count(node, () => true) },
         { name: 'Problems', class: 'number', cell: node => count(node, group => group.problem !== null) },
-        { name: 'Vote', class: 'now', cell: node => (node.is_leader ? 'leads' : node.is_voter ? 'votes' : '') },
-        { name: 'Why', class: 'text', cell: node => node.problem?.cause ?? node.held?.how },
+        { name: 'Vote', class: 'now', cell: node => (node.is_leader ? 'leader' : node.is_voter ? 'voter' : '') },
+        { name: 'Reason', class: 'text', cell: node => node.problem?.cause ?? node.held?.how },
         { name: 'Address', class: 'text more', cell: node => node.address },
         { name: 'Version', class: 'now more', cell: node => node.version },
     ];
@@ -33,7 +33,7 @@ export function Nodes({ sought, shown, show }) {
             keyOf: node => node.name,
             open: node => show('node', node.name),
             shown,
-            none: 'No node is like this.',
+            none: 'No matching nodes.',
         }),
     );
 }

@@ -12,7 +12,7 @@ const EVENTS = 12;
 /** @param {{ show: (kind: string, name: string) => void }} props */
 export function Overview({ show }) {
     const { quorum, findings, complete } = cluster;
-    if (!quorum) return h('p', { class: 'quiet' }, 'Asking the cluster …');
+    if (!quorum) return h('p', { class: 'quiet' }, 'Loading …');
     // Thousands of groups come after everything else, and nobody has to wait for them to see the nodes.
     const wrong = problems();
     return h(
@@ -20,7 +20,7 @@ export function Overview({ show }) {
         { class: 'overview' },
         complete || !quorum.quorum
             ? verdict(quorum, wrong.length)
-            : h('p', { class: 'verdict' }, 'Asking for the groups …'),
+            : h('p', { class: 'verdict' }, 'Loading the groups …'),
         wrong.length > 0 &&
             list(
                 'Problems',
@@ -35,7 +35,7 @@ export function Overview({ show }) {
             ),
         ),
         list(
-            'What may go wrong',
+            'Potential problems',
             findings.map(it => h('li', null, it.node && h('strong', null, `${it.node}: `), it.text, next(it.next))),
         ),
         votes(quorum),
@@ -54,14 +54,13 @@ function verdict({ quorum, losses_left: left }, wrong) {
         return h(
             'p',
             { class: 'verdict bad' },
-            h('strong', null, 'There is no majority. '),
-            'Nothing can be changed, and what you see may be old. Start the nodes that are away, or see ',
+            h('strong', null, 'The cluster has no quorum. '),
+            'Nothing can be changed, and this page may be out of date. Start the nodes that are down, or see ',
             h('code', null, 'quorate quorum --help'),
         );
     }
-    const spare =
-        left === 0 ? 'No other node may fail' : `${left === 1 ? 'One more node' : `${left} more nodes`} may fail`;
-    const sentence = wrong === 0 ? 'Everything runs as wanted' : `${counted(wrong, 'problem')}`;
+    const spare = left === 0 ? 'Losing a node may break quorum' : `The cluster can lose ${counted(left, 'more node')}`;
+    const sentence = wrong === 0 ? 'Everything is running as expected' : `${counted(wrong, 'problem')}`;
     return h(
         'p',
         { class: `verdict ${wrong === 0 ? 'good' : 'bad'}` },
@@ -141,13 +140,12 @@ function votes({ votes, votes_needed: needed, voters, voters_up: up, second_vote
             'p',
             null,
             `${needed} of ${votes} votes are needed. Voting: ${up.join(', ')}`,
-            away.length > 0 && `; away: ${away.join(', ')}`,
+            away.length > 0 && `; down: ${away.join(', ')}`,
             second && `; ${second} has two votes`,
-            witness && `; witness ${witness.resource} (${witness.place})${witness.votes ? '' : ', without a vote now'}`,
+            witness && `; witness ${witness.resource} (${witness.place})${witness.votes ? '' : ', currently not voting'}`,
             '. ',
-            leader && `${leader.name} leads. `,
-            decisive.length > 0 &&
-                h('strong', null, `The loss of ${decisive.join(' or ')} alone would end the majority.`),
+            leader && `${leader.name} is the leader. `,
+            decisive.length > 0 && h('strong', null, `Losing ${decisive.join(' or ')} would break quorum.`),
         ),
     );
 }

@@ -49,7 +49,7 @@ export function watch(onChange, onNews) {
 
 /** @param {string} why */
 export function lose(why) {
-    if (!silence) announce('The service does not answer. The page tries again.');
+    if (!silence) announce('The service does not answer. Reconnecting.');
     silence = { why, since: silence?.since ?? new Date() };
     changed();
 }
@@ -80,7 +80,7 @@ export function take(line) {
     if (line.complete) {
         coming.complete = true;
         cluster = coming;
-        if (silence) announce('The service answers again.');
+        if (silence) announce('Reconnected to the service.');
         silence = null;
     }
     if (!line.there) changed();

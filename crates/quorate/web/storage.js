@@ -17,7 +17,7 @@ const DISKS = [
     { name: 'Nodes', cell: disk => disk.paths.map(({ node, device }) => `${node} ${device}`).join(', ') },
     { name: 'Resource', cell: disk => disk.resource },
     { name: 'Reserved by', cell: disk => disk.reserved_by },
-    { name: 'Why not', class: 'text', cell: disk => disk.paths.find(({ obstacle }) => obstacle)?.obstacle },
+    { name: 'Why unavailable', class: 'text', cell: disk => disk.paths.find(({ obstacle }) => obstacle)?.obstacle },
 ];
 
 /** The state of a volume on each node. Nodes with the same state are in one line. @param {Volume} volume */
@@ -40,7 +40,7 @@ const VOLUMES = [
         name: 'Coordinator',
         cell: ({ coordinator, maintenance }) => (maintenance ? `${coordinator}, in maintenance mode` : coordinator),
     },
-    { name: 'On the nodes', class: 'text', cell: onNodes },
+    { name: 'State by node', class: 'text', cell: onNodes },
     {
         name: 'In use by',
         class: 'text',
@@ -53,8 +53,8 @@ const VOLUMES = [
  * @type {[string, string[], import('./grid.js').Column<any>[], string][]}
  */
 const TABLES = [
-    ['Disks', ['disk', 'list'], DISKS, 'The nodes share no disk.'],
-    ['Shared volumes', ['volume', 'list'], VOLUMES, 'There is no shared volume. On a node: quorate volume add --help'],
+    ['Disks', ['disk', 'list'], DISKS, 'No shared disks.'],
+    ['Shared volumes', ['volume', 'list'], VOLUMES, 'No shared volumes. To add one, see quorate volume add --help'],
 ];
 
 /** @typedef {{ answers: (any[] | Refusal | null)[] }} State */
@@ -85,7 +85,7 @@ export class Storage extends Component {
             const [title, , columns, none] = TABLES[nth];
             const content =
                 answer === null
-                    ? h('p', { class: 'quiet' }, 'Asking all nodes …')
+                    ? h('p', { class: 'quiet' }, 'Querying all nodes …')
                     : !Array.isArray(answer)
                       ? refused(answer)
                       : answer.length > 0
@@ -96,7 +96,7 @@ export class Storage extends Component {
         return h(
             'div',
             { class: 'tables' },
-            h('button', { type: 'button', onClick: () => this.look() }, 'Look again'),
+            h('button', { type: 'button', onClick: () => this.look() }, 'Refresh'),
             this.state.answers.map(part),
         );
     }

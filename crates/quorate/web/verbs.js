@@ -31,7 +31,7 @@ export function verbsOf(kind, now) {
 function ofGroup({ state, owner, maintenance }) {
     const others = [...cluster.nodes.values()].filter(node => node.name !== owner && node.state === 'Up');
     /** @type {[string, string][]} */
-    const nodes = [['', 'the node that the cluster chooses'], ...others.map(({ name }) => pair(name))];
+    const nodes = [['', 'the best available node'], ...others.map(({ name }) => pair(name))];
     return [
         ['Move', ['group', 'move'], { label: 'To', of: nodes }],
         ['Offline', 'Failed', 'PartialOnline'].includes(state) ? ['Bring online', ['group', 'online']] : null,
@@ -61,7 +61,7 @@ function ofResource({ state, maintenance }) {
 const ofMaintenance = (kind, isMaintained) => [
     isMaintained ? 'End maintenance' : 'Begin maintenance',
     [kind, 'maintenance'],
-    { label: 'Failed health checks', of: isMaintained ? [['off', 'count again']] : [['on', 'have no effect']] },
+    { label: 'Failed health checks', of: isMaintained ? [['off', 'trigger recovery']] : [['on', 'are ignored']] },
 ];
 
 /** @param {Now} now @returns {(Verb | null)[]} */
@@ -69,13 +69,13 @@ function ofNode({ state }) {
     /** @type {[string, string][]} */
     const back = [
         ['', 'stay where they are'],
-        ['--failback=immediate', 'come back at once'],
-        ['--failback=policy', 'come back as their policy says'],
+        ['--failback=immediate', 'fail back immediately'],
+        ['--failback=policy', 'follow their failback policy'],
     ];
     return [
         state === 'Up' ? ['Drain', ['node', 'drain']] : null,
         state === 'Up' ? ['Pause', ['node', 'pause']] : null,
-        state === 'Paused' ? ['Resume', ['node', 'resume'], { label: 'Its drained groups', of: back }] : null,
+        state === 'Paused' ? ['Resume', ['node', 'resume'], { label: 'Drained groups', of: back }] : null,
         state === 'Down' ? ['Evict', ['node', 'evict']] : null,
     ];
 }

@@ -11,7 +11,7 @@ const { browser, page, complaints, begun, workMs } = await open(String(process.e
 // It shows the nodes before it has all groups.
 await page.getByRole('link', { name: /^n64/ }).waitFor();
 console.log(`the nodes are shown after ${Date.now() - begun} ms`);
-await page.getByText('Everything runs as wanted').waitFor();
+await page.getByText('Everything is running as expected').waitFor();
 console.log(`complete after ${Date.now() - begun} ms, of which the browser worked ${await workMs()} ms`);
 await checkAccess(page, 'the overview');
 
@@ -55,9 +55,9 @@ console.log('lose n7');
 await page.getByText(/1 problem/).waitFor();
 console.log(`a loss is shown after ${Date.now() - lost} ms`);
 await page.getByRole('button', { name: 'Why is n7 Down?' }).click();
-await page.getByText('0 groups here').waitFor();
+await page.getByText('0 groups on this node').waitFor();
 console.log(`its 125 groups are shown elsewhere after ${Date.now() - lost} ms`);
-await until('it is explained', () => page.getByRole('heading', { name: 'How it came to this' }).isVisible());
+await until('it is explained', () => page.getByRole('heading', { name: 'What led to this' }).isVisible());
 await picture(page, 'web-large');
 await checkAccess(page, 'a node that is down');
 assert.deepEqual(complaints, []);

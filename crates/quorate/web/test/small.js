@@ -8,14 +8,14 @@ import { everyVerb, makeGroups } from './verbs.js';
 makeShop();
 const served = quorate('web');
 const { browser, page, complaints } = await open(served.url);
-await page.getByText('Everything runs as wanted').waitFor();
+await page.getByText('Everything is running as expected').waitFor();
 assert.equal(new URL(page.url()).hash, '#/overview', 'the ticket is not in the history');
 await picture(page, 'web');
 for (const view of ['Overview', 'Groups', 'Nodes', 'Networks', 'Storage', 'Events']) {
     await goTo(page, view);
     if (view === 'Storage') {
-        await page.getByText(/share no disk|Why not/).waitFor();
-        await page.getByText('There is no shared volume').waitFor();
+        await page.getByText(/No shared disks|Why unavailable/).waitFor();
+        await page.getByText('No shared volumes').waitFor();
     }
     await checkAccess(page, view);
 }
@@ -88,5 +88,5 @@ async function deathOfTheServer() {
     await checkAccess(page, 'without the service');
     await page.getByText(`The service of ${served.node} does not answer`).waitFor({ state: 'hidden' });
     await goTo(page, 'Overview');
-    await page.getByText('Everything runs as wanted').waitFor();
+    await page.getByText('Everything is running as expected').waitFor();
 }

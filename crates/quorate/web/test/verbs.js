@@ -183,7 +183,7 @@ async function doByKeyboard(page, on, { button, plan, done, choice, first, after
         if ((await page.locator('dialog[open]').count()) === 0) return true;
         // More than once if something else happens after the plan.
         if ((await page.locator('dialog[open] .do:enabled').count()) === 0) return false;
-        await tabTo(page, /^Do it/);
+        await tabTo(page, /^Apply/);
         await page.keyboard.press('Enter');
         return false;
     });
