@@ -6,7 +6,7 @@
 ROUNDS=3
 VOLUME=/ClusterStorage/Volume1
 
-# another_disk NUMBER MB DEVICE: on the same paths. DEVICE: what the last node is going to call it.
+# another_disk NUMBER MB DEVICE: adds a disk on the same paths. DEVICE is the name that it will have on the last node.
 another_disk() {
     # shellcheck disable=SC2154 # of lab.sh
     another=$target/core/rd_mcp_0/lun$1
@@ -21,7 +21,8 @@ another_disk() {
     await 30 "the disk is there" test -b "$3"
 }
 
-# The peers: n1 serves a disk of its own by the kernel's NFS. n2 writes to that disk itself (pNFS), and n3 through the server.
+# The baselines: n1 exports a disk with the kernel's NFS server. n2 writes to that disk directly (pNFS), and n3 through
+# the server.
 kernel_alone() {
     another_disk 2 320 /dev/sdi
     mkfs.xfs -q /dev/sdg
@@ -34,7 +35,7 @@ kernel_alone() {
     for number in 2 3; do mount_nfs $number 10.0.0.1 /mnt; done
 }
 
-# As speed.py calls them.
+# Measures one case, by its name in speed.py.
 speed_of() {
     case $1 in
     disk) python3 /speed.py write /dev/sdd ;;
@@ -67,7 +68,7 @@ away=$((home % 3 + 1))
 mounted=$(on "$home" awk '$5 ~ "^/q/.*/disk$" {print $5}' /proc/self/mountinfo)
 on "$home" python3 /speed.py receive &
 
-# Back and forth, so that none is always the first.
+# Reverse the order in each round, so that no case always runs first.
 order="disk file-system network nfs pnfs coordinator node"
 for round in $(seq $ROUNDS); do
     begin "round $round"

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""speed.py write FILE: how many MB a second it takes, by writes of 1 MB, each on the disk before the next one begins.
-speed.py send HOST: how many the network takes, by messages of 1 MB, each answered before the next one begins.
-speed.py receive: answers them.
-speed.py table FILE: medians of what was printed, of which each line has the place before it."""
+"""speed.py write FILE: prints the throughput in MB/s of synchronous 1 MB writes.
+speed.py send HOST: prints the network throughput for 1 MB messages, each acknowledged before the next is sent.
+speed.py receive: acknowledges those messages.
+speed.py table FILE: prints the medians of the results in FILE, which has one "CASE SPEED" per line."""
 
 import mmap
 import os
@@ -34,7 +34,7 @@ def speed(step: Callable[[int], None]) -> float:
 
 
 def write(path: str) -> float:
-    # Past all caches, from memory that begins with a page.
+    # O_DIRECT bypasses all caches, and needs a page-aligned buffer.
     file = os.open(path, os.O_RDWR | os.O_CREAT | os.O_DIRECT | os.O_DSYNC, 0o644)
     block = mmap.mmap(-1, BLOCK)
     block.write(b"Q" * BLOCK)
@@ -43,7 +43,7 @@ def write(path: str) -> float:
         if os.pwrite(file, block, number * BLOCK) != BLOCK:
             sys.exit(f"{path} takes no whole block")
 
-    # A file gets its place on the disk first, and the kernel its buffers.
+    # Warm up: allocate the file's blocks and the kernel's buffers.
     speed(step)
     return speed(step)
 

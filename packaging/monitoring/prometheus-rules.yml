@@ -1,6 +1,6 @@
-# Alert rules of Prometheus for clusters of Quorate: name this file under rule_files.
-# One job scrapes the nodes of one cluster, and its name begins with "quorate". Every node tells of the whole cluster, so what a node says that
-# has no quorum is left out.
+# Prometheus alert rules for Quorate clusters: list this file under rule_files.
+# Use one job per cluster, with a name that begins with "quorate". Every node reports on the whole cluster, so the rules
+# ignore the reports of nodes without quorum.
 groups:
   - name: quorate
     rules:

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""blocks.py write [FILE]: an application that writes numbered blocks to its disk, and notes elsewhere which ones the disk has taken.
-blocks.py check [FILE]: whether each of those is there, as it was written."""
+"""blocks.py write [FILE]: writes numbered blocks to a disk, and records elsewhere which ones were acknowledged.
+blocks.py check [FILE]: verifies every acknowledged block."""
 
 import os
 import sys
@@ -19,7 +19,7 @@ def write(path: str) -> None:
     epoch = int(os.environ["QUORATE_GROUP_EPOCH"])
     disk = os.open(path, os.O_RDWR | os.O_CREAT | os.O_SYNC, 0o644)
     taken = os.open(TAKEN, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o644)
-    # Behind all that an earlier owner was told to be there.
+    # Start after every block that was acknowledged to an earlier owner.
     number = -(-os.fstat(disk).st_size // BLOCK)
     while True:
         os.pwrite(disk, block(epoch, number), number * BLOCK)

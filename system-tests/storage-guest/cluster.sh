@@ -1,6 +1,7 @@
 # shellcheck shell=dash
 # shellcheck source=system-tests/storage-guest/lab.sh
-# Nodes of Quorate in the guest, and what the scripts that try something with them have in common. NODES: which of the three machines are nodes.
+# Starts Quorate nodes in the guest, and defines the functions that the test scripts share. NODES: which of the three
+# machines are nodes.
 . /lab.sh
 NODES=${NODES:-1 2 3}
 
@@ -20,7 +21,7 @@ fail() {
     poweroff -f
 }
 
-# The node that answered last is asked first.
+# Runs a quorate command on the first node that answers, starting with the one that answered last.
 ask() {
     for node in $(cat /q/good 2>/dev/null) 1 2 3; do
         timeout 30 quorate --cluster "/q/n$node/quorate.sock" "$@" 2>/dev/null && echo "$node" >/q/good && return 0
@@ -32,29 +33,29 @@ must() {
     timeout 300 quorate --cluster "/q/n$(cat /q/good)/quorate.sock" "$@" >/q/answer 2>&1 || fail "quorate $*: $(cat /q/answer)"
     cat /q/answer
 }
-# A member of the answer to `... -o json`.
+# Extracts a member from the output of `quorate -o json`.
 member() { sed -n "s/^ *\"$1\": \"\{0,1\}\([^\",]*\)\"\{0,1\},\{0,1\}$/\1/p" | head -1; }
 is_up() { [ "$(ask -o json node show "$1" | member state)" = Up ]; }
 owner() { ask -o json group show "$1" | member owner; }
-# is_online GROUP = NODE, or with != on another one.
+# is_online GROUP = NODE, or is_online GROUP != NODE.
 is_online() {
     ask -o json group show "$1" >/q/group
     [ "$(member state </q/group)" = Online ] && test "$(member owner </q/group)" "$2" "$3"
 }
 has_everywhere() { [ "$(ask -o json volume list | grep -c '"state": "redirected"')" = 3 ]; }
-# What an application was told to be on the disk (blocks.py).
+# Prints how many blocks the disk has acknowledged to blocks.py.
 taken() { wc -l </q/taken; }
 has_taken_more() { [ "$(taken)" -gt $(($1 + 20)) ]; }
 
 # The processes of a node: its service, and all that it has started.
 processes_of() { grep -lzx "NODE=$1" /proc/[0-9]*/environ 2>/dev/null | cut -d/ -f3; }
-# A node that is frozen or cut off would keep the next question waiting.
+# Makes `ask` start with another node, because a frozen or isolated one would block it.
 ask_another_than() { for other in $NODES; do [ "n$other" = "$1" ] || echo "$other" >/q/good; done; }
 cut_off_node() {
     ask_another_than "$1"
     ip link set "v${1#n}" down
 }
-# What one of them was just starting is found the second time.
+# signal SIGNAL NODE: signals all processes of the node. The second pass catches children forked during the first.
 signal() {
     ask_another_than "$2"
     for _ in 1 2; do processes_of "$2" | xargs kill "$1" 2>/dev/null; done
@@ -82,12 +83,13 @@ TOML
     done
 }
 
-# switch_on NODE [OPTIONS]. As systemd does: another life begins when one has ended.
+# switch_on NODE [OPTIONS]: runs the service and, like systemd, restarts it whenever it exits.
 switch_on() {
     on "$1" sh -c "while :; do NODE=n$1 quorate serve --settings /q/n$1/node.toml ${2:-} >>/q/n$1/log 2>&1; sleep 0.5; done" &
 }
 
-# form DELAY: a cluster of the nodes. All of them share one processor, so their heartbeats are slower than usual, by DELAY in ms.
+# form DELAY: forms the cluster with a heartbeat interval of DELAY ms. That is longer than usual, because all nodes
+# share one processor.
 form() {
     begin "the cluster is formed"
     mkdir -p /q
@@ -97,7 +99,7 @@ form() {
         switch_on "$number"
     done
     await 120 "a node leads" ask group list
-    # Until then a slow program may lose its lease again and again.
+    # Until the interval is set, a slow build may lose its lease repeatedly.
     await 300 "the heartbeats are slower" ask cluster set SameSubnetDelay="$1"
     for number in $NODES; do await 120 "n$number is up" is_up "n$number"; done
 }

@@ -1,24 +1,25 @@
 # shellcheck shell=dash
 # shellcheck source=system-tests/storage-guest/cluster.sh
-# Three nodes of Quorate, one disk, and an application that writes to it without a pause, while it is moved, and its owner is frozen, cut off,
-# and loses its path. Runs in the guest. The last line of a good run is "ALL PASSED".
+# Three nodes share one disk. An application writes to it continuously while its group is moved, and while its owner is
+# frozen, is cut off, and loses its path to the disk.
+# Runs in the guest. A successful run ends with "ALL PASSED".
 . /cluster.sh
 
-# The application goes on, on another node than before.
+# Waits until the application writes on a node other than $1.
 goes_on() {
     await 180 "the group is online on another node than $1" is_online DB != "$1"
     await 60 "the application writes there" has_taken_more "$(taken)"
     say "online on $(owner DB)"
 }
 
-# An earlier owner is a member again, and has let the disk go before.
+# Waits until a former owner has rejoined, and checks that it has unmounted the disk.
 rejoins() {
     await 180 "$1 has joined again" is_up "$1"
     on "${1#n}" grep -q ' /srv/data ' /proc/self/mountinfo && fail "the disk is still mounted on $1"
     return 0
 }
 
-# The bytes on the disk, read by a node past its cache.
+# Prints a checksum of the disk, which the node reads with direct I/O.
 content() { dd "if=/dev/$(path_of "${1#n}")" bs=1M iflag=direct 2>/dev/null | cksum; }
 
 mkdir -p /q
@@ -38,7 +39,7 @@ QUORATE_CLUSTER=/q/n$(cat /q/good)/quorate.sock python3 /page.py /disks.md "$id"
 begin "the disk is added for an application"
 must group create DB
 must disk add "$id" --group DB --mount /srv/data --name disk
-# All nodes are one kernel here, which mounts no file system twice under the same id.
+# All nodes share one kernel, which refuses to mount the same file system UUID twice.
 must resource set disk MountOptions=nouuid
 must resource create writer --group DB --type "Generic Application"
 must resource set writer CommandLine="/usr/bin/python3 /blocks.py write" CurrentDirectory=/
@@ -73,7 +74,7 @@ goes_on "$first"
 
 begin "everything on its owner is frozen, and its kernel has not written all that it has"
 first=$(owner DB)
-# As if the kernel were frozen too.
+# Stop writeback, as if the kernel were frozen too.
 echo 0 >/proc/sys/vm/dirty_writeback_centisecs
 echo 720000 >/proc/sys/fs/xfs/xfssyncd_centisecs
 on "${first#n}" dd if=/dev/urandom of=/srv/data/cached bs=64k count=100 2>/dev/null
@@ -99,7 +100,7 @@ ip link set "v${first#n}" up
 rejoins "$first"
 
 begin "with all nodes back, the reservation ends when the disk goes offline"
-# Also that of a disk with a change that waits for its next start.
+# The reservation must end even if a property change is waiting for the next start.
 must resource set disk MountOptions=nouuid,noatime
 must group offline DB
 [ "$(ask -o json disk list | member reserved_by)" = null ] || fail "it is still reserved"
@@ -112,10 +113,10 @@ goes_on "$first"
 
 begin "all that the disk has taken is read on another node"
 must resource offline writer
-# The third node: neither its owner nor the one without a path.
+# Pick the node that is neither the owner nor the one without a path.
 third=$(printf 'n1\nn2\nn3\n' | grep -vx -e "$first" -e "$(owner DB)")
 must group move DB "$third"
-# The group counts as offline without its application, so its state does not tell.
+# The group counts as offline without its application, so wait for the disk resource instead.
 must resource online disk
 on "${third#n}" python3 /blocks.py check || fail "blocks are lost or wrong"
 must group offline DB

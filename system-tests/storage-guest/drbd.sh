@@ -1,11 +1,13 @@
 # shellcheck shell=dash
 # shellcheck source=system-tests/storage-guest/cluster.sh
-# Three nodes of Quorate. DRBD keeps a disk of n1 equal to one of n2, and an application writes to it without a pause, while it is moved, its owner is
-# killed and switched off, and the link between the copies is lost. Runs in the guest. The last line of a good run is "ALL PASSED".
+# Three nodes, with a disk that DRBD replicates between n1 and n2. An application writes to it continuously while its
+# group is moved, its owner is killed and powered off, and the replication link fails.
+# Runs in the guest. A successful run ends with "ALL PASSED".
 . /cluster.sh
 
-# Both copies are in one kernel, which has a resource for each: node 1 calls `data` what is data1 there, and node 2 data2. DRBD works only in the first
-# network namespace, where the loopback device is the link between the copies.
+# Sets up the two replicas. They share one kernel, so each is a DRBD resource of its own: the name `data` maps to data1
+# on n1 and to data2 on n2. DRBD works only in the initial network namespace, so the loopback device is the replication
+# link.
 copies() {
     modprobe brd rd_nr=3 rd_size=393216
     modprobe drbd usermode_helper=/usr/sbin/drbd-helper
@@ -27,7 +29,7 @@ case $0 in
 esac
 exec nsenter --net=/proc/1/ns/net unshare --uts sh -c 'hostname "$NODE" && exec "$@"' sh "$@"
 END
-    # The kernel calls it, for resource data1 or minor-1.
+    # The kernel calls this helper with a name such as data1 or minor-1.
     cat >/usr/sbin/drbd-helper <<'END'
 #!/bin/sh
 export NODE="n${2##*[!0-9]}"
@@ -56,7 +58,7 @@ resource data$node {
 END
         drbd "$node" create-md --force data || fail "n$node has no metadata"
         drbd "$node" up data || fail "the copy of n$node is not up"
-        # As udev does.
+        # Create the links that udev would.
         on "$node" sh -c "
             ln -s \$(readlink -f /sys/devices/virtual/block/drbd$node) /sys/block/drbd$node
             mkdir -p /dev/drbd && mount -t tmpfs t /dev/drbd
@@ -81,7 +83,7 @@ goes_on() {
     await 60 "the application writes there" has_taken_more "$(taken)"
     say "online on $1"
 }
-# The node whose copy alone counts is in the cluster database.
+# Prints the node that, according to the cluster database, has the only current replica.
 current() { ask db get DRBD data | grep -o 'n[12]' | head -1; }
 counts_alone() { [ "$(current)" = "$1" ]; }
 are_equal_again() {
@@ -89,10 +91,10 @@ are_equal_again() {
     await 120 "both copies count again" counts_alone ""
 }
 says_what_it_lacks() { ask resource log disk | grep "lacks writes of data that $1 has"; }
-# What the copy on a node has of all that an application was told to be on the disk.
+# Checks that the replica on a node has every acknowledged block.
 check_blocks() { on "${1#n}" python3 /blocks.py check || fail "blocks are lost or wrong"; }
 
-# Its programs stand still, and nothing that the kernel still has reaches the disk or the other copy.
+# Simulates a power loss: the node's processes stop, and its cached writes reach neither the disk nor the peer.
 switch_off() {
     signal -STOP "$1"
     drbd "${1#n}" detach --force data
@@ -101,7 +103,7 @@ switch_off() {
     say "$1 is off"
 }
 is_down() { [ "$(ask -o json node show "$1" | member state)" = Down ]; }
-# With the disk as it was.
+# Restarts a node, with its disk as it was at the power loss.
 switch_on_again() {
     signal -KILL "$1"
     await 240 "$1 has joined again" is_up "$1"
@@ -110,7 +112,7 @@ switch_on_again() {
     drbd "${1#n}" up data
     ip link set lo up
 }
-# waits NODE: the group is not started there by itself.
+# waits NODE: checks that the group does not start there automatically.
 waits() {
     sleep 15
     on "${1#n}" grep -q ' /srv/data ' /proc/self/mountinfo && fail "$1 has mounted its copy"

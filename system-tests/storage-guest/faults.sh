@@ -1,11 +1,12 @@
 # shellcheck shell=dash
 # shellcheck source=system-tests/storage-guest/cluster.sh
-# Storage that is damaged, gone or hangs: each ends in words and in time, and another group moves meanwhile. Before that, a disk goes from Available
-# Storage to a role, with other file systems than XFS. Runs in the guest. The last line of a good run is "ALL PASSED". With STEPS=torn,stuck in the
-# environment of `run` it plays only these.
+# Tests storage that is damaged, missing or hung: each fault must be reported in time, and another group must still be
+# able to move. First, a disk goes from Available Storage to a role, with file systems other than XFS.
+# Runs in the guest. A successful run ends with "ALL PASSED". To run only some steps, set STEPS=torn,stuck in the
+# environment of `run`.
 . /cluster.sh
 
-# Nothing is tried again, so that the first failure stays.
+# Disable restarts, so that the first failure stays visible.
 ONCE="RestartAction=0 PendingTimeout=5000"
 
 # has_said RESOURCE WORDS
@@ -15,18 +16,18 @@ says() {
     say "$(cat /q/said)"
 }
 is() { [ "$(ask -o json resource show "$1" | member state)" = "$2" ]; }
-# To the node with the trouble, and away from it.
+# Checks that another group can move to the affected node and away from it.
 nothing_else_waits() { for target in n1 n2; do must --timeout 10s group move Other $target; done; }
 erase() { dd if=/dev/zero of=/dev/sda bs=1M count=2 conv=fsync 2>/dev/null && blockdev --rereadpt /dev/sda; }
 
-# role OPTION...: the role App on n1, offline.
+# role OPTION...: creates the role App on n1, offline.
 role() {
-    # shellcheck disable=SC2086 # several words
+    # shellcheck disable=SC2086 # word splitting is intended
     must role create application App --command "sleep 100000" --owner n1 --offline "$@" $ONCE >/dev/null
 }
 role_with_disk() {
     role --disk "wwn-0x${id#naa.}" --mount /srv/data
-    # shellcheck disable=SC2086 # several words
+    # shellcheck disable=SC2086 # word splitting is intended
     must resource set App-disk $ONCE
 }
 end_role() {
@@ -34,7 +35,7 @@ end_role() {
     must group delete App --force
 }
 
-# As administrators do, and not by files.
+# Forms the cluster with join codes, as administrators do, instead of with settings files.
 join() {
     begin "three machines become a cluster, and their disk is in Available Storage"
     for number in $NODES; do
@@ -56,7 +57,7 @@ add_node() {
     must node add "n$1" --address "10.0.0.$1" --code "$code" ${2:+"$2"}
 }
 
-# refused WORDS COMMAND...: it says so, and nothing happens to the disk, not even for a moment.
+# refused WORDS COMMAND...: checks that the command is refused with these words, and causes no event for the disk.
 refused() {
     words=$1
     shift
@@ -94,7 +95,7 @@ partitions() {
     ask role create application Second --command true --disk "$id" --mount /srv/second --offline && fail "two roles have one disk"
     must resource set App-disk MountPoints=1=/srv/data,2=/srv/log
     must group online App
-    # Back too: the first node has seen the disk before the second one wrote to it.
+    # Also move back, because the first node saw the disk before the second one wrote to it.
     for next in 2 1; do
         on $((3 - next)) sh -c "echo $next >>/srv/data/file && echo $next >>/srv/log/file" || fail "it cannot be written"
         must group move App n$next
@@ -154,7 +155,7 @@ gone() {
     on 1 mount -t tmpfs t /srv/files
     on 1 mkdir /srv/files/home
     serve_nfs 1
-    # shellcheck disable=SC2086 # several words
+    # shellcheck disable=SC2086 # word splitting is intended
     must role create file-server Home --protocol nfs --share /srv/files/home --client 10.0.0.0/24 --address 10.0.0.91 --owner n1 \
         LooksAlivePollInterval=1000 IsAlivePollInterval=2000 $ONCE
     on 1 rmdir /srv/files/home

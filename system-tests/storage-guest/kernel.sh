@@ -1,13 +1,14 @@
 # shellcheck shell=dash
 # shellcheck source=system-tests/storage-guest/lab.sh
-# What the kernel does without Quorate: the reservations and the restart of an NFS server on which disks and shared volumes rely, and direct access
-# (pNFS), on which they do not (docs/decisions/0023-shared-volumes.md). Runs in the guest. The last line of a good run is "ALL PASSED".
+# Tests the kernel without Quorate: reservations and the restart of an NFS server, on which disks and shared volumes
+# rely, and direct access (pNFS), on which they do not (docs/decisions/0023-shared-volumes.md).
+# Runs in the guest. A successful run ends with "ALL PASSED".
 . /lab.sh
 
 SERVER=10.0.0.100
-# Of every pNFS server of Linux.
+# The reservation key that every Linux pNFS server uses.
 SERVER_KEY=0x100000000000000
-# Types of reservations, both for registrants only.
+# Reservation types, both of the "registrants only" kind.
 WRITE_EXCLUSIVE=5
 EXCLUSIVE_ACCESS=6
 
@@ -24,14 +25,14 @@ check() {
 }
 not() { ! "$@"; }
 
-# persist NODE OPTION...: a second time if the disk first tells what other nodes have changed.
+# persist NODE OPTION...: runs sg_persist, and retries once in case the disk first reports a unit attention.
 persist() {
     device=/dev/$(path_of "$1")
     shift
     sg_persist --no-inquiry "$@" "$device" 2>/dev/null || sg_persist --no-inquiry "$@" "$device"
 }
 writes() { dd if=/dev/zero of="/dev/$(path_of "$1")" bs=4096 count=1 oflag=direct 2>/dev/null; }
-# take NODE KEY TYPE: from everybody.
+# take NODE KEY TYPE: preempts all other keys, and reserves the disk.
 take() {
     keys=$(persist "$1" --in --read-keys | awk 'NR > 1 {print $1}')
     persist "$1" --out --register-ignore --param-sark="$2"
@@ -74,14 +75,14 @@ direct_access() {
     on 1 umount /mnt
 }
 
-# One program writes over the data of a file, and one into space that is only allocated.
+# The coordinator fails while one program overwrites existing data and another writes to preallocated space.
 lost_coordinator() {
     on 1 dd if=/dev/zero of=/srv/old bs=1M count=16 conv=fsync 2>/dev/null
     on 1 sh -c "fallocate -l 16777216 /srv/new && sync"
     for file in old new; do on 2 python3 /shared.py hold /mnt/$file /tmp/$file & done
     for file in old new; do await 60 "the program writes" has_written $file 20; done
     ip link set v1 down
-    # As long as a lease lasts.
+    # Wait for the length of a lease.
     sleep 1.5
     take 3 $SERVER_KEY $EXCLUSIVE_ACCESS
     on 1 dd if=/dev/zero of=/srv/late count=1 conv=fsync 2>/dev/null

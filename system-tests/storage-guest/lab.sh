@@ -1,6 +1,6 @@
 # shellcheck shell=dash
-# The machines of the guest: one disk of the kernel's iSCSI or NVMe target, and three nodes made of namespaces, each with a path of its own to
-# it. The kernel's loopback target would not do: PREEMPT AND ABORT hangs on it.
+# Sets up the machines in the guest: one disk on the kernel's iSCSI or NVMe target, and three nodes made of namespaces,
+# each with its own path to the disk. The kernel's loopback target is unsuitable, because PREEMPT AND ABORT hangs on it.
 
 # The device by which a node reaches the disk.
 path_of() {
@@ -10,7 +10,7 @@ path_of() {
     esac
 }
 
-# Makes the disk, and sets `id`. It has 512 MB, because XFS is never smaller than 300.
+# Creates the disk, and sets `id`. The disk has 512 MB, because XFS needs at least 300 MB.
 disk() {
     ip link set lo up
     modprobe -a configfs xfs
@@ -96,7 +96,8 @@ on() {
     nsenter --mount=/run/mnt/n"$node" --net=/run/netns/n"$node" "$@"
 }
 
-# serve_nfs NODE [FOLDER]: as nfs-server.service does. In the folder it notes its clients for the next server.
+# serve_nfs NODE [DIRECTORY]: starts an NFS server as nfs-server.service does. The server records its clients in the
+# directory, for its successor.
 serve_nfs() {
     mkdir -p /var/lib/nfs
     on "$1" sh -ec "
@@ -116,18 +117,18 @@ serve_nfs() {
         echo 8 >/proc/fs/nfsd/threads" || fail "n$1 has no NFS server"
 }
 
-# mount_nfs NODE SERVER FOLDER: each node is another client, which the server knows by the name of its machine.
+# mount_nfs NODE SERVER DIRECTORY: each node gets its own host name, by which the server tells its clients apart.
 mount_nfs() {
     on "$1" unshare --uts sh -c "hostname n$1 && mount -i -t nfs4 -o vers=4.2,addr=$2,clientaddr=10.0.0.$1 $2:/ $3" || fail "n$1 cannot mount $2"
 }
 
-# nfs_writes NODE FOLDER: how many requests to write the node has sent to the server of that mount.
+# nfs_writes NODE DIRECTORY: prints how many WRITE requests the node has sent to the server of that mount.
 nfs_writes() { on "$1" awk -v folder="$2" '$1 == "device" {mount = $5} mount == folder && $1 == "WRITE:" {print $2}' /proc/self/mountstats; }
 
 now() { read -r uptime _ </proc/uptime && echo "$uptime"; }
 say() { echo "[$(now)] $*"; }
 
-# await SECONDS WHAT COMMAND...: until the command succeeds.
+# await SECONDS WHAT COMMAND...: retries the command until it succeeds.
 await() {
     limit=$1 what=$2
     shift 2

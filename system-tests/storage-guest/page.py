@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Types the commands of docs/disks.md, on a cluster with one disk that is empty: page.py PAGE DISK-ID DEVICE"""
+"""page.py PAGE DISK-ID DEVICE: runs the commands of docs/disks.md on a cluster with one empty disk."""
 
 import json
 import re
@@ -8,18 +8,18 @@ import sys
 
 page, disk_id, device = sys.argv[1:]
 
-# What the page calls otherwise than this machine.
+# Placeholders in the page, and their values on this machine.
 HERE = {
     r"/dev/disk/by-id/wwn-0x\w+": device,
     r"naa\.\w+|\bID\b": disk_id,
     r"\bNODE\b": "n2",
     r"\bPROPERTY=VALUE\b": "MountOptions=noatime",
 }
-# What is refused here, and with which words.
+# Commands that must be refused here, and the expected words.
 REFUSED = {
     "quorate disk add ID --mount 1=/srv/data --mount 2=/srv/log": "partition",
     "quorate node confirm-off NODE": "is not off",
-    # witness.sh has such a disk.
+    # witness.sh tests this command with such a disk.
     'quorate quorum set --disk "Cluster Disk 1"': "No node sees a disk",
 }
 
@@ -29,7 +29,7 @@ def run(command: str) -> subprocess.CompletedProcess[str]:
 
 
 def free_disk() -> None:
-    """Takes the disk out of the cluster, with what depends on it."""
+    """Removes the disk and its dependents from the cluster."""
     run("quorate group delete DB --force")
     for disk in json.loads(run("quorate -o json resource list").stdout):
         if disk["type"] == "Physical Disk":
@@ -45,7 +45,7 @@ def type_command(command: str) -> None:
         run("quorate group create DB")
     answer = run(typed)
     if answer.returncode == 2:
-        # It is only named, without what it needs.
+        # The page names the command without its required arguments.
         answer = run(f"{typed} --help")
     said = answer.stdout + answer.stderr
     words = REFUSED.get(command)
@@ -58,7 +58,7 @@ with open(page, encoding="utf-8") as file:
     text = file.read()
 examples = re.findall(r"^    (.*)$", text, re.MULTILINE)
 named = [code for code in re.findall(r"`([^`\n]*)`", text) if code.startswith("quorate ")]
-# The page speaks of its first disk until another one is added.
+# Run the `disk add` commands last, because the other commands refer to the first disk.
 for command in examples + sorted(dict.fromkeys(named), key=lambda command: command.startswith("quorate disk add")):
     type_command(command)
 free_disk()

@@ -1,15 +1,16 @@
 # shellcheck shell=dash
 # shellcheck source=system-tests/storage-guest/cluster.sh
-# What clients keep when a role moves, and when everything on its node is killed: a PostgreSQL that they load, with its data on a disk and then on a shared
-# volume, and a file that they copy to an NFS share and back. Runs in the guest. The last line of a good run is "ALL PASSED". With STEPS=disk_database,
-# volume_database,share in the environment of `run` it plays only these.
+# Checks that clients lose no data when a role moves, or when all processes of its node are killed: PostgreSQL under
+# load, on a disk and then on a shared volume, and a file that is copied to an NFS share and back.
+# Runs in the guest. A successful run ends with "ALL PASSED". To run only some steps, set
+# STEPS=disk_database,volume_database,share in the environment of `run`.
 . /cluster.sh
 
 PROGRAMS=/usr/lib/postgresql/15/bin
 WRITERS="1 2 3 4"
 MB=100
 
-# Another machine, without a path to the disk.
+# Creates a client machine, which has no path to the disk.
 client_machine() {
     ip netns add client
     ip link add v4 type veth peer name eth0 netns client
@@ -25,7 +26,7 @@ as_postgres() {
     on "$node" busybox su postgres -s /bin/sh -c "$*"
 }
 
-# The role moves, and then its node dies. Whoever uses it goes on each time: `CHECK` says so.
+# survives ROLE CHECK: moves the role, and then kills its node. CHECK verifies each time that its clients continue.
 survives() {
     role=$1 check=$2
     first=$(owner "$role")
@@ -41,10 +42,10 @@ survives() {
     await 180 "$first has joined again" is_up "$first"
 }
 
-# sql OPTION...: at the name of the role.
+# sql OPTION...: runs psql against the network name of the role.
 sql() { at_client $PROGRAMS/psql -XqAt "host=stock user=postgres dbname=postgres connect_timeout=3 keepalives_idle=1 keepalives_interval=1 keepalives_count=3" "$@"; }
 
-# One row after the other, each in a transaction. A row counts as committed when the server has said so.
+# Inserts rows, one per transaction. A row counts as committed once the server has acknowledged it.
 load() {
     session=${1}000
     while [ ! -e /q/enough ]; do
@@ -61,7 +62,7 @@ more_is_committed() {
     say "$(committed) rows are committed, on $(owner Stock)"
 }
 
-# database DIRECTORY: the role is there, offline, and its storage is online on n1.
+# database DIRECTORY: expects the role to exist and be offline, with its storage online on n1.
 database() {
     begin "a database is created in $1"
     on 1 mkdir -p "$1"
@@ -93,7 +94,7 @@ disk_database() {
     begin "a role is created on a disk"
     mkfs.xfs -q -f /dev/sda
     must role create database Stock --disk "$id" --mount /srv/stock --data /srv/stock/data --address 10.0.0.51 --network-name stock --owner n1 --offline
-    # All nodes are one kernel here, which mounts no file system twice under the same id.
+    # All nodes share one kernel, which refuses to mount the same file system UUID twice.
     must resource set Stock-disk MountOptions=nouuid
     must resource online Stock-disk
     database /srv/stock/data
@@ -113,7 +114,7 @@ volume_database() {
 }
 
 copies() { ls /q/copied* 2>/dev/null | wc -l; }
-# There and back past the client's cache, again and again. Each copy has to be whole.
+# Repeatedly copies a file to the share, reads it back with direct I/O, and compares it with the original.
 copy() {
     number=0
     while [ ! -e /q/enough ]; do

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""shared.py hold FILE NOTES: a program with an open, locked file on a shared volume, to which it writes numbered blocks without a pause.
-shared.py check FILE NOTES: whether each block that the volume has taken is there, as it was written, and how long the longest write took.
-shared.py locked FILE: whether another program has locked it.
+"""shared.py hold FILE NOTES: locks a file on a shared volume, and writes numbered blocks to it continuously.
+shared.py check FILE NOTES: verifies every acknowledged block, and reports the longest write.
+shared.py locked FILE: succeeds if another program has locked the file.
 
-NOTES lies elsewhere. It ends when the file NOTES.stop is there."""
+NOTES records the acknowledged blocks, outside the volume. `hold` exits when the file NOTES.stop exists."""
 
 import fcntl
 import os
@@ -11,7 +11,7 @@ import sys
 import time
 
 BLOCK = 4096
-# Of the file; older blocks are written over.
+# The size of the file in blocks; older blocks are overwritten.
 BLOCKS = 4096
 # Seconds.
 LONGEST_WRITE = 10.0

@@ -1,8 +1,9 @@
 # shellcheck shell=dash
 # shellcheck source=system-tests/storage-guest/cluster.sh
-# A shared volume on three nodes of Quorate. Programs on two of them write without a pause to files that they have open and locked, while the node that
-# serves the volume is changed, paused, killed, frozen and cut off, and loses its disk. Types every command of docs/volumes.md on its way. Runs in the guest.
-# The last line of a good run is "ALL PASSED". With STEPS=moved,frozen in the environment of `run` it plays only these.
+# A shared volume on three nodes. Programs on two of them write continuously to open, locked files while the coordinator
+# is changed, paused, killed, frozen and cut off, and loses its disk. Also runs every command of docs/volumes.md.
+# Runs in the guest. A successful run ends with "ALL PASSED". To run only some steps, set STEPS=moved,frozen in the
+# environment of `run`.
 . /cluster.sh
 
 VOLUME=/ClusterStorage/Volume1
@@ -13,7 +14,7 @@ is_served_elsewhere() { [ -n "$(coordinator)" ] && [ "$(coordinator)" != "$1" ];
 written() { wc -l <"/q/held$1"; }
 has_written_more() { [ "$(written "$1")" -gt $(($2 + 20)) ]; }
 
-# hold NODE...: a program on each of these nodes, until it is told to end.
+# hold NODE...: starts a writer on each of these nodes.
 hold() {
     for node in "$@"; do
         rm -f "/q/held$node" "/q/held$node.stop"
@@ -21,7 +22,7 @@ hold() {
     done
     for node in "$@"; do await 60 "the program on n$node writes" test -s "/q/held$node"; done
 }
-# Whatever the volume has taken is read on another node.
+# let_go NODE...: stops the writers, and verifies their acknowledged blocks on another node.
 let_go() {
     for node in "$@"; do
         touch "/q/held$node.stop"
@@ -30,35 +31,36 @@ let_go() {
     done
 }
 
-# The programs go on, and another node than before serves them.
+# Waits until a node other than $1 is the coordinator and the writers continue, and checks their locks.
 go_on() {
     await 180 "the volume is served by another node than $1" is_served_elsewhere "$1"
     for node in 2 3; do await 60 "the program on n$node goes on" has_written_more $node "$(written $node)"; done
     for number in 2 3; do on $((5 - number)) python3 /shared.py locked "$VOLUME/held$number" || fail "n$number has lost its lock"; done
-    # Where the time went, in ms. What is left of the longest write is the time in which the nodes reclaim their files.
+    # Print the phases of the failover, in ms. The rest of the longest write is the time that the nodes need to reclaim
+    # their files.
     say "longest write $(longest) s; $(ask events Volume1 | grep -o 'is Online on.*' | tail -1)"
 }
-# Since the step began.
+# Prints the duration of the longest write since the step began.
 longest() { cat /q/held2 /q/held3 | awk -v since="$begun" '$3 > since && $2 > most {most = $2} END {print most}'; }
 
-# A node that was out has the volume again, and not the disk.
+# Waits until a failed node has rejoined and mounted the volume, and checks that it has unmounted the disk.
 comes_back() {
     await 180 "$1 has joined again" is_up "$1"
     on "${1#n}" grep -q ' /q/[^ ]*/disk ' /proc/self/mountinfo && fail "the disk is still mounted on $1"
     await 120 "every node has the volume" has_everywhere
 }
-# On the node without a program, where what comes next happens.
+# Makes n1 the coordinator again: it has no writer, and the next fault is injected there.
 back_to_n1() {
     [ "$(coordinator)" = n1 ] || must volume move Volume1 n1
     await 60 "every node has the volume" has_everywhere
 }
 
-# What docs/volumes.md has readers type: the lines in fences, and the commands between backticks.
+# Prints the commands of docs/volumes.md: the lines in code fences, and the commands in backticks.
 commands() {
     awk '/^```/ {typed = !typed; next} typed {print; next}
         {while (match($0, /`quorate [^`]*`/)) {print substr($0, RSTART + 1, RLENGTH - 2); $0 = substr($0, RSTART + RLENGTH)}}' /volumes.md
 }
-# types BEGINNING: the command of the page that begins so, with the disk of the guest.
+# types PREFIX: runs the command of the page that starts with PREFIX, with the ID of the guest's disk.
 types() {
     line=$(grep -m1 -F -e "$1" /q/page) || fail "docs/volumes.md has no such command: $1"
     grep -vxF -e "$line" /q/page >/q/left
@@ -128,7 +130,7 @@ lost_path() {
 backup() {
     begin "nothing is written while a snapshot is taken"
     types "quorate volume backup Volume1 on"
-    # What was on its way when it began.
+    # Let writes that were already in flight finish.
     sleep 1
     before=$(written 2)
     sleep 2
@@ -139,7 +141,7 @@ backup() {
 
 application() {
     begin "an application of the cluster writes there, and its node is frozen"
-    # A program on that node gets errors from its open files.
+    # Stop the writer on n2 first, because its open files would return errors after the freeze.
     let_go 2
     must group create App
     types "quorate group depend App"
@@ -169,7 +171,7 @@ ln -s /dev/sda "/dev/disk/by-id/wwn-0x${id#naa.}"
 modprobe -a nfsd nfs nfsv4
 nodes
 form "${DELAY:-500}"
-# What happens to the nodes here would keep them out.
+# The faults in this test would otherwise quarantine the nodes.
 must cluster set QuarantineThreshold=0
 
 begin "a disk becomes a shared volume, which one node cannot mount"
@@ -178,7 +180,7 @@ types "quorate disk list"
 types "mkfs.xfs"
 types "quorate volume add"
 disk=$(volumes | member disk)
-# All nodes are one kernel here, which mounts no file system twice under the same id.
+# All nodes share one kernel, which refuses to mount the same file system UUID twice.
 must resource set "$disk" MountOptions=nouuid
 says() { ask status | grep -q "$1"; }
 await 60 "status says that n3 does not have it" says "Volume1 is unavailable on n3: Read-only"

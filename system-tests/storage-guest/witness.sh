@@ -1,20 +1,22 @@
 # shellcheck shell=dash
 # shellcheck source=system-tests/storage-guest/cluster.sh
-# The witness on a share and on a disk: what every place has to do, and races of three nodes for each version. Then two nodes of Quorate with a disk for
-# their witness, which lose one another. Runs in the guest. The last line of a good run is "ALL PASSED". With STEPS=share,disk_alone,cluster in the environment
-# of `run` it plays only these.
+# Tests the witness on a share and on a disk: the contract of witness stores, and races of three nodes for each version
+# of the record. Then each node of a two-node cluster with a disk witness fails in turn.
+# Runs in the guest. A successful run ends with "ALL PASSED". To run only some steps, set STEPS=share,disk_alone,cluster
+# in the environment of `run`.
 NODES="1 2"
 . /cluster.sh
 
 SHARE=/srv/witness
-# Besides the first one, which nobody wins.
+# The number of versions to race for, not counting the first one, which no node wins.
 RACES=120
 SERVER=10.0.0.9
-# For what never gets old: the last second that every kernel knows.
+# The expiry time of cache entries that must not expire: the latest time that every kernel supports.
 FOR_EVER=2147483647
 
-# The kernel's NFS server, which is told beforehand what it would ask programs (exportfs(8)): from any port, without a check of subtrees, known by a number.
-# Not on a node, as `serve_nfs` would: that node would win every race.
+# Starts the kernel's NFS server, and fills its export caches directly instead of through exportfs(8). The flags are
+# insecure, no_subtree_check and fsid. Unlike with `serve_nfs`, the server is not on a node, because that node would win
+# every race.
 serve() {
     modprobe -a nfsd nfs nfsv4
     ip addr add $SERVER/24 dev br0
@@ -30,7 +32,7 @@ serve() {
     echo 8 >/proc/fs/nfsd/threads
 }
 
-# race PLACE: all nodes replace the record again and again.
+# race PLACE: all nodes compete to replace the record, repeatedly.
 race() {
     pids=
     for node in 1 2 3; do
@@ -68,7 +70,7 @@ disk_alone() {
     erase
 }
 
-# refused WORDS COMMAND...: the cluster refuses it, says why, and has no witness.
+# refused WORDS COMMAND...: checks that the command is refused with these words, and that no witness is set.
 refused() {
     words=$1
     shift
@@ -80,13 +82,13 @@ refused() {
 }
 is_free_again() { [ "$(ask -o json resource show "$DISK" | member group)" = "Available Storage" ] && [ "$(ask -o json resource show "$DISK" | member state)" = Online ]; }
 votes() { ask quorum show | grep -q "Witness *$DISK ($id), which votes"; }
-# The node that used the witness's vote gives it back when the other one is there again. Only then can either be lost.
+# A node that used the witness's vote releases it when the other node is back. Only then may either node fail.
 vote_is_free() {
     dd if="/dev/$(path_of 1)" of=/q/records bs=512 count=1025 2>/dev/null
     grep -aq free_after /q/records && ! grep -aq held_by /q/records
 }
 
-# Everything of the machine ends at once, and nothing starts again.
+# Simulates a power loss: kills the restart loop and all processes of the node.
 switch_off() {
     for process in /proc/[0-9]*; do
         case $(tr '\0' ' ' <"$process/cmdline" 2>/dev/null) in "sh -c while "*"/q/n$1/"*) kill -KILL "${process#/proc/}" ;; esac

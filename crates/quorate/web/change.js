@@ -1,4 +1,4 @@
-// The dialog for a change: it shows the plan first, and then has exactly that done.
+// The dialog for a change: shows the plan first, and then applies exactly that plan.
 
 import { ask, refusalOf } from './door.js';
 import { refused } from './explanation.js';
@@ -6,21 +6,30 @@ import { table } from './grid.js';
 import { Component, h } from './preact.js';
 import { commandLine, counted, lasting } from './words.js';
 
-/** Rows that are shown of a plan. */
+/** The maximum number of rows shown for a plan. */
 const ROWS_MAX = 200;
 
 /**
- * A command line without `quorate`, and what can be chosen. The choice is added at its end.
+ * A command line without `quorate`, and an optional choice, whose value is appended to it.
  * @typedef {{ title: string, words: string[], choice?: { label: string, of: [string, string][] } }} Change
  */
 
 /** @type {ChangeDialog | null} */
 let dialog = null;
 
-/** Shows the plan of a change, and has it done if that is wanted. @param {Change} asked */
+/** Shows the plan of a change, and applies it on confirmation. @param {Change} asked */
 export const change = asked => dialog?.begin(asked);
 
-/** @typedef {{ asked: Change | null, chosen: string, reason: string, plan: Plan | null, refusal: Refusal | null, isBusy: boolean, isOutdated: boolean }} State */
+/**
+ * @typedef {object} State
+ * @property {Change | null} asked
+ * @property {string} chosen
+ * @property {string} reason
+ * @property {Plan | null} plan
+ * @property {Refusal | null} refusal
+ * @property {boolean} isBusy
+ * @property {boolean} isOutdated
+ */
 /** @type {State} */
 const CLOSED = { asked: null, chosen: '', reason: '', plan: null, refusal: null, isBusy: false, isOutdated: false };
 
@@ -31,7 +40,7 @@ export class ChangeDialog extends Component {
         this.state = CLOSED;
         /** @type {HTMLDialogElement | null} */
         this.element = null;
-        /** Counts the questions, so that a late answer to an earlier one is dropped. */
+        /** Counts the plan requests, so that a late response to an earlier one is dropped. */
         this.asked = 0;
     }
 
@@ -44,7 +53,7 @@ export class ChangeDialog extends Component {
     }
 
     componentDidUpdate() {
-        // Only now is there something in it that can have the focus.
+        // Open the dialog only after it has content that can take the focus.
         if (this.state.asked && !this.element?.open) this.element?.showModal();
     }
 
@@ -141,7 +150,7 @@ export class ChangeDialog extends Component {
     }
 }
 
-/** What would happen. @param {Plan} plan */
+/** Renders a plan. @param {Plan} plan */
 export function planned(plan) {
     const { groups, quorum_lost: isLost, duration_ms: duration, at_rest: atRest } = plan;
     const stops = groups.filter(({ effect }) => ['stops', 'goes', 'deleted'].includes(effect));

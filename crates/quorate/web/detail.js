@@ -1,4 +1,4 @@
-// One group, resource or node: its state, the reason for it, what can be done, and its parts.
+// The detail panel of a group, resource or node: its state, the explanation, its actions and its resources.
 
 import { change, planned } from './change.js';
 import { ask, refusalOf } from './door.js';
@@ -9,11 +9,18 @@ import { findGroup, findNode, groupsByName, mayChange } from './state.js';
 import { verbsOf } from './verbs.js';
 import { counted, state, withNames } from './words.js';
 
-/** A change is rarely alone: so long after it the explanation is asked for again. */
+/** Changes come in bursts, so the explanation is reloaded only this long after the last one. */
 const SETTLE_MS = 150;
 
 /** @typedef {{ kind: string, name: string, close: () => void }} Props */
-/** @typedef {{ explained: Explanation | null, shown: GroupDetail | Resource | null, loss: Plan | null, refusal: Refusal | null, isOld: boolean }} State */
+/**
+ * @typedef {object} State
+ * @property {Explanation | null} explained
+ * @property {GroupDetail | Resource | null} shown
+ * @property {Plan | null} loss
+ * @property {Refusal | null} refusal
+ * @property {boolean} isOld
+ */
 
 /** @extends {Component<Props, State>} */
 export class Detail extends Component {
@@ -26,7 +33,7 @@ export class Detail extends Component {
         this.timer = 0;
     }
 
-    /** The group or node, or the group of the resource. The page is told when one of these changes. */
+    /** The group or node, or the group of the resource. The service pushes changes to these. */
     found() {
         const { kind, name } = this.props;
         const { shown } = this.state;
@@ -110,7 +117,12 @@ export class Detail extends Component {
         );
     }
 
-    /** What runs on a node, and what its loss would mean. @param {string} node @param {string} now @param {Plan | null} loss */
+    /**
+     * The groups of a node, and the effect of its failure.
+     * @param {string} node
+     * @param {string} now
+     * @param {Plan | null} loss
+     */
     load(node, now, loss) {
         const own = groupsByName().filter(group => group.owner === node);
         return h(
@@ -145,7 +157,7 @@ function verbs(kind, name, now) {
         h(
             'button',
             {
-                // What has the focus keeps its meaning when the state, and with it the buttons, changes.
+                // The key keeps the focus on the same action when a state change adds or removes buttons.
                 key: verb,
                 type: 'button',
                 onClick: () => change({ title: `${verb}: ${name}`, words: withNames(words, name), choice }),

@@ -1,16 +1,16 @@
-// The connection to the service: login, questions, and the stream of changes.
+// The connection to the service: login, requests, and the stream of changes.
 //
-// Other users of the machine may have the port while the service is away. So the service proves who it is before anything is said to it, and each
-// request is signed for its present life: docs/decisions/0026-web-page.md.
+// Another local user could bind the port while the service is down. So the service must prove its identity before it
+// gets a request, and each request is signed for that service process only: docs/decisions/0026-web-page.md.
 
-/** A service that has said nothing for so long is taken for lost. It says something every two seconds. */
+/** The connection counts as lost after this much silence. The service sends a keepalive every two seconds. */
 const SILENCE_MS = 7_000;
 const PAUSE_MS = 500;
 const PAUSE_MAX_MS = 5_000;
 
-/** Only this tab has it, and it is gone when the tab is closed. @type {{ name: string, key: CryptoKey } | null} */
+/** The session key, kept only in this tab's memory. @type {{ name: string, key: CryptoKey } | null} */
 let pass = null;
-/** The process of the service that has proved who it is. */
+/** The ID of the service process that has proved its identity. */
 let life = '';
 
 /** A refusal of the cluster. */
@@ -24,7 +24,7 @@ export class Refused extends Error {
     }
 }
 
-/** What went wrong, in the form of a refusal. @param {unknown} error @returns {Refusal} */
+/** Converts any error to a refusal. @param {unknown} error @returns {Refusal} */
 export function refusalOf(error) {
     if (error instanceof Refused) return error.refusal;
     const message = `The service does not answer (${error instanceof Error ? error.message : error})`;
@@ -44,13 +44,13 @@ export function logOut() {
     pass = null;
 }
 
-/** Asks what `quorate -o json` answers to these words. @param {string[]} words @returns {Promise<any>} */
+/** Runs `quorate -o json` with these arguments on the service. @param {string[]} words @returns {Promise<any>} */
 export async function ask(...words) {
     const body = JSON.stringify(words);
     try {
         return await read(await request('POST', '/ask', body));
     } catch (error) {
-        // The service may have restarted since the last question.
+        // The service may have restarted since the last request.
         if (!(error instanceof Refused && error.isStranger)) throw error;
         life = '';
         return await read(await request('POST', '/ask', body));
@@ -58,7 +58,7 @@ export async function ask(...words) {
 }
 
 /**
- * Passes on each change until the login is not valid any more. `lost` is told why the connection broke.
+ * Passes each change to `tell` until the session expires. Calls `lost` with the reason when the connection breaks.
  * @param {(line: Line) => void} tell
  * @param {(why: string) => void} lost
  */
@@ -118,7 +118,7 @@ async function request(method, path, body = '', signal) {
     return await fetch(path, { method, headers, signal, body: body || undefined });
 }
 
-/** Has the service prove who it is. */
+/** Challenges the service to prove its identity. */
 async function meet() {
     if (!pass) return;
     const nonce = crypto.randomUUID();

@@ -63,7 +63,7 @@ function box(resource, at) {
     );
 }
 
-/** Each behind what it depends on. @param {Resource[]} resources */
+/** Places each resource to the right of its dependencies. @param {Resource[]} resources */
 function place(resources) {
     const byName = new Map(resources.map(resource => [resource.name, resource]));
     /** @type {Map<string, number>} */
@@ -71,7 +71,7 @@ function place(resources) {
     const step = (/** @type {Resource} */ resource) => {
         const known = steps.get(resource.name);
         if (known !== undefined) return known;
-        // The cluster refuses circles. If there were one, this would still end.
+        // The cluster refuses dependency cycles, but this entry would end the recursion even if there were one.
         steps.set(resource.name, 0);
         const before = providers(resource).flatMap(name => byName.get(name) ?? []);
         /** @type {number} */

@@ -1,11 +1,11 @@
-// What happened, the newest first.
+// The Events view, newest first.
 
 import { ask, refusalOf } from './door.js';
 import { event, refused } from './explanation.js';
 import { Component, h } from './preact.js';
 import { cluster } from './state.js';
 
-/** Drawn at first, and added by each click on the button. */
+/** The number of events shown at first, and added by each click on the button. */
 const SHOWN = 200;
 
 /** @typedef {{ level: string, older: ClusterEvent[], shown: number, refusal: Refusal | null }} State */
@@ -20,7 +20,7 @@ export class Events extends Component {
         this.state = { level: '', older: [], shown: SHOWN, refusal: null };
     }
 
-    /** Asks for all events that the cluster has kept. */
+    /** Shows more events, and loads all retained events the first time. */
     async more() {
         const { shown, older } = this.state;
         this.setState({ shown: shown + SHOWN });

@@ -1,4 +1,4 @@
-// Explanations, refusals and events, in the words of the cluster.
+// Renders the explanations, refusals and events that the cluster sends.
 
 import { change } from './change.js';
 import { table } from './grid.js';
@@ -7,7 +7,10 @@ import { mayChange } from './state.js';
 import { canBeDone } from './verbs.js';
 import { lasting, time, wordsOf } from './words.js';
 
-/** A command that the cluster suggests. It is a button if the page can have it done. @param {string | null | undefined} line */
+/**
+ * A command that the cluster suggests. It is a button if the page can run it.
+ * @param {string | null | undefined} line
+ */
 export function next(line) {
     if (!line) return null;
     const words = wordsOf(line);
@@ -46,10 +49,10 @@ const statement = said =>
 /** @param {string | null} name */
 const rule = name => name && h('span', { class: 'rule' }, ` ${name}`);
 
-/** A part of an explanation, if it has anything. @param {string} title @param {unknown[]} of @param {any} content */
+/** A section, unless it is empty. @param {string} title @param {unknown[]} of @param {any} content */
 const part = (title, of, content) => of.length > 0 && h('section', null, h('h3', null, title), content);
 
-/** What is wrong, and what helps. @param {Explanation} explained */
+/** The summary, obstacles and suggested commands of an explanation. @param {Explanation} explained */
 export const help = ({ summary, obstacles, ahead, next: commands }) => [
     h('p', { class: 'summary' }, summary),
     part('What is blocking it', obstacles, h('ul', null, obstacles.map(statement))),
@@ -72,7 +75,7 @@ const NODES = [
     { name: 'Reason', class: 'text', cell: it => [it.text, rule(it.rule)] },
 ];
 
-/** How it came to this state. @param {Explanation} explained */
+/** The placement and history of an explanation. @param {Explanation} explained */
 export const background = ({ placed, nodes, chain, not_recorded: gaps }) => [
     placed && part('Why it is on this node', [placed], h('ul', null, statement(placed))),
     part('Other nodes', nodes, table('Other nodes', NODES, nodes)),
@@ -80,7 +83,7 @@ export const background = ({ placed, nodes, chain, not_recorded: gaps }) => [
     gaps.map(gap => h('p', { class: 'quiet' }, gap)),
 ];
 
-/** Where the time of a failover went. @param {Record<string, number>} phases */
+/** The duration of each phase of a failover. @param {Record<string, number>} phases */
 const way = phases =>
     Object.entries(phases)
         .map(([phase, ms]) => `${phase.replaceAll('_', ' ')} ${ms} ms`)

@@ -1,9 +1,10 @@
-// A long list, of which only the visible rows are drawn. The list itself keeps the focus, so a row that changes or goes never takes it away.
+// A long list, of which only the visible rows are drawn. The list itself keeps the focus, so a row that changes or goes
+// never takes it away.
 
 import { Component, h } from './preact.js';
 
 const ROW_PX = 30;
-/** Drawn above and below the visible ones. */
+/** Extra rows rendered above and below the visible ones. */
 const SPARE_ROWS = 6;
 const HEAD_PX = 30;
 
@@ -20,8 +21,8 @@ const HEAD_PX = 30;
  * @property {T[]} rows
  * @property {(row: T) => string | number} keyOf
  * @property {(row: T) => void} open
- * @property {string | number | null} [shown] the key of what is open
- * @property {string} [none] said when there is no row
+ * @property {string | number | null} [shown] the key of the open row
+ * @property {string} [none] the text for an empty list
  */
 
 /** @typedef {{ top: number, height: number, at: string | number | null }} State */
@@ -152,7 +153,7 @@ export class Grid extends Component {
 }
 
 /**
- * A short list, drawn whole.
+ * A table for a short list, with all rows rendered.
  * @template T
  * @param {string} label
  * @param {Column<T>[]} columns

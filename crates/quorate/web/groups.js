@@ -5,7 +5,7 @@ import { Component, h } from './preact.js';
 import { groupsByName } from './state.js';
 import { state } from './words.js';
 
-/** What can be chosen, and which groups that leaves. @type {[string, (group: Group) => boolean][]} */
+/** The state filters: label and predicate. @type {[string, (group: Group) => boolean][]} */
 const CHOICES = [
     ['All states', () => true],
     ['With a problem', group => group.problem !== null],

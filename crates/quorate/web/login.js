@@ -1,4 +1,4 @@
-// The login.
+// The login form.
 
 import { refusalOf } from './door.js';
 import { refused } from './explanation.js';

@@ -1,4 +1,4 @@
-// The frame of the page, and the view that its address names.
+// The page layout, and the routing from the URL to a view.
 
 import { ChangeDialog } from './change.js';
 import { Detail } from './detail.js';
@@ -14,7 +14,7 @@ import { cluster, forget, lose, problems, silence, take, watch } from './state.j
 import { Storage } from './storage.js';
 import { counted, time } from './words.js';
 
-/** A view more is a row more. @type {[string, string, any, (() => number) | null][]} */
+/** The views: URL key, title, component and count. @type {[string, string, any, (() => number) | null][]} */
 const VIEWS = [
     ['overview', 'Overview', Overview, null],
     ['groups', 'Groups', Groups, () => cluster.groups.size],
@@ -52,7 +52,7 @@ function close() {
     /** @type {HTMLElement | null} */ (document.querySelector('main [tabindex]'))?.focus();
 }
 
-/** Draws with the next frame, once for all changes until then. */
+/** Schedules one render for the next animation frame. */
 export function draw() {
     if (isDrawing) return;
     isDrawing = true;
@@ -163,7 +163,7 @@ async function enter(asked) {
 let sentences = [];
 watch(draw, sentence => {
     if (sentences.length === 0) {
-        // Together, because each change interrupts a screen reader.
+        // Batch the announcements, because each one interrupts a screen reader.
         setTimeout(() => {
             news.textContent = sentences.length > 4 ? counted(sentences.length, 'change') : sentences.join('. ');
             sentences = [];

@@ -1,4 +1,4 @@
-// All nodes.
+// The Nodes view.
 
 import { Grid } from './grid.js';
 import { h } from './preact.js';

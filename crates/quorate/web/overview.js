@@ -1,11 +1,11 @@
-// What is wrong, why, and what helps: for an administrator who has just been woken up.
+// The Overview: problems, their causes and remedies, for an administrator who has just been paged.
 
 import { event, next } from './explanation.js';
 import { h } from './preact.js';
 import { cluster, held, problems } from './state.js';
 import { counted, meaning, state, time } from './words.js';
 
-/** More are a click away. */
+/** Further problems are behind a link. */
 const PROBLEMS_MAX = 50;
 const EVENTS = 12;
 
@@ -13,7 +13,7 @@ const EVENTS = 12;
 export function Overview({ show }) {
     const { quorum, findings, complete } = cluster;
     if (!quorum) return h('p', { class: 'quiet' }, 'Loading …');
-    // Thousands of groups come after everything else, and nobody has to wait for them to see the nodes.
+    // The groups arrive last, and there may be thousands, so the nodes are shown without waiting for them.
     const wrong = problems();
     return h(
         'div',
@@ -97,7 +97,7 @@ function problem({ kind, name, state: now, cause }, show) {
     );
 }
 
-/** If there are more, they are drawn smaller. */
+/** With more nodes than this, the tiles are smaller. */
 const LARGE_TILES = 12;
 
 /** Each node with the number of its groups. */
@@ -142,7 +142,7 @@ function votes({ votes, votes_needed: needed, voters, voters_up: up, second_vote
             `${needed} of ${votes} votes are needed. Voting: ${up.join(', ')}`,
             away.length > 0 && `; down: ${away.join(', ')}`,
             second && `; ${second} has two votes`,
-            witness && `; witness ${witness.resource} (${witness.place})${witness.votes ? '' : ', currently not voting'}`,
+            witness && `; witness ${witness.resource} (${witness.place})${witness.votes ? '' : ', not voting now'}`,
             '. ',
             leader && `${leader.name} is the leader. `,
             decisive.length > 0 && h('strong', null, `Losing ${decisive.join(' or ')} would break quorum.`),

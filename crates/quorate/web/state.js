@@ -1,6 +1,6 @@
-// What the page knows of the cluster: only what the service has told it.
+// The page's copy of the cluster state, built only from the service's stream of changes.
 
-/** Events that are kept, the newest first. */
+/** The number of recent events that the page keeps. */
 const EVENTS_MAX = 2_000;
 /** If more groups change together, a screen reader gets one sentence. */
 const TOLD_ONE_BY_ONE = 3;
@@ -16,7 +16,7 @@ class Cluster {
     events = [];
     /** @type {Quorum | null} */
     quorum = null;
-    /** Those of neither groups nor nodes. @type {Problem[]} */
+    /** Problems that belong to neither a group nor a node. @type {Problem[]} */
     problems = [];
     /** @type {Network[]} */
     networks = [];
@@ -24,7 +24,7 @@ class Cluster {
     interfaces = [];
     /** @type {Finding[]} */
     findings = [];
-    /** The service has told everything once. */
+    /** Whether the initial state has arrived in full. */
     complete = false;
     /** Groups in the order of their names. @type {Group[] | null} */
     sorted = null;
@@ -33,7 +33,7 @@ class Cluster {
 export let cluster = new Cluster();
 /** Why the service does not answer, and since when. @type {{ why: string, since: Date } | null} */
 export let silence = null;
-/** After a lost connection: what the service tells now. It replaces `cluster` when it is complete, so the page is never empty meanwhile. */
+/** The state that arrives after a reconnect. It replaces `cluster` once complete, so the page is never empty. */
 let coming = cluster;
 
 /** @type {() => void} */

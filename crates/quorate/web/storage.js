@@ -1,4 +1,5 @@
-// Shared disks and volumes. They are asked for when the view is opened, because each question makes all nodes look at their disks.
+// Shared disks and volumes. They are loaded only when the view opens, because each query makes all nodes scan their
+// disks.
 
 import { ask, refusalOf } from './door.js';
 import { refused } from './explanation.js';
@@ -49,7 +50,7 @@ const VOLUMES = [
 ];
 
 /**
- * One row for each table: title, question, columns, and the text for an empty answer.
+ * One row for each table: title, command, columns, and the text for an empty result.
  * @type {[string, string[], import('./grid.js').Column<any>[], string][]}
  */
 const TABLES = [

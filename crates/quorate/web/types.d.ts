@@ -1,4 +1,4 @@
-// What `quorate -o json` answers, as far as the page shows it. The names are those of crates/quorate/src/view.
+// The output of `quorate -o json`, as far as the page uses it. The names are those of crates/quorate/src/view.
 
 interface Refusal {
     code: number;
@@ -22,7 +22,7 @@ interface Held {
     since: string | null;
 }
 
-/** What stands about a group or a node in `quorate status`. */
+/** The status of a group or a node in `quorate status`. */
 interface Standing {
     name: string;
     state: string;
@@ -197,7 +197,7 @@ interface Volume {
     nodes: { node: string; state: string; reason: string | null; users: string | null }[];
 }
 
-/** Who serves the page, and who looks at it. */
+/** The node that serves the page, and the logged-in account. */
 interface Service {
     node: string;
     cluster: string;
@@ -206,7 +206,7 @@ interface Service {
     access: number;
 }
 
-/** Of crates/quorate/src/web/live.rs. */
+/** One line of the stream of changes: see crates/quorate/src/web/live.rs. */
 interface Line {
     service?: Service;
     nodes?: ClusterNode[];

@@ -1,8 +1,11 @@
-// What an administrator can do on the page. Each verb is a command of `quorate`, and its plan is shown first.
+// The actions that the page offers. Each verb is a `quorate` command, and its plan is shown first.
 
 import { cluster } from './state.js';
 
-/** All verbs; crates/quorate/src/web/command.rs allows the same. Some have a button only where an explanation suggests them. */
+/**
+ * All verbs; crates/quorate/src/web/command.rs allows the same. Some have a button only where an explanation suggests
+ * them.
+ */
 export const VERBS = new Set(
     Object.entries({
         group: ['online', 'offline', 'move', 'cancel', 'maintenance', 'pin', 'unpin'],
@@ -21,7 +24,7 @@ export const canBeDone = words => VERBS.has(words.slice(0, 2).join(' '));
 
 /** The object of a verb. @typedef {{ state: string, maintenance: boolean, owner?: string | null }} Now */
 
-/** The verbs that make sense in the present state. @param {string} kind @param {Now} now @returns {Verb[]} */
+/** The verbs that make sense in the current state. @param {string} kind @param {Now} now @returns {Verb[]} */
 export function verbsOf(kind, now) {
     const all = kind === 'group' ? ofGroup(now) : kind === 'node' ? ofNode(now) : ofResource(now);
     return all.filter(verb => verb !== null);

@@ -1,4 +1,4 @@
-// How the page writes states, times, numbers and command lines.
+// Formatting of states, times, numbers and command lines.
 
 import { h } from './preact.js';
 
@@ -67,7 +67,10 @@ export function commandLine(words) {
     return ['quorate', ...words].map(quote).join(' ');
 }
 
-/** The words of a command line that the cluster has written, without `quorate`. Empty if it is for another program. @param {string} line */
+/**
+ * The words of a command line that the cluster has written, without `quorate`. Empty if it is for another program.
+ * @param {string} line
+ */
 export function wordsOf(line) {
     const words = [...line.matchAll(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g)].map(([word]) =>
         word.replace(/'([^']*)'|"([^"]*)"|\\(.)/g, (_, single, double, plain) => single ?? double ?? plain),

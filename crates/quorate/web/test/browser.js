@@ -1,4 +1,4 @@
-// What the tests of the page share: Chromium, the command line, the keyboard.
+// Shared functions of the browser tests: Chromium, the command line and the keyboard.
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 
-/** The pictures of the manual. They are always taken, and written only if UPDATE_DOCS is set. */
+/** The screenshots of the manual. They are always taken, and written only if UPDATE_DOCS is set. */
 const PICTURES = fileURLToPath(new URL('../../../../docs/images', import.meta.url));
 const FLAGS = [
     '--disable-quic',
@@ -29,7 +29,7 @@ export async function open(url) {
     page.on('console', said => said.type() === 'error' && complaints.push(said.text()));
     const session = await page.context().newCDPSession(page);
     await session.send('Performance.enable');
-    /** How long the browser itself has worked for the page. */
+    /** The time that the browser has spent on the page's tasks. */
     const workMs = async () => {
         const { metrics } = await session.send('Performance.getMetrics');
         return Math.round(1000 * Number(metrics.find(({ name }) => name === 'TaskDuration')?.value));
@@ -39,7 +39,7 @@ export async function open(url) {
     return { browser, page, complaints, begun, workMs };
 }
 
-/** What `quorate -o json` answers. @param {string[]} words */
+/** Runs `quorate -o json`, and parses its output. @param {string[]} words */
 export const quorate = (...words) => {
     const text = execFileSync(String(process.env.QUORATE), ['-o', 'json', ...words], {
         encoding: 'utf8',
@@ -48,7 +48,11 @@ export const quorate = (...words) => {
     return text ? JSON.parse(text) : null;
 };
 
-/** Fails if axe has a serious finding, in light or dark. @param {import('playwright-core').Page} page @param {string} where */
+/**
+ * Fails if axe has a serious finding, in light or dark.
+ * @param {import('playwright-core').Page} page
+ * @param {string} where
+ */
 export async function checkAccess(page, where) {
     for (const colorScheme of /** @type {const} */ (['dark', 'light'])) {
         await page.emulateMedia({ colorScheme });
@@ -76,7 +80,11 @@ export async function picture(page, name) {
 /** @param {import('playwright-core').Page} page @param {string} view */
 export const goTo = (page, view) => page.getByRole('navigation').getByRole('link', { name: view }).click();
 
-/** Presses Tab, or Shift and Tab, until the element with this name has the focus. @param {import('playwright-core').Page} page @param {RegExp} name */
+/**
+ * Presses Tab, or Shift and Tab, until the element with this name has the focus.
+ * @param {import('playwright-core').Page} page
+ * @param {RegExp} name
+ */
 export async function tabTo(page, name) {
     for (let steps = 0; steps < 200; steps += 1) {
         const key = await page.evaluate(name => {

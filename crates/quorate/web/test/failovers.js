@@ -1,13 +1,20 @@
-// How long after its event the page shows a failover.
+// Measures the delay between a failover event and its display on the page.
 
 import assert from 'node:assert/strict';
 import { goTo, picture, quorate, until } from './browser.js';
 
 const FAILOVERS = 10;
-/** The median. Only an idle machine keeps it, so it is checked by `./check full ignored`, which sets QUORATE_CHECK_TIMES. */
+/**
+ * The limit for the median delay. Only an idle machine meets it, so only `./check full ignored` checks it, by setting
+ * QUORATE_CHECK_TIMES.
+ */
 const SHOWN_WITHIN_MS = 200;
 
-/** Kills the owner of a group again and again, but not the service that serves the page. @param {import('playwright-core').Page} page @param {string} server */
+/**
+ * Repeatedly kills the owner of a group, but never the service that serves the page.
+ * @param {import('playwright-core').Page} page
+ * @param {string} server
+ */
 export async function failovers(page, server) {
     if (owner() === server) quorate('group', 'move', 'Shop');
     quorate('group', 'forbid', 'Shop', server);
@@ -47,7 +54,7 @@ export async function failovers(page, server) {
 /** @returns {string} */
 const owner = () => quorate('group', 'show', 'Shop').owner;
 
-/** Has the page note what it says of the open group, and when. @param {import('playwright-core').Page} page */
+/** Records each state shown for the open group, with its time. @param {import('playwright-core').Page} page */
 const noteStates = page =>
     page.evaluate(() => {
         /** @type {{ at: number, state: string }[]} */
@@ -60,7 +67,13 @@ const noteStates = page =>
         Object.assign(window, { noted });
     });
 
-/** When the page first said so after that time. @param {import('playwright-core').Page} page @param {string} state @param {number} after @returns {Promise<number | undefined>} */
+/**
+ * When the page first showed this state after the given time.
+ * @param {import('playwright-core').Page} page
+ * @param {string} state
+ * @param {number} after
+ * @returns {Promise<number | undefined>}
+ */
 const firstNoted = (page, state, after) =>
     page.evaluate(
         ({ state, after }) => {

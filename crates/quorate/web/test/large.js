@@ -1,14 +1,15 @@
-// 64 nodes with 8,000 groups: when the first view is there, what is drawn, and how long a change takes.
+// Tests the page with 64 nodes and 8,000 groups: the time to the first view, the number of rendered rows, and the delay
+// of an update.
 
 import assert from 'node:assert/strict';
 import { checkAccess, goTo, open, picture, tabTo, until } from './browser.js';
 
 const GROUPS = 8_000;
-/** However many rows a list has. */
+/** The limit on rendered rows, however long the list is. */
 const ROWS_DRAWN_MAX = 60;
 
 const { browser, page, complaints, begun, workMs } = await open(String(process.env.URL));
-// It shows the nodes before it has all groups.
+// The page shows the nodes before it has all groups.
 await page.getByRole('link', { name: /^n64/ }).waitFor();
 console.log(`the nodes are shown after ${Date.now() - begun} ms`);
 await page.getByText('Everything is running as expected').waitFor();
@@ -37,7 +38,7 @@ await page.getByRole('gridcell', { name: 'n7', exact: true }).click();
 await page.getByRole('button', { name: 'What if n7 failed?' }).click();
 await page.getByText('125 groups would change').waitFor();
 
-// The service is only a stand-in, and the disks of this machine are not its own.
+// The service is a fake, so keep it from listing the disks of this machine.
 await page.route('**/ask', route =>
     route.request().postData() === '["disk","list"]' ? route.fulfill({ json: [] }) : route.continue(),
 );

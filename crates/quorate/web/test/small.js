@@ -1,4 +1,5 @@
-// A real cluster of three nodes: all views, failovers, the death of the service that serves the page, and every verb by keyboard.
+// A real cluster of three nodes: all views, failovers, the death of the service that serves the page, and every verb by
+// keyboard.
 
 import assert from 'node:assert/strict';
 import { checkAccess, goTo, open, picture, quorate, until } from './browser.js';
@@ -26,7 +27,7 @@ await failovers(page, served.node);
 await deathOfTheServer();
 makeGroups();
 await everyVerb(page);
-// The browser also calls it a failure when the service is away, and when the cluster refuses something (409).
+// The browser also logs an error when the service is down, and when the cluster refuses a request (409).
 const expected =
     /ERR_CONNECTION_REFUSED|ERR_INCOMPLETE_CHUNKED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET|409 \(Conflict\)/;
 assert.deepEqual(
@@ -56,7 +57,7 @@ function makeShop() {
     quorate('group', 'online', 'Shop');
 }
 
-/** Text of users is shown as text, whatever it looks like. */
+/** User input is shown as text, never interpreted as HTML. */
 async function textsStayTexts() {
     const name = '<img src=x onerror=alert(1)> & "co"';
     quorate('group', 'create', name);
@@ -81,7 +82,7 @@ async function focusStays() {
     assert.match(String(await page.locator(':focus').textContent()), /^Begin maintenance/);
 }
 
-/** The page says so, keeps its login, and goes on when the service is back. */
+/** When its service dies, the page reports it, keeps its login, and reconnects. */
 async function deathOfTheServer() {
     process.kill(quorate('node', 'show', served.node).pid, 'SIGKILL');
     await page.getByText(`The service of ${served.node} does not answer`).waitFor();

@@ -1,25 +1,26 @@
-// Every verb of the page by keyboard alone: its object is opened, its plan is read, it is done, and the command line sees that.
+// Runs every verb of the page by keyboard alone: opens its object, reads the plan, applies it, and checks the result on
+// the command line.
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { VERBS } from '../verbs.js';
 import { checkAccess, quorate, tabTo, until } from './browser.js';
 
-/** What the applications below wait for. */
+/** The directory of the flag files that the resources below wait for. */
 const FOLDER = String(process.env.QUORATE_CLUSTER);
 const MAY_STOP = `${FOLDER}/may-stop`;
 const MAY_BE_ENDED = `${FOLDER}/may-be-ended`;
 
 /**
- * The button, what its plan says, and whether `quorate -o json` shows that it was done. `now` and `before` are the object after and before it;
- * undefined for a node that is gone.
+ * The button, what its plan says, and whether `quorate -o json` shows that it was done. `now` and `before` are the
+ * object after and before it; undefined for a node that is gone.
  * @typedef {object} Verb
  * @property {string} button
  * @property {RegExp} plan
  * @property {(now: any, before: any) => unknown} done
  * @property {string} [choice] a word of the command, when it is not the first choice
- * @property {() => void} [first] what has to be so before
- * @property {() => void} [after] what has to happen after it was asked for
+ * @property {() => void} [first] sets up the precondition
+ * @property {() => void} [after] runs after the change was requested
  */
 
 const isOnline = (/** @type {any} */ now) => now.state === 'Online';
@@ -98,7 +99,7 @@ const TASKS = [
             },
         ],
     ],
-    // These two are offered where an explanation names them.
+    // The next two verbs are offered only where an explanation suggests them.
     [
         ['Groups', 'Nightly'],
         [
@@ -133,7 +134,7 @@ const TASKS = [
     ],
 ];
 
-/** Groups whose parts do not stop at once, or not by themselves. */
+/** Creates groups whose resources stop only when a flag file exists. */
 export function makeGroups() {
     const make = (/** @type {string} */ name, /** @type {string} */ type, /** @type {string[]} */ ...properties) => {
         quorate('group', 'create', name);
@@ -161,7 +162,12 @@ export async function everyVerb(page) {
     );
 }
 
-/** Answers which verb of the command line it was. @param {import('playwright-core').Page} page @param {string[]} on @param {Verb} verb */
+/**
+ * Applies a verb, and returns its command.
+ * @param {import('playwright-core').Page} page
+ * @param {string[]} on
+ * @param {Verb} verb
+ */
 async function doByKeyboard(page, on, { button, plan, done, choice, first, after }) {
     const begun = Date.now();
     first?.();
@@ -181,7 +187,7 @@ async function doByKeyboard(page, on, { button, plan, done, choice, first, after
     if (button === 'Drain') await checkAccess(page, 'a plan');
     await until(`${line} is asked for`, async () => {
         if ((await page.locator('dialog[open]').count()) === 0) return true;
-        // More than once if something else happens after the plan.
+        // This repeats if the cluster changes after the plan was made.
         if ((await page.locator('dialog[open] .do:enabled').count()) === 0) return false;
         await tabTo(page, /^Apply/);
         await page.keyboard.press('Enter');
@@ -193,7 +199,7 @@ async function doByKeyboard(page, on, { button, plan, done, choice, first, after
     return line.split(' ').slice(1, 3).join(' ');
 }
 
-/** The object as the command line has it. @param {string[]} on */
+/** Reads the object through the command line. @param {string[]} on */
 function look([view, name, resource]) {
     if (view === 'Nodes') return quorate('node', 'list').find((/** @type {any} */ node) => node.name === name);
     return resource ? quorate('resource', 'show', resource) : quorate('group', 'show', name);
