@@ -21,6 +21,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("systemd", &["model"]),
     ("ocf", &["model", "resource-types"]),
     ("clusapi", &["model", "proto", "quorate-client", "resource-types", "systemd"]),
+    ("drbd", &["model", "quorate-client", "resource-types"]),
     ("quorate-windows-core", &[]),
     ("quorate-windows", &["quorate-windows-core", "clusapi"]),
     ("host-proto", &["model", "proto", "resource-types"]),
@@ -86,7 +87,17 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ),
     (
         "quorate",
-        &["model", "resource-types", "config-file", "ocf", "proto", "quorate-client", "service", "resource-host"],
+        &[
+            "model",
+            "resource-types",
+            "config-file",
+            "ocf",
+            "drbd",
+            "proto",
+            "quorate-client",
+            "service",
+            "resource-host",
+        ],
     ),
     (
         "simulator",

@@ -1,19 +1,18 @@
 //! Queries the state and settings of a DRBD resource's replicas with `drbdadm` and `drbdsetup`.
 
-use crate::exit_status::Failure;
-use model::Win32Code;
+use model::{Refusal, Win32Code};
 use resource_types::DrbdReplicas;
 use std::io::ErrorKind;
 use std::process::Command;
 
-pub(super) fn replica_states(resource: &str) -> Result<DrbdReplicas, Failure> {
+pub(crate) fn replica_states(resource: &str) -> Result<DrbdReplicas, Refusal> {
     Ok(DrbdReplicas::parse(&drbdadm(&["dstate", resource])?))
 }
 
 /// Refuses a resource whose settings could lose writes silently.
-pub(super) fn check_settings(resource: &str) -> Result<(), Failure> {
+pub(crate) fn check_settings(resource: &str) -> Result<(), Refusal> {
     let refuse = |message: String, next: String| {
-        Err(Failure::refused(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message).next(next))
+        Err(Refusal::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message).next(next))
     };
     let volumes = drbdadm(&["sh-dev", resource])?.lines().filter(|line| !line.trim().is_empty()).count();
     if volumes != 1 {
@@ -44,12 +43,12 @@ fn missing_setting(settings: &str) -> Option<&'static str> {
     value("protocol").is_some_and(|protocol| protocol != "C").then_some("protocol C")
 }
 
-pub(super) fn drbdadm(args: &[&str]) -> Result<String, Failure> {
+pub(crate) fn drbdadm(args: &[&str]) -> Result<String, Refusal> {
     run("drbdadm", args)
 }
 
-fn run(program: &str, args: &[&str]) -> Result<String, Failure> {
-    let refuse = |message: String| Failure::refused(Win32Code::ERROR_INVALID_STATE, message);
+fn run(program: &str, args: &[&str]) -> Result<String, Refusal> {
+    let refuse = |message: String| Refusal::new(Win32Code::ERROR_INVALID_STATE, message);
     let output = Command::new(program).args(args).output().map_err(|error| match error.kind() {
         ErrorKind::NotFound => {
             refuse(format!("{program} is not installed on this node")).next("apt install drbd-utils")
