@@ -25,6 +25,7 @@ pub mod message;
 pub mod name;
 mod node_keys;
 pub mod object_kind;
+pub mod ports;
 pub mod property;
 pub mod property_list;
 pub mod refusal;

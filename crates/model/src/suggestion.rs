@@ -8,6 +8,8 @@ const NAME_CHARS_MAX: usize = 64;
 const CANDIDATES_MAX: usize = 10_000;
 
 /// Returns the known name that was probably meant: the closest one within two edits, or fewer for short names.
+///
+/// The state machine stores suggestions, so the metric must remain the Levenshtein distance over characters.
 pub fn near_name<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let input: Vec<char> = fold_text(name).chars().take(NAME_CHARS_MAX + 1).collect();
     let max_distance = match input.len() {
@@ -19,27 +21,12 @@ pub fn near_name<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option
     let distances = known.take(CANDIDATES_MAX).filter_map(|candidate| {
         let candidate_chars: Vec<char> = fold_text(candidate).chars().take(NAME_CHARS_MAX + 1).collect();
         let near = candidate_chars.len().abs_diff(input.len()) <= max_distance;
-        near.then(|| (distance(&input, &candidate_chars), candidate))
+        near.then(|| (strsim::generic_levenshtein(&input, &candidate_chars), candidate))
     });
     distances
         .filter(|(distance, _)| *distance <= max_distance)
         .min_by_key(|(distance, _)| *distance)
         .map(|found| found.1)
-}
-
-/// Levenshtein distance.
-fn distance(a: &[char], b: &[char]) -> usize {
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for (i, from) in a.iter().enumerate() {
-        let mut diagonal = row[0];
-        row[0] = i + 1;
-        for (j, to) in b.iter().enumerate() {
-            let replaced = diagonal + usize::from(from != to);
-            diagonal = row[j + 1];
-            row[j + 1] = replaced.min(row[j] + 1).min(diagonal + 1);
-        }
-    }
-    row[b.len()]
 }
 
 #[cfg(test)]

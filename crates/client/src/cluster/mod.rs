@@ -31,6 +31,7 @@ pub enum Object<'a> {
 }
 
 impl<'a> Object<'a> {
+    /// Returns the kind of the object.
     pub fn kind(self) -> ObjectKind {
         match self {
             Object::Cluster => ObjectKind::Cluster,
@@ -64,6 +65,7 @@ impl<'a> Object<'a> {
 }
 
 impl Client {
+    /// Renames the cluster.
     pub async fn rename_cluster(&self, name: &str) -> Result<(), Refusal> {
         self.execute_done(Command::Cluster(ClusterCommand::Rename { name: name.into() })).await
     }
@@ -81,6 +83,7 @@ impl Client {
         self.execute_done(Command::Cluster(ClusterCommand::Upgrade { action: UpgradeAction::Perform as u32 })).await
     }
 
+    /// Clears the mark that an upgrade is in progress.
     pub async fn clear_upgrade(&self) -> Result<(), Refusal> {
         self.execute_done(Command::Cluster(ClusterCommand::ClearUpgrade)).await
     }

@@ -10,7 +10,7 @@ use proto::command::value_from_wire;
 /// A DNS server that accepts dynamic updates (RFC 2136), and the zone to register names in.
 #[derive(Clone, PartialEq, Eq)]
 pub struct DnsServer {
-    /// `HOST` or `HOST:DEFAULT_NODE_PORT`.
+    /// `HOST` or `HOST:PORT`.
     pub address: String,
     pub zone: String,
     /// Key for signing updates. With `None`, updates are unsigned.

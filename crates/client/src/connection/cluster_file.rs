@@ -1,7 +1,7 @@
 //! Reads and writes cluster files, which list the services of a cluster and, for remote access, the user's token.
 //!
 //! The format has one entry per line, and `#` starts a comment:
-//! - `HOST:DEFAULT_NODE_PORT`, or the path of a socket: a service that is reached without encryption;
+//! - `HOST:PORT`, or the path of a socket: a service that is reached without encryption;
 //! - `HOST:PORT KEY`: a node and the public key that identifies it;
 //! - `token TOKEN`: the secret that authenticates the caller; or `token FILE`, naming the private key of a certificate.
 
@@ -34,6 +34,17 @@ pub(crate) struct RemoteNode {
     pub(crate) token: Token,
 }
 
+/// An invalid line of a cluster file. `number` counts from 1.
+#[derive(thiserror::Error, PartialEq, Eq, Debug)]
+enum ParseError {
+    #[error("line {number} has neither a token of 64 hexadecimal digits nor a file with an Ed25519 key")]
+    InvalidToken { number: usize },
+    #[error("line {number} names a node by its key, and no line has a token")]
+    MissingToken { number: usize },
+    #[error("'{line}' in line {number} is not a socket path, HOST:PORT or HOST:PORT KEY")]
+    InvalidTarget { number: usize, line: String },
+}
+
 /// Returns the directories that hold cluster files, the user's own first.
 pub(crate) fn cluster_dirs() -> Vec<PathBuf> {
     let user_dir = user_config_dir().map(|dir| dir.join("clusters"));
@@ -56,7 +67,7 @@ pub(crate) fn read(file: &Path) -> Result<Vec<Target>, Refusal> {
     let text =
         model::saved_text(&bytes).map_err(|why| refuse(Win32Code::ERROR_INVALID_DATA, format!("the file {why}")))?;
     let (targets, has_token) = parse(&text, file.parent().unwrap_or(Path::new(".")))
-        .map_err(|why| refuse(Win32Code::ERROR_INVALID_DATA, why))?;
+        .map_err(|why| refuse(Win32Code::ERROR_INVALID_DATA, why.to_string()))?;
     if has_token && std::fs::metadata(file).map_err(unreadable)?.mode() & 0o007 != 0 {
         let why = "the token in it gives access to the cluster, so other users must not be able to read it";
         let next = format!("chmod 600 {}", shell_word(&file.display().to_string()));
@@ -66,7 +77,7 @@ pub(crate) fn read(file: &Path) -> Result<Vec<Target>, Refusal> {
 }
 
 /// Returns the listed services, and whether the text has a token. Key files are resolved relative to `dir`.
-fn parse(text: &str, dir: &Path) -> Result<(Vec<Target>, bool), String> {
+fn parse(text: &str, dir: &Path) -> Result<(Vec<Target>, bool), ParseError> {
     let lines = (1..).zip(text.lines().map(|line| line.split('#').next().unwrap_or_default().trim()));
     let lines: Vec<(usize, &str)> = lines.filter(|(_, line)| !line.is_empty()).collect();
     let mut token = None;
@@ -78,9 +89,7 @@ fn parse(text: &str, dir: &Path) -> Result<(Vec<Target>, bool), String> {
         {
             let file = || tls::seed_of_pem(&std::fs::read(dir.join(line[TOKEN.len()..].trim())).ok()?);
             let seed = found.or_else(file);
-            token = Some(Token(seed.ok_or_else(|| {
-                format!("line {number} has neither a token of 64 hexadecimal digits nor a file with an Ed25519 key")
-            })?));
+            token = Some(Token(seed.ok_or(ParseError::InvalidToken { number: *number })?));
         }
     }
     let mut targets = Vec::new();
@@ -91,11 +100,10 @@ fn parse(text: &str, dir: &Path) -> Result<(Vec<Target>, bool), String> {
                 targets.push(Target::Remote(RemoteNode { address, key, token }));
             }
             (Some((_, Some(_))), None) => {
-                return Err(format!("line {number} names a node by its key, and no line has a token"));
+                return Err(ParseError::MissingToken { number });
             }
-            _ => targets.push(parse_address(line).ok_or_else(|| {
-                format!("'{line}' in line {number} is not a socket path, HOST:PORT or HOST:PORT KEY")
-            })?),
+            _ => targets
+                .push(parse_address(line).ok_or_else(|| ParseError::InvalidTarget { number, line: line.to_owned() })?),
         }
     }
     Ok((targets, token.is_some()))
@@ -145,7 +153,7 @@ mod tests {
             (format!("token {digits}\nn1 {digits}"), "line 2"),
             ("\nn1".to_owned(), "line 2"),
         ] {
-            assert!(parse(&text, Path::new("/")).expect_err("refused").contains(line), "{text}");
+            assert!(parse(&text, Path::new("/")).expect_err("refused").to_string().contains(line), "{text}");
         }
     }
 

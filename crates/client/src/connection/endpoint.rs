@@ -50,7 +50,7 @@ impl Eq for InProcessConnector {}
 
 impl fmt::Debug for InProcessConnector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Door")
+        f.write_str("InProcessConnector")
     }
 }
 
@@ -70,6 +70,7 @@ impl Default for Endpoint {
 }
 
 impl Endpoint {
+    /// Creates an endpoint for the service that listens on a Unix socket.
     pub fn unix(path: impl Into<PathBuf>) -> Endpoint {
         Endpoint { targets: vec![Target::Unix(path.into())] }
     }

@@ -1,15 +1,16 @@
-//! [`Client`] and its connection: reconnecting, failing over to the next service of the endpoint, retrying calls, and
-//! mapping gRPC errors to refusals.
+//! [`Client`] and its connection: reconnecting, failing over to the next service of the endpoint, and retrying calls.
 
 pub(crate) mod cluster_file;
 pub(crate) mod dial;
 pub(crate) mod endpoint;
+mod grpc_error;
 pub(crate) mod no_sigpipe;
 
 use crate::Endpoint;
 use crate::query::states::StatePool;
 use crate::request::plan::Planning;
 use dial::{DialError, dial, unavailable, with_connect_timeout};
+use grpc_error::is_retryable;
 use model::{Reason, Refusal, Win32Code};
 use proto::MESSAGE_BYTES_MAX;
 use proto::client::cluster_client::ClusterClient;
@@ -21,7 +22,7 @@ use std::time::Duration;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 use tonic::transport::Channel;
-use tonic::{Code, Response, Status};
+use tonic::{Response, Status};
 
 /// Default timeout for one request, including all retries.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
@@ -222,21 +223,6 @@ impl Client {
         let message = format!("The cluster did not answer within {} s", self.request_timeout.as_secs_f64());
         Refusal::new(Win32Code::ERROR_TIMEOUT, message).next("quorate node list --local")
     }
-
-    /// Maps a gRPC error to a refusal.
-    pub(crate) fn refusal(&self, status: &Status) -> Refusal {
-        if let Some(refusal) = proto::answer::refusal_from_status(status) {
-            return refusal;
-        }
-        let code = match status.code() {
-            Code::DeadlineExceeded => return self.timeout_refusal(),
-            Code::InvalidArgument | Code::OutOfRange | Code::ResourceExhausted => Win32Code::ERROR_INVALID_DATA,
-            Code::Unimplemented => Win32Code::ERROR_CALL_NOT_IMPLEMENTED,
-            Code::PermissionDenied | Code::Unauthenticated => Win32Code::ERROR_ACCESS_DENIED,
-            _ => return self.unavailable(status.message()),
-        };
-        Refusal::new(code, format!("The service refused the call: {}", status.message()))
-    }
 }
 
 impl Connection {
@@ -317,10 +303,4 @@ fn was_never_sent(status: &Status) -> bool {
         source = error.source();
     }
     false
-}
-
-/// Returns whether a retry, possibly on another service, may succeed: the connection broke, or the service is stopping
-/// or not ready yet.
-fn is_retryable(status: &Status) -> bool {
-    matches!(status.code(), Code::Unavailable | Code::Unknown | Code::Cancelled | Code::Aborted | Code::Internal)
 }

@@ -29,6 +29,7 @@ pub struct Key {
 }
 
 impl Client {
+    /// Reads a key of the cluster database.
     pub async fn key(&self, path: &str) -> Result<Key, Refusal> {
         match self.query(Query::Key(KeyQuery { path: path.into() })).await? {
             Wire::Key(key) => read_key(key),
@@ -84,10 +85,12 @@ impl Client {
         self.registry(RegistryCommand::DeleteKey { path: path.into(), tree }).await
     }
 
+    /// Creates or replaces a value of the key at `path`.
     pub async fn set_value(&self, path: &str, name: &str, value: Value) -> Result<(), Refusal> {
         self.registry(RegistryCommand::SetValue { path: path.into(), name: name.into(), value }).await
     }
 
+    /// Deletes a value of the key at `path`. Succeeds if the value does not exist.
     pub async fn delete_value(&self, path: &str, name: &str) -> Result<(), Refusal> {
         self.registry(RegistryCommand::DeleteValue { path: path.into(), name: name.into(), must_exist: false }).await
     }

@@ -25,10 +25,12 @@ impl Client {
         self.affinity(AffinityCommand::Delete { rule: rule.into() }).await
     }
 
+    /// Adds a group to an affinity rule.
     pub async fn add_group_to_affinity_rule(&self, rule: &str, group: &str) -> Result<(), Refusal> {
         self.affinity(AffinityCommand::AddGroup { rule: rule.into(), group: group.into() }).await
     }
 
+    /// Removes a group from an affinity rule.
     pub async fn remove_group_from_affinity_rule(&self, rule: &str, group: &str) -> Result<(), Refusal> {
         self.affinity(AffinityCommand::RemoveGroup { rule: rule.into(), group: group.into() }).await
     }

@@ -33,6 +33,7 @@ pub struct SavedFile {
 }
 
 impl Checkpoint {
+    /// Returns true if the checkpoint is of a file.
     pub fn is_file(&self) -> bool {
         is_file(&self.path)
     }

@@ -27,6 +27,7 @@ impl Client {
         self.execute_group(GroupCommand::Delete { group: group.into(), force }).await
     }
 
+    /// Renames a group.
     pub async fn rename_group(&self, group: &str, name: &str) -> Result<(), Refusal> {
         self.execute_group(GroupCommand::Rename { group: group.into(), name: name.into() }).await.map(|_| ())
     }
@@ -55,10 +56,12 @@ impl Client {
         self.execute_group(GroupCommand::Online { group, node, flags }).await
     }
 
+    /// Takes a group offline. [`Reply::Pending`] means that it is still stopping.
     pub async fn offline_group(&self, group: &str) -> Result<Reply, Refusal> {
         self.offline_group_with(group, OfflineGroupFlags::NONE).await
     }
 
+    /// Like [`Client::offline_group`], with flags.
     pub async fn offline_group_with(&self, group: &str, flags: OfflineGroupFlags) -> Result<Reply, Refusal> {
         self.execute_group(GroupCommand::Offline { group: group.into(), flags: flags.bits() }).await
     }

@@ -47,6 +47,7 @@ impl Client {
         self.execute_group_set(GroupSetCommand::Delete { set: set.into() }).await
     }
 
+    /// Renames a group set.
     pub async fn rename_group_set(&self, set: &str, name: &str) -> Result<(), Refusal> {
         self.execute_group_set(GroupSetCommand::Rename { set: set.into(), name: name.into() }).await
     }
@@ -64,6 +65,7 @@ impl Client {
         self.execute_group_set(GroupSetCommand::AddGroupToDomains { set, group, fault_domain, update_domain }).await
     }
 
+    /// Removes a group from a group set.
     pub async fn remove_from_group_set(&self, set: &str, group: &str) -> Result<(), Refusal> {
         self.execute_group_set(GroupSetCommand::RemoveGroup { set: set.into(), group: group.into() }).await
     }
@@ -74,6 +76,7 @@ impl Client {
         self.execute_group_set(GroupSetCommand::AddDependency { set, provider }).await
     }
 
+    /// Removes the dependency of `set` on the group set `provider`.
     pub async fn remove_group_set_dependency(&self, set: &str, provider: &str) -> Result<(), Refusal> {
         let (set, provider) = (set.into(), provider.into());
         self.execute_group_set(GroupSetCommand::RemoveDependency { set, provider }).await
@@ -86,6 +89,7 @@ impl Client {
         self.execute_group_set(GroupSetCommand::AddRemoteDependency { set, cluster, provider }).await
     }
 
+    /// Removes the dependency of `set` on the group set `provider` of another cluster.
     pub async fn remove_remote_dependency(&self, set: &str, cluster: &str, provider: &str) -> Result<(), Refusal> {
         let (set, cluster, provider) = (set.into(), cluster.into(), provider.into());
         self.execute_group_set(GroupSetCommand::RemoveRemoteDependency { set, cluster, provider }).await

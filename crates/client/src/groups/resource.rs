@@ -33,10 +33,12 @@ impl Client {
         Ok(id)
     }
 
+    /// Deletes a resource.
     pub async fn delete_resource(&self, resource: &str) -> Result<Reply, Refusal> {
         self.execute_resource(ResourceCommand::Delete { resource: resource.into() }).await
     }
 
+    /// Renames a resource.
     pub async fn rename_resource(&self, resource: &str, name: &str) -> Result<Reply, Refusal> {
         self.execute_resource(ResourceCommand::Rename { resource: resource.into(), name: name.into() }).await
     }
@@ -61,6 +63,7 @@ impl Client {
         self.execute_resource(ResourceCommand::AddDependency { resource, provider }).await
     }
 
+    /// Removes the dependency of `resource` on `provider`.
     pub async fn remove_dependency(&self, resource: &str, provider: &str) -> Result<Reply, Refusal> {
         let (resource, provider) = (resource.into(), provider.into());
         self.execute_resource(ResourceCommand::RemoveDependency { resource, provider }).await
@@ -73,11 +76,13 @@ impl Client {
         self.execute_resource(ResourceCommand::SetDependencies { resource, expression }).await
     }
 
+    /// Adds a node to those that may run the resource.
     pub async fn add_possible_owner(&self, resource: &str, node: &str) -> Result<Reply, Refusal> {
         let (resource, node) = (resource.into(), node.into());
         self.execute_resource(ResourceCommand::AddPossibleOwner { resource, node }).await
     }
 
+    /// Removes a node from those that may run the resource.
     pub async fn remove_possible_owner(&self, resource: &str, node: &str) -> Result<Reply, Refusal> {
         let (resource, node) = (resource.into(), node.into());
         self.execute_resource(ResourceCommand::RemovePossibleOwner { resource, node }).await
@@ -89,22 +94,27 @@ impl Client {
         self.execute_resource(ResourceCommand::ChangeGroup { resource, group }).await
     }
 
+    /// Brings a resource online. [`Reply::Pending`] means that it is still starting.
     pub async fn online_resource(&self, resource: &str) -> Result<Reply, Refusal> {
         self.online_resource_with(resource, OnlineResourceFlags::NONE).await
     }
 
+    /// Like [`Client::online_resource`], with flags.
     pub async fn online_resource_with(&self, resource: &str, flags: OnlineResourceFlags) -> Result<Reply, Refusal> {
         self.execute_resource(ResourceCommand::Online { resource: resource.into(), flags: flags.bits() }).await
     }
 
+    /// Takes a resource offline. [`Reply::Pending`] means that it is still stopping.
     pub async fn offline_resource(&self, resource: &str) -> Result<Reply, Refusal> {
         self.offline_resource_with(resource, OfflineResourceFlags::NONE).await
     }
 
+    /// Like [`Client::offline_resource`], with flags.
     pub async fn offline_resource_with(&self, resource: &str, flags: OfflineResourceFlags) -> Result<Reply, Refusal> {
         self.execute_resource(ResourceCommand::Offline { resource: resource.into(), flags: flags.bits() }).await
     }
 
+    /// Takes a resource offline and brings it online again.
     pub async fn restart_resource(&self, resource: &str) -> Result<Reply, Refusal> {
         self.execute_resource(ResourceCommand::Restart { resource: resource.into() }).await
     }
@@ -138,6 +148,7 @@ impl Client {
         .await
     }
 
+    /// Deletes a resource type.
     pub async fn delete_resource_type(&self, type_name: &str) -> Result<(), Refusal> {
         self.execute_done(Command::ResourceType(ResourceTypeCommand::Delete { type_name: type_name.into() })).await
     }

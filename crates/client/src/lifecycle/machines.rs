@@ -13,14 +13,13 @@
 
 use crate::connection::cluster_file::user_config_dir;
 use crate::{Client, Endpoint};
+use model::ports::DEFAULT_NODE_PORT;
 use model::{Refusal, Win32Code, fold};
 use proto::joining::JoinCode;
 use std::net::{IpAddr, SocketAddr};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-/// Default port of the node-to-node service.
-pub(crate) const DEFAULT_NODE_PORT: u16 = 3343;
 const JOIN_CODES_VARIABLE: &str = "QUORATE_JOIN_CODES";
 
 /// The machines listed in the user's join codes file.
@@ -68,6 +67,7 @@ impl Machines {
         Machines::read(&path)
     }
 
+    /// Reads the join codes file at `path`.
     pub fn read(path: &Path) -> Result<Machines, Refusal> {
         let refuse = |code, message: String| Refusal::new(code, format!("{}: {message}", path.display()));
         let unreadable = |error: std::io::Error| refuse(Win32Code::ERROR_FILE_NOT_FOUND, error.to_string());
@@ -239,7 +239,7 @@ fn parse_line(line: &str) -> Option<MachineEntry> {
     Some(MachineEntry { name: name.to_owned(), code_source, address })
 }
 
-/// Parses `IP` or `IP:DEFAULT_NODE_PORT`. The port defaults to 3343.
+/// Parses `IP` or `IP:PORT`. The port defaults to 3343.
 fn parse_address(text: &str) -> Option<SocketAddr> {
     text.parse().map(|ip: IpAddr| SocketAddr::new(ip, DEFAULT_NODE_PORT)).or_else(|_| text.parse()).ok()
 }

@@ -89,6 +89,7 @@ pub struct Course<'a> {
 }
 
 impl<'a> Course<'a> {
+    /// Creates the progress tracker of an operation, which reports each step to `listener`.
     pub fn new(listener: &'a mut Listener<'a>) -> Course<'a> {
         Course { listener, percent: 0, cancel_disabled: false }
     }

@@ -25,6 +25,7 @@ impl Client {
         self.fault_domain_command(FaultDomainCommand::Remove { domain: domain.into() }).await
     }
 
+    /// Renames a fault domain.
     pub async fn rename_fault_domain(&self, domain: &str, name: &str) -> Result<(), Refusal> {
         self.fault_domain_command(FaultDomainCommand::Rename { domain: domain.into(), name: name.into() }).await
     }

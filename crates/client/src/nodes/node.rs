@@ -30,6 +30,7 @@ impl Client {
         self.execute(&Command::Node(NodeCommand::Drain { node, target, flags })).await
     }
 
+    /// Resumes a paused node without moving groups back to it.
     pub async fn resume_node(&self, node: &str) -> Result<(), Refusal> {
         self.resume_node_with(node, ResumeFailback::None).await.map(|_| ())
     }

@@ -47,6 +47,7 @@ impl Cluster {
         &self.client
     }
 
+    /// Returns the cluster's current name.
     pub async fn name(&self) -> Result<String, Refusal> {
         Ok(self.view().await?.name)
     }

@@ -39,10 +39,12 @@ impl Group {
         &self.id
     }
 
+    /// Returns a snapshot of the group.
     pub async fn view(&self) -> Result<GroupView, Refusal> {
         self.client.group(&self.id).await
     }
 
+    /// Returns the group's current name.
     pub async fn name(&self) -> Result<String, Refusal> {
         Ok(self.view().await?.name)
     }
@@ -77,6 +79,7 @@ impl Group {
         self.client.wait_for_group(&self.id, until, timeout).await
     }
 
+    /// Brings the group online.
     pub async fn online(&self) -> Result<Reply, Refusal> {
         self.client.online_group(&self.id, None).await
     }
@@ -86,6 +89,7 @@ impl Group {
         self.client.online_group(&self.id, Some(node.id())).await
     }
 
+    /// Takes the group offline.
     pub async fn offline(&self) -> Result<Reply, Refusal> {
         self.client.offline_group(&self.id).await
     }
@@ -106,6 +110,7 @@ impl Group {
         self.client.set_preferred_owners(&self.id, &ids).await
     }
 
+    /// Returns the group's resources.
     pub async fn resources(&self) -> Result<Vec<Resource>, Refusal> {
         let views = self.client.resources_of(&self.id).await?;
         Ok(views.iter().map(|view| Resource::new(&self.client, view)).collect())

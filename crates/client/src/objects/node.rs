@@ -33,14 +33,17 @@ impl Node {
         &self.id
     }
 
+    /// Returns a snapshot of the node.
     pub async fn view(&self) -> Result<NodeView, Refusal> {
         self.client.node(&self.id).await
     }
 
+    /// Returns the node's name.
     pub async fn name(&self) -> Result<String, Refusal> {
         Ok(self.view().await?.name)
     }
 
+    /// Returns the node's current state.
     pub async fn state(&self) -> Result<NodeState, Refusal> {
         Ok(NodeState::from_name(&self.view().await?.state).unwrap_or(NodeState::Unknown))
     }

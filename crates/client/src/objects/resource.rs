@@ -39,10 +39,12 @@ impl Resource {
         &self.id
     }
 
+    /// Returns a snapshot of the resource.
     pub async fn view(&self) -> Result<ResourceView, Refusal> {
         self.client.resource(&self.id).await
     }
 
+    /// Returns the resource's current name.
     pub async fn name(&self) -> Result<String, Refusal> {
         Ok(self.view().await?.name)
     }
@@ -52,10 +54,12 @@ impl Resource {
         self.client.rename_resource(&self.id, name).await
     }
 
+    /// Returns the resource's current state.
     pub async fn state(&self) -> Result<ResourceState, Refusal> {
         Ok(ResourceState::from_name(&self.view().await?.state).unwrap_or(ResourceState::Unknown))
     }
 
+    /// Returns the group that contains the resource.
     pub async fn group(&self) -> Result<Group, Refusal> {
         let id = self.view().await?.group_id;
         Ok(Group::new(&self.client, &self.client.group(&id).await?))
@@ -77,6 +81,7 @@ impl Resource {
         self.client.offline_resource(&self.id).await
     }
 
+    /// Takes the resource offline and brings it online again.
     pub async fn restart(&self) -> Result<Reply, Refusal> {
         self.client.restart_resource(&self.id).await
     }
@@ -107,10 +112,12 @@ impl Resource {
         self.client.set_dependencies(&self.id, expression).await
     }
 
+    /// Adds a node to those that may run the resource.
     pub async fn add_possible_owner(&self, node: &Node) -> Result<Reply, Refusal> {
         self.client.add_possible_owner(&self.id, node.id()).await
     }
 
+    /// Removes a node from those that may run the resource.
     pub async fn remove_possible_owner(&self, node: &Node) -> Result<Reply, Refusal> {
         self.client.remove_possible_owner(&self.id, node.id()).await
     }

@@ -101,6 +101,7 @@ impl Client {
         Ok(reply.findings)
     }
 
+    /// Returns a snapshot of the cluster object.
     pub async fn cluster(&self) -> Result<ClusterView, Refusal> {
         match self.query(Query::Cluster(Everything {})).await? {
             Wire::Cluster(cluster) => Ok(cluster),
@@ -108,9 +109,18 @@ impl Client {
         }
     }
 
-    list!(nodes, Query::Nodes(Everything {}), Nodes.nodes -> NodeView);
-    list!(groups, Query::Groups(Everything {}), Groups.groups -> GroupView);
-    list!(resources, Query::Resources(Everything {}), Resources.resources -> ResourceView);
+    list!(
+        /// Returns all nodes.
+        nodes, Query::Nodes(Everything {}), Nodes.nodes -> NodeView
+    );
+    list!(
+        /// Returns all groups.
+        groups, Query::Groups(Everything {}), Groups.groups -> GroupView
+    );
+    list!(
+        /// Returns all resources.
+        resources, Query::Resources(Everything {}), Resources.resources -> ResourceView
+    );
     /// Returns the resources of a group, given by name or id. Fails with ERROR_GROUP_NOT_FOUND if it does not exist.
     pub async fn resources_of(&self, group: &str) -> Result<Vec<ResourceView>, Refusal> {
         self.resource_views(Query::ResourcesOf(Named { name: group.into() })).await
@@ -133,14 +143,30 @@ impl Client {
         Ok(views)
     }
 
-    list!(group_sets, Query::GroupSets(Everything {}), GroupSets.group_sets -> GroupSetView);
-    list!(resource_types, Query::ResourceTypes(Everything {}), ResourceTypes.resource_types -> ResourceTypeView);
-
-    list!(affinity_rules, Query::AffinityRules(Everything {}), AffinityRules.affinity_rules -> AffinityRuleView);
-    list!(fault_domains, Query::FaultDomains(Everything {}), FaultDomains.fault_domains -> FaultDomainView);
-
-    list!(networks, Query::Networks(Everything {}), Networks.networks -> NetworkView);
     list!(
+        /// Returns all group sets.
+        group_sets, Query::GroupSets(Everything {}), GroupSets.group_sets -> GroupSetView
+    );
+    list!(
+        /// Returns all resource types.
+        resource_types, Query::ResourceTypes(Everything {}), ResourceTypes.resource_types -> ResourceTypeView
+    );
+
+    list!(
+        /// Returns all affinity rules.
+        affinity_rules, Query::AffinityRules(Everything {}), AffinityRules.affinity_rules -> AffinityRuleView
+    );
+    list!(
+        /// Returns all fault domains.
+        fault_domains, Query::FaultDomains(Everything {}), FaultDomains.fault_domains -> FaultDomainView
+    );
+
+    list!(
+        /// Returns all networks.
+        networks, Query::Networks(Everything {}), Networks.networks -> NetworkView
+    );
+    list!(
+        /// Returns all network interfaces.
         network_interfaces,
         Query::NetworkInterfaces(Everything {}),
         NetworkInterfaces.network_interfaces -> NetworkInterfaceView
@@ -185,6 +211,7 @@ impl Client {
         resource_type, ResourceType, ResourceTypes.resource_types -> ResourceTypeView
     );
 
+    /// Returns the properties of an object in the given scope, with their values.
     pub async fn properties(&self, object: Object<'_>, scope: PropertyScope) -> Result<Vec<PropertyView>, Refusal> {
         let query = wire::PropertiesQuery {
             kind: object_kind_to_wire(object.kind()) as i32,

@@ -179,6 +179,7 @@ fn with_port(address: &str, port: &str) -> String {
 pub struct AccountNames(BTreeMap<Sid, String>);
 
 impl AccountNames {
+    /// Returns the name of the token or account with this SID.
     pub fn of(&self, sid: &Sid) -> String {
         self.0.get(sid).map_or_else(|| crate::account_name(sid), |name| format!("{PREFIX}{name}"))
     }

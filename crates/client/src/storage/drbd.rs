@@ -30,6 +30,7 @@ impl Client {
         Err(Refusal::new(Win32Code::ERROR_RESOURCE_NOT_FOUND, message).next("quorate resource list"))
     }
 
+    /// Returns the authoritative replica, or `None` if all replicas are up to date.
     pub async fn current_copy(&self, drbd_resource: &str) -> Result<Option<CurrentCopy>, Refusal> {
         match self.value(KEY, drbd_resource).await {
             Ok(stored) => {

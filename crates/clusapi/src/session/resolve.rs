@@ -1,11 +1,9 @@
 //! Resolves the name that a program passes to OpenCluster to a connection.
 
 use client::{Client, Consistency, Endpoint};
+use model::ports::DEFAULT_CLIENT_PORT;
 use model::{Refusal, Win32Code, fold};
 use std::net::{IpAddr, ToSocketAddrs};
-
-/// Default port on which a service accepts remote clients.
-const CLIENT_PORT: u16 = 3344;
 
 /// Connects by name. Tries, in order: a path, address or saved cluster name; the local cluster, by its name or a node's
 /// name or address; the saved clusters, in the same way; and a host with that name.
@@ -27,7 +25,7 @@ pub async fn connect_to(name: &str) -> Result<Client, Refusal> {
             return Ok(client);
         }
     }
-    Client::connect(&Endpoint::tcp(format!("{name}:{CLIENT_PORT}"))).await.map_err(|_| refusal)
+    Client::connect(&Endpoint::tcp(format!("{name}:{DEFAULT_CLIENT_PORT}"))).await.map_err(|_| refusal)
 }
 
 /// Returns true if the name matches the cluster or one of its nodes, according to the connected service's local state.

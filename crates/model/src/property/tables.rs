@@ -35,6 +35,7 @@
 pub(super) mod cluster;
 pub(super) mod group;
 pub(super) mod group_set;
+mod heartbeat;
 pub(super) mod network;
 pub(super) mod node;
 pub(super) mod placement;

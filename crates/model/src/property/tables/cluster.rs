@@ -1,5 +1,6 @@
 //! Common properties of the cluster.
 
+use super::heartbeat::{DEFAULT_INTERVAL_MS, DEFAULT_THRESHOLD};
 use crate::property::Property;
 use crate::property::Range::{Any, Listed, Within};
 use crate::property::row::{ALL_BITS, SWITCH, dword, file_time, list, security_descriptor, text};
@@ -53,12 +54,24 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
     dword("ClusterLogLevel", 3, Within(0, 5), "verbosity of the cluster log"),
     dword("ClusterLogSize", 300, Within(8, 1024), "size of the cluster log of a node").unit("MB"),
     dword("ClusterUpgradeVersion", 0, Any, "upgrade revision within the functional level").read_only(),
-    dword("CrossSiteDelay", 250, Within(250, 4000), "heartbeat interval between nodes of different sites").unit("ms"),
-    dword("CrossSiteThreshold", 4, Within(3, 120), "missed heartbeats before a node in another site counts as down"),
-    dword("CrossSubnetDelay", 250, Within(250, 4000), "heartbeat interval between different subnets").unit("ms"),
+    dword(
+        "CrossSiteDelay",
+        DEFAULT_INTERVAL_MS,
+        Within(250, 4000),
+        "heartbeat interval between nodes of different sites",
+    )
+    .unit("ms"),
+    dword(
+        "CrossSiteThreshold",
+        DEFAULT_THRESHOLD,
+        Within(3, 120),
+        "missed heartbeats before a node in another site counts as down",
+    ),
+    dword("CrossSubnetDelay", DEFAULT_INTERVAL_MS, Within(250, 4000), "heartbeat interval between different subnets")
+        .unit("ms"),
     dword(
         "CrossSubnetThreshold",
-        4,
+        DEFAULT_THRESHOLD,
         Within(3, 120),
         "missed heartbeats before a node in another subnet counts as down",
     ),
@@ -172,10 +185,10 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
     dword("RootMemoryReserved", ALL_BITS, Within(64, ALL_BITS), "memory reserved for the host; not supported")
         .unit("MB"),
     dword("RouteHistoryLength", 10, Within(0, 40), "heartbeats retained for diagnosing routes"),
-    dword("SameSubnetDelay", 250, Within(50, 2000), "heartbeat interval in one subnet").unit("ms"),
+    dword("SameSubnetDelay", DEFAULT_INTERVAL_MS, Within(50, 2000), "heartbeat interval in one subnet").unit("ms"),
     dword(
         "SameSubnetThreshold",
-        4,
+        DEFAULT_THRESHOLD,
         Within(3, 120),
         "missed heartbeats before a node in the same subnet counts as down",
     ),

@@ -9,13 +9,11 @@ use crate::wait;
 use client::lifecycle::{AddWait, Course, NewNode, Severity, Step};
 use client::{JoinCode, NodeConfiguration, PropertyChange, Reply, Value};
 use model::fold;
+use model::ports::DEFAULT_NODE_PORT;
 use serde::Serialize;
 use service::settings::{ClusterSettings, NodeAddress, Settings};
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
-
-/// Default port for traffic between nodes.
-const DEFAULT_PEER_PORT: u16 = 3343;
 
 /// The node to be added.
 pub(crate) struct NodeSpec {
@@ -32,7 +30,7 @@ pub(crate) struct NodePaths {
 }
 
 pub(crate) fn parse_address(text: &str) -> Result<SocketAddr, Failure> {
-    let with_port = |ip: IpAddr| SocketAddr::new(ip, DEFAULT_PEER_PORT);
+    let with_port = |ip: IpAddr| SocketAddr::new(ip, DEFAULT_NODE_PORT);
     text.parse()
         .map(with_port)
         .or_else(|_| text.parse())
@@ -45,7 +43,7 @@ pub(crate) fn add_default_port(change: &mut PropertyChange) {
         && fold::equals(&change.name, "Address")
         && let Ok(ip) = address.parse()
     {
-        *address = SocketAddr::new(ip, DEFAULT_PEER_PORT).to_string();
+        *address = SocketAddr::new(ip, DEFAULT_NODE_PORT).to_string();
     }
 }
 

@@ -1,0 +1,6 @@
+//! Default ports of the cluster service.
+
+/// Port for traffic between nodes.
+pub const DEFAULT_NODE_PORT: u16 = 3343;
+/// Port that the C interface tries when it is given only a host name.
+pub const DEFAULT_CLIENT_PORT: u16 = 3344;
