@@ -225,7 +225,7 @@ pub(crate) async fn group_deleted(session: &Session<'_>, name: &str, id: &str) -
     progress.finish();
     match waited {
         Err(refusal) if refusal.code == Win32Code::ERROR_GROUP_NOT_FOUND => Ok(()),
-        Err(refusal) => Err(timed_out(refusal, "Group", name, "go")),
+        Err(refusal) => Err(timed_out(refusal, "Group", name, "finish deleting")),
         Ok(_) => Ok(()),
     }
 }

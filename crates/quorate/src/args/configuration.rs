@@ -1,5 +1,6 @@
 //! Arguments of `quorate export`, `apply`, `diff`, `history` and `revert`.
 
+use crate::args::ValueError;
 use clap::Args;
 use std::path::PathBuf;
 
@@ -68,12 +69,12 @@ pub(crate) enum ChangeSelector {
     Number(u64),
 }
 
-fn parse_change(text: &str) -> Result<ChangeSelector, String> {
+fn parse_change(text: &str) -> Result<ChangeSelector, ValueError> {
     if text.eq_ignore_ascii_case("last") {
         return Ok(ChangeSelector::Last);
     }
     let number = text.trim_start_matches('#').parse().ok().filter(|number| *number > 0);
-    number.map(ChangeSelector::Number).ok_or_else(|| "expected a change number or `last`".to_owned())
+    number.map(ChangeSelector::Number).ok_or(ValueError::Change)
 }
 
 #[cfg(test)]

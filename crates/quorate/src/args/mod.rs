@@ -11,20 +11,27 @@ pub(crate) mod properties;
 pub(crate) mod property_help;
 pub(crate) mod storage;
 pub(crate) mod topology;
+mod value_error;
 pub(crate) mod workloads;
 
 use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use std::path::PathBuf;
 use std::time::Duration;
+use value_error::ValueError;
 
 /// Maximum width of the help text, in columns.
 const HELP_COLUMNS: usize = 100;
 
-const EXAMPLES: &str = "Examples:\n  quorate dev                              run a local three-node cluster, without root\n  quorate \
- status                           show problems and quorum\n  quorate group move Web                   move a group \
- to another node\n  quorate group set Web FailoverThreshold=2\n  quorate events --follow                  watch what \
- happens, and why\n\nExit status: 0 success, 1 refused, 2 usage error, 3 cluster unreachable, 4 outcome unknown.";
+const EXAMPLES: &str = "\
+Examples:
+  quorate dev                              run a local three-node cluster, without root
+  quorate status                           show problems and quorum
+  quorate group move Web                   move a group to another node
+  quorate group set Web FailoverThreshold=2
+  quorate events --follow                  watch what happens, and why
+
+Exit status: 0 success, 1 refused, 2 usage error, 3 cluster unreachable, 4 outcome unknown.";
 
 const STYLES: Styles = Styles::styled()
     .header(AnsiColor::Green.on_default().bold())
@@ -71,7 +78,7 @@ pub(crate) struct Global {
     /// Read the local state of the connected node; works without quorum, but may be stale
     #[arg(long, global = true)]
     pub(crate) local: bool,
-    /// Return as soon as a long operation has started (code 997) instead of waiting for it
+    /// Return as soon as a long operation has started instead of waiting for it
     #[arg(long, global = true)]
     pub(crate) no_wait: bool,
     /// How long to wait for a long operation to finish: 30, 30s, 500ms, 5m
@@ -231,15 +238,15 @@ pub(crate) enum Command {
 }
 
 /// Parses a duration such as `30`, `30s`, `500ms`, `5m` or `1h`.
-fn parse_duration(text: &str) -> Result<Duration, String> {
+fn parse_duration(text: &str) -> Result<Duration, ValueError> {
     let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
-    let number: u64 = digits.parse().map_err(|_| format!("{text:?} is not a duration such as 30s, 500ms or 5m"))?;
+    let number: u64 = digits.parse().map_err(|source| ValueError::Duration { text: text.to_owned(), source })?;
     let unit_ms = match &text[digits.len()..] {
         "ms" => 1,
         "" | "s" => 1000,
         "m" => 60_000,
         "h" => 3_600_000,
-        unit => return Err(format!("{unit:?} is not a time unit; use ms, s, m or h")),
+        unit => return Err(ValueError::TimeUnit(unit.to_owned())),
     };
     Ok(Duration::from_millis(number.saturating_mul(unit_ms)))
 }

@@ -1,5 +1,6 @@
 //! Arguments of the `set` and `properties` subcommands, shared by all kinds of object.
 
+use crate::args::ValueError;
 use clap::{Args, ValueEnum};
 use model::property::Syntax;
 
@@ -43,13 +44,13 @@ impl Assignment {
     }
 }
 
-pub(crate) fn parse_assignment(argument: &str) -> Result<Assignment, String> {
+pub(crate) fn parse_assignment(argument: &str) -> Result<Assignment, ValueError> {
     let (name, text) = match argument.split_once('=') {
         Some((name, text)) => (name, Some(text.to_owned())),
         None => (argument, None),
     };
     if name.trim().is_empty() {
-        return Err("the property name before the = is missing".to_owned());
+        return Err(ValueError::MissingPropertyName);
     }
     Ok(Assignment { name: name.to_owned(), text })
 }

@@ -200,9 +200,6 @@ impl Session<'_> {
             }
         };
         let view = DoneView::new(code, message);
-        self.output.print_result(&view, |_| match code {
-            Win32Code::ERROR_SUCCESS => view.message.clone(),
-            _ => format!("{} ({} {})", view.message, view.code, view.name),
-        });
+        self.output.print_result(&view, |_| view.message.clone());
     }
 }

@@ -3,22 +3,35 @@
 
 use client::{CloudPlace, CloudSecret};
 
+/// Reason why the URL or the credentials cannot be used.
+#[derive(thiserror::Error, PartialEq, Eq, Debug)]
+pub(crate) enum CloudWitnessError {
+    #[error("{0} is neither s3://BUCKET nor az://ACCOUNT/CONTAINER")]
+    InvalidUrl(String),
+    #[error("{0} is not set in the environment")]
+    MissingVariable(&'static str),
+    #[error(
+        "Temporary credentials (AWS_SESSION_TOKEN) expire with their session; the witness needs its own access key"
+    )]
+    TemporaryCredentials,
+}
+
 /// Parses `s3://BUCKET`, `az://ACCOUNT/CONTAINER` or the URL of an Azure container. `variable` looks up an environment
 /// variable.
 pub(crate) fn parse_cloud_witness(
     url: &str,
     endpoint: Option<&str>,
     variable: impl Fn(&str) -> Option<String>,
-) -> Result<(CloudPlace, CloudSecret), String> {
+) -> Result<(CloudPlace, CloudSecret), CloudWitnessError> {
     let (scheme, rest) = url.split_once("://").ok_or_else(|| invalid_url(url))?;
     let rest = rest.trim_end_matches('/');
     let endpoint = endpoint.map(str::to_owned);
     let non_empty = |name: &str| variable(name).filter(|value| !value.is_empty());
-    let required = |name: &str| non_empty(name).ok_or_else(|| format!("{name} is not set in the environment"));
+    let required = |name: &'static str| non_empty(name).ok_or(CloudWitnessError::MissingVariable(name));
     match scheme.to_ascii_lowercase().as_str() {
         "s3" if !rest.is_empty() && !rest.contains('/') => {
             if non_empty("AWS_SESSION_TOKEN").is_some() {
-                return Err("Temporary credentials (AWS_SESSION_TOKEN) expire with their session; the witness needs its own access key".into());
+                return Err(CloudWitnessError::TemporaryCredentials);
             }
             let endpoint = endpoint.or_else(|| non_empty("AWS_ENDPOINT_URL")).unwrap_or_default();
             let region = non_empty("AWS_REGION").or_else(|| non_empty("AWS_DEFAULT_REGION")).unwrap_or_default();
@@ -49,15 +62,15 @@ pub(crate) fn parse_cloud_witness(
     }
 }
 
-fn invalid_url(url: &str) -> String {
-    format!("{url} is neither s3://BUCKET nor az://ACCOUNT/CONTAINER")
+fn invalid_url(url: &str) -> CloudWitnessError {
+    CloudWitnessError::InvalidUrl(url.to_owned())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn read(url: &str, endpoint: Option<&str>, set: &[(&str, &str)]) -> Result<(String, bool), String> {
+    fn read(url: &str, endpoint: Option<&str>, set: &[(&str, &str)]) -> Result<(String, bool), CloudWitnessError> {
         let variable = |name: &str| set.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned());
         parse_cloud_witness(url, endpoint, variable).map(|(location, secret)| {
             let CloudPlace { provider, account, name, endpoint, region } = location;
@@ -82,14 +95,14 @@ mod tests {
 
     #[test]
     fn errors_name_what_is_missing() {
-        assert!(read("s3://votes", None, &[]).is_err_and(|why| why.contains("AWS_ACCESS_KEY_ID")));
-        assert!(read("az://acme/votes", None, &[]).is_err_and(|why| why.contains("AZURE_STORAGE_KEY")));
+        assert!(read("s3://votes", None, &[]).is_err_and(|why| why.to_string().contains("AWS_ACCESS_KEY_ID")));
+        assert!(read("az://acme/votes", None, &[]).is_err_and(|why| why.to_string().contains("AZURE_STORAGE_KEY")));
         let temporary = [("AWS_ACCESS_KEY_ID", "id"), ("AWS_SECRET_ACCESS_KEY", "s"), ("AWS_SESSION_TOKEN", "t")];
-        assert!(read("s3://votes", None, &temporary).is_err_and(|why| why.contains("session")));
+        assert!(read("s3://votes", None, &temporary).is_err_and(|why| why.to_string().contains("session")));
         for invalid in
             ["votes", "s3://", "s3://a/b", "az://acme", "https://example.org/votes", "gs://votes", "az:///votes"]
         {
-            assert!(read(invalid, None, &[]).is_err_and(|why| why.contains("neither")), "{invalid}");
+            assert!(read(invalid, None, &[]).is_err_and(|why| why.to_string().contains("neither")), "{invalid}");
         }
     }
 }

@@ -13,6 +13,11 @@ pub(crate) struct Range {
     is_inverted: bool,
 }
 
+/// Error from parsing text that is not a range.
+#[derive(thiserror::Error, PartialEq, Eq, Debug)]
+#[error("{0:?} is not a range such as 10, 10:, ~:10, 10:20 or @10:20")]
+pub(crate) struct ParseRangeError(String);
+
 impl Range {
     pub(crate) const ZERO: Range = Range { from: 0.0, to: 0.0, is_inverted: false };
 
@@ -22,9 +27,9 @@ impl Range {
 }
 
 impl FromStr for Range {
-    type Err = String;
+    type Err = ParseRangeError;
 
-    fn from_str(text: &str) -> Result<Range, String> {
+    fn from_str(text: &str) -> Result<Range, ParseRangeError> {
         let (is_inverted, rest) = text.strip_prefix('@').map_or((false, text), |rest| (true, rest));
         let number = |text: &str| text.parse::<f64>().ok().filter(|number| number.is_finite());
         let (from, to) = rest.split_once(':').unwrap_or(("0", rest));
@@ -32,7 +37,7 @@ impl FromStr for Range {
         let to = if to.is_empty() && !rest.is_empty() { Some(f64::INFINITY) } else { number(to) };
         match (from, to) {
             (Some(from), Some(to)) if from <= to => Ok(Range { from, to, is_inverted }),
-            _ => Err(format!("{text:?} is not a range such as 10, 10:, ~:10, 10:20 or @10:20")),
+            _ => Err(ParseRangeError(text.to_owned())),
         }
     }
 }

@@ -4,12 +4,17 @@ use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp, ToSpan};
 
+/// Error from parsing text that matches none of the accepted forms.
+#[derive(thiserror::Error, PartialEq, Eq, Debug)]
+#[error("{0:?} is not a time such as 2h, yesterday, 14:00 or \"2026-01-31 14:00\" (UTC)")]
+pub(crate) struct ParseTimeError(String);
+
 /// Parses an absolute time, or a duration before now.
-pub(crate) fn parse(text: &str) -> Result<Timestamp, String> {
+pub(crate) fn parse(text: &str) -> Result<Timestamp, ParseTimeError> {
     parse_at(text, Timestamp::now())
 }
 
-fn parse_at(text: &str, now: Timestamp) -> Result<Timestamp, String> {
+fn parse_at(text: &str, now: Timestamp) -> Result<Timestamp, ParseTimeError> {
     let text = text.trim();
     let today = now.to_zoned(TimeZone::UTC).date();
     let at = |moment: DateTime| moment.to_zoned(TimeZone::UTC).map(|zoned| zoned.timestamp()).ok();
@@ -32,7 +37,7 @@ fn parse_at(text: &str, now: Timestamp) -> Result<Timestamp, String> {
         .or_else(|| text.parse::<DateTime>().ok().and_then(at))
         .or_else(|| text.parse::<Date>().ok().and_then(|date| at(date.into())))
         .or_else(time_of_day);
-    found.ok_or_else(|| format!("{text:?} is not a time such as 2h, yesterday, 14:00 or \"2026-01-31 14:00\" (UTC)"))
+    found.ok_or_else(|| ParseTimeError(text.to_owned()))
 }
 
 #[cfg(test)]

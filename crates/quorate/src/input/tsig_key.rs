@@ -8,17 +8,30 @@ use client::DnsKey;
 /// Algorithm that the tools assume if the key names none.
 const DEFAULT_ALGORITHM: &str = "hmac-sha256";
 
-/// Parses a key file. The error describes what is wrong with the text.
-pub(crate) fn parse(text: &str) -> Result<DnsKey, String> {
+/// Reason why a key file is invalid.
+#[derive(thiserror::Error, Debug)]
+pub(crate) enum KeyError {
+    #[error("the file has no key in the format of `tsig-keygen NAME`")]
+    UnknownFormat,
+    #[error("the file has several keys; keep only the one to use")]
+    SeveralKeys,
+    #[error("the key's secret is not valid Base64")]
+    InvalidSecret(#[source] base64::DecodeError),
+    #[error("the key has no name or no secret")]
+    Incomplete,
+}
+
+/// Parses a key file.
+pub(crate) fn parse(text: &str) -> Result<DnsKey, KeyError> {
     let tokens = tokenize(text);
     let (name, algorithm, secret) = match tokens.as_slice() {
         [line] => parse_line(line)?,
         tokens => parse_statements(tokens)?,
     };
     let name = name.trim_end_matches('.').to_owned();
-    let secret = BASE64_STANDARD.decode(&secret).map_err(|_| "the key's secret is not valid Base64".to_owned())?;
+    let secret = BASE64_STANDARD.decode(&secret).map_err(KeyError::InvalidSecret)?;
     if name.is_empty() || secret.is_empty() {
-        return Err("the key has no name or no secret".into());
+        return Err(KeyError::Incomplete);
     }
     Ok(DnsKey { name, algorithm, secret })
 }
@@ -45,34 +58,30 @@ fn tokenize(text: &str) -> Vec<String> {
 
 type KeyParts = (String, String, String);
 
-fn parse_line(line: &str) -> Result<KeyParts, String> {
+fn parse_line(line: &str) -> Result<KeyParts, KeyError> {
     match line.split(':').collect::<Vec<_>>().as_slice() {
         [algorithm, name, secret] => Ok(((*name).into(), (*algorithm).into(), (*secret).into())),
         [name, secret] => Ok(((*name).into(), DEFAULT_ALGORITHM.into(), (*secret).into())),
-        _ => Err(format_error()),
+        _ => Err(KeyError::UnknownFormat),
     }
 }
 
 /// Parses `key "NAME" { algorithm ...; secret ...; };` or its YAML equivalent.
-fn parse_statements(tokens: &[String]) -> Result<KeyParts, String> {
+fn parse_statements(tokens: &[String]) -> Result<KeyParts, KeyError> {
     let (mut name, mut algorithm, mut secret) = (String::new(), DEFAULT_ALGORITHM.to_owned(), None);
     let mut tokens = tokens.iter();
     while let Some(word) = tokens.next() {
-        let mut value = || tokens.next().cloned().ok_or_else(format_error);
+        let mut value = || tokens.next().cloned().ok_or(KeyError::UnknownFormat);
         match word.trim_end_matches(':').to_ascii_lowercase().as_str() {
             // In YAML, `key` is followed by a list dash and then `id`.
             "key" | "id" => name = value()?,
             "algorithm" => algorithm = value()?,
-            "secret" if secret.is_some() => return Err("the file has several keys; keep only the one to use".into()),
+            "secret" if secret.is_some() => return Err(KeyError::SeveralKeys),
             "secret" => secret = Some(value()?),
             _ => {}
         }
     }
-    Ok((name, algorithm, secret.ok_or_else(format_error)?))
-}
-
-fn format_error() -> String {
-    "the file has no key in the format of `tsig-keygen NAME`".into()
+    Ok((name, algorithm, secret.ok_or(KeyError::UnknownFormat)?))
 }
 
 #[cfg(test)]
@@ -106,7 +115,7 @@ mod tests {
 
     #[test]
     fn invalid_keys_are_refused_with_a_reason() {
-        let why = |text: &str| parse(text).err().unwrap_or_default();
+        let why = |text: &str| parse(text).err().map(|error| error.to_string()).unwrap_or_default();
         let two = "key a { secret \"eA==\"; }; key b { secret \"eA==\"; };";
         assert!(why(two).contains("several"));
         for invalid in ["", "quorate", "zone example.org { type primary; };", "key a {", "key a { secret"] {

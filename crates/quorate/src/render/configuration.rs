@@ -30,9 +30,6 @@ pub(crate) fn changed_objects(objects: &[ChangedObjectView]) -> String {
 /// Renders the outcome of a change and what the user still has to do.
 pub(crate) fn configuration_page(view: &ConfigurationView) -> String {
     let mut text = printable(&view.message).into_owned();
-    if view.code != 0 {
-        let _ = write!(text, " ({} {})", view.code, view.name);
-    }
     text.push('\n');
     for resource in view.to_restart.iter().take(OBJECTS_MAX) {
         let command = shell::quorate(&["resource", "restart", resource]);
@@ -125,7 +122,7 @@ mod tests {
 
     #[test]
     fn changes_are_listed_under_their_objects() {
-        let mut view = ConfigurationView::new("Change 3 is made", &sample_changes(), 2);
+        let mut view = ConfigurationView::new("Applied change 3", &sample_changes(), 2);
         view.change = Some(3);
         view.to_restart = vec!["page".into()];
         assert_eq!(
@@ -134,9 +131,10 @@ mod tests {
         );
         assert_eq!(
             configuration_page(&view),
-            "Change 3 is made\npage takes what is new when it has been restarted: quorate resource restart page\n\
-             My Web is new, and offline: quorate group online 'My Web'\n\
-             2 things that the file does not have stay; --prune takes them away\n"
+            "Applied change 3\n\
+             page must be restarted for the change to take effect: quorate resource restart page\n\
+             My Web was created offline; to start it: quorate group online 'My Web'\n\
+             2 items that are not in the file were kept; --prune removes them\n"
         );
     }
 }

@@ -9,7 +9,7 @@ pub(crate) fn property_list(page: &Page, properties: &[PropertyView]) -> String 
     if properties.is_empty() {
         return "No properties.\n".to_owned();
     }
-    let columns = [Column::name("PROPERTY"), Column::name("VALUE"), Column::fixed("IS"), Column::text("MEANING")];
+    let columns = [Column::name("PROPERTY"), Column::name("VALUE"), Column::fixed("STATUS"), Column::text("MEANING")];
     let rows: Vec<Vec<Cell>> = properties
         .iter()
         .map(|property| {

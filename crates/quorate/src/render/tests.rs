@@ -197,8 +197,8 @@ fn a_plan_says_who_moves_and_who_stops_and_how_to_do_it() {
     let expected = [
         "after 2 s  350 ms",
         "unknown",
-        "App does not run then, because no node that could run it has room for it.",
-        "Everything is at rest after 13 s.",
+        "App would not run, because no node that could run it has room for it.",
+        "The cluster settles after 13 s.",
         "  quorate node drain n1 --if-unchanged 7-a",
     ];
     for part in expected {
@@ -223,7 +223,8 @@ fn an_explanation_begins_with_what_is_and_ends_with_what_helps() {
     let view = ExplanationView::new(explained, &client::AccountNames::default());
     assert_eq!(
         explanation_page(&PAGE, &view),
-        "Group \"Web\" is Offline on n1.\n\nWhat stands in the way:\n  in 90 s: Its owner n1 is paused. [policies 12.3]\n\n\
+        "Group \"Web\" is Offline on n1.\n\nWhat is blocking it:\n  in 90 s: Its owner n1 is paused. \
+         [policies 12.3]\n\n\
          next:  quorate node resume n1\n"
     );
 }

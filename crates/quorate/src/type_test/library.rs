@@ -2,7 +2,7 @@
 //! so the test runs a temporary one-node cluster. Each step is either an ordinary CLI command or an injected fault.
 
 use super::leftovers::{is_alive, kill, library_processes};
-use super::test_cluster::TestCluster;
+use super::test_cluster::{CommandError, TestCluster};
 use super::{StepView, format_step, interruption};
 use crate::exit_status::Failure;
 use crate::output::Output;
@@ -127,7 +127,7 @@ pub(super) fn run_steps(
         }
         let (good, came) = match came {
             Ok(came) => (true, came),
-            Err(came) => (false, came),
+            Err(error) => (false, error.to_string()),
         };
         let view = StepView {
             step: step.name,
@@ -177,19 +177,32 @@ fn create_resource(
     cluster.require(&set.collect::<Vec<_>>())
 }
 
-/// Executes a step and returns its observed result, as `Err` if it failed. `programs` holds the pids of the programs
-/// that the library started.
-fn run_step(cluster: &TestCluster, step: &LibraryStep, programs: &mut Vec<i32>) -> Result<String, String> {
+/// What was observed instead of the expected result of a step.
+#[derive(thiserror::Error, Debug)]
+enum StepError {
+    #[error(transparent)]
+    Command(#[from] CommandError),
+    #[error("it failed")]
+    ResourceFailed,
+    #[error("{0} of its processes are still running")]
+    Leftovers(usize),
+    #[error("it was not restarted within {} s", RECOVERY_TIMEOUT.as_secs())]
+    NotRestarted,
+}
+
+/// Executes a step and returns its observed result. `programs` holds the pids of the programs that the library started.
+fn run_step(cluster: &TestCluster, step: &LibraryStep, programs: &mut Vec<i32>) -> Result<String, StepError> {
     match step.action {
         LibraryAction::Command(verb) => {
             *programs = library_processes().programs;
-            cluster.try_run(&["resource", verb, RESOURCE]).map(|()| step.expected.to_owned())
+            cluster.try_run(&["resource", verb, RESOURCE])?;
+            Ok(step.expected.to_owned())
         }
         LibraryAction::StayOnline => {
             let (first, started_at) = (cluster.online_attempt(RESOURCE), Instant::now());
             while started_at.elapsed() < STAY_ONLINE_DURATION {
                 if cluster.online_attempt(RESOURCE) != first || first.is_none() {
-                    return Err("it failed".to_owned());
+                    return Err(StepError::ResourceFailed);
                 }
                 std::thread::sleep(POLL_INTERVAL);
             }
@@ -197,11 +210,7 @@ fn run_step(cluster: &TestCluster, step: &LibraryStep, programs: &mut Vec<i32>) 
         }
         LibraryAction::CheckNoLeftovers => {
             let left = programs.iter().filter(|program| is_alive(**program)).count();
-            if left == 0 {
-                Ok(step.expected.to_owned())
-            } else {
-                Err(format!("{left} of its processes are still running"))
-            }
+            if left == 0 { Ok(step.expected.to_owned()) } else { Err(StepError::Leftovers(left)) }
         }
         LibraryAction::KillProcess => inject_and_await_recovery(cluster, || kill(&library_processes().libraries)),
         LibraryAction::KillPrograms if library_processes().programs.is_empty() => {
@@ -215,7 +224,7 @@ fn run_step(cluster: &TestCluster, step: &LibraryStep, programs: &mut Vec<i32>) 
 }
 
 /// Injects `fault` and waits until the resource has been restarted and is online.
-fn inject_and_await_recovery(cluster: &TestCluster, fault: impl FnOnce()) -> Result<String, String> {
+fn inject_and_await_recovery(cluster: &TestCluster, fault: impl FnOnce()) -> Result<String, StepError> {
     cluster.try_run(&["resource", "set", RESOURCE, RESTART])?;
     let (before, started_at) = (cluster.online_attempt(RESOURCE), Instant::now());
     fault();
@@ -226,7 +235,7 @@ fn inject_and_await_recovery(cluster: &TestCluster, fault: impl FnOnce()) -> Res
             false if started_at.elapsed() < RECOVERY_TIMEOUT && !interruption::is_interrupted() => {
                 std::thread::sleep(POLL_INTERVAL)
             }
-            false => break Err(format!("it was not restarted within {} s", RECOVERY_TIMEOUT.as_secs())),
+            false => break Err(StepError::NotRestarted),
         }
     };
     cluster.try_run(&["resource", "set", RESOURCE, NO_RESTART])?;

@@ -232,7 +232,7 @@ fn kill_step_view(step: &TestStep, was_killed: bool) -> StepView {
 fn format_step(view: &StepView) -> String {
     let call = view.call.map_or(String::new(), |call| format!(" ({call})"));
     if view.good {
-        return format!("good   {}{call}: {}", view.step, view.came);
+        return format!("ok     {}{call}: {}", view.step, view.came);
     }
     let stderr = view.said.as_ref().map_or(String::new(), |stderr| format!("\n       stderr: {stderr}"));
     let advice = view.advice.unwrap_or_default();

@@ -13,6 +13,16 @@ const FORM_TIMEOUT: Duration = Duration::from_secs(60);
 const STOP_TIMEOUT: Duration = Duration::from_secs(20);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
+/// Error of a CLI command run against the test cluster.
+#[derive(thiserror::Error, Debug)]
+pub(super) enum CommandError {
+    #[error(transparent)]
+    Spawn(#[from] std::io::Error),
+    /// Holds the error message that the command printed.
+    #[error("{0}")]
+    Failed(String),
+}
+
 pub(super) struct TestCluster {
     program: PathBuf,
     dir: PathBuf,
@@ -51,18 +61,15 @@ impl TestCluster {
         command.arg("--cluster").arg(&self.dir).args(args).stdin(Stdio::null()).output()
     }
 
-    /// Runs a CLI command, and returns its error message if it fails.
-    pub(super) fn try_run(&self, args: &[&str]) -> Result<(), String> {
-        match self.run(args) {
-            Ok(output) if output.status.success() => Ok(()),
-            Ok(output) => Err(error_message(&output.stderr)),
-            Err(error) => Err(error.to_string()),
-        }
+    /// Runs a CLI command and discards its output.
+    pub(super) fn try_run(&self, args: &[&str]) -> Result<(), CommandError> {
+        let output = self.run(args)?;
+        if output.status.success() { Ok(()) } else { Err(CommandError::Failed(error_message(&output.stderr))) }
     }
 
     /// Runs a setup command that the test cannot continue without.
     pub(super) fn require(&self, args: &[&str]) -> Result<(), Failure> {
-        self.try_run(args).map_err(|why| Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, why))
+        self.try_run(args).map_err(|error| Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, error.to_string()))
     }
 
     fn json(&self, args: &[&str]) -> Option<Json> {

@@ -1,7 +1,9 @@
 //! Arguments of `quorate alert`.
 
+use crate::args::ValueError;
 use clap::{Args, Subcommand};
 use client::Choice;
+use std::convert::Infallible;
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum AlertCommand {
@@ -85,17 +87,17 @@ pub(crate) struct DeliveryOptions {
 }
 
 /// Rejects unknown event numbers, for which an alert would never fire.
-fn parse_choice(text: &str) -> Result<Choice, String> {
-    match text.parse::<Choice>()? {
+fn parse_choice(text: &str) -> Result<Choice, ValueError> {
+    match text.parse::<Choice>().map_err(ValueError::EventKeyword)? {
         Choice::Sentence(number) if model::message::event_kind(number).is_none() => {
-            Err(format!("there is no event number {number}; `quorate events -o json` shows the number of each event"))
+            Err(ValueError::EventNumber(number))
         }
         choice => Ok(choice),
     }
 }
 
 /// Trims a list item, since users often type a space after the comma.
-fn trimmed(text: &str) -> Result<String, String> {
+fn trimmed(text: &str) -> Result<String, Infallible> {
     Ok(text.trim().to_owned())
 }
 

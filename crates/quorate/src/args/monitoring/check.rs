@@ -1,11 +1,19 @@
 //! Arguments of `quorate check`.
 
+use crate::args::ValueError;
 use crate::input::nagios_range::Range;
 use clap::Args;
 
-pub(crate) const EXAMPLES: &str = "Examples:\n  quorate check\n  quorate check --group Web\n  quorate check --critical losses_left=1: --warning \
- nodes_down=1\n\nRANGE uses the Nagios plugin syntax: 10 means 0 to 10, and 10: means 10 or more.\nThe output lists \
- the names of the measures.\n\nExit status: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.";
+pub(crate) const EXAMPLES: &str = "\
+Examples:
+  quorate check
+  quorate check --group Web
+  quorate check --critical losses_left=1: --warning nodes_down=1
+
+RANGE uses the Nagios plugin syntax: 10 means 0 to 10, and 10: means 10 or more.
+The output lists the names of the measures.
+
+Exit status: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.";
 
 #[derive(Args, Debug)]
 pub(crate) struct Check {
@@ -23,7 +31,7 @@ pub(crate) struct Check {
     pub(crate) critical: Vec<(String, Range)>,
 }
 
-fn parse_threshold(text: &str) -> Result<(String, Range), String> {
-    let (name, range) = text.split_once('=').ok_or_else(|| format!("{text:?} is not MEASURE=RANGE"))?;
+fn parse_threshold(text: &str) -> Result<(String, Range), ValueError> {
+    let (name, range) = text.split_once('=').ok_or_else(|| ValueError::Threshold(text.to_owned()))?;
     Ok((name.trim().to_owned(), range.trim().parse()?))
 }

@@ -22,7 +22,7 @@ pub(crate) struct NewDisk {
     #[arg(long, value_name = "GROUP")]
     pub(crate) group: Option<String>,
     /// Mount its file system on this directory; with several partitions, prefix the partition number, as in 2=/srv/log
-    #[arg(long, value_name = "FOLDER")]
+    #[arg(long, value_name = "DIR")]
     pub(crate) mount: Vec<String>,
     /// Name of the resource [default: Cluster Disk 1 and so on]
     #[arg(long)]

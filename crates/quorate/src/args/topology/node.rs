@@ -1,13 +1,16 @@
 //! Arguments of `quorate node`.
 
+use crate::args::ValueError;
 use crate::args::properties::{Properties, Set};
 use crate::args::property_help;
 use clap::{Args, Subcommand, ValueEnum};
 use model::ObjectKind;
 use std::path::PathBuf;
 
-const ADD_EXAMPLES: &str = "Examples:\n  quorate node add n2 --address 10.0.0.2 --code K7QF-2MPA-XWZ3-LD5T\n  quorate node add n2 --address \
- 10.0.0.2:3343 --settings n2.toml     then start the service manually";
+const ADD_EXAMPLES: &str = "\
+Examples:
+  quorate node add n2 --address 10.0.0.2 --code K7QF-2MPA-XWZ3-LD5T
+  quorate node add n2 --address 10.0.0.2:3343 --settings n2.toml     then start the service manually";
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum NodeCommand {
@@ -227,7 +230,7 @@ pub(crate) enum Failback {
 }
 
 /// Validates a fence agent option. The agent reads one `NAME=VALUE` per line.
-fn parse_agent_option(text: &str) -> Result<String, String> {
+fn parse_agent_option(text: &str) -> Result<String, ValueError> {
     let is_valid = text.split_once('=').is_some_and(|(name, _)| !name.is_empty()) && !text.contains(['\n', '\r']);
-    if is_valid { Ok(text.to_owned()) } else { Err("expected NAME=VALUE on a single line".into()) }
+    if is_valid { Ok(text.to_owned()) } else { Err(ValueError::AgentOption) }
 }

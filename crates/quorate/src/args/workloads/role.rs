@@ -1,5 +1,6 @@
 //! Arguments of `quorate role`.
 
+use crate::args::ValueError;
 use crate::args::properties::{Assignment, parse_assignment};
 use clap::{Args, Subcommand, ValueEnum};
 use std::net::IpAddr;
@@ -182,22 +183,22 @@ pub(crate) struct Address {
     pub(crate) prefix: Option<u8>,
 }
 
-fn parse_non_empty(text: &str) -> Result<String, String> {
-    if text.trim().is_empty() { Err("the value must not be empty".to_owned()) } else { Ok(text.to_owned()) }
+fn parse_non_empty(text: &str) -> Result<String, ValueError> {
+    if text.trim().is_empty() { Err(ValueError::Empty) } else { Ok(text.to_owned()) }
 }
 
 /// Requires an absolute path, because the nodes do not resolve it against the user's working directory.
-fn parse_absolute_path(text: &str) -> Result<String, String> {
-    if text.starts_with('/') { Ok(text.to_owned()) } else { Err("the path must be absolute".to_owned()) }
+fn parse_absolute_path(text: &str) -> Result<String, ValueError> {
+    if text.starts_with('/') { Ok(text.to_owned()) } else { Err(ValueError::RelativePath) }
 }
 
-fn parse_address(text: &str) -> Result<Address, String> {
+fn parse_address(text: &str) -> Result<Address, ValueError> {
     let (address, prefix) = text.split_once('/').map_or((text, None), |(address, prefix)| (address, Some(prefix)));
-    let address: IpAddr = address.parse().map_err(|_| format!("{address:?} is not an IP address such as 10.0.0.80"))?;
+    let address: IpAddr = address.parse().map_err(|source| ValueError::Address { text: address.to_owned(), source })?;
     let prefix_max = if address.is_ipv4() { 32 } else { 128 };
     let prefix = prefix.map(|prefix| prefix.parse().ok().filter(|bits| (1..=prefix_max).contains(bits)));
     match prefix {
-        Some(None) => Err(format!("the prefix length after the / must be 1 to {prefix_max}")),
+        Some(None) => Err(ValueError::PrefixLength { max: prefix_max }),
         prefix => Ok(Address { address, prefix: prefix.flatten() }),
     }
 }

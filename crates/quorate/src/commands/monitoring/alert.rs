@@ -92,9 +92,18 @@ async fn apply_filter(session: &Session<'_>, mut alert: Alert, events: AlertFilt
     Ok(alert)
 }
 
+/// Reason why the options do not describe a delivery method.
+#[derive(thiserror::Error, Clone, Copy, PartialEq, Eq, Debug)]
+enum DeliveryOptionsError {
+    #[error("An alert needs --command, --webhook or --mail")]
+    NoMethod,
+    #[error("--user applies only to a command, and --secret and --text apply only to a webhook")]
+    OptionOfOtherMethod,
+}
+
 /// Returns the delivery method from the options, falling back to the previous one. The client fills in the host of a
 /// webhook URL.
-fn delivery_method(options: DeliveryOptions, before: Option<Way>) -> Result<Way, &'static str> {
+fn delivery_method(options: DeliveryOptions, before: Option<Way>) -> Result<Way, DeliveryOptionsError> {
     let DeliveryOptions { command, user, webhook, secret, text, mail } = options;
     let method = match (command, webhook, before) {
         (Some(line), _, before) => {
@@ -107,7 +116,7 @@ fn delivery_method(options: DeliveryOptions, before: Option<Way>) -> Result<Way,
         }
         _ if !mail.is_empty() => Way::Mail { to: mail },
         (.., Some(before)) => before,
-        _ => return Err("An alert needs --command, --webhook or --mail"),
+        _ => return Err(DeliveryOptionsError::NoMethod),
     };
     match method {
         Way::Command { line, user: before } if secret.is_none() && !text => {
@@ -118,12 +127,12 @@ fn delivery_method(options: DeliveryOptions, before: Option<Way>) -> Result<Way,
             Ok(Way::Webhook { url, host, secret, text_only: text_only || text })
         }
         Way::Mail { to } if user.is_none() && secret.is_none() && !text => Ok(Way::Mail { to }),
-        _ => Err("--user applies only to a command, and --secret and --text apply only to a webhook"),
+        _ => Err(DeliveryOptionsError::OptionOfOtherMethod),
     }
 }
 
-fn usage_error(why: &str, command: &str) -> Failure {
-    Failure::usage(why).next(format!("quorate alert {command} --help"))
+fn usage_error(error: DeliveryOptionsError, command: &str) -> Failure {
+    Failure::usage(error.to_string()).next(format!("quorate alert {command} --help"))
 }
 
 async fn test(session: &Session<'_>, name: &str) -> Result<(), Failure> {
@@ -186,10 +195,10 @@ mod tests {
 
     #[test]
     fn options_of_another_delivery_method_are_refused() {
-        assert!(delivery_method(parse_options(&[]), None).is_err_and(|why| why.contains("--webhook")));
+        assert!(delivery_method(parse_options(&[]), None).is_err_and(|why| why.to_string().contains("--webhook")));
         for invalid in [["--command", "x", "--secret", "s"], ["--mail", "x", "--user", "u"]] {
             assert!(
-                delivery_method(parse_options(&invalid), None).is_err_and(|why| why.contains("--user")),
+                delivery_method(parse_options(&invalid), None).is_err_and(|why| why.to_string().contains("--user")),
                 "{invalid:?}"
             );
         }

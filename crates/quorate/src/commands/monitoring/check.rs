@@ -67,7 +67,7 @@ async fn run_check(args: &Check, global: &Global, output: &Output) -> Result<Che
         None if args.this_node => check_node(&StatusView::from(client.status().await?)),
         None => check_cluster(&client).await?,
     };
-    view.with_thresholds(&args.warning, &args.critical).map_err(Failure::usage)
+    view.with_thresholds(&args.warning, &args.critical).map_err(|error| Failure::usage(error.to_string()))
 }
 
 async fn check_cluster(client: &Client) -> Result<CheckView, Refusal> {

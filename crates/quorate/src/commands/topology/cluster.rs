@@ -30,7 +30,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::TransferLeader { node } => {
             session.client.transfer_leader(&node).await?;
             let view = session.client.node(&node).await?;
-            session.report_done(Reply::Done, format!("Node {} leads", view.name));
+            session.report_done(Reply::Done, format!("Node {} is the leader", view.name));
         }
         Arguments::Backup { file } => {
             let bytes = session.client.backup().await?;

@@ -37,7 +37,8 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Set(Witness { cloud: Some(url), endpoint, .. }) => {
             let found = parse_cloud_witness(&url, endpoint.as_deref(), |name| std::env::var(name).ok());
-            let (location, secret) = found.map_err(|why| Failure::usage(why).next("quorate quorum set --help"))?;
+            let (location, secret) =
+                found.map_err(|error| Failure::usage(error.to_string()).next("quorate quorum set --help"))?;
             client.set_cloud_witness(&location, secret, session.global.timeout).await?;
             report_witness(session, &url).await;
         }

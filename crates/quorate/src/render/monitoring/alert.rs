@@ -55,7 +55,8 @@ pub(crate) fn delivery_list(page: &Page, deliveries: &[DeliveryView]) -> String 
         Column::cause("WHAT"),
     ];
     let row = |delivery: &DeliveryView| {
-        let (outcome, colour) = if delivery.failure.is_some() { ("given up", "Error") } else { ("told", "Online") };
+        let (outcome, colour) =
+            if delivery.failure.is_some() { ("given up", "Error") } else { ("delivered", "Online") };
         let mut text = delivery.text.trim_end_matches('.').to_owned();
         if delivery.left_out > 0 {
             text.push_str(&format!("; {} earlier events skipped", delivery.left_out));

@@ -39,7 +39,7 @@ pub(crate) fn findings_page(page: &Page, findings: &[FindingView]) -> String {
         ]
     };
     let columns = [
-        Column::fixed("FOUND"),
+        Column::fixed("SEVERITY"),
         Column::name("NODE"),
         Column::name("CHECK"),
         Column::cause("WHAT"),

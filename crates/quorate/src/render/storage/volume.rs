@@ -10,7 +10,7 @@ pub(crate) fn volume_list(page: &Page, volumes: &[VolumeView]) -> String {
     }
     let columns = [
         Column::name("VOLUME"),
-        Column::name("FOLDER"),
+        Column::name("DIRECTORY"),
         Column::name("DISK"),
         Column::name("SERVED BY"),
         Column::cause("ON NODES"),

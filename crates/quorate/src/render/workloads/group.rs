@@ -53,7 +53,7 @@ pub(crate) fn group_page(page: &Page, detail: &GroupDetailView) -> String {
     list.extend([
         ("Reason", Cell::new(or_dash(group.reason.as_deref()))),
         ("Epoch", Cell::number(group.epoch)),
-        ("Wanted", Cell::new(if group.persistent_state == 0 { "offline" } else { "online" })),
+        ("Desired", Cell::new(if group.persistent_state == 0 { "offline" } else { "online" })),
         ("Preferred owners", Cell::new(names(&group.preferred_owners))),
         ("Priority", Cell::number(group.priority)),
         ("Failovers", Cell::number(group.failover_count)),

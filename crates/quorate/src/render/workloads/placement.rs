@@ -61,7 +61,7 @@ pub(crate) fn fault_domain_page(page: &Page, domain: &FaultDomainView) -> String
         ("Fault domain", Cell::new(&domain.name)),
         ("Type", Cell::new(&domain.kind)),
         ("Parent", Cell::new(or_dash(domain.parent.as_deref()))),
-        ("Holds", Cell::new(names(&domain.children))),
+        ("Contains", Cell::new(names(&domain.children))),
         ("Location", Cell::new(or_dash(domain.location.as_deref()))),
         ("Description", Cell::new(or_dash(domain.description.as_deref()))),
         ("Id", Cell::new(&domain.id)),

@@ -55,7 +55,7 @@ fn resource_details(page: &Page, resource: &ResourceView) -> String {
         ("Status code", Cell::number(resource.status_code)),
         ("Group", Cell::new(&resource.group)),
         ("Owner", Cell::new(or_dash(resource.owner.as_deref()))),
-        ("Wanted", Cell::new(if resource.persistent_state == 0 { "offline" } else { "online" })),
+        ("Desired", Cell::new(if resource.persistent_state == 0 { "offline" } else { "online" })),
         ("Depends on", Cell::new(or_dash(resource.dependencies.as_deref()))),
         ("Possible owners", Cell::new(names(&resource.possible_owners))),
         ("Restarts", Cell::number(resource.restart_count)),

@@ -33,6 +33,14 @@ pub(crate) struct Measure {
     pub(crate) critical: Option<Range>,
 }
 
+/// Error for a threshold on a measure that the check does not have.
+#[derive(thiserror::Error, PartialEq, Eq, Debug)]
+#[error("This check has no measure {name:?}; {hint}")]
+pub(crate) struct UnknownMeasure {
+    name: String,
+    hint: String,
+}
+
 impl Measure {
     pub(crate) fn count(name: &'static str, count: usize) -> Measure {
         Measure { name, value: count as f64, unit: "", warning: None, critical: None }
@@ -73,7 +81,7 @@ impl CheckView {
         mut self,
         warning: &[(String, Range)],
         critical: &[(String, Range)],
-    ) -> Result<CheckView, String> {
+    ) -> Result<CheckView, UnknownMeasure> {
         for (thresholds, is_critical) in [(warning, false), (critical, true)] {
             for (name, range) in thresholds {
                 let Some(measure) = self.measures.iter_mut().find(|measure| measure.name == name) else {
@@ -82,7 +90,7 @@ impl CheckView {
                         Some(near) => format!("did you mean {near}?"),
                         None => format!("the measures are {}", known.join(", ")),
                     };
-                    return Err(format!("This check has no measure {name:?}; {hint}"));
+                    return Err(UnknownMeasure { name: name.clone(), hint });
                 };
                 let limit = if is_critical { &mut measure.critical } else { &mut measure.warning };
                 *limit = Some(*range);
@@ -101,7 +109,7 @@ impl CheckView {
 mod tests {
     use super::*;
 
-    fn checked(down: usize, warning: &str, critical: &str) -> Result<(CheckStatus, String), String> {
+    fn checked(down: usize, warning: &str, critical: &str) -> Result<(CheckStatus, String), UnknownMeasure> {
         let measures = vec![Measure::count("nodes_down", down).warning_above_zero(), Measure::seconds("lease", 1_500)];
         let thresholds = |text: &str| {
             let thresholds = text.split(' ').filter_map(|limit| limit.split_once('='));
@@ -119,7 +127,7 @@ mod tests {
         assert_eq!(checked(1, "nodes_down=1", ""), is(CheckStatus::Ok, "well"));
         assert_eq!(checked(2, "", "nodes_down=1"), is(CheckStatus::Critical, "well; nodes_down is 2"));
         assert_eq!(checked(0, "lease=2:", ""), is(CheckStatus::Warning, "well; lease is 1.5"));
-        assert!(checked(0, "node_down=1", "").is_err_and(|why| why.contains("did you mean nodes_down?")));
-        assert!(checked(0, "groups=1", "").is_err_and(|why| why.contains("nodes_down, lease")));
+        assert!(checked(0, "node_down=1", "").is_err_and(|why| why.to_string().contains("did you mean nodes_down?")));
+        assert!(checked(0, "groups=1", "").is_err_and(|why| why.to_string().contains("nodes_down, lease")));
     }
 }
