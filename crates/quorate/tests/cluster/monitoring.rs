@@ -94,7 +94,7 @@ fn metrics_health_and_check_report_cluster_state() {
         assert_eq!(status, if node == owner_number { 200 } else { 503 }, "{node}: {text}");
     }
 
-    let line = wait_until("everything runs as wanted", DEADLINE, || {
+    let line = wait_until("everything is running as expected", DEADLINE, || {
         let (status, line) = check(&dev, &[]);
         (status == Some(0)).then_some(line)
     });

@@ -264,7 +264,7 @@ fn forced_quorum_recovers_from_lost_majority() {
     services.node(tie_breaker).kill_all();
     let running = run_force(&services, left, &["--others-are-off"]);
     assert!(
-        crate::support::stderr(&running).contains("5065") || crate::support::stderr(&running).contains("runs"),
+        crate::support::stderr(&running).contains("5065") || crate::support::stderr(&running).contains("is running"),
         "{running:?}"
     );
     services.node(left).kill_all();

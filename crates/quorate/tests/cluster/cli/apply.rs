@@ -37,7 +37,7 @@ fn file_is_diffed_applied_and_reverted() {
 
     let number = dev.json(&["apply", &file, "--reason", "a new page"])["change"].as_u64().expect("it was done");
     assert_eq!(dev.json(&["group", "online", "Web"])["state"], "Online");
-    assert!(message(&dev.json(&["apply", &file])).starts_with("No change"));
+    assert!(message(&dev.json(&["apply", &file])).starts_with("No changes: "));
     assert_eq!(dev.run(&["diff", &file]).status.code(), Some(0));
 
     // A running resource keeps its old settings until it is restarted.

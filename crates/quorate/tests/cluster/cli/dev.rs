@@ -67,7 +67,7 @@ fn orphans_of_killed_dev_are_killed_on_next_start() {
     }
     first.kill();
     let second = DevCluster::start(dir.path(), &[]);
-    assert!(second.printed().contains("Ended "), "{}", second.printed());
+    assert!(second.printed().contains("processes left by an earlier quorate dev"), "{}", second.printed());
     let running = second.processes();
     assert!(orphans.iter().all(|pid| !running.contains(pid)), "{orphans:?} in {running:?}");
 }
@@ -79,7 +79,7 @@ fn second_dev_in_same_directory_is_refused() {
     let output = run(&["dev", "--dir", dir.path().to_str().unwrap()]);
     assert_eq!(output.status.code(), Some(1));
     let text = stderr(&output);
-    assert!(text.contains(&format!("with the pid {}", dev.pid())), "{text}");
+    assert!(text.contains(&format!("(pid {})", dev.pid())), "{text}");
     // The first instance is unaffected.
     assert_eq!(dev.json(&["node", "list"]).as_array().unwrap().len(), 1);
 }
@@ -91,7 +91,7 @@ fn options_that_conflict_with_existing_cluster_are_refused() {
     for line in [["--nodes", "3"], ["--base-port", "1024"]] {
         let output = run(&[&["dev", "--dir", dir.path().to_str().unwrap()], &line[..]].concat());
         assert_eq!(output.status.code(), Some(1), "{line:?}");
-        assert!(stderr(&output).contains("leave --"), "{}", stderr(&output));
+        assert!(stderr(&output).contains("omit --"), "{}", stderr(&output));
     }
     let file: serde_json::Value =
         serde_json::from_str(&std::fs::read_to_string(dir.path().join("cluster.json")).unwrap()).unwrap();

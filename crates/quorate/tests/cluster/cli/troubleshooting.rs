@@ -67,7 +67,7 @@ fn drain_warns_about_group_with_no_other_owner() {
     terminal.run_ok("quorate group forbid Web n2");
     let drained = terminal.run("quorate node pause n1 --drain");
     assert!(drained.status.success(), "scripts go on: {}", stderr(&drained));
-    assert!(stderr(&drained).contains("warning: Web can run on no other node"), "{}", stderr(&drained));
+    assert!(stderr(&drained).contains("warning: Web cannot run on any other node"), "{}", stderr(&drained));
     terminal.run_ok("quorate node resume n1 --failback immediate");
     wait_until("it is back", DEADLINE, || {
         (services.try_json(1, &["group", "show", "Web"])?["state"] == "Online").then_some(())

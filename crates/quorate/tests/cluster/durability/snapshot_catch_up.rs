@@ -65,7 +65,7 @@ fn lagging_node_catches_up_by_snapshot() {
         (services.try_json(1, &["node", "show", "n3"])?["state"] == "Up").then_some(())
     });
     let log = services.log(3);
-    assert!(log.contains("took over a snapshot"), "{log}");
+    assert!(log.contains("installed a snapshot: "), "{log}");
 
     let values = |id| services.json(id, &["--local", "db", "list", "Many"])["values"].clone();
     let expected = values(1);

@@ -49,7 +49,7 @@ fn stopping_service_drains_node_first() {
     let position_of = |part: &str| texts.iter().position(|text| text.contains(part));
     let (moved, down) = (position_of("\"Sleeper\" moved from"), position_of("is Down: its service was stopped"));
     assert!(moved.is_some() && moved < down, "it moved before the service was gone: {texts:#?}");
-    assert!(texts[moved.unwrap()].contains("its owner is drained"), "{texts:#?}");
+    assert!(texts[moved.unwrap()].contains("its owner is being drained"), "{texts:#?}");
 }
 
 #[test]

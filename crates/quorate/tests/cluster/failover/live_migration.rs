@@ -138,7 +138,7 @@ fn vm_survives_cancelled_or_refused_migration() {
     vm.dev.json(&["--no-wait", "group", "move", "Mail", "n2"]);
     vm.dev.json(&["node", "pause", "n2"]);
     std::fs::remove_file(vm.file("slow")).unwrap();
-    wait_until("the move is given up", DEADLINE, || vm.events().contains("was given up").then_some(()));
+    wait_until("the move is given up", DEADLINE, || vm.events().contains("was abandoned").then_some(()));
     assert_eq!(vm.wait_for_progress().pid, initial.pid);
     assert!(gaps_ms(&vm.ticks()).is_empty());
     // If the target cannot accept a live migration, the guest is restarted there.
@@ -146,7 +146,7 @@ fn vm_survives_cancelled_or_refused_migration() {
     assert_eq!(vm.dev.json(&["group", "move", "Mail", "n3"])["owner"], "n3");
     wait_until("it starts afresh", DEADLINE, || vm.ticks().last().filter(|now| now.pid != initial.pid).copied());
     let events = vm.events();
-    assert!(events.contains("cannot go to n3 while it runs") && events.contains("it has no place here"), "{events}");
+    assert!(events.contains("cannot be live-migrated to n3") && events.contains("it has no place here"), "{events}");
 }
 
 /// Starts a guest on n1 and stalls its migration to n2 during the memory copy. Also returns a tick from before the

@@ -71,7 +71,7 @@ fn cluster_grows_to_four_nodes_and_shrinks_to_three() {
     services.node(4).start();
     let exit_status = wait_until("the evicted node ends", DEADLINE, || services.node(4).exit_status());
     assert_eq!(exit_status.code(), Some(77), "{exit_status}");
-    assert!(services.log(4).contains("evicted from the cluster; to take its machine in again: quorate node reset"));
+    assert!(services.log(4).contains("evicted from the cluster; to add its machine again: quorate node reset"));
     let two_of_three = |services: &mut Services| {
         services.node(3).kill_all();
         services.json(1, &["db", "set", "Kept", "With", "two of three"]);

@@ -74,7 +74,7 @@ fn wrong_join_code_is_refused() {
         try_wrong();
     }
     let closed = try_wrong();
-    assert!(closed["message"].as_str().unwrap().contains("takes none for another"), "{closed}");
+    assert!(closed["message"].as_str().unwrap().contains("accepts none for another"), "{closed}");
     assert_ne!(join_code(&services, 2), code);
     assert_eq!(node_names(&services, 1), ["n1"]);
 
@@ -109,7 +109,8 @@ fn existing_node_cannot_join_or_create_again() {
     ] {
         let refused = services.refused(via, &arguments);
         assert_eq!(refused["code"], 5065, "{arguments:?}: {refused}");
-        assert!(refused["message"].as_str().unwrap().contains("of cluster joined already"), "{refused}");
+        let message = refused["message"].as_str().unwrap();
+        assert!(message.contains("of cluster joined") && message.contains("already"), "{refused}");
     }
     assert_eq!(node_names(&services, 2), ["n1", "n2"]);
     let after: Vec<_> = (1..=2).map(|id| std::fs::read(settings_file(&services, id)).unwrap()).collect();

@@ -31,7 +31,7 @@ fn shutdown_stops_all_services_and_restart_restores_groups() {
     }
     // No process had to be killed.
     for id in 1..=3 {
-        assert!(!services.log(id).contains("is ended now"), "{}", services.log(id));
+        assert!(!services.log(id).contains("is killed now"), "{}", services.log(id));
     }
 
     for id in 1..=3 {
@@ -49,7 +49,7 @@ fn shutdown_stops_all_services_and_restart_restores_groups() {
     let events = services.json(1, &["events", "--limit", "0"]);
     let texts: Vec<&str> = events.as_array().unwrap().iter().filter_map(|event| event["text"].as_str()).collect();
     let shutdown_index =
-        texts.iter().position(|text| text.starts_with("The cluster is shut down:")).expect("it is told");
+        texts.iter().position(|text| text.starts_with("The cluster is shutting down:")).expect("it is told");
     let start_index = texts.iter().rposition(|text| text.starts_with("The cluster starts:")).expect("it is told");
     let between = texts.get(shutdown_index..start_index).expect("the start comes after the end");
     assert!(between.iter().all(|text| !text.contains(" moved from ")), "{between:#?}");

@@ -237,5 +237,5 @@ fn successor_without_hand_over_state_fails() {
         crate::support::quorate().args(["serve", "--successor"]).stdin(std::process::Stdio::null()).output().unwrap();
     assert_eq!(output.status.code(), Some(1));
     let error = crate::support::stderr(&output);
-    assert!(error.contains("standard input is not what a service hands over"), "{error}");
+    assert!(error.contains("standard input does not contain the hand-over data"), "{error}");
 }

@@ -95,16 +95,16 @@ const NOT_STARTED: &[(&str, &str, &str)] = &[
 /// Prefixes of commands that a healthy node refuses, each with part of the expected error. Other tests run them in the
 /// situations that they are meant for.
 const REFUSED: &[(&str, &str)] = &[
-    ("quorate group cancel ", "No move of group"),
+    ("quorate group cancel ", "has no move in progress or queued"),
     ("quorate node confirm-off ", "so its machine is not off"),
-    ("quorate node evict ", "stop its service before it is evicted"),
+    ("quorate node evict ", "stop its service before you evict it"),
     ("quorate node join-code", "ERROR_CLUSTER_NODE_ALREADY_MEMBER"),
     ("quorate node reset --force", "systemctl stop quorate"),
     ("quorate node resume NODE", "is not paused"),
     ("quorate quorum force --others-are-off", "systemctl stop quorate"),
     ("quorate quorum set --disk ", "No node sees a disk"),
     ("quorate resource restart Mail", "is Offline, not Online"),
-    ("quorate resource-type test /usr/lib/quorate/libgreeter.so", "cannot be read"),
+    ("quorate resource-type test /usr/lib/quorate/libgreeter.so", "Cannot read /usr/lib/quorate/libgreeter.so"),
     ("quorate serve", "the service cannot run"),
 ];
 

@@ -32,15 +32,15 @@ fn application_reports_failure_readiness_and_forced_kill() {
         &["resource", "set", "web", ignores_sigterm, &check, "TerminateDelay=50", "LooksAlivePollInterval=50"],
     );
     services.json(1, &["--no-wait", "group", "online", "Web"]);
-    wait_until("its health check is not good yet", DEADLINE, || {
-        services.text(1, &["resource", "log", "web"]).contains("not good yet").then_some(())
+    wait_until("its health check has not passed yet", DEADLINE, || {
+        services.text(1, &["resource", "log", "web"]).contains("has not passed yet").then_some(())
     });
     assert_eq!(state_and_status(&services).0, "OnlinePending");
     std::fs::write(&warm, "").unwrap();
     wait_until("it is online", DEADLINE, || (state_and_status(&services).0 == "Online").then_some(()));
     services.json(1, &["group", "offline", "Web"]);
     let events = services.text(1, &["events", "--for", "Web"]);
-    assert!(events.contains("was killed: it had not ended 50 ms after SIGTERM"), "{events}");
+    assert!(events.contains("was killed: it was still running 50 ms after SIGTERM"), "{events}");
 }
 
 #[test]

@@ -26,7 +26,7 @@ fn disks_are_listed_and_missing_disk_is_reported() {
         || services.json(1, &["resource", "show", "disk"])["status_text"].as_str().unwrap_or_default().to_owned();
     for (setting, expected) in [
         ("DiskId=", "DiskId is not set"),
-        ("MountPoints=/etc", "belongs to the system"),
+        ("MountPoints=/etc", "is a system directory"),
         ("MountPoints=/srv/data", "this node does not see the disk naa.0"),
     ] {
         services.json(1, &["resource", "set", "disk", "DiskId=naa.0", "RestartAction=0"]);

@@ -14,7 +14,7 @@ fn only_one_node_may_continue_without_peer_replica() {
     // An error must exit with 1: DRBD treats exit statuses 3 to 7 as a decision.
     let unknown = fence(1);
     assert_eq!(unknown.status.code(), Some(1));
-    assert!(stderr(&unknown).contains("No resource of the cluster has data of DRBD"), "{}", stderr(&unknown));
+    assert!(stderr(&unknown).contains("No cluster resource has the DRBD resource data"), "{}", stderr(&unknown));
 
     services.json(1, &["group", "create", "Data", "--owner", "n1"]);
     services.json(1, &["resource", "create", "disk", "--group", "Data", "--type", "DRBD", "DrbdResource=data"]);

@@ -42,7 +42,7 @@ fn resource_in_maintenance_stays_online_despite_failed_checks() {
         (&shown["state"], &shown["attempt"], &shown["maintenance"]),
         (&"Online".into(), &1.into(), &true.into())
     );
-    assert!(stdout(&dev.run(&["resource", "show", "R"])).contains("its health does not count"));
+    assert!(stdout(&dev.run(&["resource", "show", "R"])).contains("failed health checks are ignored"));
 
     // Requests work as usual, and the resource stays in maintenance mode.
     assert_eq!(dev.json(&["resource", "restart", "R"])["state"], "Online");

@@ -233,11 +233,11 @@ fn reloadable_parameter_needs_no_restart() {
     dev.json(&["resource", "online", "kept"]);
     let pid = fixture.pid();
     assert_eq!(fixture.text("greeting"), "hello\n");
-    assert!(!assert_ok(&dev.run(&["resource", "set", "kept", "greeting=good day"])).contains("restarted"));
+    assert!(!assert_ok(&dev.run(&["resource", "set", "kept", "greeting=good day"])).contains("restart the resource"));
     wait_until("it says so", DEADLINE, || (fixture.text("greeting") == "good day\n").then_some(()));
     assert_eq!(fixture.pid(), pid);
     // The agent cannot reload this parameter.
-    assert!(assert_ok(&dev.run(&["resource", "set", "kept", "port=81"])).contains("restarted"));
+    assert!(assert_ok(&dev.run(&["resource", "set", "kept", "port=81"])).contains("restart the resource"));
 }
 
 #[test]
@@ -250,11 +250,11 @@ fn invalid_agents_and_parameters_are_refused() {
     let dev = fixture.cluster("1");
     for (type_name, more, expected) in [
         ("ocf:mine:nobody", "x=1", "There is no agent ocf:mine:nobody"),
-        ("ocf:../../bin/sh", "x=1", "names no agent"),
+        ("ocf:../../bin/sh", "x=1", "is not a valid agent name"),
         ("ocf:heartbeat:IPaddr2", "ip=10.0.0.1", "an address outlives"),
         ("ocf:heartbeat:LVM", "volgrpname=x", "more than a lease"),
         ("ocf:mine:twins", "x=1", "promotes one"),
-        ("ocf:mine:mute", "x=1", "`meta-data` wrote nothing"),
+        ("ocf:mine:mute", "x=1", "`meta-data` printed nothing"),
         ("ocf:mine:keeper", "port=many", "port has to be a whole number"),
     ] {
         let output = create(&dev, type_name, &[more]);
@@ -279,7 +279,7 @@ fn invalid_agents_and_parameters_are_refused() {
     drop(dev.run(&["resource", "set", "kept", "RestartAction=0"]));
     let online = dev.run(&["resource", "online", "kept"]);
     let text = stderr(&online) + &stdout(&online) + &dev.json(&["resource", "show", "kept"]).to_string();
-    assert!(text.contains("`start` answered 6 (wrong parameter): folder is not there"), "{text}");
+    assert!(text.contains("`start` returned 6 (invalid parameter): folder is not there"), "{text}");
 }
 
 #[test]
@@ -329,14 +329,14 @@ fn agents_are_listed_and_tested_without_a_cluster() {
 
     fixture.write_agent("mine/deaf", "monitor) runs || exit 7 ;;", "monitor) runs || exit 1 ;;");
     let deaf = fixture.run(&["resource-type", "test", "ocf:mine:deaf", &dir]);
-    assert!(stdout(&deaf).contains("expected 7 (not running), came 1 (error)"), "{}", stdout(&deaf));
+    assert!(stdout(&deaf).contains("expected 7 (not running), got 1 (error)"), "{}", stdout(&deaf));
     fixture.write_agent(
         "mine/stuck",
         "reload-agent) greet ;;\nvalidate-all) ;;",
         "validate-all) ;;\nno-such-action) ;;",
     );
     let stuck = fixture.run(&["resource-type", "test", "ocf:mine:stuck", &dir]);
-    assert!(stdout(&stuck).contains("to do: answer 3"), "{}", stdout(&stuck));
+    assert!(stdout(&stuck).contains("to do: return 3"), "{}", stdout(&stuck));
     assert_eq!(running(), 0);
 }
 
@@ -405,7 +405,7 @@ fn script_test_finishes_with_closed_stdout() {
     let fixture = AgentFixture::new();
     let (_, unread) = std::io::pipe().unwrap();
     let output = spawn_script_test(&fixture, "true", unread).wait_with_output().unwrap();
-    assert!(stderr(&output).contains("of the steps went wrong"), "{output:?}");
+    assert!(stderr(&output).contains("of the steps failed"), "{output:?}");
     assert_cleaned_up(&fixture);
 }
 

@@ -79,7 +79,7 @@ fn access_list_controls_other_local_users() {
     fixture.assert_denied(ADA, ADA, &["node", "list"], "");
 
     let granted = fixture.dev.json(&["access", "grant", &ada, "read"]);
-    assert_eq!(granted["message"], format!("{ada} is granted read access"));
+    assert_eq!(granted["message"], format!("Granted read access to {ada}"));
     fixture.wait_for_mode(0o666);
     let listed = fixture.run(ADA, ADA, &["-o", "json", "node", "list"]);
     assert!(listed.status.success(), "{}", stderr(&listed));

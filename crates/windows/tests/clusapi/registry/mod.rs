@@ -1,3 +1,5 @@
+//! Tests the keys and values of the cluster database through the `ClusterReg*` functions.
+
 pub(crate) mod batch_notifications;
 pub(crate) mod batches;
 pub(crate) mod key_security;
