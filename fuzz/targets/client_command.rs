@@ -42,7 +42,16 @@ static FORMED: LazyLock<State> = LazyLock::new(|| {
 fn apply(state: &mut State, command: LogCommand) {
     let index = state.index() + 1;
     let (time, wall) = (ClusterTime(index), WallTime(index));
-    let entry = Entry { time, wall, zone_offset_s: 0, request: None, asked_ms_ago: 0, reason: None, requester: None, command };
+    let entry = Entry {
+        time,
+        wall,
+        zone_offset_s: 0,
+        request: None,
+        request_age_ms: 0,
+        reason: None,
+        requester: None,
+        command,
+    };
     if let Some(Err(refusal)) = state.apply(index, &entry).reply {
         assert!(!refusal.next.is_empty(), "{refusal:?}");
     }

@@ -5,9 +5,9 @@
 
 use cluster_state::State;
 use cluster_state::command::{Entry, Form, LogCommand, NewNode};
-use config_file::{difference, export, desired_config};
+use config_file::{desired_config, difference, export};
 use libfuzzer_sys::fuzz_target;
-use model::{ClusterTime, GroupId, Guid, Hive, NodeId, ResourceId, WallTime, text_encoding};
+use model::{ClusterTime, GroupId, Guid, Hive, NodeId, ResourceId, WallTime, saved_text};
 use std::sync::LazyLock;
 
 static PRESENT: LazyLock<Hive> = LazyLock::new(|| {
@@ -27,7 +27,16 @@ static PRESENT: LazyLock<Hive> = LazyLock::new(|| {
         version: model::level::SUPPORTED_VERSIONS.highest,
     });
     let (time, wall) = (ClusterTime(1), WallTime(1));
-    let entry = Entry { time, wall, zone_offset_s: 0, request: None, asked_ms_ago: 0, reason: None, requester: None, command };
+    let entry = Entry {
+        time,
+        wall,
+        zone_offset_s: 0,
+        request: None,
+        request_age_ms: 0,
+        reason: None,
+        requester: None,
+        command,
+    };
     let mut state = State::empty();
     state.apply(1, &entry);
     state.hive().clone()
@@ -40,12 +49,13 @@ fuzz_target!(|data: &[u8]| {
         last += 1;
         Guid(last.to_be_bytes())
     };
-    let file = match wanted(&PRESENT, &text, false, &mut new_id) {
+    let file = match desired_config(&PRESENT, &text, false, &mut new_id) {
         Ok(file) => file,
         Err(problem) => return assert!(problem.position.line > 0, "{problem}"),
     };
     let exported = export(&file.hive, &[]).expect("a cluster has a configuration").to_yaml();
-    let again = wanted(&file.hive, &exported, true, &mut new_id).unwrap_or_else(|problem| panic!("{problem}:\n{exported}"));
+    let again = desired_config(&file.hive, &exported, true, &mut new_id)
+        .unwrap_or_else(|problem| panic!("{problem}:\n{exported}"));
     let left = difference(&file.hive, &again.hive);
     assert!(left.is_empty(), "{left:?}:\n{exported}");
 });

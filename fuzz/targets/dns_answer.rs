@@ -8,9 +8,9 @@ use std::sync::LazyLock;
 
 static ZONE: LazyLock<Zone> = LazyLock::new(|| {
     let server = NameServer { address: "192.0.2.1".into(), zone: "example.org".into(), key: None };
-    Zone::of(&server).expect("a server can be so")
+    Zone::new(&server).expect("a server can be so")
 });
 
 fuzz_target!(|data: &[u8]| {
-    ZONE.is_answer(data);
+    ZONE.is_valid_response(data);
 });

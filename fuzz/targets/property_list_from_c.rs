@@ -8,10 +8,10 @@
 #![no_main]
 
 use clusapi::properties::cursor::*;
+use clusapi::properties::encoding::{parse_changes, read_instructions};
 use clusapi::properties::find::*;
 use clusapi::properties::parameter_block::*;
 use clusapi::properties::private_properties::ResUtilVerifyPrivatePropertyList;
-use clusapi::properties::encoding::{changes, instructions};
 use clusapi::properties::property_table::ResUtilVerifyPropertyTable;
 use clusapi::properties::property_table::output::append;
 use clusapi::sys::*;
@@ -60,7 +60,7 @@ fuzz_target!(|data: &[u8]| {
         find(&list, size);
         read_at(&list, size, usize::from(place) * 4);
         ResUtilVerifyPrivatePropertyList(list.as_ptr().cast(), size);
-        let _ = (changes(&list), instructions(list.as_ptr(), size), append(&mut list.to_vec(), &[]));
+        let _ = (parse_changes(&list), read_instructions(list.as_ptr(), size), append(&mut list.to_vec(), &[]));
         fill(&table(*rows), &list, size);
     }
 });

@@ -2,7 +2,7 @@
 
 use crate::load::{Answer, Connection, Failure, Subject, Work};
 use etcd_client::Client;
-use std::path::FakePath;
+use std::path::Path;
 use std::process::Stdio;
 use std::sync::Arc;
 use std::time::Duration;

@@ -2,7 +2,7 @@
 
 use crate::subject::{Failure, Subject, start_application};
 use clap::ValueEnum;
-use lab::{Lab, Which};
+use lab::{Lab, Networks};
 use rustix::process::Signal;
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -40,10 +40,10 @@ impl Fault {
             Fault::ServiceKilled => node.kill_at_once(|process| subject.is_service(process)),
             Fault::DaemonsKilled => node.kill_at_once(|process| subject.is_daemon(process)),
             Fault::NodeLost => lab.power_off(owner),
-            Fault::CutOff => lab.isolate(owner, Which::Both),
-            Fault::LinkDown => lab.link_down(owner, Which::Both),
-            Fault::ClientLinkDown => lab.link_down(owner, Which::Client),
-            Fault::NetworkLost => lab.isolate(owner, Which::Heartbeat),
+            Fault::CutOff => lab.isolate(owner, Networks::Both),
+            Fault::LinkDown => lab.link_down(owner, Networks::Both),
+            Fault::ClientLinkDown => lab.link_down(owner, Networks::Client),
+            Fault::NetworkLost => lab.isolate(owner, Networks::Heartbeat),
             Fault::Frozen => drop(node.signal(Signal::STOP, |process| subject.is_daemon(process))),
             Fault::FrozenAll => drop(node.signal(Signal::STOP, |_| true)),
             Fault::Move => subject.move_away(lab, owner)?,
@@ -63,7 +63,7 @@ impl Fault {
                 subject.start_node(lab, owner)?;
             }
             Fault::CutOff | Fault::LinkDown | Fault::ClientLinkDown | Fault::NetworkLost => {
-                lab.heal(owner, Which::Both);
+                lab.heal(owner, Networks::Both);
             }
             Fault::Frozen | Fault::FrozenAll => lab.thaw(owner),
             Fault::Move => subject.end_move(lab, owner)?,

@@ -61,7 +61,7 @@ impl Subject for Quorate {
         if self.witness {
             self.set_witness(lab)?;
         }
-        cluster.make_role(lab, self.address)?;
+        cluster.create_role(lab, self.address)?;
         self.cluster = Some(cluster);
         Ok(())
     }

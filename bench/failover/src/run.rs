@@ -72,7 +72,7 @@ fn phase(probe: &Probe, pings: &Probe, kernel: &KernelAddresses, from: u64, to: 
     Phase {
         seen: outage(&probe.responses(), 0, from, to),
         pinged: outage(&pings.responses(), 0, from, to),
-        kernel_double_ms: kernel.double_ms(from, to),
+        kernel_double_ms: kernel.duplicate_ms(from, to),
         length_ms: (to - from) as f64 / 1e6,
     }
 }
@@ -97,7 +97,7 @@ fn steady(lab: &Lab, subject: &dyn Subject, probe: &Probe) -> Option<String> {
     // A leftover address would spoil the next run, though no client sees it.
     let alone = KernelAddresses::watch(lab, role_address());
     let holders = wait::within(STEADY, || alone.changes().last().cloned())?;
-    let is_steady = seen.lost_ms == 0.0 && seen.dual_answers == 0 && seen.owners.len() == 1;
+    let is_steady = seen.lost_ms == 0.0 && seen.dual_responses == 0 && seen.owners.len() == 1;
     let is_alone = !subject.leaves_no_address() || holders.nodes == [owner.as_str()];
     (is_steady && is_alone).then_some(owner)
 }
@@ -105,7 +105,7 @@ fn steady(lab: &Lab, subject: &dyn Subject, probe: &Probe) -> Option<String> {
 impl Phase {
     /// Counts the responses that no client should have received: those from a replaced owner.
     pub fn wrong_answers(&self) -> usize {
-        self.seen.dual_answers.max(self.seen.late_answers)
+        self.seen.dual_responses.max(self.seen.late_responses)
     }
 
     fn json(&self) -> Value {
@@ -115,11 +115,11 @@ impl Phase {
             "lost_ms": round(seen.lost_ms),
             "down_at_end": seen.down_at_end,
             "dual_ms": round(seen.dual_ms),
-            "dual_answers": seen.dual_answers,
-            "late_answers": seen.late_answers,
+            "dual_answers": seen.dual_responses,
+            "late_answers": seen.late_responses,
             "ping_gap_ms": round(self.pinged.longest_gap_ms),
             "ping_dual_ms": round(self.pinged.dual_ms),
-            "ping_dual_answers": self.pinged.dual_answers,
+            "ping_dual_answers": self.pinged.dual_responses,
             "kernel_double_ms": self.kernel_double_ms,
             "path": seen.path(),
             "length_ms": round(self.length_ms),

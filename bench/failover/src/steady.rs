@@ -29,7 +29,7 @@ pub fn steady(lab: &Lab, subject: &dyn Subject, time: Duration, busy_percent: u3
         "machine_busy_percent": 100 - 100 * idle / all.max(1),
         "owners": seen.path(),
         "longest_gap_ms": seen.longest_gap_ms,
-        "dual_answers": seen.dual_answers,
+        "dual_answers": seen.dual_responses,
         "nodes_removed": removals,
     }))
 }

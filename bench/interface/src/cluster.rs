@@ -1,7 +1,7 @@
 //! Runs three services on loopback with `quorate dev`, and connects to one of them through the `windows` facade.
 
 use rustix::process::{Pid, Signal, kill_process};
-use std::path::FakePath;
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 use windows::Win32::Foundation::GetLastError;

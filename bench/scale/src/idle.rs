@@ -6,7 +6,7 @@ use crate::{Arguments, MEASURED, process};
 use client::{Client, Object, PropertyScope};
 use model::Value;
 use std::os::unix::fs::PermissionsExt;
-use std::path::FakePath;
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 const RESOURCES_IN_A_GROUP: usize = 10;

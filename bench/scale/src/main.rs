@@ -85,7 +85,7 @@ async fn main() -> Result<(), Failure> {
         let mut cluster = Cluster::start(&arguments.quorate, &folder).await?;
         match part {
             Part::Idle => idle::applications(&cluster, &arguments, &mut results).await?,
-            Part::Mixed => idle::apply_mixed(&cluster, &arguments, &mut results).await?,
+            Part::Mixed => idle::mixed(&cluster, &arguments, &mut results).await?,
             Part::CatchUp => catch_up(&mut cluster, &arguments, &mut results).await?,
             Part::Restart => restart(&mut cluster, &arguments, &mut results).await?,
             Part::Soak => soak::soak(&cluster, arguments.mixed, &mut results).await?,
