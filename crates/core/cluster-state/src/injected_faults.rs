@@ -1,9 +1,27 @@
-//! Canary switches. Each violates one rule, so that the simulator can prove that it detects the violation. They are
-//! never set by the service and are not part of a snapshot.
+//! Switches that each break one rule on purpose, so that a simulation can prove that it detects the violation. They are
+//! compiled only with the feature `fault-injection`.
 
+#[cfg(feature = "fault-injection")]
 use crate::state::State;
 
-#[doc(hidden)]
+/// Evaluates a condition on the injected faults. Without the feature `fault-injection` the condition is not compiled,
+/// and the result is `false`.
+#[cfg(feature = "fault-injection")]
+macro_rules! injected {
+    ($condition:expr) => {
+        $condition
+    };
+}
+#[cfg(not(feature = "fault-injection"))]
+macro_rules! injected {
+    ($condition:expr) => {
+        false
+    };
+}
+pub(crate) use injected;
+
+/// The faults of the state machine. They are not part of a snapshot.
+#[cfg(feature = "fault-injection")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct InjectedFaults {
     /// Resources start and run without their providers (violates policies 2.1 and 2.5).
@@ -24,9 +42,9 @@ pub struct InjectedFaults {
     pub forget_epochs: bool,
 }
 
+#[cfg(feature = "fault-injection")]
 impl State {
     /// Sets the injected faults. Call it again after each restore from a snapshot.
-    #[doc(hidden)]
     pub fn inject_faults(&mut self, faults: InjectedFaults) {
         self.injected_faults = faults;
     }

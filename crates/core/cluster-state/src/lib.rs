@@ -38,6 +38,7 @@ mod notifications;
 
 pub use admin::cluster::force_quorum::ForcedQuorum;
 pub use apply::Apply;
+#[cfg(feature = "fault-injection")]
 pub use injected_faults::InjectedFaults;
 pub use runtime::storage::shared_volumes::SharedVolume;
 pub use snapshot::StateImage;

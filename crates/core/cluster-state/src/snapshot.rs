@@ -7,6 +7,7 @@
 use crate::config::{Config, Corruption};
 use crate::dedup::{DedupLimits, RecentOutcomes};
 use crate::history::History;
+#[cfg(feature = "fault-injection")]
 use crate::injected_faults::InjectedFaults;
 use crate::outcome::{Event, Reply};
 use crate::runtime::{Runtime, build_roster};
@@ -78,6 +79,7 @@ impl State {
             reply_order: image.reply_order,
             recent_outcomes: image.recent_outcomes,
             dedup_limits: DedupLimits::default(),
+            #[cfg(feature = "fault-injection")]
             injected_faults: InjectedFaults::default(),
         })
     }

@@ -3,6 +3,7 @@
 use crate::config::Config;
 use crate::dedup::{DedupLimits, RecentOutcomes};
 use crate::history::History;
+#[cfg(feature = "fault-injection")]
 use crate::injected_faults::InjectedFaults;
 use crate::outcome::{Event, Reply};
 use crate::runtime::{Roster, Runtime};
@@ -39,6 +40,7 @@ pub struct State {
     /// Result codes of the same requests and of somewhat older ones.
     pub(crate) recent_outcomes: RecentOutcomes,
     pub(crate) dedup_limits: DedupLimits,
+    #[cfg(feature = "fault-injection")]
     pub(crate) injected_faults: InjectedFaults,
 }
 
@@ -62,6 +64,7 @@ impl State {
             reply_order: Vector::new(),
             recent_outcomes: RecentOutcomes::default(),
             dedup_limits: DedupLimits::default(),
+            #[cfg(feature = "fault-injection")]
             injected_faults: InjectedFaults::default(),
         }
     }

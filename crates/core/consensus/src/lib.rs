@@ -17,6 +17,7 @@ mod consensus;
 mod convert;
 mod election_timer;
 mod error;
+mod injected_faults;
 pub mod io;
 mod log_loss;
 mod log_window;
@@ -29,6 +30,6 @@ mod witness;
 pub use beat::{Beat, BeatTracker};
 pub use consensus::{Config, Consensus};
 pub use error::{ChangeRefused, ConsensusError, NotLeader};
+#[cfg(feature = "fault-injection")]
+pub use injected_faults::InjectedWitnessFault;
 pub use log_loss::LogLoss;
-#[doc(hidden)]
-pub use witness::InjectedWitnessFault;

@@ -134,15 +134,19 @@ impl Grantor {
 pub(crate) enum RemovalWait {
     Full,
     /// Test-only fault: waits half a lease, so the lease may still be running.
+    #[cfg(feature = "fault-injection")]
     HalfLease,
     /// Test-only fault: ignores the longer lease of an incarnation that is handing over.
+    #[cfg(feature = "fault-injection")]
     ClusterLease,
     /// Test-only fault: treats a distant node as a near one.
+    #[cfg(feature = "fault-injection")]
     NearLease,
 }
 
 impl Entry {
     fn due(&self, node: NodeId, inherited: BootTime, members: &Members, wait: RemovalWait) -> BootTime {
+        #[cfg(feature = "fault-injection")]
         let bound = self.bound.max(inherited);
         match wait {
             // This leader knows its own grants exactly; for those of earlier leaders it must assume the longest lease.
@@ -150,8 +154,11 @@ impl Entry {
                 let inherited_due = removal_due(inherited, members.longest_lease_ms_of(node));
                 removal_due(self.bound, members.lease_ms_of(node)).max(inherited_due).max(self.covered_until)
             }
+            #[cfg(feature = "fault-injection")]
             RemovalWait::ClusterLease => removal_due(bound, members.longest_lease_ms()),
+            #[cfg(feature = "fault-injection")]
             RemovalWait::NearLease => removal_due(bound, members.lease_ms()),
+            #[cfg(feature = "fault-injection")]
             RemovalWait::HalfLease => bound.plus_ms(members.lease_ms() / 2),
         }
     }

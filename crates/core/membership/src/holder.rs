@@ -3,6 +3,7 @@
 //!
 //! Out of scope: who grants. A grant is validated only against what this incarnation itself sent.
 
+use crate::injected_faults::injected;
 use crate::machine::Config;
 use crate::message::{Grant, Heartbeat, LeaseLeft};
 use crate::timing::{
@@ -64,16 +65,18 @@ pub(crate) struct Holder {
     /// Set once the applied state has shown this incarnation as active.
     seen_active: bool,
     /// Test-only fault: the lease is counted from the arrival of the grant.
+    #[cfg(feature = "fault-injection")]
     lease_from_receipt: bool,
     /// Test-only fault: a long lease that is still running is not announced after a hand-over.
+    #[cfg(feature = "fault-injection")]
     forget_long_lease: bool,
     /// Test-only fault: grants up to this number are accepted and counted from their arrival.
+    #[cfg(feature = "fault-injection")]
     accept_unsent_up_to: Option<u64>,
 }
 
 impl Holder {
     pub(crate) fn new(config: &Config) -> Holder {
-        let faults = &config.faults;
         Holder {
             incarnation: config.incarnation,
             state: config.lease_before.map_or(State::NoLease, |until| State::Inherited { until }),
@@ -88,9 +91,12 @@ impl Holder {
             next_heartbeat: config.started,
             is_relayed: false,
             seen_active: false,
-            lease_from_receipt: faults.lease_from_receipt,
-            forget_long_lease: faults.forget_long_lease,
-            accept_unsent_up_to: faults.accept_predecessors_grant.then_some(config.sent_before),
+            #[cfg(feature = "fault-injection")]
+            lease_from_receipt: config.faults.lease_from_receipt,
+            #[cfg(feature = "fault-injection")]
+            forget_long_lease: config.faults.forget_long_lease,
+            #[cfg(feature = "fault-injection")]
+            accept_unsent_up_to: config.faults.accept_predecessors_grant.then_some(config.sent_before),
         }
     }
 
@@ -192,7 +198,7 @@ impl Holder {
     }
 
     fn left_ms(&self, now: BootTime) -> u64 {
-        if self.forget_long_lease { 0 } else { self.host_until.since_ns(now).div_ceil(1_000_000) }
+        if injected!(self.forget_long_lease) { 0 } else { self.host_until.since_ns(now).div_ceil(1_000_000) }
     }
 
     fn interval_ms(&self, delay_ms: u64) -> u64 {
@@ -209,7 +215,8 @@ impl Holder {
         if self.has_ended() || grant.incarnation != self.incarnation {
             return None;
         }
-        let (number, sent, latest_end) = if self.accept_unsent_up_to.is_some_and(|last| grant.number <= last) {
+        let is_unsent = injected!(self.accept_unsent_up_to.is_some_and(|last| grant.number <= last));
+        let (number, sent, latest_end) = if is_unsent {
             (grant.number, now, BootTime(u64::MAX))
         } else {
             let position = self.sent.binary_search_by_key(&grant.number, |sent| sent.number).ok()?;
@@ -218,7 +225,7 @@ impl Holder {
             let announced_end = self.sent.range(position..).map(|later| later.latest_end).min()?;
             (sent.number, sent.at, announced_end)
         };
-        let counted_from = if self.lease_from_receipt { now } else { sent };
+        let counted_from = if injected!(self.lease_from_receipt) { now } else { sent };
         let granted_until = counted_from.plus_ms(grant.lease_ms.min(MAX_LEASE_MS)).min(latest_end);
         if granted_until <= now {
             return None;
@@ -250,7 +257,7 @@ impl Holder {
         let State::Held { index, .. } = self.state else { return None };
         let until = self.newest_until;
         let is_worthwhile = self.host_until > until.plus_ms(lease_ms);
-        if self.until_since_cut.is_some() || !is_worthwhile || until <= now || self.forget_long_lease {
+        if self.until_since_cut.is_some() || !is_worthwhile || until <= now || injected!(self.forget_long_lease) {
             return None;
         }
         self.state = State::Held { until, index };

@@ -4,8 +4,10 @@
 //! term is a new leadership; nothing carries over.
 
 use crate::grantor::{Grantor, RemovalWait};
+#[cfg(feature = "fault-injection")]
+use crate::injected_faults::InjectedFaults;
+use crate::injected_faults::injected;
 use crate::input::ConsensusView;
-use crate::machine::InjectedFaults;
 use crate::members::Members;
 use crate::message::{Grant, Message, RELAY_BATCH_MAX, Round, RoundAck};
 use crate::output::PathPolicy;
@@ -32,6 +34,7 @@ pub(crate) struct LeaderContext<'a> {
     pub members: &'a Members,
     /// Time at which this node last saw the voters change.
     pub voters_changed: BootTime,
+    #[cfg(feature = "fault-injection")]
     pub faults: &'a InjectedFaults,
 }
 
@@ -43,7 +46,7 @@ impl LeaderContext<'_> {
 
     /// Leases 18: a node that is behind gets no grants, and its renewals do not count as signs of life.
     fn is_behind(&self, node: NodeId) -> bool {
-        self.view.behind.contains(&node) && !self.faults.grant_to_lagging_node
+        self.view.behind.contains(&node) && !injected!(self.faults.grant_to_lagging_node)
     }
 }
 
@@ -132,9 +135,10 @@ impl Leadership {
             return;
         }
         let Some(inherited) = self.rounds.inherited_bound(voters) else { return };
-        let voters_changed = if context.faults.ignore_voter_changes { BootTime(0) } else { context.voters_changed };
+        let voters_changed =
+            if injected!(context.faults.ignore_voter_changes) { BootTime(0) } else { context.voters_changed };
         let inherited = inherited.max(voters_changed);
-        self.grantor.settle(if context.faults.skip_inherited_bound { BootTime(0) } else { inherited });
+        self.grantor.settle(if injected!(context.faults.skip_inherited_bound) { BootTime(0) } else { inherited });
     }
 
     /// Returns the pending renewal of `node`, if the next round would allow it to be granted.
@@ -145,7 +149,7 @@ impl Leadership {
         context: &LeaderContext<'_>,
         renewals: &Renewals,
     ) -> Option<Renewal> {
-        let incarnation = self.grantor.grantable(node, context.faults.grant_while_removing)?;
+        let incarnation = self.grantor.grantable(node, injected!(context.faults.grant_while_removing))?;
         let renewal = renewals.pending(now, node, incarnation, context.members.lease_ms_of(node))?;
         (!context.is_behind(node)).then_some(*renewal)
     }
@@ -164,7 +168,7 @@ impl Leadership {
         let pending =
             renewals.unanswered().filter_map(|node| Some((node, self.pending_renewal(now, node, context, renewals)?)));
         for (node, renewal) in pending.collect::<Vec<_>>() {
-            if self.rounds.completed() <= renewal.after_round && !context.faults.grant_without_round {
+            if self.rounds.completed() <= renewal.after_round && !injected!(context.faults.grant_without_round) {
                 continue;
             }
             let (incarnation, lease_ms) = (renewal.heartbeat.incarnation, context.members.lease_ms_of(node));
@@ -177,7 +181,7 @@ impl Leadership {
                 commit_index: context.view.commit_index,
             };
             renewals.mark_granted(node, incarnation);
-            if !context.faults.forget_renewals {
+            if !injected!(context.faults.forget_renewals) {
                 self.grantor.record_grant(node, renewal.arrived, lease_ms);
             }
             match renewal.relay {
@@ -222,12 +226,15 @@ impl Leadership {
         if now < self.none_due_before {
             return Vec::new();
         }
+        #[cfg(feature = "fault-injection")]
         let wait = match context.faults {
             InjectedFaults { remove_before_lease_end: true, .. } => RemovalWait::HalfLease,
             InjectedFaults { ignore_own_leases: true, .. } => RemovalWait::ClusterLease,
             InjectedFaults { forget_distance: true, .. } => RemovalWait::NearLease,
             _ => RemovalWait::Full,
         };
+        #[cfg(not(feature = "fault-injection"))]
+        let wait = RemovalWait::Full;
         self.grantor.due(context.members, renewals, wait)
     }
 

@@ -22,6 +22,7 @@ pub mod timing;
 
 mod grantor;
 mod holder;
+mod injected_faults;
 mod leadership;
 mod members;
 mod relay;
@@ -29,4 +30,6 @@ mod released;
 mod renewals;
 mod rounds;
 
-pub use machine::{Config, InjectedFaults, Machine};
+#[cfg(feature = "fault-injection")]
+pub use injected_faults::InjectedFaults;
+pub use machine::{Config, Machine};

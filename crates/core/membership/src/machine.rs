@@ -2,6 +2,9 @@
 //! decisions itself.
 
 use crate::holder::Holder;
+#[cfg(feature = "fault-injection")]
+use crate::injected_faults::InjectedFaults;
+use crate::injected_faults::injected;
 use crate::input::{ConsensusView, Input, MembersView};
 use crate::leadership::{Action, LeaderContext, Leadership};
 use crate::members::Members;
@@ -30,50 +33,22 @@ pub struct Config {
     /// grant arrives before then, the host has released everything, and the incarnation ends as if it had held the
     /// lease (leases 15).
     pub lease_before: Option<BootTime>,
-    #[doc(hidden)]
+    #[cfg(feature = "fault-injection")]
     pub faults: InjectedFaults,
 }
 
 impl Config {
     pub fn new(me: NodeId, incarnation: Incarnation, started: BootTime) -> Config {
-        Config { me, incarnation, started, sent_before: 0, lease_before: None, faults: InjectedFaults::default() }
+        Config {
+            me,
+            incarnation,
+            started,
+            sent_before: 0,
+            lease_before: None,
+            #[cfg(feature = "fault-injection")]
+            faults: InjectedFaults::default(),
+        }
     }
-}
-
-/// Deliberate rule violations, enabled one at a time so that a test can prove that its checks would detect them. Never
-/// set by the service.
-#[doc(hidden)]
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct InjectedFaults {
-    /// A voter acknowledges a round although it knows a later term (violates leases 2).
-    pub acknowledge_lower_terms: bool,
-    /// Grants a renewal without a round (violates leases 3).
-    pub grant_without_round: bool,
-    /// Grants to an incarnation whose `NodeDown` was proposed (violates leases 3, 6).
-    pub grant_while_removing: bool,
-    /// Removes a node as if it had not renewed its lease since it joined, or since the leader was elected (violates
-    /// leases 4).
-    pub forget_renewals: bool,
-    /// Ignores what earlier leaders may have granted (violates leases 5).
-    pub skip_inherited_bound: bool,
-    /// Takes the bound from voters that may not overlap with the quorum of an earlier leader (violates leases 5).
-    pub ignore_voter_changes: bool,
-    /// Proposes `NodeDown` half a lease after the bound (violates leases 6).
-    pub remove_before_lease_end: bool,
-    /// Counts the lease from the arrival of the grant (violates leases 1).
-    pub lease_from_receipt: bool,
-    /// Removes an incarnation that is handing over as if it had the cluster's L (violates leases 12).
-    pub ignore_own_leases: bool,
-    /// Accepts a grant for a heartbeat that its predecessor sent at an unknown time (violates leases 15).
-    pub accept_predecessors_grant: bool,
-    /// Announces after a hand-over that no long lease is running, although one is (violates leases 17).
-    pub forget_long_lease: bool,
-    /// Renews the lease of a node that does not keep up with the log (violates leases 18).
-    pub grant_to_lagging_node: bool,
-    /// Removes a distant node as if it had the lease of a near one (violates leases 22).
-    pub forget_distance: bool,
-    /// A voter grants the renewals that it should relay to the leader (violates leases 26).
-    pub grant_relayed_renewals: bool,
 }
 
 /// See [`Machine::batch_delay_ms`].
@@ -89,6 +64,7 @@ const BROADCAST_EVERY: u64 = 8;
 
 pub struct Machine {
     me: NodeId,
+    #[cfg(feature = "fault-injection")]
     faults: InjectedFaults,
     /// The latest `now`; time never goes backwards inside the machine.
     now: BootTime,
@@ -119,6 +95,7 @@ impl Machine {
     pub fn new(config: Config) -> Machine {
         Machine {
             me: config.me,
+            #[cfg(feature = "fault-injection")]
             faults: config.faults,
             now: config.started,
             view: ConsensusView::default(),
@@ -233,6 +210,7 @@ impl Machine {
             view: &self.view,
             members: &self.members,
             voters_changed: self.voters_changed,
+            #[cfg(feature = "fault-injection")]
             faults: &self.faults,
         }
     }
@@ -358,7 +336,7 @@ impl Machine {
         if self.view.leading {
             return;
         }
-        if self.faults.grant_relayed_renewals {
+        if injected!(self.faults.grant_relayed_renewals) {
             let Heartbeat { incarnation, number, sent, .. } = renewal;
             let (lease_ms, commit_index) = (self.members.lease_ms_of(node), self.view.commit_index);
             let grant = Grant { term: self.view.term, incarnation, number, sent, lease_ms, commit_index };
@@ -378,7 +356,7 @@ impl Machine {
 
     fn handle_round(&mut self, from: NodeId, round: Round, outputs: &mut Vec<Output>) {
         let ack = self.promise.acknowledge(self.now, self.view.term, round);
-        let is_late = self.faults.acknowledge_lower_terms && round.term < self.view.term;
+        let is_late = injected!(self.faults.acknowledge_lower_terms) && round.term < self.view.term;
         let late = is_late.then_some(RoundAck { term: round.term, number: round.number, lower_ack_age_ns: 0 });
         if let Some(ack) = ack.or(late) {
             self.send(from, Message::RoundAck(ack), PathPolicy::SameAsRequest, outputs);
@@ -459,6 +437,7 @@ impl Machine {
                 view: &self.view,
                 members: &self.members,
                 voters_changed: self.voters_changed,
+                #[cfg(feature = "fault-injection")]
                 faults: &self.faults,
             };
             let actions =

@@ -2,7 +2,9 @@
 //! the host's reports. It is level-triggered and idempotent, so any resource may be reconciled at any time.
 
 use crate::host::{HostCommand, HostEvent};
+#[cfg(feature = "fault-injection")]
 use crate::injected_faults::InjectedFaults;
+use crate::injected_faults::injected;
 use crate::upgrade::hand_over::InheritedAttempt;
 use cluster_state::State;
 use cluster_state::command::{ReportAges, ReportStatus, ResourceReport};
@@ -34,6 +36,7 @@ pub(crate) struct Agent {
     stopping: bool,
     /// Starts are suspended during a hand-over (leases 14).
     paused: bool,
+    #[cfg(feature = "fault-injection")]
     faults: InjectedFaults,
 }
 
@@ -73,10 +76,12 @@ impl Agent {
             external_leftovers: BTreeSet::new(),
             stopping: false,
             paused: false,
+            #[cfg(feature = "fault-injection")]
             faults: InjectedFaults::default(),
         }
     }
 
+    #[cfg(feature = "fault-injection")]
     pub(crate) fn inject_faults(&mut self, faults: InjectedFaults) {
         self.faults = faults;
     }
@@ -226,7 +231,7 @@ impl Agent {
             && !self.paused
             && self.host_ready
             && self.lease.is_some_and(|(until, index)| {
-                now < until && (state.index() >= index || self.faults.start_before_grant_index)
+                now < until && (state.index() >= index || injected!(self.faults.start_before_grant_index))
             })
     }
 

@@ -1,9 +1,27 @@
-//! Switches that break rules on purpose, so that the simulator can prove that it detects the violation. The service
-//! never sets them.
+//! Switches that each break one rule on purpose, so that a simulation can prove that it detects the violation. They are
+//! compiled only with the feature `fault-injection`.
 
+#[cfg(feature = "fault-injection")]
 use consensus::InjectedWitnessFault;
 
-#[doc(hidden)]
+/// Evaluates a condition on the injected faults. Without the feature `fault-injection` the condition is not compiled,
+/// and the result is `false`.
+#[cfg(feature = "fault-injection")]
+macro_rules! injected {
+    ($condition:expr) => {
+        $condition
+    };
+}
+#[cfg(not(feature = "fault-injection"))]
+macro_rules! injected {
+    ($condition:expr) => {
+        false
+    };
+}
+pub(crate) use injected;
+
+/// The faults of a node and its parts.
+#[cfg(feature = "fault-injection")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct InjectedFaults {
     /// The agent starts resources before it has applied the index of its latest grant (violates leases 7).

@@ -25,7 +25,7 @@ pub mod upgrade;
 
 pub use effects::{ClientResponse, Effects, EndCause, SnapshotTask};
 pub use host::{HostCommand, HostEvent, released_command};
-#[doc(hidden)]
+#[cfg(feature = "fault-injection")]
 pub use injected_faults::InjectedFaults;
 pub use input::{Input, Now, Ticket};
 pub use leader::state_comparison::ComparisonTask;

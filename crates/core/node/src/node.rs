@@ -5,6 +5,7 @@ mod proposals;
 use crate::agent::Agent;
 use crate::effects::{ClientResponse, Effects, EndCause, SnapshotTask};
 use crate::host::released_command;
+#[cfg(feature = "fault-injection")]
 use crate::injected_faults::InjectedFaults;
 use crate::input::{Input, Now, Ticket};
 use crate::leader::cluster_clock::ClusterClock;
@@ -83,6 +84,7 @@ pub struct Node {
     pub(crate) status: Status,
     pub(crate) stale_log_guard: StaleLogGuard,
     pub(crate) state: State,
+    #[cfg(feature = "fault-injection")]
     faults: InjectedFaults,
     response_retention: DedupLimits,
     applied_term: u64,
@@ -143,6 +145,7 @@ impl Node {
             consensus,
             stale_log_guard: StaleLogGuard::new(config.peer_wait_ms),
             state,
+            #[cfg(feature = "fault-injection")]
             faults: InjectedFaults::default(),
             response_retention: DedupLimits::default(),
             applied_term,
@@ -169,7 +172,7 @@ impl Node {
         })
     }
 
-    #[doc(hidden)]
+    #[cfg(feature = "fault-injection")]
     pub fn inject_faults(&mut self, faults: InjectedFaults) {
         self.faults = faults;
         self.witness.inject_fault(faults.witness);
@@ -432,6 +435,7 @@ impl Node {
         // The shell validated the snapshot on arrival (`check_snapshot`). If decoding fails anyway, this node's state
         // is unknown.
         self.state = decode_state(snapshot, self.versions).unwrap_or_else(|error| panic!("{error}"));
+        #[cfg(feature = "fault-injection")]
         self.state.inject_faults(self.faults.policies);
         self.state.set_dedup_limits(self.response_retention);
         self.applied_term = snapshot.term;

@@ -9,6 +9,7 @@ use super::events::{name_of_group, name_of_node, name_of_resource};
 use super::resources::dependency_order::{self, Member, Steps};
 use super::{Hold, Recovery};
 use crate::apply::Apply;
+use crate::injected_faults::injected;
 use crate::outcome::{Level, ObjectKind, Subject};
 use crate::state::State;
 use model::dependency::Expression;
@@ -208,7 +209,11 @@ impl State {
                     && may_start
                     && resource.recovery == Recovery::Free
                     && member.config.unsuitable(runtime.owner).is_none(),
-                needs: if self.injected_faults.ignore_dependencies { &nothing } else { &member.config.dependencies },
+                needs: if injected!(self.injected_faults.ignore_dependencies) {
+                    &nothing
+                } else {
+                    &member.config.dependencies
+                },
             }
         });
         let members: Vec<Member<'_>> = members.collect();

@@ -4,7 +4,6 @@
 //! its behalf. A node's *second vote* stays with that node. See docs/decisions/0015-witness.md for the rules and why
 //! they hold.
 
-mod injected_faults;
 mod presence;
 mod proxy;
 pub mod record;
@@ -14,8 +13,10 @@ use raft::eraftpb;
 
 use crate::consensus::Consensus;
 use crate::convert;
+#[cfg(feature = "fault-injection")]
+use crate::injected_faults::InjectedWitnessFault;
+use crate::injected_faults::injected;
 use crate::io::{ExtraVote, ExtraVoterStatus, IntroductionStatus, Ready, WitnessRequest, WitnessResponse};
-pub use injected_faults::InjectedWitnessFault;
 use presence::Presence;
 use proxy::{ExtraVoterProxy, RaftView};
 use record::{Record, Vote};
@@ -37,17 +38,27 @@ pub(crate) struct ExtraVoterState {
     has_address_mismatch: bool,
     /// Voters that do not acknowledge lease rounds.
     unresponsive: Vec<NodeId>,
+    #[cfg(feature = "fault-injection")]
     fault: InjectedWitnessFault,
     pub(crate) presence: Presence,
 }
 
 impl Consensus {
-    #[doc(hidden)]
+    #[cfg(feature = "fault-injection")]
     pub fn inject_witness_fault(&mut self, fault: InjectedWitnessFault) {
         self.extra.fault = fault;
         if let Some(proxy) = &mut self.extra.proxy {
             proxy.inject_fault(fault);
         }
+    }
+
+    fn new_proxy(&self, voter: VoterId) -> ExtraVoterProxy {
+        ExtraVoterProxy::new(
+            self.me,
+            voter,
+            #[cfg(feature = "fault-injection")]
+            self.extra.fault,
+        )
     }
 
     /// Sets whether this voter listens on an address other than the one the cluster knows.
@@ -81,7 +92,7 @@ impl Consensus {
     /// Starts finding or creating the record of a witness before it becomes a voter. An earlier result is discarded,
     /// because that record may be gone.
     pub fn introduce_witness(&mut self, witness: VoterId) {
-        self.extra.introduced = Some(ExtraVoterProxy::new(self.me, witness, self.extra.fault));
+        self.extra.introduced = Some(self.new_proxy(witness));
     }
 
     /// Handles the response to a call from [`Ready::witness`]. Each call must get exactly one response, however late.
@@ -112,7 +123,8 @@ impl Consensus {
                 (None, true) => Some(IntroductionStatus::Unreachable),
                 (None, false) => Some(IntroductionStatus::Pending),
             };
-        let is_dropped = self.extra.fault == InjectedWitnessFault::DroppedEarly && self.extra.introduced.is_some();
+        let is_dropped =
+            injected!(self.extra.fault == InjectedWitnessFault::DroppedEarly) && self.extra.introduced.is_some();
         ExtraVoterStatus {
             vote: proxy.filter(|_| self.is_leader()).map_or(ExtraVote::None, |proxy| proxy.vote_status(term)),
             is_unreachable: proxy.is_some_and(|proxy| proxy.is_unreachable(tick) || is_dropped),
@@ -127,8 +139,7 @@ impl Consensus {
         let extra_voter = voters.iter().copied().find(|voter| voter.is_extra());
         if self.extra.proxy.as_ref().map(ExtraVoterProxy::voter) != extra_voter {
             let introduced = self.extra.introduced.take_if(|proxy| Some(proxy.voter()) == extra_voter);
-            self.extra.proxy =
-                introduced.or(extra_voter.map(|voter| ExtraVoterProxy::new(self.me, voter, self.extra.fault)));
+            self.extra.proxy = introduced.or(extra_voter.map(|voter| self.new_proxy(voter)));
         }
         self.extra.presence.retain(&voters);
     }
@@ -174,14 +185,15 @@ impl Consensus {
     /// Returns the initial record for the witness, if this leader may still create it (witness 10).
     fn initial_record(&self, witness: VoterId) -> Option<Record> {
         let record = Record { term: self.engine.raft.term, vote: Vote::Free(self.log_on_disk()) };
-        let may_create = self.extra.created != Some(witness) || self.extra.fault == InjectedWitnessFault::CreatedAgain;
+        let may_create =
+            self.extra.created != Some(witness) || injected!(self.extra.fault == InjectedWitnessFault::CreatedAgain);
         may_create.then_some(record)
     }
 
     /// Returns whether to postpone the next campaign: it would discard the response of a slow witness, and too few
     /// nodes have responded to win without it.
     pub(crate) fn awaits_witness(&self) -> bool {
-        if self.extra.fault == InjectedWitnessFault::CandidatesDoNotWait {
+        if injected!(self.extra.fault == InjectedWitnessFault::CandidatesDoNotWait) {
             return false;
         }
         let presence = &self.extra.presence;
@@ -205,7 +217,9 @@ impl Consensus {
         let (me, log, is_leader, quorum) = (self.me, self.log_on_disk(), self.is_leader(), votes / 2 + 1);
         let commit_index = self.engine.raft.raft_log.committed;
         let committed = (self.term_at(commit_index).unwrap_or_default(), commit_index);
-        let ExtraVoterState { presence, unresponsive, fault, .. } = &mut self.extra;
+        let counts_stalled = injected!(self.extra.fault == InjectedWitnessFault::StalledVotersCount);
+        let counts_unresponsive = injected!(self.extra.fault == InjectedWitnessFault::UnresponsiveVotersCount);
+        let ExtraVoterState { presence, unresponsive, .. } = &mut self.extra;
         let progress = self.engine.raft.prs();
         let matched = |voter: &VoterId| progress.get(voter.as_u64()).map_or(0, |progress| progress.matched);
         if !is_leader {
@@ -213,7 +227,7 @@ impl Consensus {
         }
         let keeps_up = |voter: &VoterId| *voter == me || presence.keeps_up(voter.as_u64(), matched(voter), log.1);
         let mut caught_up: Vec<VoterId> = nodes.iter().copied().filter(keeps_up).collect();
-        let is_stalled = |voter: u64| presence.is_stalled(voter) && *fault != InjectedWitnessFault::StalledVotersCount;
+        let is_stalled = |voter: u64| presence.is_stalled(voter) && !counts_stalled;
         let takes_part = |voter: &VoterId| presence.is_present(voter.as_u64()) && !is_stalled(voter.as_u64());
         let mut present: Vec<VoterId> =
             nodes.iter().copied().filter(|voter| *voter == me || takes_part(voter)).collect();
@@ -221,7 +235,7 @@ impl Consensus {
         // as the leader.
         let responds = |voter: &VoterId| !unresponsive.contains(&voter.node);
         let can_replace = present.iter().filter(|voter| responds(voter)).count() + 1 >= quorum;
-        if is_leader && can_replace && *fault != InjectedWitnessFault::UnresponsiveVotersCount {
+        if is_leader && can_replace && !counts_unresponsive {
             present.retain(responds);
             caught_up.retain(responds);
         }

@@ -7,8 +7,10 @@ use raft::StateRole;
 use raft::eraftpb;
 use raft::prelude::MessageType;
 
+#[cfg(feature = "fault-injection")]
+use crate::injected_faults::InjectedWitnessFault;
+use crate::injected_faults::injected;
 use crate::io::{ExtraVote, Message, WitnessCall, WitnessRequest, WitnessResponse};
-use crate::witness::injected_faults::InjectedWitnessFault;
 use crate::witness::record::{LogEnd, Record, Vote};
 
 /// Ticks that a candidate waits for the other voters before it takes the witness's vote.
@@ -64,6 +66,7 @@ struct VoteRequest {
 pub(crate) struct ExtraVoterProxy {
     me: VoterId,
     voter: VoterId,
+    #[cfg(feature = "fault-injection")]
     fault: InjectedWitnessFault,
     /// Version and content of the witness's record, as last read or written.
     cached_record: Option<(u64, Record)>,
@@ -96,10 +99,15 @@ pub(crate) struct ExtraVoterProxy {
 }
 
 impl ExtraVoterProxy {
-    pub(crate) fn new(me: VoterId, voter: VoterId, fault: InjectedWitnessFault) -> ExtraVoterProxy {
+    pub(crate) fn new(
+        me: VoterId,
+        voter: VoterId,
+        #[cfg(feature = "fault-injection")] fault: InjectedWitnessFault,
+    ) -> ExtraVoterProxy {
         ExtraVoterProxy {
             me,
             voter,
+            #[cfg(feature = "fault-injection")]
             fault,
             cached_record: None,
             is_fresh: false,
@@ -122,6 +130,7 @@ impl ExtraVoterProxy {
         }
     }
 
+    #[cfg(feature = "fault-injection")]
     pub(crate) fn inject_fault(&mut self, fault: InjectedWitnessFault) {
         self.fault = fault;
     }
@@ -166,7 +175,7 @@ impl ExtraVoterProxy {
 
     fn is_own_second_vote(&self) -> bool {
         let holder = self.voter.second_of();
-        holder == Some(self.me) || holder.is_some() && self.fault == InjectedWitnessFault::SecondVoteIsShared
+        holder == Some(self.me) || holder.is_some() && injected!(self.fault == InjectedWitnessFault::SecondVoteIsShared)
     }
 
     /// Returns whether the leader holds the vote and is not about to return it.
@@ -307,12 +316,9 @@ impl ExtraVoterProxy {
             return Some(WitnessRequest::Read);
         };
         let before = record;
-        let record = match self.fault {
-            InjectedWitnessFault::HeldVoteIsStolen if !record.is_held_by(self.me) => {
-                Record { term: record.term, ..Record::default() }
-            }
-            _ => record,
-        };
+        let steals_vote =
+            injected!(self.fault == InjectedWitnessFault::HeldVoteIsStolen) && !record.is_held_by(self.me);
+        let record = if steals_vote { Record { term: record.term, ..Record::default() } } else { record };
         match record.grant_to_candidate(self.me, vote_request.term, vote_request.log) {
             Some(next) if vote_request.is_real_vote && next != record => return replace(version, before, next),
             None if !self.is_fresh => return Some(WitnessRequest::Read),
@@ -343,7 +349,7 @@ impl ExtraVoterProxy {
     fn poll_as_leader(&mut self, view: &RaftView, responses: &mut Vec<eraftpb::Message>) -> Option<WitnessRequest> {
         self.vote_request = None;
         self.is_spare = view.caught_up >= view.quorum;
-        let lacks_quorum = view.present < view.quorum || self.fault == InjectedWitnessFault::AlwaysNeeded;
+        let lacks_quorum = view.present < view.quorum || injected!(self.fault == InjectedWitnessFault::AlwaysNeeded);
         self.is_returning &= !lacks_quorum || self.in_flight.is_some();
         let just_lost_quorum = lacks_quorum && self.no_quorum_since.is_none();
         self.no_quorum_since = self.no_quorum_since.filter(|_| lacks_quorum).or(lacks_quorum.then_some(view.tick));
@@ -374,10 +380,8 @@ impl ExtraVoterProxy {
         if !lacks_quorum && let Vote::Free(end) = record.vote {
             return self.poll_idle(view, end);
         }
-        let seen = match self.fault {
-            InjectedWitnessFault::StaleLeaderGetsVote => Record { term: 0, ..record },
-            _ => record,
-        };
+        let ignores_term = injected!(self.fault == InjectedWitnessFault::StaleLeaderGetsVote);
+        let seen = if ignores_term { Record { term: 0, ..record } } else { record };
         match seen.grant_to_leader(self.me, view.term) {
             Some(next) => replace(version, record, next),
             None if !self.is_fresh => Some(WitnessRequest::Read),
@@ -393,7 +397,10 @@ impl ExtraVoterProxy {
     /// Advances or checks the record periodically, while the vote is free after `end` and not needed.
     fn poll_idle(&self, view: &RaftView, end: LogEnd) -> Option<WitnessRequest> {
         let idle_ticks = view.tick - self.responded_at;
-        if view.committed > end && idle_ticks >= ADVANCE_TICKS && self.fault != InjectedWitnessFault::NeverAdvanced {
+        if view.committed > end
+            && idle_ticks >= ADVANCE_TICKS
+            && !injected!(self.fault == InjectedWitnessFault::NeverAdvanced)
+        {
             return Some(WitnessRequest::Advance(view.committed));
         }
         (self.needs_latency_probe || idle_ticks >= HEALTH_CHECK_TICKS).then_some(WitnessRequest::Read)

@@ -2,9 +2,11 @@
 
 use super::Node;
 use crate::effects::Effects;
+use crate::injected_faults::injected;
 use crate::input::Now;
 use crate::quorum::dynamic::VoterStep;
 use cluster_state::command::{Command, Entry, LogCommand, MemberCommand, NodeCommand};
+#[cfg(feature = "fault-injection")]
 use consensus::InjectedWitnessFault;
 use model::{Request, Version};
 
@@ -82,7 +84,7 @@ impl Node {
         if self.comparison_timer.is_due(now.boot, &self.state) {
             self.proposals.push(LogCommand::Member(MemberCommand::Compare));
         }
-        if self.is_quarantined_survivor() && !self.faults.keep_quarantine && now.boot >= self.join_retry_at {
+        if self.is_quarantined_survivor() && !injected!(self.faults.keep_quarantine) && now.boot >= self.join_retry_at {
             self.join_retry_at = now.boot.plus_ms(JOIN_RETRY_MS);
             let clear = NodeCommand::ClearQuarantine { node: self.me.node.to_string() };
             self.proposals.push(Command::Node(clear).into());
@@ -101,8 +103,8 @@ impl Node {
         let witness = self.status.voters.voters.iter().copied().find(|voter| voter.witness_place().is_some());
         let stored_ms = self.state.config().cluster.witness_latency_ms;
         let ms = self.witness_latency.desired_ms(witness, stored_ms);
-        let is_reported =
-            self.state.version() >= Version::THIRD && self.faults.witness != InjectedWitnessFault::LatencyIgnored;
+        let is_reported = self.state.version() >= Version::THIRD
+            && !injected!(self.faults.witness == InjectedWitnessFault::LatencyIgnored);
         if ms != stored_ms && is_reported && now.boot >= self.latency_retry_at {
             self.latency_retry_at = now.boot.plus_ms(TICK_RETRY_MS);
             self.proposals.push(MemberCommand::WitnessLatency { ms }.into());

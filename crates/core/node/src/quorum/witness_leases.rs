@@ -1,7 +1,9 @@
 //! Links the extra voter to the leases (witness 5): decides from when its vote counts in lease rounds, and when no
 //! lease depends on it any more, so that it can be returned.
 
+use crate::injected_faults::injected;
 use cluster_state::State;
+#[cfg(feature = "fault-injection")]
 use consensus::InjectedWitnessFault;
 use consensus::io::{ExtraVote, Status};
 use membership::input::{ExtraVoter, ExtraVoterAck};
@@ -27,6 +29,7 @@ pub(crate) struct WitnessLink {
     used_since: Option<BootTime>,
     /// The last time at which a lease may have been granted on the strength of this vote.
     last_counted_at: Option<BootTime>,
+    #[cfg(feature = "fault-injection")]
     fault: InjectedWitnessFault,
 }
 
@@ -39,13 +42,18 @@ pub(crate) struct WitnessView {
 }
 
 impl WitnessLink {
+    #[cfg(feature = "fault-injection")]
     pub(crate) fn inject_fault(&mut self, fault: InjectedWitnessFault) {
         self.fault = fault;
     }
 
     pub(crate) fn update(&mut self, now: BootTime, status: &Status, state: &State) -> WitnessView {
         let Some(voter) = status.voters.voters.iter().copied().find(|voter| voter.is_extra()) else {
-            *self = WitnessLink { fault: self.fault, ..WitnessLink::default() };
+            *self = WitnessLink {
+                #[cfg(feature = "fault-injection")]
+                fault: self.fault,
+                ..WitnessLink::default()
+            };
             return WitnessView::default();
         };
         let vote = status.extra.vote;
@@ -73,7 +81,7 @@ impl WitnessLink {
         if ack.is_some() {
             self.last_counted_at = Some(now);
         }
-        if self.fault == InjectedWitnessFault::CountedWithoutVote {
+        if injected!(self.fault == InjectedWitnessFault::CountedWithoutVote) {
             ack = ack.or(Some(ExtraVoterAck::Witness(BootTime(0))));
         }
         let is_spare = vote != ExtraVote::None && !is_needed;

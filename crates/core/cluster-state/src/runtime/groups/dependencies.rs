@@ -10,6 +10,7 @@ use super::super::{GroupRuntime, Timer};
 use super::waiting::WaitReason;
 use crate::apply::Apply;
 use crate::config::{Config, GroupSetConfig};
+use crate::injected_faults::injected;
 use crate::outcome::{Level, ObjectKind, Subject};
 use crate::runtime::events::{duration, name_of_group, name_of_node};
 use crate::state::State;
@@ -373,7 +374,7 @@ impl State {
     /// on, the sets that its own set depends on, and the global sets (policies 11.1, 11.11).
     pub(crate) fn unready_provider(&self, id: GroupId) -> Option<Provider> {
         let order = &self.config.group_dependencies;
-        if order.is_empty() || self.injected_faults.ignore_start_order {
+        if order.is_empty() || injected!(self.injected_faults.ignore_start_order) {
             return None;
         }
         let group = self.config.group(id);

@@ -3,6 +3,7 @@
 
 use super::super::{Arrival, MoveCause, Moving, QueuedMove, Recovery};
 use crate::apply::Apply;
+use crate::injected_faults::injected;
 use crate::next_command::group_command;
 use crate::outcome::{Level, Reply};
 use crate::runtime::events::{name_of_group, name_of_node, name_of_resource};
@@ -73,7 +74,7 @@ impl Apply<'_> {
     /// Retries the group's queued move. Returns whether it was started or dropped.
     pub(crate) fn try_queued_move(&mut self, group: GroupId) -> bool {
         let Some(QueuedMove { to, flags }) = self.state.group(group).queued else { return false };
-        if self.state.injected_faults.forget_queue || self.state.check_group_may_move(group).is_err() {
+        if injected!(self.state.injected_faults.forget_queue) || self.state.check_group_may_move(group).is_err() {
             return false;
         }
         let name = name_of_group(self.state, group);

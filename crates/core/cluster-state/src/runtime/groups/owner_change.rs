@@ -5,6 +5,7 @@
 
 use super::super::{Arrival, GroupRuntime, Hold, MoveCause, Moving, QueuedMove, Recovery, Starting};
 use crate::apply::Apply;
+use crate::injected_faults::injected;
 use crate::outcome::Level;
 use crate::runtime::events::{IncarnationEnd, name_of_group, name_of_node, name_of_resource};
 use crate::runtime::placement::{Placement, PlacementTrigger, Unsuitable};
@@ -77,7 +78,7 @@ impl Apply<'_> {
 
     /// Raises all epochs after forced quorum, above any that may have been issued in entries that this state lacks.
     pub(crate) fn raise_epochs(&mut self) {
-        if self.state.injected_faults.forget_epochs {
+        if injected!(self.state.injected_faults.forget_epochs) {
             return;
         }
         let groups: Vec<GroupId> = self.state.runtime.groups.keys().copied().collect();

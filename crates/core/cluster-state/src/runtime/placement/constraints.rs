@@ -3,6 +3,7 @@
 
 use super::eligibility::Unsuitable;
 use crate::config::Needs;
+use crate::injected_faults::injected;
 use crate::runtime::events::name_of_group;
 use crate::runtime::placement::occupancy::{AffinityTag, Allocation, option};
 use crate::state::State;
@@ -37,7 +38,7 @@ impl State {
     }
 
     fn enforces_anti_affinity(&self) -> bool {
-        self.config.cluster.enforced_anti_affinity && !self.injected_faults.ignore_anti_affinity
+        self.config.cluster.enforced_anti_affinity && !injected!(self.injected_faults.ignore_anti_affinity)
     }
 
     /// Returns a group on the node that is anti-affine to this one (policies 9.23).

@@ -4,6 +4,7 @@ use super::super::{MoveCause, Recovery};
 use super::recovery::{self, Failure, RecoveryAction};
 use crate::apply::Apply;
 use crate::config::ResourceConfig;
+use crate::injected_faults::injected;
 use crate::outcome::Level;
 use crate::runtime::events::{counted, duration, name_of_group, name_of_node};
 use crate::runtime::placement::{Placement, PlacementTrigger};
@@ -95,7 +96,7 @@ impl Apply<'_> {
     /// Schedules a restart on the same node (policies 5.2).
     fn restart_in_place(&mut self, config: &ResourceConfig, at: ClusterTime, number: usize, what: &Message) {
         let now = self.state.time;
-        let forget = self.state.injected_faults.forget_restarts;
+        let forget = injected!(self.state.injected_faults.forget_restarts);
         self.change_resource(config.id, |resource| {
             let window_ms = u64::from(config.restart_period_ms);
             resource.restarts.retain(|restart| now.since_ms(*restart) < window_ms);
@@ -120,7 +121,7 @@ impl Apply<'_> {
         let to = choice.node.expect("a failover is planned only with a node to go to");
         let now = self.state.time;
         let window_ms = recovery::failover_window_ms(self.state.config.group(config.group));
-        let forget = self.state.injected_faults.forget_failovers;
+        let forget = injected!(self.state.injected_faults.forget_failovers);
         self.change_group(config.group, |group| {
             group.failovers.retain(|failover| now.since_ms(*failover) < window_ms);
             if !forget {

@@ -4,6 +4,7 @@ use super::super::{Hold, Recovery};
 use super::dependency_order::is_active;
 use super::failures::ObservedFailure;
 use crate::apply::Apply;
+use crate::injected_faults::injected;
 use crate::next_command::{group_command, node_command, resource_command};
 use crate::outcome::{Level, Reply};
 use crate::runtime::events::{name_of_node, name_of_resource};
@@ -78,7 +79,7 @@ impl Apply<'_> {
         if !flags.has(OfflineResourceFlags::IGNORE_RESOURCE_STATUS) {
             self.state.check_none_locked(self.state.with_dependents(resource).into_iter())?;
         }
-        if !self.state.injected_faults.forget_offline {
+        if !injected!(self.state.injected_faults.forget_offline) {
             if !flags.has(OfflineResourceFlags::DO_NOT_UPDATE_PERSISTENT_STATE) {
                 self.write_resource_persistent(resource, Some(false));
             }

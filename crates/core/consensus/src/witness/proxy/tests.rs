@@ -32,7 +32,12 @@ struct Fixture {
 impl Fixture {
     fn new() -> Fixture {
         Fixture {
-            proxy: ExtraVoterProxy::new(ME, VoterId::witness(1, 1), InjectedWitnessFault::None),
+            proxy: ExtraVoterProxy::new(
+                ME,
+                VoterId::witness(1, 1),
+                #[cfg(feature = "fault-injection")]
+                InjectedWitnessFault::None,
+            ),
             tick: 0,
             last_index: 20,
         }

@@ -1,6 +1,24 @@
-//! Deliberate violations of the witness rules, with which the simulator proves that it would detect them. Never set by
-//! the service.
+//! Switches that each break one rule on purpose, so that a simulation can prove that it detects the violation. They are
+//! compiled only with the feature `fault-injection`.
 
+/// Evaluates a condition on the injected faults. Without the feature `fault-injection` the condition is not compiled,
+/// and the result is `false`.
+#[cfg(feature = "fault-injection")]
+macro_rules! injected {
+    ($condition:expr) => {
+        $condition
+    };
+}
+#[cfg(not(feature = "fault-injection"))]
+macro_rules! injected {
+    ($condition:expr) => {
+        false
+    };
+}
+pub(crate) use injected;
+
+/// A violation of the witness rules.
+#[cfg(feature = "fault-injection")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum InjectedWitnessFault {
     #[default]
