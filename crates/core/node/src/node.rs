@@ -12,7 +12,7 @@ use crate::leader::cluster_clock::ClusterClock;
 use crate::leader::follower_lag::LagTracker;
 use crate::leader::state_comparison::{ComparisonTask, ComparisonTimer};
 use crate::membership_link::MembershipLink;
-use crate::quorum::dynamic::{VoterPlanner, is_needed_for_quorum};
+use crate::quorum::dynamic_quorum::{VoterPlanner, is_needed_for_quorum};
 use crate::quorum::stale_log_guard::StaleLogGuard;
 use crate::quorum::witness_latency::WitnessLatency;
 use crate::quorum::witness_leases::WitnessLink;

@@ -18,7 +18,7 @@ pub enum Canary {
     GrantWithoutRound,
     DiskLies,
     HostIgnoresLease,
-    BelievePredecessorsGrant,
+    AcceptPredecessorsGrant,
     GrantBeforeApplied,
     IgnoreOwnLeases,
     SecondProcess,
@@ -30,40 +30,40 @@ pub enum Canary {
     ForgetQueue,
     IgnoreStartOrder,
     ForgetChildren,
-    GrantToWhoIsBehind,
+    GrantToLaggingNode,
     ForgetLongLease,
     StartFromLostDisk,
     RetryAsNew,
-    OneDecidesOtherwise,
-    AnybodyGetsTheWitness,
-    AnybodyCountsTheWitness,
-    EndAnyLife,
-    ForgetLeftBehind,
+    OneNodeDiverges,
+    StealWitnessVote,
+    CountWitnessWithoutVote,
+    AcceptStaleFencingReport,
+    ContinueAfterForcedQuorum,
     ForgetEpochs,
     IgnoreVoterChanges,
-    AnswerWhatIsBrought,
+    GrantRelayedRenewals,
     AcknowledgeLowerTerms,
     ForgetRenewals,
-    BelieveAnyLastWord,
+    AcceptUnsignedRelease,
     ForgetAttempts,
     ForgetDistance,
     StayOnOneNetwork,
-    AlwaysTakeTheWitness,
-    AnyLeaderGetsTheWitness,
-    AnybodyHasSecondVotes,
-    CreateTheWitnessAgain,
+    AlwaysTakeWitnessVote,
+    StaleLeaderGetsWitnessVote,
+    ShareSecondVote,
+    RecreateWitnessRecord,
     TrustOwnMountPoint,
     WitnessIgnoresConditions,
     CountStalledVoters,
     CountUnresponsiveVoters,
-    CampaignDuringACall,
+    CampaignDuringWitnessCall,
     IgnoreWitnessLatency,
-    NeverAdvanceTheWitness,
-    QuarantineTheSurvivor,
+    NeverAdvanceWitness,
+    QuarantineLastNode,
     ForgetLostLease,
     CampaignFromAnyAddress,
-    GiveUpOnABusyWitness,
-    DropTheOldWitnessEarly,
+    GiveUpOnBusyWitness,
+    DropOldWitnessEarly,
     OneThreadForAllWitnesses,
     IgnoreOtherCluster,
     IgnoreOlderHost,
@@ -73,68 +73,65 @@ pub enum Canary {
 /// remaining rules.
 pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::RemoveBeforeLeaseEnd, "a group moves before the lease has ended (leases 6)"),
-    (Canary::GrantWhileRemoving, "a grant after NodeDown was proposed (leases 3, 6)"),
-    (Canary::StartBeforeGrantIndex, "an agent starts before it applied the index of its grant (leases 7)"),
-    (Canary::SkipInheritedBound, "a new leader takes no account of earlier leaders' grants (leases 5)"),
+    (Canary::GrantWhileRemoving, "a leader grants a lease after it proposed NodeDown (leases 3, 6)"),
+    (Canary::StartBeforeGrantIndex, "an agent starts resources before applying its grant index (leases 7)"),
+    (Canary::SkipInheritedBound, "a new leader ignores the grants of earlier leaders (leases 5)"),
     (Canary::LeaseFromReceipt, "a lease is counted from the arrival of its grant (leases 1)"),
     (Canary::GrantWithoutRound, "a leader grants without asking the voters (leases 3)"),
-    (Canary::DiskLies, "a batch counts as written before it is (Raft 5.2)"),
-    (Canary::HostIgnoresLease, "a resource host goes on after the end of its lease (leases 8)"),
-    (Canary::BelievePredecessorsGrant, "a successor believes a grant for what its predecessor sent (leases 15)"),
-    (Canary::GrantBeforeApplied, "a leader grants a longer lease before it has applied that it may (leases 13)"),
+    (Canary::DiskLies, "a batch is acknowledged before it is on disk (Raft 5.2)"),
+    (Canary::HostIgnoresLease, "a resource host keeps running after its lease expires (leases 8)"),
+    (Canary::AcceptPredecessorsGrant, "a successor accepts a grant for its predecessor's heartbeat (leases 15)"),
+    (Canary::GrantBeforeApplied, "a leader grants a longer lease before the hand-over is applied (leases 13)"),
     (Canary::IgnoreOwnLeases, "a node that hands over is removed as if it had the usual lease (leases 12)"),
-    (Canary::SecondProcess, "a second process takes over while the first goes on (leases 15)"),
-    (Canary::IgnoreDependencies, "resources run without what they depend on (policies 2.1, 2.5)"),
-    (Canary::IgnoreAntiAffinity, "enforced anti-affinity is not looked at (policies 9.25)"),
+    (Canary::SecondProcess, "a second process takes over while the first still runs (leases 15)"),
+    (Canary::IgnoreDependencies, "resources run without their dependencies (policies 2.1, 2.5)"),
+    (Canary::IgnoreAntiAffinity, "enforced anti-affinity is ignored (policies 9.25)"),
     (Canary::ForgetOffline, "an offline request is forgotten (policies 2.12)"),
     (Canary::ForgetRestarts, "restarts in place are not counted (policies 5.3)"),
     (Canary::ForgetFailovers, "failovers are not counted (policies 6.8)"),
-    (Canary::ForgetQueue, "queued moves are not tried again (policies 10.4)"),
-    (Canary::IgnoreStartOrder, "groups start without what they depend on (policies 11.1)"),
-    (Canary::ForgetChildren, "an application counts as gone while children of it run (leases 8)"),
-    (Canary::GrantToWhoIsBehind, "who does not keep up with the log keeps its lease (leases 18)"),
-    (Canary::ForgetLongLease, "a long lease that still runs is not told after a hand-over (leases 17)"),
-    (Canary::StartFromLostDisk, "a node starts from a log that is not all that it acknowledged (journal)"),
-    (Canary::RetryAsNew, "who asks again does not say since when (policies 20)"),
-    (Canary::AnybodyGetsTheWitness, "the witness's vote is taken from the node that has it (witness 2)"),
-    (Canary::AnybodyCountsTheWitness, "a leader counts the witness without its vote (witness 5)"),
-    (Canary::IgnoreVoterChanges, "a new leader trusts voters that share none with those before (leases 5, 11)"),
-    (Canary::ForgetLeftBehind, "what is left of a cluster goes on although quorum was forced (policies 14)"),
-    (Canary::ForgetEpochs, "forced quorum gives epochs again that the others gave (policies 14)"),
-    (Canary::AnswerWhatIsBrought, "a voter answers the renewals that it is to bring to the leader (leases 26)"),
-    (Canary::AcknowledgeLowerTerms, "a voter answers a leader although it knows a later one (leases 2)"),
+    (Canary::ForgetQueue, "queued moves are not retried (policies 10.4)"),
+    (Canary::IgnoreStartOrder, "groups start without their dependencies (policies 11.1)"),
+    (Canary::ForgetChildren, "an application counts as stopped while its children still run (leases 8)"),
+    (Canary::GrantToLaggingNode, "a node that lags behind the log keeps its lease (leases 18)"),
+    (Canary::ForgetLongLease, "a running long lease is not announced after a hand-over (leases 17)"),
+    (Canary::StartFromLostDisk, "a node starts from a log that lacks acknowledged entries (journal)"),
+    (Canary::RetryAsNew, "a retry omits the time of the first attempt (policies 20)"),
+    (Canary::StealWitnessVote, "the witness's vote is taken from the node that holds it (witness 2)"),
+    (Canary::CountWitnessWithoutVote, "a leader counts the witness without its vote (witness 5)"),
+    (Canary::IgnoreVoterChanges, "a new leader trusts voters that do not overlap with earlier ones (leases 5, 11)"),
+    (Canary::ContinueAfterForcedQuorum, "the other nodes keep running after quorum was forced (policies 14)"),
+    (Canary::ForgetEpochs, "forced quorum reuses epochs that the other nodes issued (policies 14)"),
+    (Canary::GrantRelayedRenewals, "a voter grants the renewals that it should relay to the leader (leases 26)"),
+    (Canary::AcknowledgeLowerTerms, "a voter acknowledges a leader although it knows a later term (leases 2)"),
     (Canary::ForgetRenewals, "a node is removed although it has renewed its lease (leases 4)"),
-    (Canary::BelieveAnyLastWord, "a last word counts without the signature of the life that it speaks of (leases 9)"),
-    (Canary::ForgetAttempts, "a successor does not know what its host was told to start (leases 14, 16)"),
+    (Canary::AcceptUnsignedRelease, "a release message is accepted without its incarnation's signature (leases 9)"),
+    (Canary::ForgetAttempts, "a successor forgets the attempts that its host has started (leases 14, 16)"),
     (Canary::ForgetDistance, "a node of another site is removed as if it were near (leases 22)"),
-    (Canary::StayOnOneNetwork, "what was not answered is not said again over every network (decisions 0014)"),
-    (Canary::AlwaysTakeTheWitness, "a leader takes the witness's vote although nobody is missing (witness 1)"),
-    (Canary::AnyLeaderGetsTheWitness, "a leader takes the witness's vote from a later one (witness 3)"),
-    (Canary::AnybodyHasSecondVotes, "a node speaks for the second vote of another one (witness 6)"),
-    (Canary::CreateTheWitnessAgain, "a leader creates the missing record of a witness a second time (witness 10)"),
-    (Canary::QuarantineTheSurvivor, "a quarantined node stays out when no other node is up (policies 13.9)"),
+    (Canary::StayOnOneNetwork, "an unanswered message is not resent over every network (decisions 0014)"),
+    (Canary::AlwaysTakeWitnessVote, "a leader takes the witness's vote although no node is missing (witness 1)"),
+    (Canary::StaleLeaderGetsWitnessVote, "a stale leader takes the witness's vote from a newer one (witness 3)"),
+    (Canary::ShareSecondVote, "a node casts the second vote of another node (witness 6)"),
+    (Canary::RecreateWitnessRecord, "a leader creates the missing record of a witness a second time (witness 10)"),
+    (Canary::QuarantineLastNode, "a quarantined node stays out when no other node is up (policies 13.9)"),
     (Canary::ForgetLostLease, "after lost leases, groups wait for a node as long as after a boot (policies 7.15)"),
-    (Canary::TrustOwnMountPoint, "a record that only one node finds gets a vote (witness 10)"),
+    (Canary::TrustOwnMountPoint, "a witness that only one node can reach gets a vote (witness 10)"),
     (Canary::WitnessIgnoresConditions, "a bucket lets two nodes write the same version of the record (witness 2)"),
-    (Canary::CountStalledVoters, "a follower whose disk hangs keeps the leader from the witness (witness 1)"),
-    (
-        Canary::CountUnresponsiveVoters,
-        "a follower that gets no datagrams keeps the leader from the witness (witness 1)",
-    ),
-    (Canary::CampaignDuringACall, "a candidate does not wait for a slow witness (witness 12)"),
+    (Canary::CountStalledVoters, "a follower with a hung disk still counts as present (witness 1)"),
+    (Canary::CountUnresponsiveVoters, "a follower that gets no datagrams still counts as present (witness 1)"),
+    (Canary::CampaignDuringWitnessCall, "a candidate does not wait for a slow witness (witness 12)"),
     (Canary::IgnoreWitnessLatency, "leases are too short for an election with a slow witness (witness 12)"),
-    (Canary::NeverAdvanceTheWitness, "the witness's record stays behind the log (witness 8)"),
+    (Canary::NeverAdvanceWitness, "the witness's record stays behind the log (witness 8)"),
     (Canary::CampaignFromAnyAddress, "a copy of a node campaigns from another address (witness 11)"),
-    (Canary::GiveUpOnABusyWitness, "a write that a bucket answers with 503 is not retried (witness 12)"),
-    (Canary::DropTheOldWitnessEarly, "a mistyped share or endpoint replaces the working witness (witness 10)"),
-    (Canary::OneThreadForAllWitnesses, "calls to a new witness wait behind a share that hangs (decisions 0015)"),
-    (Canary::IgnoreOtherCluster, "two clusters that were forced out of one meet without a word (policies 14)"),
+    (Canary::GiveUpOnBusyWitness, "a write that a bucket answers with 503 is not retried (witness 12)"),
+    (Canary::DropOldWitnessEarly, "a mistyped share or endpoint replaces the working witness (witness 10)"),
+    (Canary::OneThreadForAllWitnesses, "calls to a new witness wait behind a hung share (decisions 0015)"),
+    (Canary::IgnoreOtherCluster, "two clusters forced out of one do not report the split brain (policies 14)"),
     (
         Canary::IgnoreOlderHost,
         "an older resource host refuses a witness without saying what to restart (decisions 0017)",
     ),
-    (Canary::EndAnyLife, "a machine that was off and is on again counts as off (leases 23)"),
-    (Canary::OneDecidesOtherwise, "one node decides otherwise than the others, and the cluster notices (policies 23)"),
+    (Canary::AcceptStaleFencingReport, "a machine that was powered off and on again counts as off (leases 23)"),
+    (Canary::OneNodeDiverges, "one node's state diverges, and the cluster detects it (policies 23)"),
 ];
 
 impl Canary {
@@ -150,52 +147,52 @@ impl Canary {
             | Canary::GrantBeforeApplied
             | Canary::IgnoreOwnLeases
             | Canary::ForgetLongLease
-            | Canary::AnybodyCountsTheWitness
+            | Canary::CountWitnessWithoutVote
             | Canary::IgnoreVoterChanges
             | Canary::AcknowledgeLowerTerms
             | Canary::ForgetRenewals
-            | Canary::BelieveAnyLastWord
+            | Canary::AcceptUnsignedRelease
             | Canary::ForgetDistance => "lease_end_before_removal",
-            Canary::LeaseFromReceipt | Canary::BelievePredecessorsGrant | Canary::AnswerWhatIsBrought => {
+            Canary::LeaseFromReceipt | Canary::AcceptPredecessorsGrant | Canary::GrantRelayedRenewals => {
                 "lease_from_sending"
             }
             Canary::StartBeforeGrantIndex => "grant_index",
             Canary::HostIgnoresLease => "no_run_without_lease",
-            Canary::ForgetLeftBehind => "one_owner",
-            Canary::ForgetChildren | Canary::EndAnyLife => "owner_by_release",
+            Canary::ContinueAfterForcedQuorum => "one_owner",
+            Canary::ForgetChildren | Canary::AcceptStaleFencingReport => "owner_by_release",
             Canary::ForgetAttempts => "attempt_once",
             Canary::ForgetEpochs => "epoch_order",
             Canary::DiskLies
-            | Canary::AnybodyGetsTheWitness
-            | Canary::AnyLeaderGetsTheWitness
+            | Canary::StealWitnessVote
+            | Canary::StaleLeaderGetsWitnessVote
             | Canary::WitnessIgnoresConditions
-            | Canary::AnybodyHasSecondVotes => "leader_completeness",
+            | Canary::ShareSecondVote => "leader_completeness",
             Canary::SecondProcess | Canary::StartFromLostDisk => "starts_from_its_disk",
-            Canary::AlwaysTakeTheWitness => "witness_rests",
-            Canary::CreateTheWitnessAgain => "one_witness_record",
+            Canary::AlwaysTakeWitnessVote => "witness_rests",
+            Canary::RecreateWitnessRecord => "one_witness_record",
             Canary::TrustOwnMountPoint
             | Canary::CountStalledVoters
             | Canary::CountUnresponsiveVoters
-            | Canary::CampaignDuringACall
-            | Canary::QuarantineTheSurvivor
-            | Canary::GiveUpOnABusyWitness
+            | Canary::CampaignDuringWitnessCall
+            | Canary::QuarantineLastNode
+            | Canary::GiveUpOnBusyWitness
             | Canary::IgnoreWitnessLatency => "witness_failover",
-            Canary::DropTheOldWitnessEarly | Canary::OneThreadForAllWitnesses => "witness_replaced",
+            Canary::DropOldWitnessEarly | Canary::OneThreadForAllWitnesses => "witness_replaced",
             Canary::CampaignFromAnyAddress => "copy_never_leads",
             Canary::IgnoreOtherCluster => "split_brain_reported",
             Canary::IgnoreOlderHost => "older_host_says_restart",
             Canary::ForgetLostLease => "recovery_wait",
-            Canary::NeverAdvanceTheWitness => "witness_advances",
+            Canary::NeverAdvanceWitness => "witness_advances",
             Canary::IgnoreDependencies => "dependents",
             Canary::IgnoreAntiAffinity => "anti_affinity",
             Canary::ForgetOffline => "persistent_state",
             Canary::ForgetRestarts | Canary::ForgetFailovers => "thresholds",
             Canary::ForgetQueue => "queues",
             Canary::IgnoreStartOrder => "group_dependencies",
-            Canary::GrantToWhoIsBehind => "restarted_in_time",
+            Canary::GrantToLaggingNode => "restarted_in_time",
             Canary::StayOnOneNetwork => "healthy_nodes_stay",
             Canary::RetryAsNew => "acknowledged_writes",
-            Canary::OneDecidesOtherwise => "states_are_compared",
+            Canary::OneNodeDiverges => "states_are_compared",
         })
     }
 
@@ -209,12 +206,12 @@ impl Canary {
             skip_inherited_bound: self == Canary::SkipInheritedBound,
             lease_from_receipt: self == Canary::LeaseFromReceipt,
             ignore_own_leases: self == Canary::IgnoreOwnLeases,
-            accept_predecessors_grant: self == Canary::BelievePredecessorsGrant,
+            accept_predecessors_grant: self == Canary::AcceptPredecessorsGrant,
             grant_without_round: self == Canary::GrantWithoutRound,
-            grant_to_lagging_node: self == Canary::GrantToWhoIsBehind,
+            grant_to_lagging_node: self == Canary::GrantToLaggingNode,
             forget_long_lease: self == Canary::ForgetLongLease,
             ignore_voter_changes: self == Canary::IgnoreVoterChanges,
-            grant_relayed_renewals: self == Canary::AnswerWhatIsBrought,
+            grant_relayed_renewals: self == Canary::GrantRelayedRenewals,
         }
     }
 
@@ -222,7 +219,7 @@ impl Canary {
     pub(crate) fn adjust_profile(self, profile: &mut Profile) {
         profile.hand_overs |= matches!(
             self,
-            Canary::BelievePredecessorsGrant
+            Canary::AcceptPredecessorsGrant
                 | Canary::ForgetAttempts
                 | Canary::ForgetLongLease
                 | Canary::GrantBeforeApplied
@@ -241,7 +238,7 @@ impl Canary {
                 profile.add(Rare::WitnessFailover);
                 profile.unmounted_share = true;
             }
-            Canary::QuarantineTheSurvivor => {
+            Canary::QuarantineLastNode => {
                 profile.add(Rare::WitnessFailover);
                 profile.quarantine_after_one_crash = true;
             }
@@ -250,27 +247,27 @@ impl Canary {
                 profile.cloned_node = true;
             }
             Canary::CountStalledVoters | Canary::CountUnresponsiveVoters => profile.add(Rare::WitnessFailover),
-            Canary::CampaignDuringACall | Canary::IgnoreWitnessLatency | Canary::GiveUpOnABusyWitness => {
+            Canary::CampaignDuringWitnessCall | Canary::IgnoreWitnessLatency | Canary::GiveUpOnBusyWitness => {
                 profile.add(Rare::WitnessFailover);
                 profile.add(Rare::SlowWitness);
-                profile.busy_witness = self == Canary::GiveUpOnABusyWitness;
+                profile.busy_witness = self == Canary::GiveUpOnBusyWitness;
             }
-            Canary::DropTheOldWitnessEarly | Canary::OneThreadForAllWitnesses => profile.add(Rare::HungShare),
+            Canary::DropOldWitnessEarly | Canary::OneThreadForAllWitnesses => profile.add(Rare::HungShare),
             Canary::IgnoreOlderHost => profile.add(Rare::OlderHosts),
-            Canary::NeverAdvanceTheWitness => {
+            Canary::NeverAdvanceWitness => {
                 profile.add(Rare::Witness);
                 profile.add(Rare::Quiet);
                 (profile.steady_witness, profile.hand_overs, profile.evictions) = (true, false, false);
             }
-            Canary::AnybodyHasSecondVotes => (profile.nodes, profile.faults, profile.witness) = (2, true, false),
-            Canary::AlwaysTakeTheWitness => {
+            Canary::ShareSecondVote => (profile.nodes, profile.faults, profile.witness) = (2, true, false),
+            Canary::AlwaysTakeWitnessVote => {
                 profile.add(Rare::Witness);
                 profile.add(Rare::Quiet);
             }
-            Canary::AnybodyGetsTheWitness
-            | Canary::AnybodyCountsTheWitness
-            | Canary::AnyLeaderGetsTheWitness
-            | Canary::CreateTheWitnessAgain
+            Canary::StealWitnessVote
+            | Canary::CountWitnessWithoutVote
+            | Canary::StaleLeaderGetsWitnessVote
+            | Canary::RecreateWitnessRecord
             | Canary::WitnessIgnoresConditions => (profile.nodes, profile.faults, profile.witness) = (2, true, true),
             _ => {}
         }
@@ -279,7 +276,7 @@ impl Canary {
     fn adjust_faults(self, profile: &mut Profile) {
         let rare = match self {
             Canary::AcknowledgeLowerTerms => Some(Rare::StalledLoops),
-            Canary::BelieveAnyLastWord => Some(Rare::FalseWords),
+            Canary::AcceptUnsignedRelease => Some(Rare::FalseWords),
             Canary::IgnoreOtherCluster => Some(Rare::ForcedTwice),
             Canary::ForgetDistance => Some(Rare::Sites),
             Canary::StayOnOneNetwork => Some(Rare::TwoNetworks),
@@ -296,23 +293,23 @@ impl Canary {
         if self == Canary::StartFromLostDisk {
             (profile.nodes, profile.faults, profile.lost_disks) = (profile.nodes.max(3), true, true);
         }
-        if matches!(self, Canary::ForgetLeftBehind | Canary::ForgetEpochs) {
+        if matches!(self, Canary::ContinueAfterForcedQuorum | Canary::ForgetEpochs) {
             (profile.nodes, profile.faults, profile.forced_quorum) = (profile.nodes.max(3), true, true);
         }
-        if self == Canary::AnswerWhatIsBrought {
+        if self == Canary::GrantRelayedRenewals {
             (profile.nodes, profile.beats) = (profile.nodes.max(3), true);
         }
-        if self == Canary::EndAnyLife {
+        if self == Canary::AcceptStaleFencingReport {
             (profile.nodes, profile.faults) = (profile.nodes.max(3), true);
         }
-        if self == Canary::OneDecidesOtherwise {
+        if self == Canary::OneNodeDiverges {
             (profile.nodes, profile.resource_fault_percent) = (profile.nodes.max(3), 25);
         }
         if self == Canary::GrantBeforeApplied {
             // With five nodes, two can be unreachable while the rest still elect a leader and complete its rounds.
             (profile.nodes, profile.faults) = (5, true);
         }
-        if self == Canary::GrantToWhoIsBehind {
+        if self == Canary::GrantToLaggingNode {
             // Applications must exit while their node's disk hangs, and another node must be able to take over.
             (profile.nodes, profile.faults, profile.hung_disks) = (profile.nodes.max(3), true, true);
             profile.resource_fault_percent = 25;
@@ -321,33 +318,33 @@ impl Canary {
 
     pub(crate) fn node_faults(self, node: NodeId) -> node::InjectedFaults {
         let mut policies = self.policy_faults();
-        policies.forget_failovers |= self == Canary::OneDecidesOtherwise && node == NodeId(2);
+        policies.forget_failovers |= self == Canary::OneNodeDiverges && node == NodeId(2);
         let start_before_grant_index = self == Canary::StartBeforeGrantIndex;
-        let keep_quarantine = self == Canary::QuarantineTheSurvivor;
+        let keep_quarantine = self == Canary::QuarantineLastNode;
         node::InjectedFaults { start_before_grant_index, keep_quarantine, witness: self.witness_fault(), policies }
     }
 
     fn witness_fault(self) -> InjectedWitnessFault {
         match self {
-            Canary::AnybodyGetsTheWitness => InjectedWitnessFault::HeldVoteIsStolen,
-            Canary::AnybodyCountsTheWitness => InjectedWitnessFault::CountedWithoutVote,
-            Canary::AlwaysTakeTheWitness => InjectedWitnessFault::AlwaysNeeded,
-            Canary::AnyLeaderGetsTheWitness => InjectedWitnessFault::StaleLeaderGetsVote,
-            Canary::AnybodyHasSecondVotes => InjectedWitnessFault::SecondVoteIsShared,
-            Canary::CreateTheWitnessAgain => InjectedWitnessFault::CreatedAgain,
+            Canary::StealWitnessVote => InjectedWitnessFault::HeldVoteIsStolen,
+            Canary::CountWitnessWithoutVote => InjectedWitnessFault::CountedWithoutVote,
+            Canary::AlwaysTakeWitnessVote => InjectedWitnessFault::AlwaysNeeded,
+            Canary::StaleLeaderGetsWitnessVote => InjectedWitnessFault::StaleLeaderGetsVote,
+            Canary::ShareSecondVote => InjectedWitnessFault::SecondVoteIsShared,
+            Canary::RecreateWitnessRecord => InjectedWitnessFault::CreatedAgain,
             Canary::CountStalledVoters => InjectedWitnessFault::StalledVotersCount,
             Canary::CountUnresponsiveVoters => InjectedWitnessFault::UnresponsiveVotersCount,
-            Canary::CampaignDuringACall => InjectedWitnessFault::CandidatesDoNotWait,
+            Canary::CampaignDuringWitnessCall => InjectedWitnessFault::CandidatesDoNotWait,
             Canary::IgnoreWitnessLatency => InjectedWitnessFault::LatencyIgnored,
-            Canary::NeverAdvanceTheWitness => InjectedWitnessFault::NeverAdvanced,
-            Canary::DropTheOldWitnessEarly => InjectedWitnessFault::DroppedEarly,
+            Canary::NeverAdvanceWitness => InjectedWitnessFault::NeverAdvanced,
+            Canary::DropOldWitnessEarly => InjectedWitnessFault::DroppedEarly,
             _ => InjectedWitnessFault::None,
         }
     }
 
     /// Returns true if the cluster itself must detect diverging states, so that the simulator must not compare them.
     pub(crate) fn skips_state_comparison(self) -> bool {
-        self == Canary::OneDecidesOtherwise
+        self == Canary::OneNodeDiverges
     }
 
     /// Returns the faults for the state machine. All nodes and the oracle break the same rule.

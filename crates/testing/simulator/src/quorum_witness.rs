@@ -181,7 +181,7 @@ impl World {
             }
             WitnessEvent::Call { node, service_id, call, .. } if self.quorum_witness.take_busy(call) => {
                 self.log(format!("the witness answers node {node} with 503"));
-                if self.canary == Canary::GiveUpOnABusyWitness {
+                if self.canary == Canary::GiveUpOnBusyWitness {
                     let input = Input::Witness { witness: call.witness, response: WitnessResponse::NoAnswer };
                     self.schedule(self.now, Event::Service { node, service_id, what: ServiceEvent::Input(input) });
                 } else {

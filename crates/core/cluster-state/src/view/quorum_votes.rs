@@ -1,5 +1,5 @@
 //! The inputs of dynamic quorum: which nodes may vote (policies 14). The actual voters are those in the Raft
-//! configuration, which the leader adjusts to match, one vote at a time (`node::quorum::dynamic`).
+//! configuration, which the leader adjusts to match, one vote at a time (`node::quorum::dynamic_quorum`).
 
 use crate::config::topology::Outermost;
 use crate::state::State;

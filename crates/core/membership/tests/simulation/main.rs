@@ -147,12 +147,12 @@ fn canary_forget_long_lease() {
 
 #[test]
 fn canary_grant_relayed_renewals() {
-    assert_fault_caught("answer_what_is_brought", InjectedFaults { grant_relayed_renewals: true, ..NO_FAULTS });
+    assert_fault_caught("grant_relayed_renewals", InjectedFaults { grant_relayed_renewals: true, ..NO_FAULTS });
 }
 
 #[test]
 fn canary_grant_to_lagging_node() {
-    assert_fault_caught("grant_to_who_is_behind", InjectedFaults { grant_to_lagging_node: true, ..NO_FAULTS });
+    assert_fault_caught("grant_to_lagging_node", InjectedFaults { grant_to_lagging_node: true, ..NO_FAULTS });
 }
 
 #[test]

@@ -4,7 +4,7 @@ use super::Node;
 use crate::effects::Effects;
 use crate::injected_faults::injected;
 use crate::input::Now;
-use crate::quorum::dynamic::VoterStep;
+use crate::quorum::dynamic_quorum::VoterStep;
 use cluster_state::command::{Command, Entry, LogCommand, MemberCommand, NodeCommand};
 #[cfg(feature = "fault-injection")]
 use consensus::InjectedWitnessFault;

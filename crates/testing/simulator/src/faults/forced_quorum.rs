@@ -187,7 +187,7 @@ impl World {
         };
         let is_reachable =
             self.computers[&survivor].service.is_some() && self.network.passes(Channel::Links, node, survivor);
-        if is_reachable && self.canary != Canary::ForgetLeftBehind {
+        if is_reachable && self.canary != Canary::ContinueAfterForcedQuorum {
             self.feed(node, Input::LeftBehind { by: survivor });
         } else {
             self.schedule(self.now + RETRY_INTERVAL, Event::Forced(ForcedEvent::ContactSurvivor { node, service_id }));

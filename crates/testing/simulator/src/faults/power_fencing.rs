@@ -25,8 +25,11 @@ impl World {
     }
 
     pub(crate) fn report_fenced(&mut self, leader: NodeId, node: NodeId, incarnation: Option<Incarnation>) {
-        let incarnation =
-            if self.canary == Canary::EndAnyLife { self.incarnation_known_to(leader, node) } else { incarnation };
+        let incarnation = if self.canary == Canary::AcceptStaleFencingReport {
+            self.incarnation_known_to(leader, node)
+        } else {
+            incarnation
+        };
         self.feed(leader, Input::Proposal(MemberCommand::PoweredOff { node, incarnation }.into()));
     }
 

@@ -60,7 +60,7 @@ impl World {
         if self.now < self.lasting_until {
             return self.schedule(self.lasting_until, Event::Fault);
         }
-        let fault = match self.canary == Canary::EndAnyLife && self.random.chance(50) {
+        let fault = match self.canary == Canary::AcceptStaleFencingReport && self.random.chance(50) {
             true => Fault::Fence,
             false => self.random.weighted(FAULT_WEIGHTS),
         };

@@ -189,7 +189,7 @@ impl World {
         match datagram {
             Datagram::Acknowledge(incarnation) => self.acknowledge_hosts(node, incarnation),
             Datagram::Released { released, signed_by } => {
-                let skips_verification = self.canary == Canary::BelieveAnyLastWord;
+                let skips_verification = self.canary == Canary::AcceptUnsignedRelease;
                 let Some(service) = self.service(node) else { return };
                 let sender = (released.node, released.incarnation);
                 let key = service.node.state().release_key(released.node, released.incarnation);

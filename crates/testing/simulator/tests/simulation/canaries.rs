@@ -93,18 +93,18 @@ fn untracked_child_process_is_caught() {
 
 #[test]
 fn diverging_node_is_caught_by_the_cluster() {
-    assert_caught(Canary::OneDecidesOtherwise);
+    assert_caught(Canary::OneNodeDiverges);
 }
 
 /// A lagging node is allowed several seconds, and a dead application several more, so the run must be long.
 #[test]
 fn grant_to_lagging_node_is_caught() {
-    assert_caught_within(simulator::run::CHAOS_MS, Canary::GrantToWhoIsBehind);
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::GrantToLaggingNode);
 }
 
 #[test]
 fn grant_by_relay_is_caught() {
-    assert_caught(Canary::AnswerWhatIsBrought);
+    assert_caught(Canary::GrantRelayedRenewals);
 }
 
 #[test]
@@ -135,24 +135,24 @@ fn uncounted_failovers_are_caught() {
 
 #[test]
 fn stolen_witness_vote_is_caught() {
-    assert_caught_within(simulator::run::CHAOS_MS, Canary::AnybodyGetsTheWitness);
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::StealWitnessVote);
 }
 
 #[test]
 fn witness_counted_without_its_vote_is_caught() {
-    assert_caught_within(simulator::run::CHAOS_MS, Canary::AnybodyCountsTheWitness);
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::CountWitnessWithoutVote);
 }
 
 /// The node's groups move while it is running them.
 #[test]
 fn stale_fencing_report_is_caught() {
-    assert_caught(Canary::EndAnyLife);
+    assert_caught(Canary::AcceptStaleFencingReport);
 }
 
 /// The nodes left behind run their groups alongside the forced cluster.
 #[test]
 fn left_behind_nodes_that_continue_are_caught() {
-    assert_caught_within(simulator::run::CHAOS_MS, Canary::ForgetLeftBehind);
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::ContinueAfterForcedQuorum);
 }
 
 #[test]
@@ -172,7 +172,7 @@ fn removal_despite_renewal_is_caught() {
 
 #[test]
 fn unverified_release_message_is_caught() {
-    assert_caught(Canary::BelieveAnyLastWord);
+    assert_caught(Canary::AcceptUnsignedRelease);
 }
 
 #[test]
@@ -187,17 +187,17 @@ fn missing_network_failover_is_caught() {
 
 #[test]
 fn needless_use_of_witness_is_caught() {
-    assert_caught(Canary::AlwaysTakeTheWitness);
+    assert_caught(Canary::AlwaysTakeWitnessVote);
 }
 
 #[test]
 fn witness_vote_for_stale_leader_is_caught() {
-    assert_caught_within(simulator::run::CHAOS_MS, Canary::AnyLeaderGetsTheWitness);
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::StaleLeaderGetsWitnessVote);
 }
 
 #[test]
 fn duplicate_witness_creation_is_caught() {
-    assert_caught_within(simulator::run::CHAOS_MS, Canary::CreateTheWitnessAgain);
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::RecreateWitnessRecord);
 }
 
 #[test]
@@ -207,7 +207,7 @@ fn bucket_ignoring_conditions_is_caught() {
 
 #[test]
 fn quarantined_survivor_is_caught() {
-    assert_caught_within(2 * simulator::run::CHAOS_MS, Canary::QuarantineTheSurvivor);
+    assert_caught_within(2 * simulator::run::CHAOS_MS, Canary::QuarantineLastNode);
 }
 
 #[test]
@@ -232,7 +232,7 @@ fn counting_unresponsive_voter_is_caught() {
 
 #[test]
 fn campaign_during_witness_call_is_caught() {
-    assert_caught_within(simulator::run::CHAOS_MS, Canary::CampaignDuringACall);
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::CampaignDuringWitnessCall);
 }
 
 #[test]
@@ -242,7 +242,7 @@ fn ignored_witness_latency_is_caught() {
 
 #[test]
 fn stale_witness_record_is_caught() {
-    assert_caught_within(2 * simulator::run::CHAOS_MS, Canary::NeverAdvanceTheWitness);
+    assert_caught_within(2 * simulator::run::CHAOS_MS, Canary::NeverAdvanceWitness);
 }
 
 #[test]
@@ -252,12 +252,12 @@ fn campaign_by_cloned_node_is_caught() {
 
 #[test]
 fn unretried_503_is_caught() {
-    assert_caught_within(simulator::run::CHAOS_MS, Canary::GiveUpOnABusyWitness);
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::GiveUpOnBusyWitness);
 }
 
 #[test]
 fn early_drop_of_working_witness_is_caught() {
-    assert_caught_within(2 * simulator::run::CHAOS_MS, Canary::DropTheOldWitnessEarly);
+    assert_caught_within(2 * simulator::run::CHAOS_MS, Canary::DropOldWitnessEarly);
 }
 
 #[test]
@@ -277,12 +277,12 @@ fn older_host_refusal_without_advice_is_caught() {
 
 #[test]
 fn shared_second_vote_is_caught() {
-    assert_caught(Canary::AnybodyHasSecondVotes);
+    assert_caught(Canary::ShareSecondVote);
 }
 
 #[test]
 fn accepting_predecessors_grant_is_caught() {
-    assert_caught_within(HAND_OVER_CHAOS_MS, Canary::BelievePredecessorsGrant);
+    assert_caught_within(HAND_OVER_CHAOS_MS, Canary::AcceptPredecessorsGrant);
 }
 
 #[test]

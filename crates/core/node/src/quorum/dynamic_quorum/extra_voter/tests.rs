@@ -1,6 +1,6 @@
 //! Tests of the step-by-step changes of voters that involve the extra voter.
 
-use crate::quorum::dynamic::{VoterPlanner, VoterStep, is_needed_for_quorum};
+use crate::quorum::dynamic_quorum::{VoterPlanner, VoterStep, is_needed_for_quorum};
 use cluster_state::config::topology::Outermost;
 use cluster_state::view::quorum_votes::{Elector, Electorate};
 use consensus::io::{ExtraVote, ExtraVoterStatus, IntroductionStatus, Role, Status, VoterChange, Voters};
