@@ -234,10 +234,10 @@ mod tests {
         );
         assert_eq!(fields("dependsOn: a\ndepends_on: b\n"), "line 2, column 1: a group has the key dependsOn twice");
         assert!(fields("[a, b]").contains("this is a list"));
-        assert!(fields("Web").contains("this is a text"));
+        assert!(fields("Web").contains("this is a string"));
         for property in ["Priority: 1\n", "commandline: /bin/true\n"] {
             assert!(
-                fields(property).ends_with("it is a property, and stands below properties"),
+                fields(property).ends_with("it is a property, and belongs under properties"),
                 "{}",
                 fields(property)
             );
@@ -248,6 +248,6 @@ mod tests {
     fn duplicate_names_are_rejected_ignoring_case() {
         let node = crate::yaml_parser::read("Web: {}\nDB: {}\nweb: {}\n").expect("it is YAML").expect("something");
         let problem = named_entries(&node, "groups").map(drop).expect_err("twice");
-        assert_eq!(problem.to_string(), "line 3, column 1: \"web\" stands in line 1 already");
+        assert_eq!(problem.to_string(), "line 3, column 1: \"web\" already appears in line 1");
     }
 }

@@ -183,7 +183,7 @@ mod tests {
         assert_eq!(group("FailbackWindowStart", "no window"), Ok(Some(Value::Dword(u32::MAX))));
         assert_eq!(group("FailoverThreshold", "-1"), Ok(Some(Value::Dword(u32::MAX))));
         assert_eq!(group("Priority", "~"), Ok(None));
-        assert_eq!(group("Priority", "high"), Err("P takes 0 to 4999, and not \"high\"".into()));
+        assert_eq!(group("Priority", "high"), Err("P takes 0 to 4999, not \"high\"".into()));
         assert!(group("Priority", "5000").is_err_and(|why| why.contains("0 to 4999")));
         assert!(group("Priority", "yes").is_err() && group("Priority", "99999999999").is_err());
         assert!(group("Priority", "[1]").is_err_and(|why| why.contains("a list")));

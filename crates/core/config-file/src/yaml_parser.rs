@@ -292,22 +292,22 @@ mod tests {
         assert_eq!(tree("a: &x {p: 1, q: 2}\nb: *x\n"), "{a:{p:1,q:2},b:{p:1,q:2}}");
         assert_eq!(tree("a: &x {p: 1, q: 2}\nb:\n  <<: *x\n  P: 3\n"), "{a:{p:1,q:2},b:{P:3,q:2}}");
         assert_eq!(tree("'<<': 1\n"), "{<<:1}");
-        assert_eq!(tree("a: &x [*x]\n"), "line 1, column 8: this alias stands for something that it is a part of");
-        assert!(tree("a: &x 1\nb:\n  <<: *x\n").contains("this is none"));
+        assert_eq!(tree("a: &x [*x]\n"), "line 1, column 8: this alias refers to a value that contains it");
+        assert!(tree("a: &x 1\nb:\n  <<: *x\n").contains("this is not a mapping"));
     }
 
     #[test]
     fn invalid_yaml_is_reported_with_hints() {
         assert_eq!(
             tree("groups:\n\tWeb:\n"),
-            "line 2, column 1: there is a tab in the indentation, where YAML takes only spaces"
+            "line 2, column 1: there is a tab in the indentation, where YAML allows only spaces"
         );
-        assert!(tree("a: [1\nb: 2\n").contains("no YAML"));
+        assert!(tree("a: [1\nb: 2\n").contains("not valid YAML"));
         assert_eq!(tree("type:site\nb: 2\n"), "line 1, column 6: there is no space after \"type:\"");
         for (text, advice) in [
             ("a:\n  b: 1\n    c: 2\n", "the same indentation"),
             ("a: {b: /bin/x --y: z}\n", "needs quotes"),
-            ("groups\n  Web:\n", "a key a colon"),
+            ("groups\n  Web:\n", "a key needs a colon"),
             ("a: \"b\n", "quotation mark"),
             ("a: @b\n", "needs quotes"),
         ] {

@@ -17,7 +17,7 @@ impl State {
         let is_destroyed = self.config.cluster.destroyed;
         let state = if is_destroyed { "Destroyed" } else { "Up" };
         let obstacles = self.cluster_obstacles();
-        let all_clear = if obstacles.is_empty() { " Everything runs as wanted." } else { "" };
+        let all_clear = if obstacles.is_empty() { " Everything is running as expected." } else { "" };
         let summary = format!("{active} of {all} nodes of cluster \"{name}\" are up.{all_clear}");
         Explanation {
             obstacles,
