@@ -9,7 +9,7 @@ use crate::outcome::Level;
 use crate::runtime::events::name_of_resource;
 use crate::state::State;
 use api::keys::{FILE_CHECKPOINTS, FILE_CONTENT, FILE_GROUP, FILE_MODE, FILE_NODE, FILE_OWNER, FILE_PROBLEM, Object};
-use model::checkpoint::{Checkpoint, FILES_BYTES_MAX, FileImage, SavedFile, total_size_error};
+use model::checkpoint::{Checkpoint, FILES_BYTES_MAX, FileImage, SavedFile};
 use model::hive::{Key, join};
 use model::{Message, NodeId, Refused, ResourceId, Value, Version, message};
 
@@ -48,7 +48,7 @@ impl Apply<'_> {
             Ok(image)
                 if self.state.other_checkpoint_bytes(resource, &file.path) + image.content.len() > FILES_BYTES_MAX =>
             {
-                Some(total_size_error())
+                Some(total_size_problem())
             }
             Ok(_) => None,
             Err(why) => Some(why.clone()),
@@ -72,6 +72,12 @@ impl Apply<'_> {
             self.record_resource(Level::Warning, resource, "policies 30.3", text, Vec::new());
         }
     }
+}
+
+/// Returns the problem of a file that exceeds the total size. Do not reword it: it is stored in the hive and compared
+/// with the previous problem, so every release must produce the same text.
+fn total_size_problem() -> String {
+    format!("all files of a resource together have at most {FILES_BYTES_MAX} bytes")
 }
 
 fn list_path(resource: ResourceId) -> String {
