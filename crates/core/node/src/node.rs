@@ -274,7 +274,7 @@ impl Node {
             }
             Input::ChecksumComputed { index, parts } => {
                 let (node, incarnation) = (self.me.node, self.incarnation);
-                let digest = Digest { version: self.version.clone(), parts };
+                let digest = Digest { version: store_proto::snapshot::digest_version(&self.version), parts };
                 self.proposals.push(LogCommand::Member(MemberCommand::Digest { node, incarnation, index, digest }));
             }
             Input::SnapshotSent { to, arrived } => {

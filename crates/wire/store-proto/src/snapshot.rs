@@ -21,7 +21,7 @@ use bytes::Bytes;
 use cluster_state::StateImage;
 use cluster_state::dedup::RecentOutcomes;
 use cluster_state::runtime::{EarlierLease, LeaseLengths, Runtime};
-pub use comparison::digest;
+pub use comparison::{digest, digest_version};
 use model::hive::{HiveBuilder, Key};
 use model::{ClusterTime, LocalTime, Refused, WallTime};
 use prost::Message;

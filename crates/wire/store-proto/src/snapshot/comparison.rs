@@ -7,7 +7,21 @@ use cluster_state::StateImage;
 use cluster_state::runtime::cluster::comparison::{PARTS, part_of};
 use cluster_state::runtime::{Comparison, Digest};
 use model::{GroupId, GroupSetId, Guid, NodeId, ResourceId};
+use prost::Message;
 use proto::error::decode_guid;
+use wire::answer::Answer;
+use wire::fact::Fact;
+
+/// Revision of the digest. Raise it whenever [`digest`] gives other checksums for the same state.
+const DIGEST_REVISION: u32 = 2;
+
+/// Number of the message that consists of plain text.
+const PLAIN_TEXT_NUMBER: u32 = 0;
+
+/// Returns the version that a program reports in its [`Digest`]. Only digests of equal versions are compared.
+pub fn digest_version(program_version: &str) -> String {
+    format!("{program_version}+digest.{DIGEST_REVISION}")
+}
 
 /// Decodes a GUID from a record that this program has just encoded.
 fn guid(bytes: &[u8]) -> Guid {
@@ -15,6 +29,9 @@ fn guid(bytes: &[u8]) -> Guid {
 }
 
 /// Computes the checksums of a [`Digest`]. Equal states give equal checksums on every machine.
+///
+/// The wording of messages is left out. At functional level 1 each node formats the messages that it stores, so after a
+/// rolling upgrade healthy nodes hold different texts for the same event.
 pub fn digest(image: &StateImage) -> Vec<u32> {
     let mut parts = vec![0_u32; PARTS];
     let mut key = 0;
@@ -32,10 +49,61 @@ pub fn digest(image: &StateImage) -> Vec<u32> {
             Record::GroupSet(set) => part_of(&Object::GroupSet(GroupSetId(guid(&set.id))).path()),
             _ => 0,
         };
+        let checksum = match without_wording(record) {
+            Some(record) => crc32fast::hash(&wire::Record { record: Some(record) }.encode_length_delimited_to_vec()),
+            None => crc32fast::hash(bytes),
+        };
         // With addition the order within a part does not matter, and two equal records do not cancel out.
-        parts[part] = parts[part].wrapping_add(crc32fast::hash(bytes));
+        parts[part] = parts[part].wrapping_add(checksum);
     });
     parts
+}
+
+/// Returns a copy of the record without the wording of its messages, or `None` if it holds no message.
+fn without_wording(record: &Record) -> Option<Record> {
+    match record {
+        Record::Event(event) => {
+            let mut event = event.clone();
+            clear_wording(&mut event.text, &mut event.said);
+            event.refused.iter_mut().for_each(|node| clear_wording(&mut node.reason, &mut node.said));
+            Some(Record::Event(event))
+        }
+        Record::Resource(resource) if !resource.status_text.is_empty() || resource.status_said.is_some() => {
+            let mut resource = resource.clone();
+            clear_wording(&mut resource.status_text, &mut resource.status_said);
+            Some(Record::Resource(resource))
+        }
+        Record::Answer(wire::Answer { request_id, answer: Some(Answer::Refusal(refusal)) }) => {
+            // Only the code counts, because the arguments of a refusal can be phrases at every functional level.
+            let refusal = wire::Refusal { code: refusal.code, ..wire::Refusal::default() };
+            Some(Record::Answer(wire::Answer {
+                request_id: request_id.clone(),
+                answer: Some(Answer::Refusal(refusal)),
+            }))
+        }
+        _ => None,
+    }
+}
+
+fn clear_wording(text: &mut String, structured: &mut Option<wire::Sentence>) {
+    text.clear();
+    structured.iter_mut().for_each(clear_nested_text);
+}
+
+/// Clears the plain text within a structured message, which may quote a text that was stored at level 1.
+fn clear_nested_text(message: &mut wire::Sentence) {
+    if message.number == PLAIN_TEXT_NUMBER {
+        message.facts.clear();
+    }
+    message.facts.iter_mut().for_each(clear_argument_text);
+}
+
+fn clear_argument_text(argument: &mut wire::Fact) {
+    match &mut argument.fact {
+        Some(Fact::Said(message)) => clear_nested_text(message),
+        Some(Fact::List(list)) => list.facts.iter_mut().for_each(clear_argument_text),
+        _ => {}
+    }
 }
 
 fn part_of_key(path: &str) -> usize {

@@ -375,3 +375,52 @@ fn image_is_send() {
     fn assert_send<T: Send + 'static>(_: &T) {}
     assert_send(&image(1000));
 }
+
+/// Builds an image that stores `text` as plain text wherever functional level 1 stores a message.
+fn image_with_wording(text: &str) -> StateImage {
+    let (mut image, plain) = (image(1), Message::from_text(text));
+    let failed = resource(ResourceState::Failed, Recovery::Free, None);
+    let failed = ResourceRuntime { status_text: Some(plain.clone()), ..Arc::unwrap_or_clone(failed) };
+    image.runtime.resources.insert(ResourceId(id(99)), Arc::new(failed));
+    image.events[0].text = plain.clone();
+    image.events[0].refused = vec![(NodeId(2), plain.clone())];
+    // An event after the upgrade quotes a failure from before it.
+    image.events[1].text = message!(ResourceSays { resource: "app", node: "n1", text: plain.clone() });
+    image.replies.insert(RequestId(u128::MAX), Err(Refused::new(Win32Code::ERROR_GROUP_NOT_FOUND, plain)));
+    image
+}
+
+#[test]
+fn digest_ignores_stored_wording() {
+    let (old, new) = (image_with_wording("it was silent"), image_with_wording("it stopped responding"));
+    assert_eq!(digest(&old), digest(&new));
+    assert_ne!(encode_snapshot(&old), encode_snapshot(&new), "snapshots keep the wording");
+}
+
+#[test]
+fn digest_covers_everything_around_the_wording() {
+    let changes: [fn(&mut StateImage); 5] = [
+        |image| image.events[0].subject.name = "n2".into(),
+        |image| image.events[0].refused[0].0 = NodeId(3),
+        |image| {
+            let text = Message::from_text("failed");
+            image.events[1].text = message!(ResourceSays { resource: "disk", node: "n1", text });
+        },
+        |image| Arc::make_mut(&mut image.runtime.resources[&ResourceId(id(99))]).status_code += 1,
+        |image| {
+            let refused = Refused::new(Win32Code::ERROR_ACCESS_DENIED, Message::from_text("failed"));
+            image.replies.insert(RequestId(u128::MAX), Err(refused));
+        },
+    ];
+    for (number, change) in changes.into_iter().enumerate() {
+        let mut changed = image_with_wording("failed");
+        change(&mut changed);
+        assert_ne!(digest(&changed), digest(&image_with_wording("failed")), "change {number}");
+    }
+}
+
+/// The first release reports its program version, and its digest covers the wording.
+#[test]
+fn digest_version_differs_from_the_program_version() {
+    assert_eq!(digest_version("0.1.0"), "0.1.0+digest.2");
+}

@@ -31,7 +31,8 @@ pub struct Comparison {
 /// The checksums of one node's state.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Digest {
-    /// Release that computed the digest. Different releases may encode the same state differently.
+    /// Release that computed the digest, and the revision of its algorithm. Digests of different versions are not
+    /// compared, because they may differ for the same state.
     pub version: String,
     pub parts: Vec<u32>,
 }
