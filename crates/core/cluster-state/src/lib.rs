@@ -37,6 +37,7 @@ mod next_command;
 mod notifications;
 
 pub use admin::cluster::force_quorum::ForcedQuorum;
+pub use admin::cluster::upgrade::UnsupportedLevel;
 pub use apply::Apply;
 #[cfg(feature = "fault-injection")]
 pub use injected_faults::InjectedFaults;

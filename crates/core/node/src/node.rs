@@ -21,12 +21,14 @@ use crate::snapshots::SnapshotSchedule;
 use crate::snapshots::decode::decode_state;
 use crate::upgrade::hand_over::{HandOverTracker, InheritedState};
 use bytes::Bytes;
-use cluster_state::State;
 use cluster_state::command::{Digest, DownCause, Form, LogCommand, MemberCommand, Reports};
+use cluster_state::config::Corruption;
 use cluster_state::dedup::DedupLimits;
+use cluster_state::{State, UnsupportedLevel};
 use consensus::io::{EntryKind, LogEntry, Ready, Role, Snapshot, Status, Stored, Voters};
 use consensus::{Consensus, ConsensusError};
 use model::{BootTime, Incarnation, NodeId, Request, ResourceId, VersionRange, VoterId};
+use store_proto::DecodeError;
 
 pub struct Config {
     pub me: VoterId,
@@ -54,15 +56,19 @@ pub struct Config {
 #[derive(Debug)]
 pub enum NodeError {
     Consensus(ConsensusError),
-    Snapshot(String),
-    Entry(u64, String),
+    UnreadableSnapshot(DecodeError),
+    CorruptSnapshot(Corruption),
+    UnsupportedLevel(UnsupportedLevel),
+    Entry(u64, DecodeError),
 }
 
 impl std::fmt::Display for NodeError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             NodeError::Consensus(error) => write!(f, "the replicated log cannot be used: {error}"),
-            NodeError::Snapshot(error) => write!(f, "the snapshot cannot be used: {error}"),
+            NodeError::UnreadableSnapshot(error) => write!(f, "the snapshot cannot be used: {error}"),
+            NodeError::CorruptSnapshot(error) => write!(f, "the snapshot cannot be used: {error}"),
+            NodeError::UnsupportedLevel(error) => write!(f, "the snapshot cannot be used: {error}"),
             NodeError::Entry(index, error) => write!(f, "entry {index} of the log cannot be read: {error}"),
         }
     }

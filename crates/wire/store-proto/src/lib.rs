@@ -14,3 +14,4 @@ pub mod command;
 pub mod snapshot;
 
 pub use command::{command_from_wire, command_to_wire, decode_entry, encode_entry};
+pub use proto::DecodeError;

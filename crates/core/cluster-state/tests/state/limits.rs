@@ -339,12 +339,13 @@ fn program_runs_only_at_supported_levels() {
     let range = |lowest, highest| VersionRange { lowest, highest };
     let cluster = Cluster::new();
     assert_eq!(cluster.state.check_runnable(range(version(1, 0), version(3, 0))), Ok(()));
-    let later = cluster.state.check_runnable(range(version(4, 0), version(5, 1))).unwrap_err();
+    let later = cluster.state.check_runnable(range(version(4, 0), version(5, 1))).unwrap_err().to_string();
     assert!(later.contains("functional level 3") && later.contains("levels 4 to 5.1"), "{later}");
     let mut image = cluster.state.to_image();
     image.hive.set_value("", "ClusterFunctionalLevel", Value::Dword(9), WallTime(0)).map(drop).unwrap();
     let raised = State::from_image(image).unwrap();
-    assert!(raised.check_runnable(model::level::SUPPORTED_VERSIONS).unwrap_err().contains("functional level 9"));
+    let error = raised.check_runnable(model::level::SUPPORTED_VERSIONS).unwrap_err();
+    assert!(error.to_string().contains("functional level 9"));
     assert_eq!(State::empty().check_runnable(range(version(7, 0), version(7, 0))), Ok(()), "no cluster yet");
 }
 

@@ -1,5 +1,6 @@
 //! The simulated cluster that tests drive: a state, a clock and the incarnations of the nodes.
 
+use crate::case_error::CaseError;
 use crate::invariants;
 use cluster_state::State;
 use cluster_state::command::Form;
@@ -81,11 +82,11 @@ impl World {
     }
 
     /// Sets FixQuorum directly in the hive, because no log command does.
-    pub(crate) fn force_quorum(&mut self) -> Result<(), String> {
+    pub(crate) fn force_quorum(&mut self) -> Result<(), CaseError> {
         let mut image = self.state.to_image();
         let on = model::Value::Dword(1);
-        image.hive.set_value("", "FixQuorum", on, image.wall).map_err(|refusal| refusal.to_string())?;
-        self.state = State::from_image(image).map_err(|error| error.to_string())?;
+        image.hive.set_value("", "FixQuorum", on, image.wall).map_err(CaseError::new)?;
+        self.state = State::from_image(image).map_err(CaseError::new)?;
         Ok(())
     }
 
@@ -110,16 +111,16 @@ impl World {
         })
     }
 
-    pub(crate) fn node(&self, name: &str) -> Result<NodeId, String> {
-        self.state.resolve_node(name).map_err(|refusal| refusal.to_string())
+    pub(crate) fn node(&self, name: &str) -> Result<NodeId, CaseError> {
+        self.state.resolve_node(name).map_err(CaseError::new)
     }
 
-    pub(crate) fn group(&self, name: &str) -> Result<GroupId, String> {
-        self.state.resolve_group(name).map_err(|refusal| refusal.to_string())
+    pub(crate) fn group(&self, name: &str) -> Result<GroupId, CaseError> {
+        self.state.resolve_group(name).map_err(CaseError::new)
     }
 
-    pub(crate) fn resource(&self, name: &str) -> Result<ResourceId, String> {
-        self.state.resolve_resource(name).map_err(|refusal| refusal.to_string())
+    pub(crate) fn resource(&self, name: &str) -> Result<ResourceId, CaseError> {
+        self.state.resolve_resource(name).map_err(CaseError::new)
     }
 
     /// Builds the join command for a new incarnation of the node.
@@ -157,7 +158,7 @@ impl World {
     }
 
     /// Builds the host's next report about the resource's current attempt.
-    pub(crate) fn report(&self, resource: ResourceId, status: ReportStatus) -> Result<Reports, String> {
+    pub(crate) fn report(&self, resource: ResourceId, status: ReportStatus) -> Result<Reports, CaseError> {
         let runtime = self.state.resource_runtime(resource).ok_or("the resource has no runtime part")?;
         let group = self.state.config().resources.get(&resource).ok_or("there is no such resource")?.group;
         let owner = self.state.group_runtime(group).ok_or("the group has no runtime part")?.owner;

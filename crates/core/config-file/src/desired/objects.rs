@@ -19,12 +19,22 @@ use std::sync::Arc;
 
 const TYPE: &str = "type";
 
+/// Error for a `type` that names no known type.
+struct UnknownType {
+    /// What the field takes, such as "a group type".
+    expected: &'static str,
+    /// A known type with a similar name.
+    near: Option<String>,
+}
+
 impl Builder<'_> {
     pub(super) fn fault_domains(&mut self, items: &[FileObject<'_>]) -> Result<(), ConfigFileError> {
         for item in items {
             let read = |text: &str| {
                 let found = DOMAIN_TYPES.iter().find(|(_, word)| word.eq_ignore_ascii_case(text));
-                found.map(|(number, _)| Value::Dword(*number)).ok_or_else(|| "a site, a rack or a chassis".to_owned())
+                found
+                    .map(|(number, _)| Value::Dword(*number))
+                    .ok_or(UnknownType { expected: "a site, a rack or a chassis", near: None })
             };
             self.set_immutable_type(item, keys::FAULT_DOMAIN_TYPE, None, read)?;
             self.set_reference(item, "parent", keys::PARENT_ID, keys::FAULT_DOMAINS, "fault domain")?;
@@ -68,7 +78,7 @@ impl Builder<'_> {
             let named = types.clone().find(|(_, name)| fold::equals(name, text)).map(|(number, _)| *number);
             named.or_else(|| text.parse().ok()).map(Value::Dword).ok_or_else(|| {
                 let near = near_name(text, types.map(|(_, name)| *name));
-                format!("a group type{}", near.map(|near| format!(" (did you mean {near}?)")).unwrap_or_default())
+                UnknownType { expected: "a group type", near: near.map(str::to_owned) }
             })
         };
         self.set_immutable_type(item, keys::GROUP_TYPE, Some(Value::Dword(group_type::UNKNOWN)), read)?;
@@ -95,10 +105,7 @@ impl Builder<'_> {
             None if AgentName::is_agent_type(text) => Ok(Value::Sz(text.to_owned())),
             None => {
                 let near = near_name(text, types.values().copied());
-                Err(format!(
-                    "a resource type{}",
-                    near.map(|near| format!(" (did you mean {near}?)")).unwrap_or_default()
-                ))
+                Err(UnknownType { expected: "a resource type", near: near.map(str::to_owned) })
             }
         };
         self.set_immutable_type(item, keys::TYPE, None, read)?;
@@ -258,22 +265,22 @@ impl Builder<'_> {
         self.properties(item, PropertySchema::of(ObjectKind::AffinityRule))
     }
 
-    /// Sets the type of a new object, or checks that the type of an existing one is unchanged. `read` parses the type,
-    /// and on failure returns a description of what it expected.
+    /// Sets the type of a new object, or checks that the type of an existing one is unchanged. `read` parses the type.
     fn set_immutable_type(
         &mut self,
         item: &FileObject<'_>,
         value_name: &str,
         default: Option<Value>,
-        read: impl Fn(&str) -> Result<Value, String>,
+        read: impl Fn(&str) -> Result<Value, UnknownType>,
     ) -> Result<(), ConfigFileError> {
         let given = match item.fields.get(TYPE) {
             None => None,
             Some(node) => {
                 let text = file_format::text(node, TYPE)?.trim();
                 let value = read(text);
-                let value = value.map_err(|expected| {
-                    ConfigFileError::new(node.position, format!("{:?} is not {expected}", shorten(text)))
+                let value = value.map_err(|UnknownType { expected, near }| {
+                    let hint = near.map(|near| format!(" (did you mean {near}?)")).unwrap_or_default();
+                    ConfigFileError::new(node.position, format!("{:?} is not {expected}{hint}", shorten(text)))
                 })?;
                 Some((value, node.position))
             }

@@ -19,9 +19,9 @@ pub fn replay(stored: &Stored) -> Result<(State, u64), NodeError> {
             state.skip(entry.index);
         } else {
             let decoded = store_proto::decode_entry(&entry.data);
-            state.apply(entry.index, &decoded.map_err(|error| NodeError::Entry(entry.index, error.to_string()))?);
+            state.apply(entry.index, &decoded.map_err(|error| NodeError::Entry(entry.index, error))?);
         }
-        state.check_runnable(versions).map_err(NodeError::Snapshot)?;
+        state.check_runnable(versions).map_err(NodeError::UnsupportedLevel)?;
     }
     Ok((state, stored.vote.term))
 }

@@ -120,7 +120,7 @@ impl Shell for EventLoop {
     fn end(&mut self, cause: EndCause) {
         if self.loop_state.exit_reason.is_none() && !self.is_stopping() {
             self.loop_state.exit_reason = Some(match self.node.state().check_runnable(SUPPORTED_VERSIONS) {
-                Err(reason) => ExitReason::Fatal(reason),
+                Err(reason) => ExitReason::Fatal(reason.to_string()),
                 Ok(()) => ExitReason::IncarnationEnded(cause),
             });
         }

@@ -2,7 +2,7 @@
 //! state remembers it. A retry never changes anything, however late it comes: it gets the same response, a shortened
 //! one if it is old, or a refusal if it has been forgotten.
 
-use super::{Invariant, name_of};
+use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
 use cluster_state::dedup::DedupLimits;
 use cluster_state::outcome::Reply;
@@ -34,7 +34,7 @@ impl AcknowledgedWrites {
         request: RequestId,
         reply: &Response,
         unchanged: bool,
-    ) -> Result<(), String> {
+    ) -> Result<(), InvariantError> {
         let count = self.effects.len();
         let position = *self.positions.entry(request).or_insert(count);
         if position == count {
@@ -43,7 +43,7 @@ impl AcknowledgedWrites {
         }
         let (first, response) = &self.effects[&request];
         if !unchanged {
-            return Err(format!("{request:?} took effect at {first} and, again, at {index}"));
+            return Err(InvariantError(format!("{request:?} took effect at {first} and, again, at {index}")));
         }
         let is_recent = count - position <= self.full_responses;
         // This refusal is not retained, and its text includes the age of the request.
@@ -51,7 +51,9 @@ impl AcknowledgedWrites {
         if response == reply || (!is_recent || was_too_old) && is_consistent(response, reply) {
             return Ok(());
         }
-        Err(format!("{request:?} was answered with {response:?} at {first} and, again, with {reply:?} at {index}"))
+        Err(InvariantError(format!(
+            "{request:?} was answered with {response:?} at {first} and, again, with {reply:?} at {index}"
+        )))
     }
 }
 
@@ -69,7 +71,7 @@ impl Invariant for AcknowledgedWrites {
         "acknowledged_writes"
     }
 
-    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::TookEffect { index, entry, outcome, before, after } => {
                 let (Some(request), Some(reply)) = (entry.request, &outcome.reply) else { return Ok(()) };
@@ -77,14 +79,17 @@ impl Invariant for AcknowledgedWrites {
             }
             Fact::Acknowledged { node, request, reply, index } => {
                 let Some((effect, response)) = self.effects.get(request) else {
-                    return Err(format!("{} acknowledged {request:?}, which never took effect", name_of(*node)));
+                    return Err(InvariantError(format!(
+                        "{} acknowledged {request:?}, which never took effect",
+                        name_of(*node)
+                    )));
                 };
                 // A late retry gets a shortened response.
                 if effect > index || (response != *reply && !is_consistent(response, reply)) {
                     let node = name_of(*node);
-                    return Err(format!(
+                    return Err(InvariantError(format!(
                         "{node} at {index} acknowledged {request:?} with {reply:?}; it took effect at {effect} with {response:?}"
-                    ));
+                    )));
                 }
                 self.acknowledged.insert(*effect, *request);
                 Ok(())
@@ -96,7 +101,9 @@ impl Invariant for AcknowledgedWrites {
                     let retained = image.replies.get(request).cloned().map(|response| response.map_err(Refusal::from));
                     if retained.as_ref() != self.effects.get(request).map(|(_, response)| response) {
                         let (node, at) = (name_of(*node), state.index());
-                        return Err(format!("{node} at {at} does not remember {request:?}, acknowledged at {index}"));
+                        return Err(InvariantError(format!(
+                            "{node} at {at} does not remember {request:?}, acknowledged at {index}"
+                        )));
                     }
                 }
                 Ok(())

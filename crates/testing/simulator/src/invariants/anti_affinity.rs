@@ -5,7 +5,7 @@
 //! abandoned. A move counts from its decision, after which the group occupies the target. Two anti-affine groups that
 //! an affinity rule keeps on one node may move together.
 
-use super::{Invariant, name_of};
+use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, LogCommand, MemberCommand, ResourceCommand};
@@ -24,7 +24,7 @@ impl Invariant for AntiAffinity {
         "anti_affinity"
     }
 
-    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         let Fact::TookEffect { index, entry, before, after, .. } = fact else { return Ok(()) };
         let verdict = self.check(*index, &entry.command, before, after);
         if let LogCommand::Member(MemberCommand::Down { node, .. } | MemberCommand::Released { node, .. }) =
@@ -41,7 +41,7 @@ impl Invariant for AntiAffinity {
 }
 
 impl AntiAffinity {
-    fn check(&self, index: u64, command: &LogCommand, before: &State, after: &State) -> Result<(), String> {
+    fn check(&self, index: u64, command: &LogCommand, before: &State, after: &State) -> Result<(), InvariantError> {
         if !before.config().cluster.enforced_anti_affinity || !after.config().cluster.enforced_anti_affinity {
             return Ok(());
         }
@@ -87,12 +87,12 @@ impl AntiAffinity {
             let is_there = |rival: GroupId| runs_on(after, rival) == Some(node) || is_arriving(rival);
             let mut rivals = after.config().groups.values().filter(shares);
             if let Some(rival) = rivals.find(|rival| is_there(rival.id) && !together(rival.id)) {
-                return Err(format!(
+                return Err(InvariantError(format!(
                     "entry {index} brings \"{}\" to {}, which has \"{}\" of the same class",
                     group.name,
                     name_of(node),
                     rival.name
-                ));
+                )));
             }
         }
         Ok(())

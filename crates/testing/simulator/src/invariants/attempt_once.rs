@@ -1,6 +1,6 @@
 //! Leases 7, 16: an attempt is ordered at most once and started at most once, even across a hand-over.
 
-use super::{Invariant, name_of};
+use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
 use model::{Attempt, NodeId, ResourceId};
 use std::collections::BTreeMap;
@@ -16,7 +16,7 @@ impl Invariant for AttemptOnce {
         "attempt_once"
     }
 
-    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         let (known, verb, node, resource, attempt) = match fact {
             Fact::StartOrdered { node, resource, attempt, .. } => {
                 (&mut self.ordered, "ordered", node, resource, attempt)
@@ -28,7 +28,10 @@ impl Invariant for AttemptOnce {
             None => Ok(()),
             Some(before) => {
                 let (again, before) = (name_of(*node), name_of(before));
-                Err(format!("attempt {} of {resource:?} was {verb} on {before} and now on {again}", attempt.0))
+                Err(InvariantError(format!(
+                    "attempt {} of {resource:?} was {verb} on {before} and now on {again}",
+                    attempt.0
+                )))
             }
         }
     }

@@ -1,7 +1,7 @@
 //! Policies 2: a resource is Online or OnlinePending only while its providers are online. One that has lost them is
 //! going offline, or is waiting for its own dependents to stop.
 
-use super::Invariant;
+use super::{Invariant, InvariantError};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 use model::ResourceState;
@@ -13,11 +13,11 @@ impl Invariant for Dependents {
         "dependents"
     }
 
-    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         let Fact::TookEffect { index, after, .. } = fact else { return Ok(()) };
         for resource in after.config().resources.values() {
             let Some(runtime) = after.resource_runtime(resource.id) else {
-                return Err(format!("after entry {index} \"{}\" has no runtime part", resource.name));
+                return Err(InvariantError(format!("after entry {index} \"{}\" has no runtime part", resource.name)));
             };
             if !matches!(runtime.state, ResourceState::Online | ResourceState::OnlinePending) {
                 continue;
@@ -27,7 +27,7 @@ impl Invariant for Dependents {
             };
             if !resource.dependencies.satisfied(online) && !has_running_dependents(after, resource.id) {
                 let (name, state) = (&resource.name, runtime.state);
-                return Err(format!("after entry {index} \"{name}\" is {state} without its providers"));
+                return Err(InvariantError(format!("after entry {index} \"{name}\" is {state} without its providers")));
             }
         }
         Ok(())

@@ -3,7 +3,7 @@
 //! Resources that ever changed their group are excluded: a running attempt keeps the epoch of the old group, and the
 //! epochs of different groups are unrelated.
 
-use super::{Invariant, name_of};
+use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
 use cluster_state::command::{Command, LogCommand, ResourceCommand};
 use model::{Epoch, GroupId, ResourceId};
@@ -24,7 +24,7 @@ impl Invariant for EpochOrder {
         true
     }
 
-    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::TookEffect { entry, before, after, .. } => {
                 if matches!(entry.command, LogCommand::Client(Command::Resource(ResourceCommand::ChangeGroup { .. }))) {
@@ -39,9 +39,9 @@ impl Invariant for EpochOrder {
                 let highest = self.highest.entry(*group).or_default();
                 if epoch < highest {
                     let (node, epoch, highest) = (name_of(*node), epoch.0, highest.0);
-                    return Err(format!(
+                    return Err(InvariantError(format!(
                         "{node} starts something of {group:?} under epoch {epoch} after epoch {highest}"
-                    ));
+                    )));
                 }
                 *highest = *epoch;
                 Ok(())

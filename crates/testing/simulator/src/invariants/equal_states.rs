@@ -1,6 +1,6 @@
 //! States at the same index are equal, whether a node applied entries, loaded its disk or installed a snapshot.
 
-use super::{Invariant, name_of};
+use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 
@@ -11,7 +11,7 @@ impl Invariant for EqualStates {
         "equal_states"
     }
 
-    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         let Fact::HasState { node, state, expected: Some(expected), whole } = fact else { return Ok(()) };
         let encoded = |state: &State| store_proto::snapshot::encode_snapshot(&state.to_image());
         let equal = state == expected && (!whole || encoded(state) == encoded(expected));
@@ -19,7 +19,11 @@ impl Invariant for EqualStates {
             return Ok(());
         }
         let difference = first_difference(&format!("{state:?}"), &format!("{expected:?}"));
-        Err(format!("{} has another state at {} than the history gives: {difference}", name_of(*node), state.index()))
+        Err(InvariantError(format!(
+            "{} has another state at {} than the history gives: {difference}",
+            name_of(*node),
+            state.index()
+        )))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Policies 11: a group starts only when the groups and sets that it depends on are ready, or after it has waited for
 //! the GroupDependencyTimeout in force at that time.
 
-use super::Invariant;
+use super::{Invariant, InvariantError};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 use cluster_state::config::{GroupConfig, GroupSetConfig};
@@ -22,7 +22,7 @@ impl Invariant for GroupDependencies {
         "group_dependencies"
     }
 
-    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         let Fact::TookEffect { index, before, after, .. } = fact else { return Ok(()) };
         for config in after.config().groups.values() {
             let (Some(old), Some(new)) = (before.group_runtime(config.id), after.group_runtime(config.id)) else {
@@ -43,7 +43,10 @@ impl Invariant for GroupDependencies {
                 && !old.provider_wait.is_some_and(|wait| wait.timed_out)
                 && let Some(provider) = unready_provider(before, after, config)
             {
-                return Err(format!("entry {index} starts \"{}\" although {provider} is not ready", config.name));
+                return Err(InvariantError(format!(
+                    "entry {index} starts \"{}\" although {provider} is not ready",
+                    config.name
+                )));
             }
             if new.provider_wait.is_none() {
                 self.waits.remove(&config.id);

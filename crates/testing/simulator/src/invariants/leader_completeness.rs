@@ -1,7 +1,7 @@
 //! Raft 5.4: all nodes apply the same entry, with the same term and bytes, at each index, and each term has at most one
 //! leader.
 
-use super::{Invariant, name_of};
+use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
 use model::NodeId;
 use std::collections::BTreeMap;
@@ -17,15 +17,15 @@ impl Invariant for LeaderCompleteness {
         "leader_completeness"
     }
 
-    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::EntryApplied { node, index, term, bytes } => {
                 let first = self.applied.entry(*index).or_insert_with(|| (*term, bytes.to_vec()));
                 if first.0 != *term || first.1 != *bytes {
                     let (node, before) = (name_of(*node), first.0);
-                    return Err(format!(
+                    return Err(InvariantError(format!(
                         "{node} applied another entry {index} (term {term}) than was applied before (term {before})"
-                    ));
+                    )));
                 }
                 Ok(())
             }
@@ -34,7 +34,7 @@ impl Invariant for LeaderCompleteness {
                 if leader == node {
                     return Ok(());
                 }
-                Err(format!("{} and {} lead in term {term}", name_of(*leader), name_of(*node)))
+                Err(InvariantError(format!("{} and {} lead in term {term}", name_of(*leader), name_of(*node))))
             }
             _ => Ok(()),
         }

@@ -1,7 +1,7 @@
 //! C1, C2, C3: when the removal of an incarnation is proposed, and when it takes effect, that incarnation holds no
 //! lease and runs nothing. It gets no lease afterwards. C5: a host that has sent its release message runs nothing.
 
-use super::{Invariant, name_of, running};
+use super::{Invariant, InvariantError, name_of, running};
 use crate::fact::{Fact, Scene};
 use cluster_state::command::{LogCommand, MemberCommand};
 use model::{Incarnation, NodeId};
@@ -19,7 +19,7 @@ impl Invariant for LeaseEndBeforeRemoval {
         "lease_end_before_removal"
     }
 
-    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::BecameLeader { term, .. } => {
                 self.latest_term = self.latest_term.max(*term);
@@ -56,14 +56,19 @@ impl Invariant for LeaseEndBeforeRemoval {
             Fact::Leased { node, incarnation, until } if self.removed.contains(incarnation) => {
                 let held = scene.computers.get(node).is_some_and(|computer| computer.boot(scene.now) < *until);
                 let text = format!("{} {incarnation} gets a lease after its removal", name_of(*node));
-                if held { Err(text) } else { Ok(()) }
+                if held { Err(InvariantError(text)) } else { Ok(()) }
             }
             _ => Ok(()),
         }
     }
 }
 
-fn check_no_lease(scene: &Scene<'_>, node: NodeId, incarnation: Incarnation, context: &str) -> Result<(), String> {
+fn check_no_lease(
+    scene: &Scene<'_>,
+    node: NodeId,
+    incarnation: Incarnation,
+    context: &str,
+) -> Result<(), InvariantError> {
     let Some(computer) = scene.computers.get(&node) else { return Ok(()) };
     let boot = computer.boot(scene.now);
     let service = computer.service.as_ref().filter(|service| service.incarnation == incarnation);
@@ -74,17 +79,25 @@ fn check_no_lease(scene: &Scene<'_>, node: NodeId, incarnation: Incarnation, con
         None => Ok(()),
         Some(until) => {
             let left_ms = until.since_ns(boot) / 1_000_000;
-            Err(format!("{context} {} {incarnation} while it holds its lease for another {left_ms} ms", name_of(node)))
+            Err(InvariantError(format!(
+                "{context} {} {incarnation} while it holds its lease for another {left_ms} ms",
+                name_of(node)
+            )))
         }
     }
 }
 
-fn check_nothing_runs(scene: &Scene<'_>, node: NodeId, incarnation: Incarnation, context: &str) -> Result<(), String> {
+fn check_nothing_runs(
+    scene: &Scene<'_>,
+    node: NodeId,
+    incarnation: Incarnation,
+    context: &str,
+) -> Result<(), InvariantError> {
     let found = running(scene).find(|(computer, host, ..)| computer.node == node && host.incarnation == incarnation);
     match found {
         None => Ok(()),
         Some((_, _, resource, _)) => {
-            Err(format!("{context} {} {incarnation} while {resource:?} runs there", name_of(node)))
+            Err(InvariantError(format!("{context} {} {incarnation} while {resource:?} runs there", name_of(node))))
         }
     }
 }

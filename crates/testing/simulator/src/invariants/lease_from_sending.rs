@@ -1,6 +1,6 @@
 //! Leases 1: a lease expires no later than L after a granted renewal was sent, where L is the length in the grant.
 
-use super::{Invariant, name_of};
+use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
 use model::{BootTime, Incarnation};
 use std::collections::BTreeMap;
@@ -20,7 +20,7 @@ impl Invariant for LeaseFromSending {
         "lease_from_sending"
     }
 
-    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::Renewed { incarnation, number, sent } => {
                 self.sent.insert((*incarnation, *number), *sent);
@@ -45,7 +45,10 @@ impl Invariant for LeaseFromSending {
                     return Ok(());
                 }
                 let ms = until.since_ns(*granted) / 1_000_000;
-                Err(format!("{} {incarnation} holds a lease for {ms} ms more than it was granted", name_of(*node)))
+                Err(InvariantError(format!(
+                    "{} {incarnation} holds a lease for {ms} ms more than it was granted",
+                    name_of(*node)
+                )))
             }
             _ => Ok(()),
         }

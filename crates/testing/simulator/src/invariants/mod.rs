@@ -37,11 +37,15 @@ use cluster_state::dedup::DedupLimits;
 use cluster_state::runtime::Recovery;
 use model::{NodeId, ResourceId, ResourceState};
 
-/// A rule that is checked against every fact. `Err` describes the violation.
+/// Describes how an invariant was violated.
+#[derive(Debug)]
+struct InvariantError(String);
+
+/// A rule that is checked against every fact.
 trait Invariant {
     /// Returns the invariant's name, which equals its file name.
     fn name(&self) -> &'static str;
-    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String>;
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError>;
     /// Returns true if the invariant keeps its data across a forced quorum, because applications have observed it.
     fn survives_forced_quorum(&self) -> bool {
         false
@@ -99,7 +103,7 @@ impl Invariants {
     /// Returns the name of the first invariant that the fact violates, and a description of the violation.
     pub(crate) fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), (&'static str, String)> {
         for invariant in &mut self.0 {
-            invariant.observe(scene, fact).map_err(|description| (invariant.name(), description))?;
+            invariant.observe(scene, fact).map_err(|error| (invariant.name(), error.0))?;
         }
         Ok(())
     }

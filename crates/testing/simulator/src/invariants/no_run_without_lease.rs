@@ -1,6 +1,6 @@
 //! Leases 8: an application runs only while its host's lease holds, and for the release time after that.
 
-use super::{Invariant, name_of};
+use super::{Invariant, InvariantError, name_of};
 use crate::actors::administrator::SHORTEST_LEASE_MS;
 use crate::fact::{Fact, Scene};
 use membership::timing::release_ms;
@@ -12,7 +12,7 @@ impl Invariant for NoRunWithoutLease {
         "no_run_without_lease"
     }
 
-    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         if !matches!(fact, Fact::Audit) {
             return Ok(());
         }
@@ -24,11 +24,11 @@ impl Invariant for NoRunWithoutLease {
                 let Some((resource, record)) = host.alive().next() else { continue };
                 if boot > ended.plus_ms(release_ms(SHORTEST_LEASE_MS)) {
                     let since_ms = boot.since_ns(ended) / 1_000_000;
-                    return Err(format!(
+                    return Err(InvariantError(format!(
                         "{resource:?} attempt {} still runs on {} {since_ms} ms after the end of its host's lease",
                         record.attempt.0,
                         name_of(computer.node)
-                    ));
+                    )));
                 }
             }
         }

@@ -1,7 +1,7 @@
 //! The central safety rule: at no moment of real time do applications of one group, or of one resource, run on two
 //! nodes.
 
-use super::{Invariant, name_of, running};
+use super::{Invariant, InvariantError, name_of, running};
 use crate::fact::{Fact, Scene};
 use cluster_state::command::{Command, LogCommand, ResourceCommand};
 use model::{GroupId, ResourceId};
@@ -30,20 +30,20 @@ impl Invariant for OneOwner {
         "one_owner"
     }
 
-    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::Started { node, resource, group, epoch, .. } => {
                 let group = self.group(*resource, *group);
                 for (computer, _, other, record) in running(scene) {
                     let same = other == resource || self.group(*other, record.group) == group;
                     if computer.node != *node && same {
-                        return Err(format!(
+                        return Err(InvariantError(format!(
                             "{} starts {resource:?} of {group:?} under epoch {} while {} runs {other:?} under epoch {}",
                             name_of(*node),
                             epoch.0,
                             name_of(computer.node),
                             record.epoch.0
-                        ));
+                        )));
                     }
                 }
                 Ok(())
@@ -55,7 +55,11 @@ impl Invariant for OneOwner {
                     let group = self.group(*resource, record.group);
                     let owner = *owners.entry(group).or_insert(computer.node);
                     if owner != computer.node {
-                        return Err(format!("{group:?} runs on {} and on {}", name_of(owner), name_of(computer.node)));
+                        return Err(InvariantError(format!(
+                            "{group:?} runs on {} and on {}",
+                            name_of(owner),
+                            name_of(computer.node)
+                        )));
                     }
                 }
                 Ok(())

@@ -1,7 +1,7 @@
 //! Witness 10: the record of a witness is created at most once, and gives no vote to a node that lacks a committed
 //! entry.
 
-use super::Invariant;
+use super::{Invariant, InvariantError};
 use crate::fact::{Fact, Scene};
 use consensus::io::WitnessVote;
 use model::{Guid, VoterId};
@@ -17,14 +17,16 @@ impl Invariant for OneWitnessRecord {
         "one_witness_record"
     }
 
-    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         let Fact::WitnessCreated { cluster, witness, record, applied } = fact else { return Ok(()) };
         if !self.created.insert((*cluster, *witness)) {
-            return Err(format!("the record of witness {} is created a second time", witness.storage));
+            return Err(InvariantError(format!("the record of witness {} is created a second time", witness.storage)));
         }
         match record.vote {
             WitnessVote::Free((_, index)) if index >= *applied => Ok(()),
-            vote => Err(format!("a new witness begins with {vote:?}, and entry {applied} is committed")),
+            vote => {
+                Err(InvariantError(format!("a new witness begins with {vote:?}, and entry {applied} is committed")))
+            }
         }
     }
 }

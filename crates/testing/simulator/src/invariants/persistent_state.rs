@@ -4,7 +4,7 @@
 //! The desired state comes from the applied requests, not from the state machine's interpretation of them. The actual
 //! state comes from the simulated applications.
 
-use super::{Invariant, may_run, running};
+use super::{Invariant, InvariantError, may_run, running};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, LogCommand, ResourceCommand};
@@ -67,20 +67,20 @@ impl PersistentState {
         }
     }
 
-    fn compare(&self, scene: &Scene<'_>, state: &State) -> Result<(), String> {
+    fn compare(&self, scene: &Scene<'_>, state: &State) -> Result<(), InvariantError> {
         let running: BTreeSet<ResourceId> = running(scene).map(|(_, _, id, _)| *id).collect();
         for id in &running {
             let Some(resource) = state.config().resources.get(id) else {
-                return Err(format!("{id:?} runs, and was deleted"));
+                return Err(InvariantError(format!("{id:?} runs, and was deleted")));
             };
             if !resource.core && self.requested_online.get(id) == Some(&Some(false)) {
-                return Err(format!("\"{}\" runs, and was asked to be offline", resource.name));
+                return Err(InvariantError(format!("\"{}\" runs, and was asked to be offline", resource.name)));
             }
         }
         for resource in state.config().resources.values().filter(|resource| !resource.core) {
             let requested = self.requested_online.get(&resource.id) == Some(&Some(true));
             if requested && !running.contains(&resource.id) && may_run(state, resource.id) {
-                return Err(format!("\"{}\" was asked to be online and does not run", resource.name));
+                return Err(InvariantError(format!("\"{}\" was asked to be online and does not run", resource.name)));
             }
         }
         Ok(())
@@ -92,7 +92,7 @@ impl Invariant for PersistentState {
         "persistent_state"
     }
 
-    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::TookEffect { entry, outcome, before, .. } => {
                 let is_retry = entry.request.is_some_and(|request| !self.applied_requests.insert(request.0));

@@ -1,7 +1,7 @@
 //! Policies 10.4: a queued move eventually starts, is cancelled, or is abandoned with an event. No move stays queued
 //! unless something blocks it.
 
-use super::Invariant;
+use super::{Invariant, InvariantError};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 use cluster_state::command::{Command, LogCommand};
@@ -15,7 +15,7 @@ impl Invariant for Queues {
         "queues"
     }
 
-    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::TookEffect { index, entry, before, after, .. } => {
                 check_dequeue_is_explained(*index, &entry.command, before, after)
@@ -26,7 +26,12 @@ impl Invariant for Queues {
     }
 }
 
-fn check_dequeue_is_explained(index: u64, command: &LogCommand, before: &State, after: &State) -> Result<(), String> {
+fn check_dequeue_is_explained(
+    index: u64,
+    command: &LogCommand,
+    before: &State,
+    after: &State,
+) -> Result<(), InvariantError> {
     for config in after.config().groups.values() {
         let (Some(old), Some(new)) = (before.group_runtime(config.id), after.group_runtime(config.id)) else {
             continue;
@@ -36,7 +41,10 @@ fn check_dequeue_is_explained(index: u64, command: &LogCommand, before: &State, 
         let requested = matches!(command, LogCommand::Client(Command::Group(_)));
         let moves = new.moving.is_some() || new.epoch != old.epoch;
         if ended && !requested && !moves && !has_new_event(before, after, config.id) {
-            return Err(format!("entry {index} ends the queued move of \"{}\" without a word", config.name));
+            return Err(InvariantError(format!(
+                "entry {index} ends the queued move of \"{}\" without a word",
+                config.name
+            )));
         }
     }
     Ok(())
@@ -47,7 +55,7 @@ fn has_new_event(before: &State, after: &State, group: GroupId) -> bool {
     new.iter().any(|event| event.subject.id == group.to_string())
 }
 
-fn check_queued_moves_are_blocked(state: &State) -> Result<(), String> {
+fn check_queued_moves_are_blocked(state: &State) -> Result<(), InvariantError> {
     for config in state.config().groups.values() {
         let Some(group) = state.group_runtime(config.id) else { continue };
         let Some(queued) = group.queued else { continue };
@@ -60,7 +68,10 @@ fn check_queued_moves_are_blocked(state: &State) -> Result<(), String> {
             None => state.config().nodes.keys().copied().find(is_possible),
         };
         if let Some(node) = free {
-            return Err(format!("the move of \"{}\" is queued, and nothing keeps it from node {node}", config.name));
+            return Err(InvariantError(format!(
+                "the move of \"{}\" is queued, and nothing keeps it from node {node}",
+                config.name
+            )));
         }
     }
     Ok(())

@@ -1,6 +1,6 @@
 //! Policies 7.15: when a node that lost its lease restarts the cluster, no group waits long for another node.
 
-use super::{Invariant, name_of};
+use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 use cluster_state::command::{LogCommand, MemberCommand};
@@ -20,7 +20,7 @@ impl Invariant for RecoveryWait {
         "recovery_wait"
     }
 
-    fn observe(&mut self, _: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::RestartedAfterLostLease { incarnation } => {
                 self.recovering.insert(*incarnation);
@@ -43,12 +43,16 @@ fn is_down(state: &State) -> bool {
     state.config().nodes.keys().all(|node| state.active_incarnation(*node).is_none())
 }
 
-fn check_waits(state: &State) -> Result<(), String> {
+fn check_waits(state: &State) -> Result<(), InvariantError> {
     for (id, group) in &state.config().groups {
         if let Some(WaitReason::ForNode { node, until }) = state.waiting(*id) {
             let wait_ms = until.since_ms(state.time());
             if wait_ms > LIMIT_MS {
-                return Err(format!("{} waits {wait_ms} ms for {} after a lost lease", group.name, name_of(node)));
+                return Err(InvariantError(format!(
+                    "{} waits {wait_ms} ms for {} after a lost lease",
+                    group.name,
+                    name_of(node)
+                )));
             }
         }
     }

@@ -3,7 +3,7 @@
 //! Liveness is read from the simulated processes, not from the state. A cluster violates this rule if it keeps
 //! reporting a group as Online after its application has exited, or as Pending on a node that makes no progress.
 
-use super::{Invariant, may_run, running};
+use super::{Invariant, InvariantError, may_run, running};
 use crate::fact::{Fact, Scene};
 use crate::machine::clock::MS;
 use crate::machine::computer::Computer;
@@ -36,7 +36,7 @@ impl Invariant for RestartedInTime {
         "restarted_in_time"
     }
 
-    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         if !matches!(fact, Fact::Audit) || scene.now < self.next_check_at {
             return Ok(());
         }
@@ -52,9 +52,9 @@ impl Invariant for RestartedInTime {
                 let name = &scene.state.config().resources[id].name;
                 let reported = scene.state.resource_runtime(*id).map(|resource| resource.state.to_string());
                 let (reported, healthy) = (reported.unwrap_or_default(), &self.majority);
-                return Err(format!(
+                return Err(InvariantError(format!(
                     "\"{name}\" has been dead for {waited_ms} ms, in which nodes {healthy:?} were well, and is called {reported}"
-                ));
+                )));
             }
         }
         Ok(())

@@ -4,7 +4,7 @@
 //! The counts come from the observed history, not from the state's own counters. A request, a change of owner, the end
 //! of the owner's incarnation and a retry reset them.
 
-use super::Invariant;
+use super::{Invariant, InvariantError};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, LogCommand, MemberCommand, ResourceCommand};
@@ -24,7 +24,7 @@ impl Invariant for Thresholds {
         "thresholds"
     }
 
-    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         let Fact::TookEffect { index, entry, before, after, .. } = fact else { return Ok(()) };
         let requested = matches!(
             entry.command,
@@ -41,7 +41,13 @@ impl Invariant for Thresholds {
 }
 
 impl Thresholds {
-    fn count_restarts(&mut self, index: u64, requested: bool, before: &State, after: &State) -> Result<(), String> {
+    fn count_restarts(
+        &mut self,
+        index: u64,
+        requested: bool,
+        before: &State,
+        after: &State,
+    ) -> Result<(), InvariantError> {
         for config in after.config().resources.values() {
             let (id, now) = (config.id, after.time());
             let (Some(old), Some(new)) = (before.resource_runtime(id), after.resource_runtime(id)) else { continue };
@@ -62,16 +68,22 @@ impl Thresholds {
             let (count, allowed) = (counted.len(), config.restart_threshold);
             if count > allowed as usize {
                 let name = &config.name;
-                return Err(format!(
+                return Err(InvariantError(format!(
                     "entry {index} restarts \"{name}\" {count} times in {period_ms} ms, and not {allowed}"
-                ));
+                )));
             }
         }
         self.restarts.retain(|id, _| after.config().resources.contains_key(id));
         Ok(())
     }
 
-    fn count_failovers(&mut self, index: u64, requested: bool, before: &State, after: &State) -> Result<(), String> {
+    fn count_failovers(
+        &mut self,
+        index: u64,
+        requested: bool,
+        before: &State,
+        after: &State,
+    ) -> Result<(), InvariantError> {
         for config in after.config().groups.values() {
             let (id, now) = (config.id, after.time());
             let (Some(old), Some(new)) = (before.group_runtime(id), after.group_runtime(id)) else { continue };
@@ -99,9 +111,9 @@ impl Thresholds {
             let (count, allowed) = (counted.len(), recovery::failover_limit(config, after.config().nodes.len()));
             if count > allowed {
                 let name = &config.name;
-                return Err(format!(
+                return Err(InvariantError(format!(
                     "entry {index} fails \"{name}\" over {count} times in {window_ms} ms, and not {allowed}"
-                ));
+                )));
             }
         }
         self.failovers.retain(|id, _| after.config().groups.contains_key(id));

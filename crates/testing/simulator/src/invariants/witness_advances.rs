@@ -1,8 +1,8 @@
 //! Witness 8: in a healthy cluster, the record of a free vote lags the log by less than a minute, so that a node
 //! restored from an older backup does not get the vote.
 
-use super::Invariant;
 use super::restarted_in_time::are_healthy;
+use super::{Invariant, InvariantError};
 use crate::fact::{Fact, Scene};
 use crate::machine::clock::MS;
 use consensus::io::WitnessVote;
@@ -21,7 +21,7 @@ impl Invariant for WitnessAdvances {
         "witness_advances"
     }
 
-    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::BecameLeader { .. } => self.missing = None,
             Fact::Audit if scene.quorum_witness.is_steady => {
@@ -32,7 +32,9 @@ impl Invariant for WitnessAdvances {
                 self.missing.take_if(|(index, _)| *index <= free_after);
                 let (index, since) = *self.missing.get_or_insert((scene.state.index(), scene.now));
                 if scene.now > since + LIMIT_MS * MS {
-                    return Err(format!("the vote is free after {free_after}, a minute after {index} was committed"));
+                    return Err(InvariantError(format!(
+                        "the vote is free after {free_after}, a minute after {index} was committed"
+                    )));
                 }
             }
             _ => {}

@@ -3,7 +3,7 @@
 //! the witness is.
 
 use super::restarted_in_time::are_healthy;
-use super::{Invariant, name_of};
+use super::{Invariant, InvariantError, name_of};
 use crate::event::ServiceId;
 use crate::fact::{Fact, Scene};
 use crate::faults::lasting::LastingFault;
@@ -44,7 +44,7 @@ impl Invariant for WitnessFailover {
         "witness_failover"
     }
 
-    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::Audit if scene.quorum_witness.is_steady => {
                 if !is_settled(scene) {
@@ -81,12 +81,15 @@ impl Failover {
         }
     }
 
-    fn check(&mut self, scene: &Scene<'_>) -> Result<(), String> {
+    fn check(&mut self, scene: &Scene<'_>) -> Result<(), InvariantError> {
         let (kind, waited_ms) = (self.kind, (scene.now - self.since) / MS);
         if let Some((node, _)) =
             self.survivor.filter(|(node, service_id)| scene.computers[node].service_id() != *service_id)
         {
-            return Err(format!("{} has lost its lease {waited_ms} ms after {kind:?} of the other", name_of(node)));
+            return Err(InvariantError(format!(
+                "{} has lost its lease {waited_ms} ms after {kind:?} of the other",
+                name_of(node)
+            )));
         }
         if waited_ms < IN_FLIGHT_MS {
             self.index = scene.state.index();
@@ -100,7 +103,9 @@ impl Failover {
         if waited_ms > LIMIT_MS + WITNESS_CALLS * scene.quorum_witness.latency_ms
             && !(commits && is_removed && is_served)
         {
-            return Err(format!("no node goes on with the witness {waited_ms} ms after {kind:?} of one"));
+            return Err(InvariantError(format!(
+                "no node goes on with the witness {waited_ms} ms after {kind:?} of one"
+            )));
         }
         Ok(())
     }

@@ -1,7 +1,7 @@
 //! A cluster that has had a working witness is without one only while the administrator replaces it. A mistyped share
 //! does not remove the witness, and a share that hangs does not delay its successor.
 
-use super::Invariant;
+use super::{Invariant, InvariantError};
 use crate::fact::{Fact, Scene};
 use crate::machine::clock::MS;
 
@@ -21,7 +21,7 @@ impl Invariant for WitnessReplaced {
         "witness_replaced"
     }
 
-    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         if !matches!(fact, Fact::Audit) || !scene.quorum_witness.is_replaced {
             return Ok(());
         }
@@ -32,7 +32,7 @@ impl Invariant for WitnessReplaced {
         }
         match self.worked_at.map(|at| (scene.now - at) / MS) {
             Some(ms) if ms > LIMIT_MS + WITNESS_CALLS * scene.quorum_witness.latency_ms => {
-                Err(format!("no witness that answers has had a vote for {ms} ms"))
+                Err(InvariantError(format!("no witness that answers has had a vote for {ms} ms")))
             }
             _ => Ok(()),
         }

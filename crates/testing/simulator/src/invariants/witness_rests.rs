@@ -1,7 +1,7 @@
 //! Witness 1: while all nodes are healthy and connected, no node acquires the vote of the witness.
 
 use super::restarted_in_time::are_healthy;
-use super::{Invariant, name_of};
+use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
 use crate::machine::clock::MS;
 use model::NodeId;
@@ -19,7 +19,7 @@ impl Invariant for WitnessRests {
         "witness_rests"
     }
 
-    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
             Fact::Audit if scene.state.config().cluster.witness.is_some() => {
                 let nodes: Vec<NodeId> = scene.state.config().nodes.keys().copied().collect();
@@ -30,7 +30,10 @@ impl Invariant for WitnessRests {
             }
             Fact::WitnessTaken { node } if scene.now > self.healthy_since + SETTLE_TIME => {
                 let healthy_ms = (scene.now - self.healthy_since) / MS;
-                Err(format!("{} takes the witness's vote, and all have been well for {healthy_ms} ms", name_of(*node)))
+                Err(InvariantError(format!(
+                    "{} takes the witness's vote, and all have been well for {healthy_ms} ms",
+                    name_of(*node)
+                )))
             }
             _ => Ok(()),
         }

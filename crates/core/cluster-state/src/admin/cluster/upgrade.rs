@@ -13,6 +13,28 @@ use api::keys::{self, Object};
 use model::Message;
 use model::flags::UpgradeAction;
 use model::{NodeId, Refused, Value, Version, VersionRange, Win32Code, message};
+use std::fmt;
+
+/// Error for a program that cannot run at the cluster's functional level.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct UnsupportedLevel {
+    cluster: String,
+    version: Version,
+    program: VersionRange,
+}
+
+impl fmt::Display for UnsupportedLevel {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let UnsupportedLevel { cluster, version, program } = self;
+        write!(
+            f,
+            "the cluster {cluster} runs at functional level {version}, and this program can run {program}: install the \
+             version of the program that the other nodes have"
+        )
+    }
+}
+
+impl std::error::Error for UnsupportedLevel {}
 
 /// The upgrade that the versions of the nodes allow.
 enum UpgradePath {
@@ -164,18 +186,13 @@ impl State {
         self.config.cluster.version
     }
 
-    /// Checks that a program which supports the versions `program` can run this state. The error is a message for the
-    /// administrator.
-    pub fn check_runnable(&self, program: VersionRange) -> Result<(), String> {
+    /// Checks that a program which supports the versions `program` can run this state.
+    pub fn check_runnable(&self, program: VersionRange) -> Result<(), UnsupportedLevel> {
         let version = self.version();
         if !self.is_formed() || program.contains(version) {
             return Ok(());
         }
-        let name = &self.config.cluster.name;
-        Err(format!(
-            "the cluster {name} runs at functional level {version}, and this program can run {program}: install the version \
-             of the program that the other nodes have"
-        ))
+        Err(UnsupportedLevel { cluster: self.config.cluster.name.clone(), version, program })
     }
 
     /// Returns whether the nodes support different versions, known as mixed mode (policies 18.3).

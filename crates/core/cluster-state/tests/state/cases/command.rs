@@ -1,13 +1,14 @@
 //! Parses a step of a case into a command.
 
-use super::tokenizer::{Tokens, duration_ms, steps};
-use super::{checkpoints, descriptions, networks, services, sets, transactions, volumes};
+use super::tokenizer::{Tokens, duration_ms};
+use super::{checkpoints, descriptions, networks, registry, services, sets, transactions, volumes};
+use crate::case_error::CaseError;
 use crate::world::World;
 use api::keys::Object;
 use cluster_state::command::{
-    AffinityCommand, BatchStep, ClusterCommand, Command, Digest, DownCause, FaultDomainCommand, GroupCommand,
-    GroupSetCommand, LogCommand, MemberCommand, NetworkCommand, NewNode, NodeCommand, PropertyChange, PropertyScope,
-    RegistryCommand, ReportStatus, ResourceCommand, ResourceTypeCommand,
+    AffinityCommand, ClusterCommand, Command, Digest, DownCause, FaultDomainCommand, GroupCommand, GroupSetCommand,
+    LogCommand, MemberCommand, NetworkCommand, NewNode, NodeCommand, PropertyChange, PropertyScope, ReportStatus,
+    ResourceCommand, ResourceTypeCommand,
 };
 use cluster_state::runtime::cluster::comparison::{PARTS, part_of};
 use model::ObjectKind;
@@ -17,7 +18,7 @@ use model::{
 };
 use state_fixture::new_node;
 
-type Parsed<T = Command> = Result<T, String>;
+pub(crate) type Parsed<T = Command> = Result<T, CaseError>;
 
 /// Resource type used when a step names none.
 const DEFAULT_TYPE: &str = "Generic Application";
@@ -97,10 +98,10 @@ pub(crate) fn parse_request(world: &mut World, first: &str, tokens: &mut Tokens)
             Ok(Command::Group(GroupCommand::SetPreferredOwners { group, nodes: tokens.rest() }))
         }
         "depend" | "undepend" | "depends" | "allow" | "disallow" | "change-group" => relate(first, tokens),
-        "reg" => registry(tokens),
-        "batch" => batch(tokens),
+        "reg" => registry::parse(tokens),
+        "batch" => registry::batch(tokens),
         "together" => transactions::parse(world, tokens),
-        other => Err(format!("no step begins with {other:?}")),
+        other => Err(CaseError(format!("no step begins with {other:?}"))),
     }
 }
 
@@ -161,7 +162,7 @@ fn node(world: &mut World, tokens: &mut Tokens) -> Parsed<LogCommand> {
         }
         "released" => released(world, world.node(&name)?, tokens)?,
         "hand-over" | "handed-over" => hand_over(world, world.node(&name)?, &what, tokens)?,
-        other => return Err(format!("a node does not {other:?}")),
+        other => return Err(CaseError(format!("a node does not {other:?}"))),
     };
     Ok(LogCommand::Member(command))
 }
@@ -174,7 +175,7 @@ fn digest(world: &World, node: NodeId, tokens: &mut Tokens) -> Parsed<MemberComm
     let mut parts = vec![7; PARTS];
     if tokens.accept("other") {
         for group in tokens.rest() {
-            let group = world.state.resolve_group(&group).map_err(|refused| refused.to_string())?;
+            let group = world.state.resolve_group(&group).map_err(CaseError::new)?;
             parts[part_of(&Object::Group(group).path())] = 8;
         }
     }
@@ -265,7 +266,8 @@ fn create_type(tokens: &mut Tokens) -> Parsed {
     let name = tokens.next("a name")?;
     let display_name = tokens.value_after("display")?.unwrap_or_else(|| name.clone());
     let dll_name = tokens.value_after("dll")?.unwrap_or_else(|| "library".into());
-    let number = |text: Option<String>| text.map_or(Ok(0), |text| text.parse()).map_err(|_| "not a number".to_owned());
+    let number =
+        |text: Option<String>| text.map_or(Ok(0), |text| text.parse()).map_err(|_| CaseError::new("not a number"));
     let looks_alive_ms = number(tokens.value_after("looks-alive")?)?;
     let is_alive_ms = number(tokens.value_after("is-alive")?)?;
     Ok(Command::ResourceType(ResourceTypeCommand::Create { name, display_name, dll_name, looks_alive_ms, is_alive_ms }))
@@ -288,13 +290,13 @@ fn report(world: &World, tokens: &mut Tokens) -> Parsed<LogCommand> {
         "unhealthy" => ReportStatus::Health { good: false },
         "healthy" => ReportStatus::Health { good: true },
         "saved" => ReportStatus::Saved,
-        other => return Err(format!("no status is called {other:?}")),
+        other => return Err(CaseError(format!("no status is called {other:?}"))),
     };
     let mut reports = world.report(resource, status)?;
     const KEYWORDS: [&str; 6] = ["code", "from", "earlier-life", "epoch", "attempt", "sequence"];
     let report = &mut reports.reports[0];
     report.message = tokens.take_until(&KEYWORDS).join(" ");
-    let number = |text: String| text.parse::<u64>().map_err(|_| format!("not a number: {text}"));
+    let number = |text: String| text.parse::<u64>().map_err(|_| CaseError(format!("not a number: {text}")));
     if let Some(code) = tokens.value_after("code")? {
         report.code = number(code)? as u32;
     }
@@ -341,7 +343,7 @@ fn operate(verb: &str, tokens: &mut Tokens) -> Parsed {
         ("maintain", "resource") => Command::Resource(ResourceCommand::SetMaintenance { resource: name, on: true }),
         ("unmaintain", "resource") => Command::Resource(ResourceCommand::SetMaintenance { resource: name, on: false }),
         ("fail", "resource") => Command::Resource(ResourceCommand::Fail { resource: name }),
-        _ => return Err(format!("{verb} does not work on a {kind}")),
+        _ => return Err(CaseError(format!("{verb} does not work on a {kind}"))),
     };
     Ok(command)
 }
@@ -351,7 +353,7 @@ fn number_after(tokens: &mut Tokens, keyword: &str) -> Parsed<u32> {
     let Some(text) = tokens.value_after(keyword)? else { return Ok(0) };
     match value(None, &text)? {
         Value::Dword(number) => Ok(number),
-        _ => Err(format!("not a number: {text}")),
+        _ => Err(CaseError(format!("not a number: {text}"))),
     }
 }
 
@@ -375,7 +377,7 @@ fn rename_or_delete(verb: &str, tokens: &mut Tokens) -> Parsed {
         ("rename", "resource") => {
             Command::Resource(ResourceCommand::Rename { resource: name, name: tokens.next("a new name")? })
         }
-        _ => return Err(format!("{verb} does not work on a {kind}")),
+        _ => return Err(CaseError(format!("{verb} does not work on a {kind}"))),
     };
     Ok(command)
 }
@@ -404,7 +406,7 @@ fn set(world: &World, has_values: bool, tokens: &mut Tokens) -> Parsed {
         "interface" => Command::Network(NetworkCommand::SetInterfaceProperties { interface: name, scope, changes }),
         "type" => Command::ResourceType(ResourceTypeCommand::SetProperties { type_name: name, scope, changes }),
         "group-set" => Command::GroupSet(GroupSetCommand::SetProperties { set: name, scope, changes }),
-        other => return Err(format!("a {other} has no properties")),
+        other => return Err(CaseError(format!("a {other} has no properties"))),
     };
     Ok(command)
 }
@@ -422,7 +424,7 @@ pub(crate) fn kind(word: &str) -> Parsed<ObjectKind> {
         "network" => ObjectKind::Network,
         "interface" => ObjectKind::NetworkInterface,
         "type" => ObjectKind::ResourceType,
-        other => return Err(format!("a {other} has no properties")),
+        other => return Err(CaseError(format!("a {other} has no properties"))),
     })
 }
 
@@ -443,11 +445,15 @@ fn table(world: &World, scope: PropertyScope, kind: &str, name: &str) -> Option<
 /// property's syntax decides; for an unknown property a number is a DWORD and anything else is text.
 pub(crate) fn value(row: Option<&Property>, text: &str) -> Parsed<Value> {
     let number = |digits: &str| match digits.strip_prefix("0x") {
-        Some(hexadecimal) => u64::from_str_radix(hexadecimal, 16).map_err(|_| format!("not a number: {digits}")),
-        None => digits.parse::<u64>().map_err(|_| format!("not a number: {digits}")),
+        Some(hexadecimal) => {
+            u64::from_str_radix(hexadecimal, 16).map_err(|_| CaseError(format!("not a number: {digits}")))
+        }
+        None => digits.parse::<u64>().map_err(|_| CaseError(format!("not a number: {digits}"))),
     };
     let dword = |digits: &str| {
-        number(digits).and_then(|n| u32::try_from(n).map_err(|_| format!("not a DWORD: {digits}"))).map(Value::Dword)
+        number(digits)
+            .and_then(|n| u32::try_from(n).map_err(|_| CaseError(format!("not a DWORD: {digits}"))))
+            .map(Value::Dword)
     };
     let list = |text: &str| Value::MultiSz(text.split(',').filter(|s| !s.is_empty()).map(str::to_owned).collect());
     if let Some((prefix, rest)) = text.split_once(':') {
@@ -472,13 +478,13 @@ pub(crate) fn value(row: Option<&Property>, text: &str) -> Parsed<Value> {
     }
 }
 
-fn bytes(hexadecimal: &str) -> Parsed<Vec<u8>> {
+pub(crate) fn bytes(hexadecimal: &str) -> Parsed<Vec<u8>> {
     let digits: Vec<char> = hexadecimal.chars().collect();
     digits
         .chunks(2)
         .map(|pair| u8::from_str_radix(&pair.iter().collect::<String>(), 16))
         .collect::<Result<_, _>>()
-        .map_err(|_| format!("not bytes in hexadecimal: {hexadecimal}"))
+        .map_err(|_| CaseError(format!("not bytes in hexadecimal: {hexadecimal}")))
 }
 
 /// `affinity NAME is KIND [enabled] [for GROUP ...]`, `affinity NAME add|remove GROUP`, `affinity NAME delete`
@@ -497,7 +503,7 @@ fn affinity(world: &mut World, tokens: &mut Tokens) -> Parsed {
         "add" => AffinityCommand::AddGroup { rule: name, group: tokens.next("a group")? },
         "remove" => AffinityCommand::RemoveGroup { rule: name, group: tokens.next("a group")? },
         "delete" => AffinityCommand::Delete { rule: name },
-        other => return Err(format!("a rule does not {other:?}")),
+        other => return Err(CaseError(format!("a rule does not {other:?}"))),
     };
     Ok(Command::Affinity(command))
 }
@@ -521,7 +527,7 @@ fn fault_domain(world: &mut World, tokens: &mut Tokens) -> Parsed {
         }
         "rename" => FaultDomainCommand::Rename { domain: name, name: tokens.next("a new name")? },
         "remove" => FaultDomainCommand::Remove { domain: name },
-        other => return Err(format!("a fault domain does not {other:?}")),
+        other => return Err(CaseError(format!("a fault domain does not {other:?}"))),
     };
     Ok(Command::FaultDomain(command))
 }
@@ -530,7 +536,8 @@ fn fault_domain(world: &mut World, tokens: &mut Tokens) -> Parsed {
 /// `change-group A to GROUP`
 fn relate(verb: &str, tokens: &mut Tokens) -> Parsed {
     let resource = tokens.next("a resource")?;
-    let mut value_after = |keyword: &str| tokens.value_after(keyword)?.ok_or_else(|| format!("{keyword} is missing"));
+    let mut value_after =
+        |keyword: &str| tokens.value_after(keyword)?.ok_or_else(|| CaseError(format!("{keyword} is missing")));
     let command = match verb {
         "depend" => ResourceCommand::AddDependency { resource, provider: value_after("on")? },
         "undepend" => ResourceCommand::RemoveDependency { resource, provider: value_after("from")? },
@@ -540,68 +547,4 @@ fn relate(verb: &str, tokens: &mut Tokens) -> Parsed {
         _ => ResourceCommand::SetDependencies { resource, expression: tokens.next("an expression")? },
     };
     Ok(Command::Resource(command))
-}
-
-/// `reg create|delete|delete-tree PATH`, `reg set PATH NAME VALUE`, `reg unset|unset-existing PATH NAME`,
-/// `reg secure PATH HEX|none [parts N]`
-fn registry(tokens: &mut Tokens) -> Parsed {
-    let what = tokens.next("what to do with the registry")?;
-    let path = tokens.next("a path")?;
-    let command = match what.as_str() {
-        "create" => RegistryCommand::CreateKey { path },
-        "delete" => RegistryCommand::DeleteKey { path, tree: false },
-        "delete-tree" => RegistryCommand::DeleteKey { path, tree: true },
-        "set" => {
-            let name = tokens.next("a name")?;
-            RegistryCommand::SetValue { path, name, value: value(None, &tokens.next("a value")?)? }
-        }
-        "unset" => RegistryCommand::DeleteValue { path, name: tokens.next("a name")?, must_exist: false },
-        "unset-existing" => RegistryCommand::DeleteValue { path, name: tokens.next("a name")?, must_exist: true },
-        "secure" => {
-            let text = tokens.next("a descriptor")?;
-            let descriptor = if text == "none" { None } else { Some(bytes(&text)?.into()) };
-            let parts =
-                tokens.value_after("parts")?.map_or(Ok(15), |text| text.parse()).map_err(|_| "parts is a number")?;
-            RegistryCommand::SetSecurity { path, descriptor, parts }
-        }
-        other => return Err(format!("the registry does not {other:?}")),
-    };
-    Ok(Command::Registry(command))
-}
-
-/// `batch ROOT STEP, STEP, ...` with the steps `create KEY`, `delete KEY`, `set NAME VALUE`, `unset NAME`, `if NAME
-/// exists|missing`, `if NAME =|!=|>|< VALUE`, `if-key KEY exists|missing`
-fn batch(tokens: &mut Tokens) -> Parsed {
-    let root = tokens.next("a root")?;
-    let steps = steps(tokens.rest()).into_iter().map(batch_step).collect::<Result<_, _>>()?;
-    Ok(Command::Registry(RegistryCommand::Batch { root, steps }))
-}
-
-fn batch_step(mut tokens: Tokens) -> Parsed<BatchStep> {
-    let what = tokens.next("a step")?;
-    let name = tokens.next("a name")?;
-    let step = match what.as_str() {
-        "create" => BatchStep::CreateKey { path: name },
-        "delete" => BatchStep::DeleteKey { path: name },
-        "set" => BatchStep::SetValue { name, value: value(None, &tokens.next("a value")?)? },
-        "unset" => BatchStep::DeleteValue { name },
-        "if-key" if tokens.accept("exists") => BatchStep::KeyExists { path: name },
-        "if-key" if tokens.accept("missing") => BatchStep::KeyNotExists { path: name },
-        "if" if tokens.accept("exists") => BatchStep::ValueExists { name },
-        "if" if tokens.accept("missing") => BatchStep::ValueNotExists { name },
-        "if" => {
-            let relation = tokens.next("a relation")?;
-            let value = value(None, &tokens.next("a value")?)?;
-            match relation.as_str() {
-                "=" => BatchStep::ValueEquals { name, value },
-                "!=" => BatchStep::ValueNotEquals { name, value },
-                ">" => BatchStep::ValueGreater { name, value },
-                "<" => BatchStep::ValueLess { name, value },
-                other => return Err(format!("no relation is written {other:?}")),
-            }
-        }
-        other => return Err(format!("a batch does not {other:?}")),
-    };
-    tokens.expect_end()?;
-    Ok(step)
 }

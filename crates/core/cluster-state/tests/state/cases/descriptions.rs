@@ -2,12 +2,13 @@
 
 use super::command::value;
 use super::tokenizer::Tokens;
+use crate::case_error::CaseError;
 use crate::world::World;
 use cluster_state::command::{Description, MemberCommand};
 use model::{Attempt, NodeId, property};
 
 /// `describes RESOURCE [earlier-life] [attempt N] [code N] TEXT [PROPERTY VALUE ...]`
-pub(crate) fn describes(world: &World, node: NodeId, tokens: &mut Tokens) -> Result<MemberCommand, String> {
+pub(crate) fn describes(world: &World, node: NodeId, tokens: &mut Tokens) -> Result<MemberCommand, CaseError> {
     let resource = world.resource(&tokens.next("a resource")?)?;
     let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
     let attempt = match tokens.value_after("attempt")? {

@@ -2,6 +2,7 @@
 
 use super::tokenizer::Tokens;
 use super::transcript::{Named, name_transition, transition};
+use crate::case_error::CaseError;
 use crate::world::World;
 use cluster_state::State;
 use cluster_state::command::{Adapter, LogCommand, MemberCommand};
@@ -24,31 +25,33 @@ pub(crate) struct InterfaceSummary {
 }
 
 /// `adapters NODE [earlier-life] NAME=ADDRESS/PREFIX,...[+down][+dhcp] ...`: all adapters of the node.
-pub(crate) fn adapters(world: &World, tokens: &mut Tokens) -> Result<LogCommand, String> {
+pub(crate) fn adapters(world: &World, tokens: &mut Tokens) -> Result<LogCommand, CaseError> {
     let node = world.node(&tokens.next("a node")?)?;
     let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
-    let adapters = tokens.rest().iter().map(|text| adapter(text)).collect::<Result<Vec<Adapter>, String>>()?;
+    let adapters = tokens.rest().iter().map(|text| adapter(text)).collect::<Result<Vec<Adapter>, CaseError>>()?;
     Ok(LogCommand::Member(MemberCommand::Adapters { node, incarnation, adapters }))
 }
 
 /// `unreached NODE [INTERFACE ...]`: all interfaces that the node cannot reach.
-pub(crate) fn unreached(world: &World, tokens: &mut Tokens) -> Result<LogCommand, String> {
+pub(crate) fn unreached(world: &World, tokens: &mut Tokens) -> Result<LogCommand, CaseError> {
     let node = world.node(&tokens.next("a node")?)?;
     let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
     let id = |name: &String| {
         let interfaces = world.state.config().interfaces.values();
         let found = interfaces.into_iter().find(|interface| interface.name == *name).map(|interface| interface.id);
-        found.ok_or_else(|| format!("there is no interface {name:?}"))
+        found.ok_or_else(|| CaseError(format!("there is no interface {name:?}")))
     };
-    let interfaces = tokens.rest().iter().map(id).collect::<Result<Vec<NetInterfaceId>, String>>()?;
+    let interfaces = tokens.rest().iter().map(id).collect::<Result<Vec<NetInterfaceId>, CaseError>>()?;
     Ok(LogCommand::Member(MemberCommand::UnreachableInterfaces { node, incarnation, interfaces }))
 }
 
-fn adapter(text: &str) -> Result<Adapter, String> {
-    let (name, rest) = text.split_once('=').ok_or_else(|| format!("an adapter is written NAME=SUBNET, not {text}"))?;
+fn adapter(text: &str) -> Result<Adapter, CaseError> {
+    let (name, rest) =
+        text.split_once('=').ok_or_else(|| CaseError(format!("an adapter is written NAME=SUBNET, not {text}")))?;
     let mut parts = rest.split('+');
     let addresses = parts.next().unwrap_or("").split(',').filter(|address| !address.is_empty());
-    let addresses = addresses.map(|address| address.parse::<Subnet>().map_err(|_| format!("no subnet: {address}")));
+    let addresses =
+        addresses.map(|address| address.parse::<Subnet>().map_err(|_| CaseError(format!("no subnet: {address}"))));
     let mut adapter = Adapter {
         name: name.into(),
         id: format!("id-of-{name}"),
@@ -60,7 +63,7 @@ fn adapter(text: &str) -> Result<Adapter, String> {
         match word {
             "down" => adapter.ready = false,
             "dhcp" => adapter.dhcp = true,
-            other => return Err(format!("an adapter is not {other:?}")),
+            other => return Err(CaseError(format!("an adapter is not {other:?}"))),
         }
     }
     Ok(adapter)

@@ -3,6 +3,7 @@
 //! The first line of every case cites what it tests: `# policies 5.2, 9.3: ...` with numbers from `cases/rules.txt`, or
 //! a page of docs/decisions (`leases 9`, `decisions 0011`).
 
+use crate::case_error::CaseError;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::path::Path;
@@ -28,7 +29,7 @@ struct Section {
 const INDENT: &str = "      ";
 
 /// Parses `rules.txt`. Fails on a duplicate number, or one that does not start with the number of its section.
-fn sections(text: &str) -> Result<Vec<Section>, String> {
+fn sections(text: &str) -> Result<Vec<Section>, CaseError> {
     let mut sections: Vec<Section> = Vec::new();
     let mut known = BTreeMap::new();
     for line in text.lines().filter(|line| !line.starts_with("# ") && !line.trim().is_empty()) {
@@ -39,18 +40,21 @@ fn sections(text: &str) -> Result<Vec<Section>, String> {
         }
         if let Some(more) = line.strip_prefix(INDENT) {
             let rule = sections.last_mut().and_then(|section| section.rules.last_mut());
-            let chosen = &mut rule.ok_or_else(|| format!("rules.txt: no rule above: {line}"))?.chosen;
+            let chosen = &mut rule.ok_or_else(|| CaseError(format!("rules.txt: no rule above: {line}")))?.chosen;
             *chosen = format!("{chosen} {}", more.trim()).trim().to_owned();
             continue;
         }
-        let (number, sentence) = line.split_once("  ").ok_or_else(|| format!("rules.txt: no rule: {line}"))?;
-        let section = sections.last_mut().ok_or_else(|| format!("rules.txt: {number} is in no section"))?;
+        let (number, sentence) =
+            line.split_once("  ").ok_or_else(|| CaseError(format!("rules.txt: no rule: {line}")))?;
+        let section = sections.last_mut().ok_or_else(|| CaseError(format!("rules.txt: {number} is in no section")))?;
         let section_number = section.heading.split(' ').next().unwrap_or("");
         if number.split('.').next() != Some(section_number) {
-            return Err(format!("rules.txt: {number} stands in section {section_number}"));
+            return Err(CaseError(format!("rules.txt: {number} stands in section {section_number}")));
         }
         if known.insert(number, ()).is_some() {
-            return Err(format!("rules.txt: {number} twice; the next free number of the section is the one to take"));
+            return Err(CaseError(format!(
+                "rules.txt: {number} twice; the next free number of the section is the one to take"
+            )));
         }
         let (documented, chosen) = match sentence.strip_suffix(" ?") {
             Some(sentence) => ("", sentence),
@@ -62,7 +66,7 @@ fn sections(text: &str) -> Result<Vec<Section>, String> {
 }
 
 /// Returns the numbered rules that a case cites in its first line.
-fn cited(first_line: &str) -> Result<Vec<String>, String> {
+fn cited(first_line: &str) -> Result<Vec<String>, CaseError> {
     let head = first_line.strip_prefix("# ").and_then(|line| line.split_once(": "));
     let (head, _) = head.ok_or("the first line is `# policies <number>, ...: what is shown`")?;
     let mut numbers = Vec::new();
@@ -75,12 +79,12 @@ fn cited(first_line: &str) -> Result<Vec<String>, String> {
         }
         match source {
             "policies" if cited.split('.').count() == 2 => numbers.push(cited.to_owned()),
-            "policies" => return Err(format!("\"{cited}\" is no number of rules.txt such as 5.2")),
+            "policies" => return Err(CaseError(format!("\"{cited}\" is no number of rules.txt such as 5.2"))),
             "" => {
-                return Err(format!(
+                return Err(CaseError(format!(
                     "\"{part}\" is nothing that a case can cite: policies, {}",
                     OTHER_SOURCES.join(", ")
-                ));
+                )));
             }
             _ => {}
         }
@@ -93,7 +97,7 @@ fn cited(first_line: &str) -> Result<Vec<String>, String> {
 pub(crate) fn check(cases: &[(String, String)], rules: &str, docs: &Path, update: bool) -> Vec<String> {
     let sections = match sections(rules) {
         Ok(sections) => sections,
-        Err(problem) => return vec![problem],
+        Err(problem) => return vec![problem.to_string()],
     };
     let rules = sections.iter().flat_map(|section| &section.rules);
     let mut case_counts: BTreeMap<&str, usize> = rules.map(|rule| (rule.number.as_str(), 0)).collect();

@@ -7,6 +7,7 @@ use super::sets;
 use super::tokenizer::{Tokens, duration_ms, split};
 use super::transactions;
 use super::transcript::{self, Summary};
+use crate::case_error::CaseError;
 use crate::invariants;
 use crate::world::World;
 use cluster_state::State;
@@ -15,7 +16,7 @@ use cluster_state::runtime::Failback;
 use model::ObjectKind;
 use model::RequestId;
 
-pub(crate) fn run(text: &str) -> Result<String, String> {
+pub(crate) fn run(text: &str) -> Result<String, CaseError> {
     if !text.starts_with("# ") {
         return Err("a case begins with a comment that names its rule".into());
     }
@@ -28,11 +29,12 @@ pub(crate) fn run(text: &str) -> Result<String, String> {
         if step == "---" {
             in_setup = false;
         } else if !step.is_empty() && !step.starts_with('#') {
-            let response = run_step(&mut world, step).map_err(|problem| format!("line {}: {problem}", number + 1))?;
+            let response =
+                run_step(&mut world, step).map_err(|problem| CaseError(format!("line {}: {problem}", number + 1)))?;
             if !in_setup {
                 output.extend(response.into_iter().map(|line| format!("-> {line}")));
             } else if let Some(refusal) = response.iter().find(|line| line.starts_with("refused")) {
-                return Err(format!("line {}: setting the scene was {refusal}", number + 1));
+                return Err(CaseError(format!("line {}: setting the scene was {refusal}", number + 1)));
             }
         }
     }
@@ -40,7 +42,7 @@ pub(crate) fn run(text: &str) -> Result<String, String> {
     Ok(output.join("\n") + "\n")
 }
 
-pub(crate) fn run_step(world: &mut World, step: &str) -> Result<Vec<String>, String> {
+pub(crate) fn run_step(world: &mut World, step: &str) -> Result<Vec<String>, CaseError> {
     let mut tokens = Tokens::new(split(step)?);
     if let Some(time) = tokens.value_after("at")? {
         let ms = duration_ms(time.strip_prefix('+').ok_or("a time begins with +")?)?;
@@ -72,7 +74,7 @@ pub(crate) fn run_step(world: &mut World, step: &str) -> Result<Vec<String>, Str
         }
         "level" => {
             let level = tokens.next("a level")?;
-            world.version = sets::version(&level).ok_or_else(|| format!("no level: {level}"))?;
+            world.version = sets::version(&level).ok_or_else(|| CaseError(format!("no level: {level}")))?;
             Vec::new()
         }
         "others" => {
@@ -91,7 +93,7 @@ pub(crate) fn run_step(world: &mut World, step: &str) -> Result<Vec<String>, Str
         }
         "forced-quorum" => world.force_quorum().map(|()| Vec::new())?,
         "snapshot" => {
-            world.state = State::from_image(world.state.to_image()).map_err(|damage| damage.to_string())?;
+            world.state = State::from_image(world.state.to_image()).map_err(CaseError::new)?;
             Vec::new()
         }
         "show" => return show(world, &mut tokens),
@@ -107,29 +109,29 @@ pub(crate) fn run_step(world: &mut World, step: &str) -> Result<Vec<String>, Str
 }
 
 /// Runs a step that is a command.
-fn apply(world: &mut World, step: &str, first: &str, tokens: &mut Tokens) -> Result<Vec<String>, String> {
-    let command = command::parse(world, first, tokens).map_err(|problem| format!("{step}: {problem}"))?;
+fn apply(world: &mut World, step: &str, first: &str, tokens: &mut Tokens) -> Result<Vec<String>, CaseError> {
+    let command = command::parse(world, first, tokens).map_err(|problem| CaseError(format!("{step}: {problem}")))?;
     tokens.expect_end()?;
     let outcome = world.apply(command);
     if let Some(Err(refusal)) = &outcome.reply
         && let Some(problem) = next_command::failure(&world.state, &refusal.next)
     {
-        return Err(format!("{step}: {refusal}; {problem}"));
+        return Err(CaseError(format!("{step}: {refusal}; {problem}")));
     }
     Ok(transcript::reply(&outcome))
 }
 
 /// Forms a cluster of these nodes, numbered from 1, all down.
-fn form(world: &mut World, names: Vec<String>) -> Result<(), String> {
+fn form(world: &mut World, names: Vec<String>) -> Result<(), CaseError> {
     let command = world.form("C", names);
     match world.apply(command).reply {
         Some(Ok(_)) => Ok(()),
-        other => Err(format!("the cluster was not formed: {other:?}")),
+        other => Err(CaseError(format!("the cluster was not formed: {other:?}"))),
     }
 }
 
 /// Joins a new incarnation of each named node.
-fn up(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
+fn up(world: &mut World, tokens: &mut Tokens) -> Result<(), CaseError> {
     let names = tokens.take_until(&["versions"]);
     let versions = sets::versions(tokens)?;
     for name in names {
@@ -144,7 +146,7 @@ fn up(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
 }
 
 /// `chain NAME LENGTH in GROUP`: creates NAME-0 to NAME-LENGTH, each depending on the previous one.
-fn chain(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
+fn chain(world: &mut World, tokens: &mut Tokens) -> Result<(), CaseError> {
     let name = tokens.next("a name")?;
     let length: u32 = tokens.next("a length")?.parse().map_err(|_| "a length is a number")?;
     let group = tokens.value_after("in")?.ok_or("a chain is `in GROUP`")?;
@@ -158,7 +160,7 @@ fn chain(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
             let first = tokens.next("a step")?;
             let command = command::parse(world, &first, &mut tokens)?;
             if let Some(Err(refusal)) = world.apply(command).reply {
-                return Err(format!("{step}: {refusal}"));
+                return Err(CaseError(format!("{step}: {refusal}")));
             }
         }
     }
@@ -166,7 +168,7 @@ fn chain(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
 }
 
 /// `others NUMBER`: applies that many unrelated requests.
-fn others(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
+fn others(world: &mut World, tokens: &mut Tokens) -> Result<(), CaseError> {
     let number: u128 = tokens.next("a number")?.parse().map_err(|_| "so many are a number")?;
     let first = 1_000_000 * u128::from(world.state.index());
     for request in first..first + number {
@@ -184,10 +186,10 @@ fn settle(world: &mut World) {
 }
 
 /// Sets the leader's wall clock to this time of the current day in this zone. It takes effect with the next entry.
-fn set_clock(world: &mut World, time: &str, zone_offset_s: i32) -> Result<(), String> {
+fn set_clock(world: &mut World, time: &str, zone_offset_s: i32) -> Result<(), CaseError> {
     const DAY_MS: i64 = 24 * 3_600_000;
-    let number = |text: &str| text.parse::<i64>().map_err(|_| format!("no time of day: {time}"));
-    let (hours, minutes) = time.split_once(':').ok_or_else(|| format!("no time of day: {time}"))?;
+    let number = |text: &str| text.parse::<i64>().map_err(|_| CaseError(format!("no time of day: {time}")));
+    let (hours, minutes) = time.split_once(':').ok_or_else(|| CaseError(format!("no time of day: {time}")))?;
     world.zone_offset_s = zone_offset_s;
     let target_ms = (number(hours)? * 60 + number(minutes)?) * 60_000;
     let shown_ms = (world.now_ms as i64 + world.wall_ahead_ms + i64::from(zone_offset_s) * 1_000).rem_euclid(DAY_MS);
@@ -196,7 +198,7 @@ fn set_clock(world: &mut World, time: &str, zone_offset_s: i32) -> Result<(), St
 }
 
 /// Parses a zone offset such as `+5h` or `-30min` into seconds.
-fn zone_s(text: &str) -> Result<i32, String> {
+fn zone_s(text: &str) -> Result<i32, CaseError> {
     let (sign, length) = match text.strip_prefix('-') {
         Some(length) => (-1, length),
         None => (1, text.strip_prefix('+').ok_or("a zone begins with + or -")?),
@@ -205,7 +207,7 @@ fn zone_s(text: &str) -> Result<i32, String> {
 }
 
 /// Advances time, applying a tick whenever a timer is due.
-fn wait(world: &mut World, ms: u64) -> Result<(), String> {
+fn wait(world: &mut World, ms: u64) -> Result<(), CaseError> {
     let end = world.now_ms + ms;
     while let Some(due) = world.state.next_due().filter(|due| due.0 <= end) {
         world.now_ms = world.now_ms.max(due.0);
@@ -219,7 +221,7 @@ fn wait(world: &mut World, ms: u64) -> Result<(), String> {
     Ok(())
 }
 
-fn show(world: &World, tokens: &mut Tokens) -> Result<Vec<String>, String> {
+fn show(world: &World, tokens: &mut Tokens) -> Result<Vec<String>, CaseError> {
     let state = &world.state;
     let lines = match tokens.next("what to show")?.as_str() {
         "group" => vec![show_group(world, &tokens.next("a group")?)?],
@@ -259,13 +261,13 @@ fn show(world: &World, tokens: &mut Tokens) -> Result<Vec<String>, String> {
                 subkeys.chain(key.values().map(|(name, value)| format!("{name} = {value:?}"))).collect()
             }
         },
-        other => return Err(format!("cannot show {other:?}")),
+        other => return Err(CaseError(format!("cannot show {other:?}"))),
     };
     tokens.expect_end()?;
     Ok(lines)
 }
 
-fn show_group(world: &World, name: &str) -> Result<String, String> {
+fn show_group(world: &World, name: &str) -> Result<String, CaseError> {
     let group = world.group(name)?;
     let runtime = world.state.group_runtime(group).ok_or("no such group")?;
     Ok(format!(
@@ -279,7 +281,7 @@ fn show_group(world: &World, name: &str) -> Result<String, String> {
 }
 
 /// Shows what the group waits for, with its StatusInformation bits.
-fn show_waiting(world: &World, name: &str) -> Result<String, String> {
+fn show_waiting(world: &World, name: &str) -> Result<String, CaseError> {
     let (group, state) = (world.group(name)?, &world.state);
     let bits = state.group_status_information(group);
     Ok(match state.waiting(group) {
@@ -290,7 +292,7 @@ fn show_waiting(world: &World, name: &str) -> Result<String, String> {
     })
 }
 
-fn show_failback(world: &World, name: &str) -> Result<String, String> {
+fn show_failback(world: &World, name: &str) -> Result<String, CaseError> {
     let (group, state) = (world.group(name)?, &world.state);
     let status = match state.group_runtime(group).and_then(|group| group.failback) {
         None => "does not go back",
@@ -301,7 +303,7 @@ fn show_failback(world: &World, name: &str) -> Result<String, String> {
     Ok(format!("{status}; it would go to {target}"))
 }
 
-fn show_resource(world: &World, name: &str) -> Result<String, String> {
+fn show_resource(world: &World, name: &str) -> Result<String, CaseError> {
     let runtime = world.state.resource_runtime(world.resource(name)?).ok_or("no such resource")?;
     Ok(format!(
         "{}, attempt {}, checkpoint {}, {} restarts counted, state sequence {}, code {}, \"{}\"",
@@ -315,7 +317,7 @@ fn show_resource(world: &World, name: &str) -> Result<String, String> {
     ))
 }
 
-fn show_wanted(world: &World, node: &str) -> Result<Vec<String>, String> {
+fn show_wanted(world: &World, node: &str) -> Result<Vec<String>, CaseError> {
     let resources = &world.state.config().resources;
     let wanted = world.state.assignments(world.node(node)?).into_iter().filter_map(|wanted| {
         let resource = resources.get(&wanted.resource).filter(|resource| !resource.core)?;
@@ -325,7 +327,7 @@ fn show_wanted(world: &World, node: &str) -> Result<Vec<String>, String> {
     Ok(wanted.collect())
 }
 
-fn show_start(world: &World, resource: &str) -> Result<Vec<String>, String> {
+fn show_start(world: &World, resource: &str) -> Result<Vec<String>, CaseError> {
     let Some(spec) = world.state.start_spec(world.resource(resource)?) else {
         return Ok(vec!["not to be started".into()]);
     };
@@ -373,11 +375,11 @@ fn show_members(world: &World) -> Vec<String> {
 }
 
 /// `property KIND [NAME] PROPERTY`, KIND as in `set`.
-fn show_property(world: &World, tokens: &mut Tokens) -> Result<String, String> {
+fn show_property(world: &World, tokens: &mut Tokens) -> Result<String, CaseError> {
     let kind = command::kind(&tokens.next("a kind of object")?)?;
     let name = if kind == ObjectKind::Cluster { String::new() } else { tokens.next("a name")? };
     let property = tokens.next("a property")?;
-    let listed = world.state.properties(kind, &name, PropertyScope::Common).map_err(|refusal| refusal.to_string())?;
+    let listed = world.state.properties(kind, &name, PropertyScope::Common).map_err(CaseError::new)?;
     let found = listed.into_iter().find(|listed| listed.name == property).ok_or("no such property")?;
     Ok(format!("{:?}", found.value))
 }

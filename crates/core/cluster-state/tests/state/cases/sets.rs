@@ -1,6 +1,7 @@
 //! Case syntax for group sets, group dependencies, versions, health faults and the vault.
 
 use super::tokenizer::Tokens;
+use crate::case_error::CaseError;
 use crate::world::World;
 use cluster_state::command::{
     ClusterCommand, Command, GroupCommand, GroupDependency, GroupSetCommand, LogCommand, VaultCommand,
@@ -9,13 +10,13 @@ use cluster_state::runtime::Readiness;
 use model::health::HealthFault;
 use model::{ClusterTime, GroupSetId, NodeKeys, Version, VersionRange};
 
-type Parsed<T = Command> = Result<T, String>;
+type Parsed<T = Command> = Result<T, CaseError>;
 
 /// `group-set NAME [with-id-of SET]`
 pub(crate) fn create(world: &mut World, tokens: &mut Tokens) -> Parsed {
     let name = tokens.next("a name")?;
     let of = tokens.value_after("with-id-of")?;
-    let of = of.map(|set| world.state.resolve_group_set(&set).map_err(|refusal| refusal.to_string())).transpose()?;
+    let of = of.map(|set| world.state.resolve_group_set(&set).map_err(CaseError::new)).transpose()?;
     let id = of.unwrap_or_else(|| GroupSetId(world.new_guid()));
     Ok(Command::GroupSet(GroupSetCommand::Create { id, name }))
 }
@@ -24,7 +25,8 @@ pub(crate) fn create(world: &mut World, tokens: &mut Tokens) -> Parsed {
 /// EXPRESSION`
 pub(crate) fn change(verb: &str, tokens: &mut Tokens) -> Parsed {
     let set = tokens.next("a group set")?;
-    let mut value_after = |keyword: &str| tokens.value_after(keyword)?.ok_or_else(|| format!("{keyword} is missing"));
+    let mut value_after =
+        |keyword: &str| tokens.value_after(keyword)?.ok_or_else(|| CaseError(format!("{keyword} is missing")));
     let command = match verb {
         "set-depend" => GroupSetCommand::AddDependency { set, provider: value_after("on")? },
         "set-undepend" => GroupSetCommand::RemoveDependency { set, provider: value_after("from")? },
@@ -61,8 +63,8 @@ pub(crate) fn create_availability_set(world: &mut World, tokens: &mut Tokens) ->
     }))
 }
 
-fn number(tokens: &mut Tokens) -> Result<u32, String> {
-    tokens.next("a number")?.parse().map_err(|_| "a number is meant".to_owned())
+fn number(tokens: &mut Tokens) -> Result<u32, CaseError> {
+    tokens.next("a number")?.parse().map_err(|_| CaseError::new("a number is meant"))
 }
 
 /// `group-depend A on [set] B`, `group-undepend A from [set] B`, `group-depends A EXPRESSION`
@@ -73,7 +75,7 @@ pub(crate) fn depend(verb: &str, tokens: &mut Tokens) -> Parsed {
         _ => {
             let (keyword, adds) = if verb == "group-depend" { ("on", true) } else { ("from", false) };
             if !tokens.accept(keyword) {
-                return Err(format!("{keyword} is missing"));
+                return Err(CaseError(format!("{keyword} is missing")));
             }
             let is_set = tokens.accept("set");
             let provider = tokens.next("a provider")?;
@@ -94,7 +96,7 @@ pub(crate) fn upgrade(tokens: &mut Tokens) -> Parsed {
         "clear" => return Ok(Command::Cluster(ClusterCommand::ClearUpgrade)),
         "check" => 1,
         "perform" => 2,
-        number => number.parse().map_err(|_| format!("not an action: {number}"))?,
+        number => number.parse().map_err(|_| CaseError(format!("not an action: {number}")))?,
     };
     Ok(Command::Cluster(ClusterCommand::Upgrade { action }))
 }
@@ -108,7 +110,7 @@ pub(crate) fn version(text: &str) -> Option<Version> {
 /// Parses the optional `versions 1..2.1` after a joining node.
 pub(crate) fn versions(tokens: &mut Tokens) -> Parsed<Option<VersionRange>> {
     let Some(text) = tokens.value_after("versions")? else { return Ok(None) };
-    let bad = || format!("versions are written 1..2.1, not {text}");
+    let bad = || CaseError(format!("versions are written 1..2.1, not {text}"));
     let (lowest, highest) = text.split_once("..").ok_or_else(bad)?;
     let range = version(lowest).zip(version(highest)).map(|(lowest, highest)| VersionRange { lowest, highest });
     range.map(Some).ok_or_else(bad)
@@ -163,7 +165,7 @@ pub(crate) fn fault(tokens: &mut Tokens) -> Parsed {
             ClusterCommand::AddHealthFault(fault)
         }
         "remove" => ClusterCommand::RemoveHealthFault { id },
-        other => return Err(format!("a fault is not to {other:?}")),
+        other => return Err(CaseError(format!("a fault is not to {other:?}"))),
     };
     Ok(Command::Cluster(command))
 }
@@ -171,8 +173,8 @@ pub(crate) fn fault(tokens: &mut Tokens) -> Parsed {
 /// `vault key NODE BYTE`, `vault keys NODE BYTE`, `vault generation N for NODE ...`, `vault wrap N for NODE BYTE`. A
 /// key is one byte repeated 32 times, a wrapped key 80 times.
 pub(crate) fn vault(world: &World, tokens: &mut Tokens) -> Parsed<LogCommand> {
-    let node_id = |name: &str| world.state.resolve_node(name).map_err(|refusal| refusal.to_string());
-    let number = |text: String| text.parse::<u32>().map_err(|_| format!("not a number: {text}"));
+    let node_id = |name: &str| world.state.resolve_node(name).map_err(CaseError::new);
+    let number = |text: String| text.parse::<u32>().map_err(|_| CaseError(format!("not a number: {text}")));
     let key = |byte: u32| vec![byte as u8; 32].into();
     let wrap = |byte: u32| vec![byte as u8; 80].into();
     let command = match tokens.next("what to do with the vault")?.as_str() {
@@ -198,7 +200,7 @@ pub(crate) fn vault(world: &World, tokens: &mut Tokens) -> Parsed<LogCommand> {
             let public = key(number(tokens.next("a byte")?)?);
             VaultCommand::Wrap { generation, node: node_id(&node)?, public, wrap: wrap(generation) }
         }
-        other => return Err(format!("the vault does not {other:?}")),
+        other => return Err(CaseError(format!("the vault does not {other:?}"))),
     };
     Ok(LogCommand::Vault(command))
 }

@@ -1,6 +1,8 @@
 //! Tokenizer for the lines of a case. Double quotes group a token; inside them, `\"` and `\\` are escapes.
 
-pub(crate) fn split(line: &str) -> Result<Vec<String>, String> {
+use crate::case_error::CaseError;
+
+pub(crate) fn split(line: &str) -> Result<Vec<String>, CaseError> {
     let mut tokens = Vec::new();
     let mut rest = line.chars().peekable();
     loop {
@@ -37,8 +39,8 @@ impl Tokens {
         Tokens { tokens: tokens.into() }
     }
 
-    pub(crate) fn next(&mut self, expected: &str) -> Result<String, String> {
-        self.tokens.pop_front().ok_or_else(|| format!("{expected} is missing"))
+    pub(crate) fn next(&mut self, expected: &str) -> Result<String, CaseError> {
+        self.tokens.pop_front().ok_or_else(|| CaseError(format!("{expected} is missing")))
     }
 
     pub(crate) fn try_next(&mut self) -> Option<String> {
@@ -55,7 +57,7 @@ impl Tokens {
     }
 
     /// If the next token is `keyword`, consumes it and returns the token after it.
-    pub(crate) fn value_after(&mut self, keyword: &str) -> Result<Option<String>, String> {
+    pub(crate) fn value_after(&mut self, keyword: &str) -> Result<Option<String>, CaseError> {
         if self.accept(keyword) { self.next(keyword).map(Some) } else { Ok(None) }
     }
 
@@ -69,8 +71,8 @@ impl Tokens {
         self.tokens.drain(..end).collect()
     }
 
-    pub(crate) fn expect_end(&self) -> Result<(), String> {
-        if self.tokens.is_empty() { Ok(()) } else { Err(format!("not understood: {:?}", self.tokens)) }
+    pub(crate) fn expect_end(&self) -> Result<(), CaseError> {
+        if self.tokens.is_empty() { Ok(()) } else { Err(CaseError(format!("not understood: {:?}", self.tokens))) }
     }
 }
 
@@ -91,14 +93,14 @@ pub(crate) fn steps(tokens: Vec<String>) -> Vec<Tokens> {
 }
 
 /// Parses a duration such as `500ms`, `3s`, `15min` or `1h`.
-pub(crate) fn duration_ms(text: &str) -> Result<u64, String> {
+pub(crate) fn duration_ms(text: &str) -> Result<u64, CaseError> {
     let digits = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
-    let number: u64 = text[..digits].parse().map_err(|_| format!("not a length of time: {text}"))?;
+    let number: u64 = text[..digits].parse().map_err(|_| CaseError(format!("not a length of time: {text}")))?;
     match &text[digits..] {
         "ms" => Ok(number),
         "s" => Ok(number * 1_000),
         "min" => Ok(number * 60_000),
         "h" => Ok(number * 3_600_000),
-        unit => Err(format!("not a unit of time: {unit:?} in {text}")),
+        unit => Err(CaseError(format!("not a unit of time: {unit:?} in {text}"))),
     }
 }

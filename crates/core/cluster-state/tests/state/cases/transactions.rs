@@ -2,13 +2,14 @@
 
 use super::command;
 use super::tokenizer::{Tokens, steps};
+use crate::case_error::CaseError;
 use crate::world::World;
 use api::history::{ChangedObject, ChangedValue, Fate};
 use cluster_state::command::{Command, Transaction};
 use model::Value;
 
 /// `together [seen N] STEP, STEP, ...`
-pub(crate) fn parse(world: &mut World, tokens: &mut Tokens) -> Result<Command, String> {
+pub(crate) fn parse(world: &mut World, tokens: &mut Tokens) -> Result<Command, CaseError> {
     let seen = tokens.value_after("seen")?.map(|number| number.parse()).transpose();
     let seen = seen.map_err(|_| "a change has a number")?;
     let mut commands = Vec::new();

@@ -95,7 +95,8 @@ impl EventLoop {
         if self.loop_state.hand_over.responder.is_none() {
             return; // Aborted in the meantime.
         }
-        match result.and_then(|versions| self.node.state().check_runnable(versions)) {
+        match result.and_then(|versions| self.node.state().check_runnable(versions).map_err(|error| error.to_string()))
+        {
             Ok(()) => {
                 let lease_ms = HAND_OVER_MS_MAX;
                 tracing::info!(program = %self.loop_state.hand_over.program.display(), "the service is to be replaced by this program");
