@@ -80,7 +80,7 @@ fn snapshot(index: u64, term: u64, bytes: usize) -> Snapshot {
     Snapshot { index, term, voters, data: Bytes::from(vec![index as u8; bytes]) }
 }
 
-fn entries_come_back(log: &mut impl Fixture) {
+fn entries_survive_a_restart(log: &mut impl Fixture) {
     let mut all = Vec::new();
     for number in 1..=10 {
         let new = entries(number * 3 - 1..number * 3 + 2, 1);
@@ -95,7 +95,7 @@ fn entries_come_back(log: &mut impl Fixture) {
     assert_eq!(log.restart().unwrap().entries, all);
 }
 
-fn kinds_and_odd_data_come_back(log: &mut impl Fixture) {
+fn entry_kinds_and_unusual_data_survive_a_restart(log: &mut impl Fixture) {
     let large = vec![0xa5; 300_000];
     let mut all = vec![entry(2, 1, b""), entry(3, 1, &large), entry(4, 1, &[0; 100])];
     all.push(LogEntry { kind: EntryKind::Voters, ..entry(5, 1, b"\x02\0\0\0\x01\0\0\0\x01") });
@@ -103,7 +103,7 @@ fn kinds_and_odd_data_come_back(log: &mut impl Fixture) {
     assert_eq!(log.restart().unwrap().entries, all);
 }
 
-fn a_group_is_written_in_order(log: &mut impl Fixture) {
+fn batches_are_written_in_order(log: &mut impl Fixture) {
     let group: Vec<Persist> =
         (0..50u64).map(|i| Persist { vote: Some(vote(i + 1)), ..batch(i + 1, entries(2 + i..3 + i, 1)) }).collect();
     log.write(&group).unwrap();
@@ -112,7 +112,7 @@ fn a_group_is_written_in_order(log: &mut impl Fixture) {
     assert_eq!((stored.vote, stored.entries), (vote(50), entries(2..52, 1)));
 }
 
-fn the_last_vote_counts(log: &mut impl Fixture) {
+fn latest_vote_is_restored(log: &mut impl Fixture) {
     log.write(&[Persist { vote: Some(vote(4)), ..batch(1, vec![]) }]).unwrap();
     log.write(&[batch(2, entries(2..4, 4))]).unwrap();
     assert_eq!(log.restart().unwrap().vote, vote(4));
@@ -121,7 +121,7 @@ fn the_last_vote_counts(log: &mut impl Fixture) {
 }
 
 /// Raft 5.3.
-fn later_entries_replace_earlier_ones(log: &mut impl Fixture) {
+fn conflicting_entries_are_overwritten(log: &mut impl Fixture) {
     log.write(&[batch(1, entries(2..12, 1))]).unwrap();
     log.write(&[batch(2, entries(7..9, 2)), batch(3, entries(8..10, 3))]).unwrap();
     let expected = [entries(2..7, 1), entries(7..8, 2), entries(8..10, 3)].concat();
@@ -130,7 +130,7 @@ fn later_entries_replace_earlier_ones(log: &mut impl Fixture) {
     assert_eq!(log.restart().unwrap().entries, entries(2..3, 4));
 }
 
-fn an_own_snapshot_keeps_some_entries_before_it(log: &mut impl Fixture) {
+fn local_snapshot_keeps_some_earlier_entries(log: &mut impl Fixture) {
     for number in 1..=200 {
         log.write(&[batch(number, entries(number * 10..number * 10 + 10, 1))]).unwrap();
     }
@@ -143,7 +143,7 @@ fn an_own_snapshot_keeps_some_entries_before_it(log: &mut impl Fixture) {
     assert!((900..1900).contains(&first), "{first}");
 }
 
-fn of_two_snapshots_the_newer_counts(log: &mut impl Fixture) {
+fn newer_snapshot_wins(log: &mut impl Fixture) {
     log.write(&[batch(1, entries(2..100, 1))]).unwrap();
     log.save_snapshot(&snapshot(40, 1, 10)).unwrap();
     log.save_snapshot(&snapshot(50, 1, 20)).unwrap();
@@ -156,14 +156,14 @@ fn of_two_snapshots_the_newer_counts(log: &mut impl Fixture) {
 
 /// The journal does not refer to the snapshot yet, so the node starts from the previous state and has all entries for
 /// it.
-fn a_snapshot_counts_from_the_next_write_on(log: &mut impl Fixture) {
+fn snapshot_takes_effect_with_the_next_write(log: &mut impl Fixture) {
     log.write(&[batch(1, entries(2..100, 1))]).unwrap();
     log.save_snapshot(&snapshot(40, 1, 10)).unwrap();
     let stored = log.restart().unwrap();
     assert_eq!((stored.snapshot, stored.entries), (None, entries(2..100, 1)));
 }
 
-fn a_leaders_snapshot_replaces_everything(log: &mut impl Fixture) {
+fn leader_snapshot_replaces_the_log(log: &mut impl Fixture) {
     log.write(&[batch(1, entries(2..100, 1))]).unwrap();
     log.save_snapshot(&snapshot(50, 1, 10)).unwrap();
     let installing =
@@ -178,7 +178,7 @@ fn a_leaders_snapshot_replaces_everything(log: &mut impl Fixture) {
     assert_eq!((stored.snapshot, stored.entries), (Some(snapshot(80, 2, 5000)), entries(81..84, 3)));
 }
 
-fn many_restarts_change_nothing(log: &mut impl Fixture) {
+fn repeated_restarts_change_nothing(log: &mut impl Fixture) {
     let mut expected = Vec::new();
     for run in 1..=20 {
         let new = entries(run * 2..run * 2 + 2, run);
@@ -213,14 +213,14 @@ impl NewLoaded for MemoryLog {
 }
 
 contract!(
-    entries_come_back,
-    kinds_and_odd_data_come_back,
-    a_group_is_written_in_order,
-    the_last_vote_counts,
-    later_entries_replace_earlier_ones,
-    an_own_snapshot_keeps_some_entries_before_it,
-    of_two_snapshots_the_newer_counts,
-    a_snapshot_counts_from_the_next_write_on,
-    a_leaders_snapshot_replaces_everything,
-    many_restarts_change_nothing,
+    entries_survive_a_restart,
+    entry_kinds_and_unusual_data_survive_a_restart,
+    batches_are_written_in_order,
+    latest_vote_is_restored,
+    conflicting_entries_are_overwritten,
+    local_snapshot_keeps_some_earlier_entries,
+    newer_snapshot_wins,
+    snapshot_takes_effect_with_the_next_write,
+    leader_snapshot_replaces_the_log,
+    repeated_restarts_change_nothing,
 );

@@ -169,7 +169,7 @@ fn assert_lost(log: &mut impl Fixture, text: &str) {
     }
 }
 
-fn a_first_start_is_told_from_a_loss(log: &mut impl Fixture) {
+fn first_start_is_distinguished_from_a_loss(log: &mut impl Fixture) {
     log.restart().unwrap();
     assert!(log.is_pristine());
     // Killed before anything was written.
@@ -180,7 +180,7 @@ fn a_first_start_is_told_from_a_loss(log: &mut impl Fixture) {
     assert!(!log.is_pristine());
 }
 
-fn an_emptied_log_is_noticed(log: &mut impl Fixture) {
+fn emptied_log_is_detected(log: &mut impl Fixture) {
     log.restart().unwrap();
     write(log, 2..100);
     log.wipe();
@@ -188,13 +188,13 @@ fn an_emptied_log_is_noticed(log: &mut impl Fixture) {
 }
 
 /// The node may have voted.
-fn a_log_that_was_only_begun_is_missed_too(log: &mut impl Fixture) {
+fn loss_of_a_new_log_is_detected(log: &mut impl Fixture) {
     log.restart().unwrap();
     log.wipe();
     assert_lost(log, "the log is gone");
 }
 
-fn an_older_copy_is_noticed(log: &mut impl Fixture) {
+fn older_copy_is_detected(log: &mut impl Fixture) {
     log.restart().unwrap();
     write(log, 2..100);
     let while_it_ran = log.image();
@@ -208,7 +208,7 @@ fn an_older_copy_is_noticed(log: &mut impl Fixture) {
     assert_eq!(last(&log.restart().unwrap()), Some(100));
 }
 
-fn the_log_comes_back_with_its_disk(log: &mut impl Fixture) {
+fn log_loads_again_when_its_disk_returns(log: &mut impl Fixture) {
     log.restart().unwrap();
     write(log, 2..100);
     let disk = log.image();
@@ -221,7 +221,7 @@ fn the_log_comes_back_with_its_disk(log: &mut impl Fixture) {
 }
 
 /// This is the situation after an upgrade from a version without a second mark.
-fn a_log_without_a_mark_is_taken_over(log: &mut impl Fixture) {
+fn log_without_a_mark_is_adopted(log: &mut impl Fixture) {
     log.restart().unwrap();
     write(log, 2..100);
     log.lose_mark();
@@ -230,7 +230,7 @@ fn a_log_without_a_mark_is_taken_over(log: &mut impl Fixture) {
     assert_lost(log, "the log is gone");
 }
 
-fn without_a_mark_an_empty_log_is_not_called_the_first(log: &mut impl Fixture) {
+fn empty_log_without_a_mark_is_not_a_first_start(log: &mut impl Fixture) {
     log.restart().unwrap();
     write(log, 2..100);
     log.lose_mark();
@@ -239,7 +239,7 @@ fn without_a_mark_an_empty_log_is_not_called_the_first(log: &mut impl Fixture) {
     assert!(!log.is_pristine());
 }
 
-fn a_condemned_log_is_not_loaded_again(log: &mut impl Fixture) {
+fn log_marked_as_lost_is_not_loaded(log: &mut impl Fixture) {
     log.restart().unwrap();
     write(log, 2..100);
     log.mark_lost("the leader knows of more");
@@ -260,14 +260,14 @@ macro_rules! contract {
 }
 
 contract!(
-    a_first_start_is_told_from_a_loss,
-    an_emptied_log_is_noticed,
-    a_log_that_was_only_begun_is_missed_too,
-    an_older_copy_is_noticed,
-    the_log_comes_back_with_its_disk,
-    a_log_without_a_mark_is_taken_over,
-    without_a_mark_an_empty_log_is_not_called_the_first,
-    a_condemned_log_is_not_loaded_again,
+    first_start_is_distinguished_from_a_loss,
+    emptied_log_is_detected,
+    loss_of_a_new_log_is_detected,
+    older_copy_is_detected,
+    log_loads_again_when_its_disk_returns,
+    log_without_a_mark_is_adopted,
+    empty_log_without_a_mark_is_not_a_first_start,
+    log_marked_as_lost_is_not_loaded,
 );
 
 #[test]
