@@ -1,14 +1,18 @@
 //! A fake service without a node, for tests of what clients see. It serves a prepared cluster state of any size.
 //! Commands are simulated as in a plan, so every resource operation succeeds immediately.
 
-use crate::api::{ClientApi, Router};
+use crate::api_handle::ClientApi;
+use crate::api_handle::MissingVolumes;
+use crate::api_handle::ValidationCache;
 use crate::heartbeat::Contacts;
 use crate::host::HostPid;
 use crate::host::controls::HostControls;
 use crate::host::resource_log::ResourceLogs;
-use crate::machines::LiveMigrations;
+use crate::live_migration::LiveMigrations;
 use crate::peers::Forwarder;
 use crate::peers::public_keys::PeerKeys;
+use crate::planner::{Planner, failure_detection_ms};
+use crate::router::Router;
 use crate::runtime::event::{Event, EventSender};
 use crate::runtime::notifications::{IndexedUpdate, StepUpdates as ToldStep, WatchUpdate};
 use crate::runtime::published_state::{self, PublishedState, Publisher, StateReader};
@@ -16,11 +20,9 @@ use crate::server::Listeners;
 use crate::server::peer_handler::PeerRequestHandler;
 use crate::settings::{Settings, WebListen};
 use crate::system::clock::{boot_time, wall_time};
-use crate::tasks::planner::{Planner, failure_detection_ms};
-use crate::validate::ValidationCache;
 use crate::vault::Vault;
-use crate::volumes::{MissingVolumes, Volumes};
-use crate::web::{Page, Web};
+use crate::volumes::Volumes;
+use crate::web_login::{Page, Web};
 use crate::witness::WitnessStores;
 use cluster_state::State;
 use cluster_state::command::{LogCommand, MemberCommand};

@@ -6,24 +6,46 @@
 //!
 //! An unconfigured service waits in [`lifecycle::setup`] until its machine becomes a node.
 //!
+//! # Layers
+//!
+//! A module imports only from modules that come before it in this list. The test `service_layers` of the `tidy` crate
+//! reads the list and enforces that.
+//!
+//! 1. Foundations: [`system`], [`ports`], [`settings`], [`finding`], [`secrets`], [`runtime`].
+//! 2. Connections to other nodes and to the resource host: [`heartbeat`], [`peers`], [`host`].
+//! 3. Parts of the handle that requests and tasks share, and that handle: [`router`], [`vault`], [`access`],
+//!    [`witness`], [`planner`], [`web_login`], [`api_handle`].
+//! 4. Features: [`name_resolution`], [`power_fencing`], [`validate`], [`volumes`], [`live_migration`], [`alerts`],
+//!    [`metrics`], [`tasks`].
+//! 5. Entry points: [`web`], [`api`], [`event_loop`], [`server`].
+//! 6. Wiring: [`lifecycle`], and `fake` for tests.
+//!
+//! # Reading order
+//!
 //! Out of scope: decisions. Start reading at [`settings`] and [`runtime::event`], then [`event_loop`] and its `effects`
 //! module.
 
 mod access;
 mod alerts;
 mod api;
+mod api_handle;
 mod event_loop;
 #[cfg(feature = "fake")]
 pub mod fake;
+mod finding;
 mod heartbeat;
 mod host;
 mod lifecycle;
-mod machines;
+mod live_migration;
 mod metrics;
-mod names;
+mod name_resolution;
 mod peers;
+mod planner;
+mod ports;
 mod power_fencing;
+mod router;
 mod runtime;
+mod secrets;
 mod server;
 pub mod settings;
 mod system;
@@ -32,6 +54,7 @@ mod validate;
 mod vault;
 mod volumes;
 mod web;
+mod web_login;
 mod witness;
 
 pub use event_loop::hand_over::Inherited;
@@ -39,7 +62,8 @@ pub use lifecycle::force_quorum::{ForcedNode, force_quorum};
 pub use lifecycle::log_loss::announce_new_node;
 pub use lifecycle::run::run;
 pub use lifecycle::setup::{ResetOutcome, StartOptions, reset};
-pub use names::hosts_file::forget as forget_names;
+pub use name_resolution::hosts_file::forget as forget_names;
 pub use settings::Settings;
 pub use system::logging::LogFormat;
-pub use web::{Page, WebSession};
+pub use web::WebSession;
+pub use web_login::Page;

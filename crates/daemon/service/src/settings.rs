@@ -2,15 +2,13 @@
 //! ([`crate::lifecycle::setup`]), or by `quorate node add --settings` or `quorate dev`. All other configuration is in
 //! the cluster database.
 
+use crate::ports::DEFAULT_WEB_LISTEN;
 use model::NodeKeys;
 use serde::{Deserialize, Serialize};
 use std::fs::File;
 use std::io::{ErrorKind, Write};
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-
-/// Default address for metrics, health checks and the web page.
-const DEFAULT_WEB_LISTEN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 3345);
 
 /// Contents of a node's settings file.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -132,6 +130,10 @@ impl std::fmt::Display for SettingsError {
 impl std::error::Error for SettingsError {}
 
 impl Settings {
+    pub(crate) fn log_dir(&self) -> PathBuf {
+        self.state_dir.join("log")
+    }
+
     pub fn load(path: &Path) -> Result<Settings, SettingsError> {
         let bytes = std::fs::read(path).map_err(|error| SettingsError::Read(path.into(), error))?;
         let text = model::saved_text(&bytes).map_err(|reason| SettingsError::Parse(path.into(), reason))?;

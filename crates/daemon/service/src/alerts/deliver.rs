@@ -1,7 +1,7 @@
 //! A single attempt to deliver an alert by command, webhook or mail.
 
 use super::message::Message;
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use crate::system::http_post::post;
 use crate::system::subprocess::Program;
 use api::alert::Way;

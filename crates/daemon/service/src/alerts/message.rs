@@ -1,6 +1,6 @@
 //! The content of an alert, and its encodings: JSON, environment variables and mail.
 
-use crate::api::node_name;
+use crate::runtime::display::node_name;
 use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use cluster_state::outcome::{Event, Level};
@@ -66,7 +66,7 @@ impl EventDetails {
         let refused = event.refused.iter();
         EventDetails {
             sequence: event.sequence,
-            time: crate::api::rfc3339(event.wall),
+            time: crate::runtime::display::rfc3339(event.wall),
             number: event.text.id().number(),
             subject_kind: event.subject.kind.name().replace(' ', "_"),
             subject_id: event.subject.id.clone(),

@@ -15,8 +15,8 @@ mod quorum_loss;
 pub use filter::topics_of;
 pub use quorum_loss::watch as watch_quorum;
 
-use crate::api::ClientApi;
-use crate::metrics::{ALERTS_DELIVERED, ALERTS_GIVEN_UP};
+use crate::api_handle::ClientApi;
+use crate::runtime::instruments::{ALERTS_DELIVERED, ALERTS_GIVEN_UP};
 use crate::runtime::published_state::PublishedState;
 use crate::system::clock::{boot_time, wall_time};
 use api::alert::{Alert, Delivery};

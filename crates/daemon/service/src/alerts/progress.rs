@@ -1,8 +1,9 @@
 //! Stores the delivery progress of each alert in the cluster database, so that the next leader resumes where this one
 //! stopped.
 
-use crate::api::{ClientApi, Router};
+use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
+use crate::router::Router;
 use api::alert::{
     ALERTS, Alert, DELIVERIES, DELIVERY_LOG_MAX, Delivery, FAULT_PROVIDER, LOG, SENDER, TEST, TOLD, deliveries_path,
     fault_id, path,

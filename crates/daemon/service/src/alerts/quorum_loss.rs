@@ -4,7 +4,8 @@
 use super::deliver::deliver;
 use super::message::Message;
 use super::progress::configured_alerts;
-use crate::api::{ClientApi, node_name};
+use crate::api_handle::ClientApi;
+use crate::runtime::display::node_name;
 use crate::runtime::published_state::PublishedState;
 use crate::system::clock::boot_time;
 use api::alert::{Alert, Choice, Topic};

@@ -2,8 +2,8 @@
 //! the node that receives the request reads the metadata of its local agent, which is then stored with the type
 //! (`agent_parameters`).
 
-use super::ClientApi;
 use super::agent_parameters::{check_agent_parameters, has_agent_metadata, metadata_steps};
+use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use api::keys::Object;
 use cluster_state::State;

@@ -53,7 +53,7 @@ impl wire::joining_server::Joining for AlreadyMember {
             cluster_name: settings.cluster.name.clone(),
             node_id: settings.node_id,
             node_name: settings.node_name.clone(),
-            cloud_type: crate::lifecycle::setup::cloud_type().into(),
+            cloud_type: crate::system::cloud::cloud_type().into(),
         }));
         Ok(Response::new(wire::ChallengeReply { reply }))
     }

@@ -1,6 +1,7 @@
 //! The Disks RPC: lists the disks that each node sees, and what uses them.
 
-use super::{Router, views};
+use crate::router::Router;
+use crate::runtime::display::node_name;
 use block_device::witness_blocks::witness_obstacle;
 use block_device::{DiskOperation, Key, ScannedDisk};
 use cluster_state::State;
@@ -71,7 +72,7 @@ pub async fn list_all(router: &Router, me: NodeId) -> DisksReply {
     let state = &published.state;
     let mut tasks = Vec::new();
     for node in state.config().nodes.keys().copied() {
-        let (name, forwarder) = (views::node_name(state, node), router.forwarder.clone());
+        let (name, forwarder) = (node_name(state, node), router.forwarder.clone());
         tasks.push(tokio::spawn(async move {
             if node == me {
                 return list_local(name).await;
@@ -122,7 +123,7 @@ fn is_own_key(state: &State, key: Key) -> bool {
 fn annotate(state: &State, disk: &mut Disk) {
     let holder = Some(Key(disk.holder)).filter(|key| key.0 != 0);
     disk.reserved_by = holder.map_or_else(String::new, |key| match key.node() {
-        Some(node) if is_own_key(state, key) => views::node_name(state, node),
+        Some(node) if is_own_key(state, key) => node_name(state, node),
         _ => format!("another cluster or program ({key})"),
     });
     // This cluster's own witness is an obstacle only for other clusters.
@@ -134,7 +135,7 @@ fn annotate(state: &State, disk: &mut Disk) {
     let mut of_type = state.config().resources.values().filter(|resource| resource.type_name == PHYSICAL_DISK);
     let Some(resource) = of_type.find(|resource| uses_disk(resource.id)) else { return };
     disk.resource.clone_from(&resource.name);
-    let owner = state.group_runtime(resource.group).map(|group| views::node_name(state, group.owner));
+    let owner = state.group_runtime(resource.group).map(|group| node_name(state, group.owner));
     // On the owner node, the cluster's own use of the disk is not an obstacle.
     disk.paths.iter_mut().filter(|path| Some(&path.node) == owner.as_ref()).for_each(|path| path.obstacle.clear());
 }

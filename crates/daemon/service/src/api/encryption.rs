@@ -1,6 +1,6 @@
 //! The Encrypt, Decrypt and RotateKey RPCs. They are available only over the Unix socket or TLS.
 
-use super::ClientApi;
+use crate::api_handle::ClientApi;
 use crate::vault::{ContainerRef, KeyRotation};
 use model::{Refusal, Win32Code};
 use proto::client as wire;

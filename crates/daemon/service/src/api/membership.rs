@@ -1,6 +1,7 @@
 //! The ChangeMembership RPC: adds and evicts nodes.
 
-use super::{ClientApi, decode_request_id, unsupported_request};
+use super::{decode_request_id, unsupported_request};
+use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use bytes::Bytes;
 use cluster_state::State;

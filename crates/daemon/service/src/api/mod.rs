@@ -16,63 +16,34 @@ mod plan;
 mod query;
 pub mod resource_control;
 pub mod resource_log;
-mod router;
 mod views;
 mod watch_stream;
 
 pub use already_member::AlreadyMember;
 pub use query::states::{LocalStates, is_state_client};
-pub use router::Router;
-pub use views::{group_name, node_name, rfc3339};
 
+use crate::access::warnings::warnings;
 use crate::access::{Access, GrantedRights, Principal, principal_of};
-use crate::heartbeat::Contacts;
-use crate::host::HostPid;
-use crate::host::resource_log::ResourceLogs;
-use crate::runtime::notifications::{StepUpdates, WatchUpdate};
+use crate::api_handle::ClientApi;
+use crate::router;
+use crate::runtime::display::node_name;
+use crate::runtime::notifications::WatchUpdate;
 use crate::runtime::published_state::PublishedState;
-use crate::server::warnings;
-use crate::settings::Settings;
 use crate::system::clock::boot_time;
-use crate::tasks::planner::Planner;
-use crate::validate::ValidationCache;
-use crate::vault::Vault;
-use crate::volumes::{MissingVolumes, Volumes};
-use crate::web::Web;
-use crate::witness::WitnessStores;
+use crate::volumes::Volumes;
+use crate::witness::preflight::try_witness;
 use cluster_state::command::{ClusterCommand, Command};
 use cluster_state::outcome;
 use model::security::access::Rights;
-use model::{Incarnation, NodeId, Reason, Refusal, RequestId, Requester, Win32Code};
+use model::{NodeId, Reason, Refusal, RequestId, Requester, Win32Code};
 use proto::{DecodeError, client as wire};
 use std::pin::Pin;
 use std::sync::Arc;
-use tokio::sync::{broadcast, mpsc};
+use tokio::sync::mpsc;
 use tokio_stream::Stream;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
 use views::LocalInfo;
-
-#[derive(Clone)]
-pub struct ClientApi {
-    pub router: Router,
-    pub settings: Arc<Settings>,
-    pub incarnation: Incarnation,
-    pub contacts: Arc<Contacts>,
-    pub notifications: broadcast::Sender<StepUpdates>,
-    pub host_pid: HostPid,
-    pub started: model::BootTime,
-    pub hand_overs: u32,
-    pub vault: Arc<Vault>,
-    pub witnesses: WitnessStores,
-    pub logs: ResourceLogs,
-    pub last_validation: ValidationCache,
-    pub foresight: Planner,
-    pub missing_volumes: MissingVolumes,
-    pub web: Web,
-    /// True if the connection cannot be intercepted: it uses the local Unix socket or TLS.
-    pub is_secure: bool,
-}
 
 type Reply<T> = Result<Response<T>, Status>;
 type Streaming<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
@@ -276,7 +247,7 @@ impl ClientApi {
         let only_at_event = request.only_at_event;
         let (request, command) = decode_execute(request, requester)?;
         if let Command::Cluster(ClusterCommand::SetWitness { resource }) = &command {
-            self.try_witness(resource).await?;
+            try_witness(&self.witnesses, &self.router, self.me(), resource).await?;
         }
         match only_at_event {
             None => self.execute_registering_agents(request, command).await,
@@ -305,17 +276,6 @@ impl ClientApi {
         Ok(Requester::from_parts(principal.account(), machine))
     }
 
-    pub fn me(&self) -> NodeId {
-        NodeId(self.settings.node_id)
-    }
-
-    /// Returns true if this node is the leader and a quorum has confirmed that within one lease. A partitioned leader
-    /// may not know yet that it was replaced.
-    pub fn is_confirmed_leader(&self, published: &PublishedState) -> bool {
-        let confirmed = self.contacts.quorum_confirmed().plus_ms(published.state.members().lease_ms) > boot_time();
-        confirmed && published.is_led_by(self.me())
-    }
-
     fn local_info(&self) -> LocalInfo<'_> {
         LocalInfo { me: self.me(), lease_remaining_ms: self.lease_remaining_ms(), last_contact_ms: self }
     }
@@ -333,10 +293,10 @@ impl ClientApi {
         let published = self.router.latest.get();
         let (state, log) = (&published.state, &published.status);
         let settings = &self.settings;
-        let leader = log.leader.map(|leader| views::node_name(state, leader.node));
+        let leader = log.leader.map(|leader| node_name(state, leader.node));
         let mut listen_addresses = vec![settings.socket.display().to_string(), settings.peer_listen.to_string()];
         listen_addresses.extend(settings.client_listen.map(|address| address.to_string()));
-        listen_addresses.extend(crate::web::listen_address().map(|address| format!("http://{address}/metrics")));
+        listen_addresses.extend(crate::web_login::listen_address().map(|address| format!("http://{address}/metrics")));
         wire::LocalStatus {
             node_id: settings.node_id,
             node_name: settings.node_name.clone(),
@@ -369,7 +329,7 @@ impl ClientApi {
         addresses
             .map(|(node, address)| wire::PeerStatus {
                 node_id: node.0,
-                name: views::node_name(&published.state, node),
+                name: node_name(&published.state, node),
                 address,
                 connected: self.router.forwarder.is_connected(node),
                 last_contact_ms: views::LastContact::last_contact_ms(self, node),

@@ -1,7 +1,7 @@
 //! The TryNameServer RPC: tests a name server from this node.
 
-use super::ClientApi;
-use crate::names::dns_server;
+use crate::api_handle::ClientApi;
+use crate::name_resolution::dns_server;
 use dns::{DnsError, Key, NameServer, Zone};
 use model::{Refusal, Win32Code};
 use proto::client::TryNameServerRequest;

@@ -2,10 +2,12 @@
 //! current.
 
 use super::agent_parameters::check_agent_parameters;
-use super::{ClientApi, decode_command, query, unsupported_request, views};
+use super::{decode_command, query, unsupported_request, views};
+use crate::api_handle::ClientApi;
+use crate::planner::failure_detection_ms;
+use crate::runtime::display::node_name;
 use crate::runtime::published_state::PublishedState;
 use crate::system::clock::wall_time;
-use crate::tasks::planner::failure_detection_ms;
 use cluster_state::State;
 use cluster_state::command::{Command, LogCommand};
 use cluster_state::outcome::Reply;
@@ -70,7 +72,7 @@ impl ClientApi {
             supposed.into_iter().map(|step| decode_step(&state, step)).collect();
         let steps = steps?;
         let result = self.foresight.run(move || state.dry_run(&steps, wall_time())).await;
-        result.unwrap_or_else(|| Err(super::router::shutting_down()))
+        result.unwrap_or_else(|| Err(crate::router::shutting_down()))
     }
 
     /// Executes a planned command. Fails with ERROR_REVISION_MISMATCH if anything has happened since the plan was made.
@@ -136,7 +138,7 @@ fn loss_view(published: &PublishedState, loss: &NodeLoss) -> wire::LossView {
     let quorum_lost = !query::has_quorum_without(published, &BTreeSet::from([loss.node]));
     let stops = if quorum_lost { &state.quorum_loss_changes() } else { &loss.stops };
     wire::LossView {
-        node: views::node_name(state, loss.node),
+        node: node_name(state, loss.node),
         moves: if quorum_lost { 0 } else { loss.moves as u32 },
         stops: stops.iter().map(|group| group_view(state, group)).collect(),
         quorum_lost,
@@ -158,7 +160,7 @@ fn group_view(state: &State, group: &GroupChange) -> wire::PlannedGroupView {
         lasts_ms: group.lasts_ms,
         because: group.because.as_ref().map(ToString::to_string).unwrap_or_default(),
         refused: refused
-            .map(|(node, reason)| wire::Candidate { node: views::node_name(state, *node), reason: reason.to_string() })
+            .map(|(node, reason)| wire::Candidate { node: node_name(state, *node), reason: reason.to_string() })
             .collect(),
         resources: group.resources.iter().map(resource_view).collect(),
     }

@@ -1,7 +1,7 @@
 //! The ControlResource RPC: routes a control code to the responsible node, where a resource library or the resource
 //! host (for a built-in type) handles it.
 
-use super::Router;
+use crate::router::Router;
 use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use host_proto::host::Start;

@@ -1,7 +1,9 @@
 //! The ResourceLog RPC: merges the output of a resource from all nodes on which it has run.
 
-use super::{Router, Streaming, views};
+use super::Streaming;
 use crate::host::resource_log::{Line, ResourceLogs};
+use crate::router::Router;
+use crate::runtime::display::node_name;
 use model::{NodeId, Refusal, ResourceId};
 use proto::client::{ResourceLogLine, ResourceLogRequest};
 use std::time::Duration;
@@ -84,7 +86,7 @@ pub fn stream_all(
     let resource = published.state.resolve_resource(&request.resource)?.to_string();
     let request = ResourceLogRequest { resource, ..request };
     let nodes: Vec<(NodeId, String)> =
-        published.state.config().nodes.keys().map(|node| (*node, views::node_name(&published.state, *node))).collect();
+        published.state.config().nodes.keys().map(|node| (*node, node_name(&published.state, *node))).collect();
     let (router, logs) = (router.clone(), logs.clone());
     let (sender, receiver) = mpsc::channel(BACKLOG);
     tokio::spawn(async move {

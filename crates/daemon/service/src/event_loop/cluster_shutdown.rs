@@ -5,20 +5,13 @@
 //! (docs/decisions/0006-joining.md).
 
 use crate::event_loop::{EventLoop, ExitReason};
-use crate::lifecycle::setup::{self, StartOptions};
-use model::{Refusal, Win32Code};
 use node::Now;
-use std::thread::sleep;
-use std::time::{Duration, Instant};
 
 /// How long to wait for the other nodes, on top of a single node's stop timeout. They need this node's vote and log
 /// until they have applied the same entry.
 const PEERS_TIMEOUT_MS: u64 = 10_000;
 /// How long to wait when there is no leader any more, because it has applied the entry and exited.
 const LEADERLESS_TIMEOUT_MS: u64 = 1_000;
-/// How long the threads of the finished incarnation may take to close its files.
-const UNLOCK_TIMEOUT: Duration = Duration::from_secs(10);
-const UNLOCK_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 impl EventLoop {
     /// Starts stopping if the local state, which only a majority can have changed, shows that the cluster was shut down
@@ -55,19 +48,6 @@ impl EventLoop {
         let timed_out = waited_ms > limit_ms + PEERS_TIMEOUT_MS;
         if (finished && (all_left || leaderless)) || timed_out {
             self.loop_state.exit_reason = Some(reason);
-        }
-    }
-}
-
-/// Removes the node's settings and state, once the finished incarnation has released its lock.
-pub(crate) fn reset_node(start: &StartOptions) -> Result<(), Refusal> {
-    let deadline = Instant::now() + UNLOCK_TIMEOUT;
-    loop {
-        match setup::reset(&start.settings, &start.state_dir) {
-            Err(refusal) if refusal.code == Win32Code::ERROR_CLUSTER_NODE_UP && Instant::now() < deadline => {
-                sleep(UNLOCK_POLL_INTERVAL);
-            }
-            done => return done.map(|_| ()),
         }
     }
 }

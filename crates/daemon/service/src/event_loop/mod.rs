@@ -12,7 +12,9 @@ pub(crate) mod host_exit;
 pub(crate) mod leader_transfer;
 pub(crate) mod membership_status;
 pub(crate) mod network_adapters;
+pub(crate) mod peer_addresses;
 pub(crate) mod shutdown;
+pub(crate) mod split_brain;
 pub(crate) mod unreachable_interfaces;
 
 use crate::heartbeat::Heartbeats;

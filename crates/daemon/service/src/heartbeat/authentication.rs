@@ -1,7 +1,7 @@
 //! Authenticates datagrams between nodes with an HMAC, under a key that only the two nodes can derive
 //! (docs/decisions/0014-links.md).
 
-use crate::vault::NodeSecret;
+use crate::secrets::NodeSecret;
 use model::{Guid, NodeId, NodeKeys, PublicKey};
 use ring::hmac;
 use std::collections::BTreeMap;

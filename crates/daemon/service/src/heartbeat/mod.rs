@@ -11,8 +11,8 @@ pub(crate) mod recency;
 pub(crate) mod release_verifier;
 pub(crate) mod split_brain;
 
-use crate::metrics::LEASE_MARGINS;
 use crate::runtime::event::{Event, EventSender};
+use crate::runtime::instruments::LEASE_MARGINS;
 use crate::runtime::log_writer::spawn_thread;
 use crate::system::clock::boot_time;
 use dedup::Deduplicator;

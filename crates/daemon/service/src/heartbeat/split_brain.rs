@@ -1,11 +1,7 @@
-//! Detects two running copies of a node from their heartbeats, and reports a split brain as a health fault.
+//! Detects two running copies of a node from their heartbeats.
 
-use crate::event_loop::EventLoop;
-use cluster_state::command::{ClusterCommand, Command};
 use membership::message::Heartbeat;
 use model::{Incarnation, NodeId};
-use node::quorum::split_brain::SplitBrain;
-use node::{Input, Now};
 use std::collections::BTreeMap;
 
 /// Number of times that two incarnations must alternate. A few heartbeats of an ended incarnation may still be in
@@ -44,15 +40,6 @@ impl CloneDetector {
             alternations: alternations % ALTERNATIONS_MIN,
         };
         alternations == ALTERNATIONS_MIN
-    }
-}
-
-impl EventLoop {
-    pub(crate) fn report_split_brain(&mut self, now: Now, split_brain: SplitBrain) {
-        if let Some(fault) = split_brain.health_fault(self.node.state()) {
-            tracing::error!("{}", fault.description);
-            self.node.handle(now, Input::Proposal(Command::Cluster(ClusterCommand::AddHealthFault(fault)).into()));
-        }
     }
 }
 

@@ -81,7 +81,8 @@ impl ResourceLogs {
     pub fn names(&self, resource: ResourceId) -> (String, String) {
         let published = self.latest.get();
         let found = published.state.config().resources.get(&resource);
-        let names = found.map(|found| (found.name.clone(), crate::api::group_name(&published.state, found.group)));
+        let names =
+            found.map(|found| (found.name.clone(), crate::runtime::display::group_name(&published.state, found.group)));
         names.unwrap_or_else(|| (resource.to_string(), String::new()))
     }
 

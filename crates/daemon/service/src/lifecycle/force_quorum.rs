@@ -4,11 +4,12 @@
 //! The node becomes the only voter of a new cluster with the same name and a new identity. The remaining nodes of the
 //! old cluster cannot talk to it and must be added again. The old log is kept next to the new one.
 
-use crate::announce_new_node;
 use crate::lifecycle::log_loss;
+use crate::lifecycle::log_loss::announce_new_node;
+use crate::secrets::key_file;
 use crate::settings::Settings;
 use crate::system::clock::wall_time;
-use crate::vault::{key_file, rewrap};
+use crate::vault::rewrap;
 use cluster_state::State;
 use model::{Guid, NodeId, Refusal, VoterId, WallTime, Win32Code};
 use raft_log::{DiskLog, LogStore, StorageError};
@@ -48,7 +49,7 @@ pub fn force_quorum(settings_file: &Path) -> Result<ForcedNode, Refusal> {
 fn force(settings_file: &Path, settings: Settings) -> Result<ForcedNode, Failure> {
     let old: Guid = settings.cluster.instance.parse().map_err(|_| "cluster.instance in the settings is not a GUID")?;
     let me = VoterId { node: NodeId(settings.node_id), storage: settings.storage };
-    let (log, new) = (log_loss::log_dir(&settings), settings.state_dir.join("log.new"));
+    let (log, new) = (settings.log_dir(), settings.state_dir.join("log.new"));
     let opened = DiskLog::open(&log, old, me)?;
     let _lock = opened.lock()?;
     let stored = match opened.load() {

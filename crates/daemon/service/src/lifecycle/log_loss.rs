@@ -39,7 +39,7 @@ pub fn announce_new_node(settings_file: &Path, settings: &Settings) -> std::io::
 /// to be a member.
 pub(crate) fn condemn_and_explain(start: &StartOptions, loss: LogLoss) -> String {
     if !matches!(loss, LogLoss::Outdated { .. }) {
-        let log = Settings::load(&start.settings).map(|settings| log_dir(&settings));
+        let log = Settings::load(&start.settings).map(|settings| settings.log_dir());
         match log.map(|log| raft_log::mark_lost(&log, &loss.to_string())) {
             Ok(Ok(())) => {}
             Ok(Err(error)) => tracing::error!("{error}"),
@@ -51,10 +51,6 @@ pub(crate) fn condemn_and_explain(start: &StartOptions, loss: LogLoss) -> String
         _ => format!("the log of this node is not what it was: {loss}. Restore the latest copy, if there is one."),
     };
     reason + &recovery_steps(start)
-}
-
-pub(crate) fn log_dir(settings: &Settings) -> PathBuf {
-    settings.state_dir.join("log")
 }
 
 /// Explains why the service cannot run, including the recovery steps if its log is lost.

@@ -3,6 +3,7 @@
 //!
 //! The top layer of the crate: [`run`] wires all other modules together.
 
+pub(crate) mod destruction;
 pub(crate) mod force_quorum;
 pub(crate) mod log_loss;
 pub(crate) mod lost_lease;

@@ -1,38 +1,43 @@
 //! Entry point of the daemon: loads the settings, opens the log, starts all threads and tasks, runs the event loop, and
 //! maps its result to an exit status.
 
-use crate::api::{ClientApi, Router};
-use crate::event_loop::cluster_shutdown;
+use crate::access::warnings::warnings;
+use crate::api_handle::ClientApi;
+use crate::api_handle::MissingVolumes;
+use crate::api_handle::ValidationCache;
 use crate::event_loop::hand_over::{HandOverAssets, Inherited};
 use crate::event_loop::{EventLoop, ExitReason, LoopState};
 use crate::heartbeat::Heartbeats;
 use crate::host::controls::HostControls;
-use crate::host::descriptions::{self, DescriptionSender};
+use crate::host::descriptions::DescriptionSender;
 use crate::host::resource_log::ResourceLogs;
 use crate::host::{Host, HostSettings, RunningHost};
+use crate::lifecycle::destruction;
 use crate::lifecycle::log_loss;
 use crate::lifecycle::lost_lease;
 use crate::lifecycle::setup::{self, SetupOutcome, StartOptions};
-use crate::machines::LiveMigrations;
+use crate::live_migration::LiveMigrations;
 use crate::peers::extra_listeners::ExtraListeners;
 use crate::peers::public_keys::PeerKeys;
 use crate::peers::{Forwarder, Peers, watch_links};
+use crate::planner::Planner;
+use crate::router::Router;
 use crate::runtime::event::{Event, EventSender};
 use crate::runtime::identity::Identity;
 use crate::runtime::log_writer::LogWriter;
 use crate::runtime::published_state::{self, PublishedState};
 use crate::runtime::signals::StopRequests;
+use crate::secrets::{NodeSecret, key_file};
+use crate::server::Listeners;
 use crate::server::peer_handler::PeerRequestHandler;
-use crate::server::{Listeners, warnings};
 use crate::settings::Settings;
 use crate::system::clock::{ZoneOffset, boot_time};
 use crate::system::logging::{self, LogFormat};
 use crate::system::open_files_limit;
-use crate::tasks::planner::{self, Planner};
-use crate::validate::ValidationCache;
-use crate::vault::{NodeSecret, Vault, key_file};
-use crate::volumes::{MissingVolumes, Volumes};
-use crate::web::{Page, Web};
+use crate::tasks::{descriptions, node_loss};
+use crate::vault::Vault;
+use crate::volumes::Volumes;
+use crate::web_login::{Page, Web};
 use crate::witness::{WitnessCaller, WitnessStores};
 use cluster_state::State;
 use cluster_state::command::{Entry, Form, LogCommand, NewNode};
@@ -87,7 +92,7 @@ pub fn run(start: &StartOptions, format: LogFormat, inherited: Option<Inherited>
             tracing::warn!("this incarnation is over: {cause}; the service restarts");
             ExitCode::from(EXIT_RESTART)
         }
-        Ok(ExitReason::Destroyed) => match cluster_shutdown::reset_node(start) {
+        Ok(ExitReason::Destroyed) => match destruction::reset_node(start) {
             Ok(()) => {
                 tracing::warn!("this machine is not a node any more; the service restarts and waits to be configured");
                 ExitCode::from(EXIT_RESTART)
@@ -357,10 +362,10 @@ fn spawn_background_tasks(
     runtime.spawn(crate::tasks::systemd_units::watch(api.clone()));
     runtime.spawn(descriptions::submit(api.clone(), described));
     runtime.spawn(crate::tasks::online_changes::watch(api.clone()));
-    runtime.spawn(planner::watch(api.clone()));
-    runtime.spawn(crate::names::dns_server::watch(api.clone()));
-    runtime.spawn(crate::names::dns_cleanup::watch(api.clone()));
-    runtime.spawn(crate::names::hosts_file::watch(api.clone()));
+    runtime.spawn(node_loss::watch(api.clone()));
+    runtime.spawn(crate::name_resolution::dns_server::watch(api.clone()));
+    runtime.spawn(crate::name_resolution::dns_cleanup::watch(api.clone()));
+    runtime.spawn(crate::name_resolution::hosts_file::watch(api.clone()));
     runtime.spawn(crate::heartbeat::mtu_probe::watch(router.latest.clone(), context.me.node, from, context.instance));
     runtime.spawn(crate::metrics::count_events(router.latest.clone()));
     runtime.spawn(crate::tasks::traces::export(api.clone()));
@@ -421,7 +426,7 @@ impl ServiceContext {
     }
 
     fn log_dir(&self) -> PathBuf {
-        log_loss::log_dir(&self.settings)
+        self.settings.log_dir()
     }
 
     /// Collects what a successor needs after a hand-over.

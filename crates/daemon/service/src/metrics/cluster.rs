@@ -3,7 +3,7 @@
 use super::MetricsScope;
 use super::table as of;
 use super::text_format::TextEncoder;
-use crate::api::{group_name, node_name};
+use crate::runtime::display::{group_name, node_name};
 use crate::runtime::published_state::PublishedState;
 use model::{NodeId, NodeState, ResourceState, VoterId};
 use std::collections::BTreeMap;

@@ -1,10 +1,10 @@
 //! Counters and histograms derived from the cluster events since this service started.
 
-use super::histogram::{Histogram, LONG_BUCKETS_S};
 use super::table as of;
 use super::text_format::TextEncoder;
 use crate::alerts;
 use crate::runtime::event_feed::EventFeed;
+use crate::runtime::histogram::{Histogram, LONG_BUCKETS_S};
 use crate::runtime::published_state::StateReader;
 use api::alert::Topic;
 use cluster_state::State;

@@ -5,7 +5,6 @@
 
 mod cluster;
 mod event_counters;
-mod histogram;
 mod node;
 mod table;
 mod text_format;
@@ -13,20 +12,13 @@ mod text_format;
 pub use event_counters::{cause_of, count_events};
 pub use text_format::CONTENT_TYPE;
 
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
+use crate::runtime::instruments::{ALERTS_DELIVERED, ALERTS_GIVEN_UP};
 use crate::runtime::published_state::PublishedState;
-use histogram::{Histogram, SHORT_BUCKETS_S};
 use model::NodeId;
 use node::NodeMetrics;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::Ordering::Relaxed;
 use text_format::TextEncoder;
-
-// Process-wide metrics, updated by the code that they measure.
-pub static COMMIT_LATENCY: Histogram = Histogram::new(SHORT_BUCKETS_S);
-pub static SYNC_LATENCY: Histogram = Histogram::new(SHORT_BUCKETS_S);
-pub static LEASE_MARGINS: Histogram = Histogram::new(SHORT_BUCKETS_S);
-pub static ALERTS_DELIVERED: AtomicU64 = AtomicU64::new(0);
-pub static ALERTS_GIVEN_UP: AtomicU64 = AtomicU64::new(0);
 
 /// Selects the groups and resources that a metrics page includes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -2,9 +2,9 @@
 
 use super::table as of;
 use super::text_format::TextEncoder;
-use super::{COMMIT_LATENCY, LEASE_MARGINS, SYNC_LATENCY};
-use crate::api::{ClientApi, node_name};
-use crate::lifecycle::log_loss::log_dir;
+use crate::api_handle::ClientApi;
+use crate::runtime::display::node_name;
+use crate::runtime::instruments::{COMMIT_LATENCY, LEASE_MARGINS, SYNC_LATENCY};
 use crate::runtime::published_state::PublishedState;
 use crate::system::clock::boot_time;
 use consensus::io::Role;
@@ -48,7 +48,7 @@ impl NodeMetrics {
             member: state.active_incarnation(api.me()) == Some(api.incarnation),
             lease_remaining_ms: api.contacts.lease_until().since_ns(now) / 1_000_000,
             peers: peers.collect(),
-            database_bytes: directory_size(&log_dir(settings)) + directory_size(&settings.state_dir.join("snapshots")),
+            database_bytes: directory_size(&settings.log_dir()) + directory_size(&settings.state_dir.join("snapshots")),
             disk_free_bytes: statvfs(&settings.state_dir).map_or(0, |space| space.f_bavail * space.f_frsize),
         }
     }

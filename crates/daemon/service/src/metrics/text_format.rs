@@ -1,7 +1,7 @@
 //! Writer for the Prometheus text exposition format, version 0.0.4.
 
-use super::histogram::Histogram;
 use super::table::Metric;
+use crate::runtime::histogram::Histogram;
 use std::fmt::{Display, Write};
 
 pub const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";

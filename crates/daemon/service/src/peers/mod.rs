@@ -4,9 +4,8 @@ pub(crate) mod extra_listeners;
 pub(crate) mod public_keys;
 pub(crate) mod tunnel;
 
-use crate::event_loop::EventLoop;
 use crate::heartbeat::UdpRoute;
-use crate::runtime::event::{Event, EventSender};
+use crate::runtime::event::{Event, EventSender, ResolvedNames};
 use crate::runtime::key_watcher::KeyWatcher;
 use crate::runtime::log_writer::spawn_thread;
 use api::keys;
@@ -54,7 +53,7 @@ pub struct Peers {
     /// Routes to each node over every network that the state knows.
     routes: BTreeMap<NodeId, Vec<Route>>,
     /// Additional addresses on which this node must listen.
-    extra_addresses: BTreeSet<IpAddr>,
+    pub(crate) extra_addresses: BTreeSet<IpAddr>,
     watcher: KeyWatcher<3>,
     resolver: std::sync::mpsc::Sender<BTreeMap<NodeId, String>>,
 }
@@ -150,7 +149,7 @@ impl Peers {
     /// In a large cluster, links a non-voter only to the voters: the log travels through them, and a full mesh would
     /// make each node's work grow with the cluster. The leader is always included, because a lagging node may not know
     /// yet that it votes.
-    fn update_linked_nodes(&mut self, status: &Status) {
+    pub(crate) fn update_linked_nodes(&mut self, status: &Status) {
         let voters = status.voters.nodes().chain(status.leader).map(|voter| voter.node);
         let voters: BTreeSet<NodeId> = voters.collect();
         let is_large = self.names.len() >= VOTERS_MAX && voters.len() >= VOTERS_MAX;
@@ -227,37 +226,13 @@ impl Peers {
             forwarder.forward(leader, &new_request_id().into(), &command).await;
         });
     }
-}
 
-impl EventLoop {
-    /// Updates links, routes and listeners; addresses may change while the members stay the same.
-    pub(crate) fn update_addresses(&mut self) {
-        self.peers.update_linked_nodes(self.node.status());
-        let state = self.node.state();
-        if self.peers.update(state) {
-            let has_address_mismatch = self.peers.mismatched_address(state).is_some();
-            self.node.set_address_mismatch(has_address_mismatch);
-            self.publish_routes();
-        }
-        self.update_extra_listeners();
-    }
-
-    pub(crate) fn publish_routes(&mut self) {
-        self.heartbeats.set_routes(self.peers.heartbeat_routes());
-        self.host.update_peers(&self.peers);
-    }
-
-    fn update_extra_listeners(&mut self) {
-        if self.extra_listeners.reconcile(&self.peers.extra_addresses) {
-            self.heartbeats.set_sockets(self.extra_listeners.heartbeat_sockets());
-        }
-        let half_lease = Duration::from_millis(self.loop_state.health.lease_ms / 2).max(LINK_TIMEOUT_MIN);
-        self.peers.forwarder.links.set_ack_timeout(self.peers.has_redundant_routes().then_some(half_lease));
+    /// Sets how long a link may be silent before it switches networks, if it has another one.
+    pub(crate) fn update_ack_timeout(&self, lease_ms: u64) {
+        let half_lease = Duration::from_millis(lease_ms / 2).max(LINK_TIMEOUT_MIN);
+        self.forwarder.links.set_ack_timeout(self.has_redundant_routes().then_some(half_lease));
     }
 }
-
-/// Host name and resolved address of each node.
-pub type ResolvedNames = BTreeMap<NodeId, (String, SocketAddr)>;
 
 /// Resolver thread: resolves names on request and periodically, since their addresses may change. Exits when [`Peers`]
 /// is dropped.

@@ -4,8 +4,8 @@
 use crate::heartbeat::Heartbeats;
 use crate::heartbeat::authentication::{Authenticator, KeyCache};
 use crate::runtime::key_watcher::KeyWatcher;
+use crate::secrets::NodeSecret;
 use crate::settings::Settings;
-use crate::vault::NodeSecret;
 use api::keys;
 use cluster_state::State;
 use model::{Guid, NodeId, NodeKeys, Pass, Version, VoterId};

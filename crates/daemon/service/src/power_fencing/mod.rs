@@ -6,10 +6,11 @@
 mod fence_agent;
 mod silence;
 
-use crate::api::{ClientApi, node_name};
+use crate::api_handle::ClientApi;
+use crate::finding::finding;
 use crate::peers::new_request_id;
+use crate::runtime::display::node_name;
 use crate::system::clock::boot_time;
-use crate::validate::finding;
 use cluster_state::State;
 use cluster_state::command::{ClusterCommand, Command, MemberCommand};
 use fence_agent::{FenceAgent, PowerState};

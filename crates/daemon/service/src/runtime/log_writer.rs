@@ -1,8 +1,8 @@
 //! The two disk threads. One makes log batches durable, with one sync for all queued batches. The other encodes and
 //! saves snapshots, so that a large snapshot delays no log write.
 
-use crate::metrics::SYNC_LATENCY;
 use crate::runtime::event::{Event, EventSender};
+use crate::runtime::instruments::SYNC_LATENCY;
 use consensus::io::{Persist, Snapshot};
 use node::{Input, SnapshotTask};
 use raft_log::{LogStore, SnapshotStore};

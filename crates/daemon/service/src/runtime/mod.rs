@@ -1,9 +1,12 @@
 //! Plumbing between the event loop and the service's other threads and tasks: its inbox, the published state,
-//! notifications, the disk threads and signals.
+//! notifications, the disk threads, signals and the instruments behind the metrics.
 
+pub(crate) mod display;
 pub(crate) mod event;
 pub(crate) mod event_feed;
+pub(crate) mod histogram;
 pub(crate) mod identity;
+pub(crate) mod instruments;
 pub(crate) mod key_watcher;
 pub(crate) mod log_writer;
 pub(crate) mod notifications;

@@ -16,7 +16,7 @@ pub struct PublishedState {
 
 impl PublishedState {
     /// Returns whether `node` is the leader as far as this node knows. It may be partitioned: see
-    /// [`crate::api::ClientApi::is_confirmed_leader`].
+    /// [`crate::api_handle::ClientApi::is_confirmed_leader`].
     pub fn is_led_by(&self, node: NodeId) -> bool {
         self.status.leader.is_some_and(|leader| leader.node == node)
     }

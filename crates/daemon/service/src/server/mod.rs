@@ -4,13 +4,13 @@
 pub(crate) mod peer_handler;
 
 use crate::access::local_connector::LocalConnector;
+use crate::access::warnings::is_non_loopback;
 use crate::access::{Access, AuthorizeLayer, LocalStream, MODE_OWNER_ONLY, set_mode, sync_socket_mode};
-use crate::api::{AlreadyMember, ClientApi, LocalStates, is_state_client};
+use crate::api::{AlreadyMember, LocalStates, is_state_client};
+use crate::api_handle::ClientApi;
 use crate::event_loop::hand_over::Inherited;
 use crate::runtime::event::{Event, EventSender};
 use crate::settings::Settings;
-use cluster_state::State;
-use model::Version;
 use proto::MESSAGE_BYTES_MAX;
 use proto::client::cluster_server::ClusterServer;
 use proto::join::joining_server::JoiningServer;
@@ -73,28 +73,6 @@ impl Listeners {
         }
         Ok(Listeners { udp, unix, peer, client })
     }
-}
-
-/// Returns one warning for each insecure aspect of how this service listens.
-pub fn warnings(settings: &Settings, state: &State) -> Vec<String> {
-    let clients = settings.client_listen.filter(is_non_loopback).map(|address| {
-        let all = state.config().cluster.access.is_none();
-        let may = if all {
-            "anyone who reaches it may change the cluster"
-        } else {
-            "the access list determines what they may do"
-        };
-        format!("The service serves clients of other machines on {address}, in the clear, and {may}; with a token they need no port of their own: quorate access token")
-    });
-    let is_first_level = state.is_formed() && state.version() < Version::SECOND;
-    let peers = Some(settings.peer_listen).filter(|address| is_first_level && is_non_loopback(address)).map(|address| {
-        format!("The nodes speak to each other in the clear, here on {address}, until the functional level is raised: quorate cluster upgrade")
-    });
-    clients.into_iter().chain(peers).collect()
-}
-
-fn is_non_loopback(address: &SocketAddr) -> bool {
-    !address.ip().is_loopback()
 }
 
 fn with_address_context<T>(address: SocketAddr, bound: Result<T>) -> Result<T> {

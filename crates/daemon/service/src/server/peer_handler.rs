@@ -1,8 +1,9 @@
 //! Handles messages and requests from other nodes, and checks which commands a node may forward.
 
-use crate::api::{self, ClientApi};
+use crate::api::{self};
+use crate::api_handle::ClientApi;
 use crate::heartbeat::raft_beats::RaftBeats;
-use crate::machines::LiveMigrations;
+use crate::live_migration::LiveMigrations;
 use crate::runtime::event::{Event, EventSender};
 use crate::validate::Machine;
 use crate::volumes::Volumes;

@@ -4,6 +4,7 @@
 //! The lowest layer of the crate: it uses no other module.
 
 pub(crate) mod clock;
+pub(crate) mod cloud;
 pub(crate) mod http_post;
 pub(crate) mod journald;
 pub(crate) mod logging;

@@ -2,7 +2,7 @@
 //! some properties of built-in types, and the list of checkpointed files. The host knows what the resource was started
 //! with, and decides which changes it can apply.
 
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use crate::runtime::event::Event;
 use ::api::keys::{self, Object};
 use cluster_state::State;

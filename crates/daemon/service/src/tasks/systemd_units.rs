@@ -1,7 +1,7 @@
 //! Ensures that only the cluster starts a systemd service that is a Generic Service resource. This holds on every node,
 //! including at boot and while this daemon is down. An instance running outside the cluster's control is stopped.
 
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;

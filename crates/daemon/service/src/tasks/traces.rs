@@ -1,8 +1,9 @@
 //! Exports an OpenTelemetry trace for each failover or move of a group, as OTLP/JSON over HTTP. The leader sends them
 //! to the endpoint in the standard environment variables; without one, tracing is off.
 
-use crate::api::{ClientApi, node_name};
+use crate::api_handle::ClientApi;
 use crate::metrics::cause_of;
+use crate::runtime::display::node_name;
 use crate::runtime::event_feed::EventFeed;
 use crate::system::http_post::post;
 use cluster_state::State;

@@ -1,7 +1,8 @@
 //! Validation checks that span the nodes: reachability, clocks, versions, votes and possible owners.
 
-use super::{PeerReport, finding};
-use crate::api::node_name;
+use super::PeerReport;
+use crate::finding::finding;
+use crate::runtime::display::node_name;
 use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use model::{GroupId, NodeId, VoterId};

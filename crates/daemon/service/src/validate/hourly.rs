@@ -1,6 +1,6 @@
 //! Hourly validation on the leader. Each error becomes a health fault for as long as it lasts.
 
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use cluster_state::command::{ClusterCommand, Command};
 use model::health::HealthFault;
@@ -49,8 +49,8 @@ fn fault(finding: &Finding) -> HealthFault {
 
 #[cfg(test)]
 mod tests {
-    use super::super::finding;
     use super::*;
+    use crate::finding::finding;
 
     #[test]
     fn health_faults_follow_error_findings() {

@@ -1,7 +1,7 @@
 //! Finds resources whose `Leftover` the cluster may misjudge, so that they could still be active on an unresponsive
 //! node when their group starts elsewhere.
 
-use super::finding;
+use crate::finding::finding;
 use cluster_state::State;
 use model::level::SUPPORTED_VERSIONS;
 use model::shell_word;

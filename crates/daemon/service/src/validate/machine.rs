@@ -1,13 +1,14 @@
 //! Validation checks of the local machine: disk, cgroups, memory locking, watchdog, network paths, witness and name
 //! server.
 
+use super::facts;
 use super::watchdog::check_watchdog;
-use super::{facts, finding};
-use crate::api::node_name;
+use crate::access::warnings::warnings;
+use crate::finding::finding;
 use crate::heartbeat::mtu_probe;
-use crate::names::dns_server;
+use crate::name_resolution::dns_server;
+use crate::runtime::display::node_name;
 use crate::runtime::published_state::PublishedState;
-use crate::server::warnings;
 use crate::settings::Settings;
 use crate::witness::WitnessStores;
 use cluster_state::State;

@@ -13,14 +13,12 @@ mod watchdog;
 pub use hourly::watch;
 pub use machine::Machine;
 
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
+use crate::planner;
 use crate::system::clock::{boot_time, system_zone_offset_s, wall_time};
-use crate::tasks::planner;
-use model::{BootTime, NodeId};
-use proto::client::{Finding, MachineFacts, Severity, ValidateReply, ValidateRequest};
-use std::sync::Arc;
+use model::NodeId;
+use proto::client::{MachineFacts, ValidateReply, ValidateRequest};
 use std::time::Duration;
-use tokio::sync::Mutex;
 use tokio::time::timeout;
 
 /// Timeout for another node's checks, which test its disk and the paths to all nodes.
@@ -28,15 +26,6 @@ const PEER_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Lifetime of a cached result. Each validation writes to every node's disk, so frequent requests share one.
 const CACHE_TTL_MS: u64 = 60_000;
-
-/// The latest validation result, and its time.
-pub type ValidationCache = Arc<Mutex<Option<(BootTime, ValidateReply)>>>;
-
-/// Creates a finding. `next`, the suggested command, may be empty.
-pub fn finding(severity: Severity, node: &str, check: &str, text: impl Into<String>, next: &str) -> Finding {
-    let (node, check, text, next) = (node.into(), check.into(), text.into(), next.into());
-    Finding { node, check, severity: severity.into(), text, next }
-}
 
 /// Another node's report about its machine, with timing.
 struct PeerReport {

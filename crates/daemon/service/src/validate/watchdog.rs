@@ -1,6 +1,6 @@
 //! Checks that the configured watchdog is armed: an unused one never resets the machine.
 
-use super::finding;
+use crate::finding::finding;
 use proto::client::Finding;
 use proto::client::Severity::{Error, Passed};
 use resource_host::WATCHDOG;

@@ -11,7 +11,7 @@ mod mount;
 mod relay;
 mod status;
 
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;
@@ -27,7 +27,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::runtime::Runtime;
-use tokio::sync::watch;
 use tokio::time::sleep;
 
 /// Minimum interval between checks while the state keeps changing.
@@ -41,9 +40,6 @@ pub struct Volumes {
     api: ClientApi,
     fence: Arc<Fence>,
 }
-
-/// The volumes that this node could not mount, with the reasons.
-pub type MissingVolumes = Arc<watch::Sender<BTreeMap<ResourceId, String>>>;
 
 impl Volumes {
     pub fn new(api: ClientApi) -> Volumes {

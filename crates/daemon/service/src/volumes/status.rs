@@ -2,7 +2,7 @@
 
 use super::Volumes;
 use super::mount::blocking;
-use crate::api::node_name;
+use crate::runtime::display::node_name;
 use cluster_state::{SharedVolume, State};
 use model::{NodeId, ResourceId, VolumeState};
 use proto::client::{Volume, VolumeOnNode, VolumesReply};

@@ -2,13 +2,13 @@
 //! (docs/decisions/0026-web-page.md). The page itself is implemented elsewhere, and uses the client API with the rights
 //! of the logged-in user.
 
-use super::sessions::{SessionCredentials, Sessions};
-use super::{RemoteAddr, listen_address};
+use super::RemoteAddr;
 use crate::access::local_connector::LocalConnector;
 use crate::access::{Access, Principal};
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use crate::system::clock::{boot_time, wall_time};
-use crate::vault::{NodeSecret, random};
+use crate::web_login::sessions::SessionCredentials;
+use crate::web_login::{Web, listen_address};
 use axum::body::{Body, Bytes, to_bytes};
 use axum::extract::{Request, State};
 use axum::http::header::{
@@ -27,7 +27,7 @@ use model::{Refusal, Win32Code, from_hex};
 use ring::signature::{Ed25519KeyPair, KeyPair};
 use serde::Deserialize;
 use serde_json::json;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::net::IpAddr;
 use std::os::unix::net::UnixStream;
 use std::sync::Arc;
 
@@ -46,15 +46,6 @@ const SECURITY_HEADERS: [(HeaderName, &str); 5] = [
     (CACHE_CONTROL, "no-cache"),
 ];
 
-/// The routes of the web page.
-#[derive(Clone, Debug, Default)]
-pub struct Page {
-    /// Static files, served without a login. They contain no cluster data.
-    pub files: Router,
-    /// Routes that require a login. Each request has a [`WebSession`] extension.
-    pub protected: Router,
-}
-
 /// The authenticated user of a web request.
 #[derive(Clone)]
 pub struct WebSession {
@@ -72,47 +63,6 @@ impl WebSession {
     pub fn account(&self) -> String {
         self.principal.account()
     }
-}
-
-/// This node's web page and its sessions.
-#[derive(Clone)]
-pub struct Web {
-    page: Page,
-    sessions: Arc<Sessions>,
-    node_name: Arc<str>,
-}
-
-impl Web {
-    /// Without a node secret, sessions end with this process.
-    pub fn new(page: Page, secret: Option<&NodeSecret>, node_name: &str) -> Web {
-        let secret = secret.map_or_else(random, NodeSecret::web_session_key);
-        Web { page, sessions: Arc::new(Sessions::new(secret)), node_name: node_name.into() }
-    }
-
-    /// Returns a one-time URL that logs a local browser in as `principal`.
-    pub fn login_url(&self, principal: &Principal) -> Result<String, Refusal> {
-        let refuse = |why: &str| {
-            let message = format!("{} serves no page: {why}", self.node_name);
-            Refusal::new(Win32Code::ERROR_SERVICE_NOT_ACTIVE, message).next("quorate node status")
-        };
-        let address =
-            listen_address().ok_or_else(|| refuse("web_listen in its settings is empty, or the port is taken"))?;
-        let address = loopback_address(address)
-            .ok_or_else(|| refuse("web_listen in its settings is not on 127.0.0.1, where the page is served"))?;
-        let unknown = || refuse("callers on client_listen are anonymous");
-        let ticket = self.sessions.issue_ticket(principal, boot_time()).ok_or_else(unknown)?;
-        Ok(format!("http://{address}/#ticket={ticket}"))
-    }
-}
-
-/// Returns the loopback address at which the server is reachable, if there is one.
-fn loopback_address(served: SocketAddr) -> Option<SocketAddr> {
-    let ip = match served.ip() {
-        IpAddr::V4(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
-        IpAddr::V6(ip) if ip.is_unspecified() => Ipv6Addr::LOCALHOST.into(),
-        ip => ip,
-    };
-    ip.is_loopback().then(|| SocketAddr::new(ip, served.port()))
 }
 
 struct Authenticator {
@@ -289,15 +239,6 @@ mod tests {
             assert!(!request(host, None), "{host}");
         }
         assert!(!is_same_origin_loopback(&HeaderMap::new()));
-    }
-
-    #[test]
-    fn login_url_uses_a_loopback_address() {
-        let seen = |served: &str| loopback_address(served.parse().expect("an address")).map(|seen| seen.to_string());
-        assert_eq!(seen("0.0.0.0:3345").as_deref(), Some("127.0.0.1:3345"));
-        assert_eq!(seen("[::]:3345").as_deref(), Some("[::1]:3345"));
-        assert_eq!(seen("127.0.0.2:9").as_deref(), Some("127.0.0.2:9"));
-        assert_eq!(seen("10.0.0.1:3345"), None);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Health checks for load balancers: status 200 if this node should get traffic, 503 otherwise.
 
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use crate::runtime::published_state::PublishedState;
 use crate::system::clock::boot_time;
 use model::{BootTime, GroupState, Incarnation, NodeId};
@@ -54,7 +54,7 @@ impl LeaseStatus {
     fn check_online_here(&self, published: &PublishedState, group: &str) -> Result<String, String> {
         let state = &published.state;
         let id = state.resolve_group(group).map_err(|refused| refused.message.to_string())?;
-        let name = crate::api::group_name(state, id);
+        let name = crate::runtime::display::group_name(state, id);
         let is_here = state.group_runtime(id).is_some_and(|runtime| runtime.owner == self.me);
         match state.group_state(id) {
             GroupState::Online if is_here => Ok(name),

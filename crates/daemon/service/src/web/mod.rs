@@ -5,14 +5,14 @@
 
 mod auth;
 mod health;
-mod sessions;
 
-pub use auth::{Page, Web, WebSession};
+pub use auth::WebSession;
 
 use crate::access::local_connector::LocalConnector;
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use crate::metrics::{self, MetricsScope};
 use crate::system::clock::boot_time;
+use crate::web_login::set_listen_address;
 use axum::Router;
 use axum::extract::{Path, RawQuery, State};
 use axum::http::StatusCode;
@@ -26,7 +26,7 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use model::BootTime;
 use std::net::SocketAddr;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
@@ -43,13 +43,6 @@ const BIND_RETRY_INTERVAL: Duration = Duration::from_secs(10);
 const ACCEPT_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// Lifetime of a cached metrics page, however many scrapers there are.
 const METRICS_CACHE_TTL_MS: u64 = 1_000;
-
-/// The bound address, once this process is listening.
-static LISTEN_ADDRESS: OnceLock<SocketAddr> = OnceLock::new();
-
-pub fn listen_address() -> Option<SocketAddr> {
-    LISTEN_ADDRESS.get().copied()
-}
 
 /// Serves HTTP until the service stops.
 pub async fn serve(api: ClientApi, entrance: LocalConnector) {
@@ -75,7 +68,7 @@ async fn listen(address: SocketAddr) -> TcpListener {
         match TcpListener::bind(address).await {
             Ok(listener) => {
                 if let Ok(address) = listener.local_addr() {
-                    LISTEN_ADDRESS.get_or_init(|| address);
+                    set_listen_address(address);
                     tracing::info!("metrics are served at http://{address}/metrics, and the web page: quorate web");
                 }
                 return listener;

@@ -3,7 +3,7 @@
 
 use super::WitnessStores;
 use super::confirm::confirm;
-use crate::api::Router;
+use crate::router::Router;
 use cluster_state::State;
 use consensus::io::{WitnessCall, WitnessRequest, WitnessResponse};
 use model::{NodeId, VoterId};

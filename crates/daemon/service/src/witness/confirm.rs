@@ -1,9 +1,10 @@
 //! Confirms that all live nodes find a new witness record before it counts (witness 10): the same path may be a mounted
 //! share on one node and a bare mount point on another.
 
-use super::trial::open_candidate;
+use super::preflight::open_candidate;
 use super::{CALL_TIMEOUT, WitnessStores};
-use crate::api::{Router, node_name};
+use crate::router::Router;
+use crate::runtime::display::node_name;
 use cluster_state::State;
 use model::{NodeId, VoterId};
 use peer_proto::peer::FindWitnessRequest;

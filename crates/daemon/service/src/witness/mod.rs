@@ -3,7 +3,7 @@
 
 mod caller;
 mod confirm;
-mod trial;
+pub(crate) mod preflight;
 
 pub use caller::WitnessCaller;
 

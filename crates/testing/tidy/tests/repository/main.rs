@@ -7,5 +7,6 @@ mod generated;
 mod naming;
 mod properties;
 mod resource_types;
+mod service_layers;
 mod size;
 mod test_rules;

@@ -2,7 +2,7 @@
 
 use super::chunks::ChunkedList;
 use super::unsupported_query;
-use crate::api::views::{group_name, node_name};
+use crate::runtime::display::{group_name, node_name};
 use crate::runtime::published_state::PublishedState;
 use api::keys::Object;
 use cluster_state::State;

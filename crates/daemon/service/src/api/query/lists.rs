@@ -3,6 +3,7 @@
 use super::chunks::ChunkedList;
 use crate::api::views;
 use crate::api::views::placement;
+use crate::runtime::display::rfc3339;
 use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use model::hive::{Key, join};
@@ -76,7 +77,7 @@ pub fn key_tree(top: &Key, path: String, depth: u32, only: &[String]) -> Chunked
         Some(wire::KeyView {
             keys: key.subkeys().map(|subkey| subkey.name().to_owned()).collect(),
             values: key.values().map(|(name, value)| super::value_view(name, value)).collect(),
-            last_write: views::rfc3339(key.last_write()),
+            last_write: rfc3339(key.last_write()),
             path,
             ..wire::KeyView::default()
         })

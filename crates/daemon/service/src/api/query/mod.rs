@@ -8,6 +8,7 @@ pub(crate) mod states;
 use super::agent_parameters::add_parameters;
 use super::views::{self, LocalInfo};
 use super::views::{explanation, network, placement};
+use crate::runtime::display::rfc3339;
 use crate::runtime::published_state::PublishedState;
 use chunks::ChunkedList;
 use cluster_state::State;
@@ -209,7 +210,7 @@ fn key(state: &State, path: &str) -> Result<wire::KeyView, Refusal> {
         path: path.into(),
         keys: key.subkeys().map(|subkey| subkey.name().to_string()).collect(),
         values: values.collect(),
-        last_write: views::rfc3339(key.last_write()),
+        last_write: rfc3339(key.last_write()),
         security: key.security().cloned(),
         effective_security: state.key_security(path),
     })

@@ -5,8 +5,8 @@
 
 use super::unsupported_query;
 use crate::access::{Access, LocalStream};
-use crate::api::views::{group_name, node_name};
 use crate::heartbeat::Contacts;
+use crate::runtime::display::{group_name, node_name};
 use crate::runtime::published_state::{PublishedState, StateReader};
 use cluster_state::State;
 use model::ObjectKind;

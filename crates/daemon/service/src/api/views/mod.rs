@@ -4,6 +4,7 @@ pub(crate) mod explanation;
 pub(crate) mod network;
 pub(crate) mod placement;
 
+use crate::runtime::display::{group_name, node_name, rfc3339};
 use crate::runtime::published_state::PublishedState;
 use cluster_state::config::{GroupConfig, GroupSetConfig, ResourceConfig, TypeConfig};
 use cluster_state::outcome::Event;
@@ -257,16 +258,8 @@ pub fn event(state: &State, event: &Event) -> wire::EventView {
     }
 }
 
-pub fn node_name(state: &State, node: NodeId) -> String {
-    state.config().nodes.get(&node).map_or_else(|| format!("node {node}"), |node| node.name.clone())
-}
-
 fn group_set_name(state: &State, set: GroupSetId) -> String {
     state.config().group_sets.get(&set).map_or_else(|| set.to_string(), |set| set.name.clone())
-}
-
-pub fn group_name(state: &State, group: GroupId) -> String {
-    state.config().groups.get(&group).map_or_else(|| group.to_string(), |group| group.name.clone())
 }
 
 fn resource_name(state: &State, resource: ResourceId) -> String {
@@ -280,12 +273,4 @@ fn is_up(state: &State, node: NodeId) -> bool {
 /// Formats an optional time; empty if it is unknown.
 fn since(time: Option<WallTime>) -> String {
     time.map(rfc3339).unwrap_or_default()
-}
-
-/// Formats a time as RFC 3339 in UTC with milliseconds; empty before the first log entry.
-pub fn rfc3339(time: WallTime) -> String {
-    match jiff::Timestamp::from_millisecond(time.0 as i64) {
-        Ok(timestamp) if time.0 > 0 => format!("{timestamp:.3}"),
-        _ => String::new(),
-    }
 }

@@ -12,7 +12,7 @@ pub use inherited::Inherited;
 use crate::event_loop::EventLoop;
 use crate::heartbeat::PausedHeartbeats;
 use crate::host::PausedHost;
-use crate::runtime::event::{Event, EventSender};
+use crate::runtime::event::{Event, EventSender, HandOverResponder};
 use crate::runtime::signals::StopRequests;
 use bytes::Bytes;
 use cluster_state::runtime::HAND_OVER_MS_MAX;
@@ -28,7 +28,6 @@ use std::os::fd::{AsFd, BorrowedFd};
 use std::os::unix::net::UnixListener;
 use std::path::PathBuf;
 use std::sync::mpsc::Receiver;
-use tokio::sync::oneshot;
 
 /// Flag that tells the next program that it is a successor.
 const SUCCESSOR_FLAG: &str = "--successor";
@@ -46,9 +45,6 @@ pub struct HandOverAssets {
     pub peer_listener: TcpListener,
     pub client_listener: Option<TcpListener>,
 }
-
-/// Reply channel to the caller. On success the program is replaced and the connection simply closes.
-pub type HandOverResponder = oneshot::Sender<std::result::Result<(), Refusal>>;
 
 /// State of a hand-over in progress.
 #[derive(Default)]

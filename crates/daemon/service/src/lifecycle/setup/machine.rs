@@ -3,8 +3,8 @@
 
 use super::StartOptions;
 use super::join_code::JoinVerifier;
+use crate::secrets::key_file;
 use crate::settings::{ClusterSettings, NodeAddress, Settings};
-use crate::vault::key_file;
 use model::{Guid, NodeKeys, Refusal, Win32Code, name};
 use proto::join as wire;
 use proto::joining::Said;
@@ -92,7 +92,7 @@ impl UnconfiguredMachine {
             .challenge(Instant::now())
             .map_err(|error| io_refusal("A nonce cannot be generated", &error))?;
         let version = env!("CARGO_PKG_VERSION").to_owned();
-        let cloud_type = super::cloud_type().into();
+        let cloud_type = crate::system::cloud::cloud_type().into();
         Ok(wire::Unconfigured { nonce: nonce.to_vec().into(), host_name: host_name(), version, cloud_type })
     }
 

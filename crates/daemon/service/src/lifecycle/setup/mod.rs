@@ -4,14 +4,12 @@
 //!
 //! Start reading at [`join_code`] (authentication), then [`machine`] (validation and settings) and [`grpc`].
 
-mod cloud;
 mod grpc;
 mod join_code;
 mod machine;
 mod reset;
 mod unconfigured_cluster;
 
-pub use cloud::cloud_type;
 pub use reset::{ResetOutcome, reset};
 
 use crate::runtime::signals::StopRequests;
@@ -53,7 +51,7 @@ pub struct StartOptions {
     /// If the cluster starts with this node, nothing is brought online (policies 8.8).
     pub ignore_persistent_state: bool,
     /// The web page that a node serves.
-    pub page: crate::web::Page,
+    pub page: crate::web_login::Page,
 }
 
 /// Result of waiting for configuration.

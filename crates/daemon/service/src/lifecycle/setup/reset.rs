@@ -44,11 +44,11 @@ pub fn reset(settings_file: &Path, state_dir: &Path) -> std::result::Result<Rese
     systemd::unbind_all(state_dir).map_err(|error| failed(std::io::Error::other(error)))?;
     if let Some(settings) = &settings {
         // Best effort: stale names in the hosts file do not keep the machine from joining another cluster.
-        drop(crate::names::hosts_file::forget(&settings.cluster.instance));
+        drop(crate::name_resolution::hosts_file::forget(&settings.cluster.instance));
     }
     let mut removed = Vec::new();
     // No key is wrapped for this node any more, and as a new node it gets a new key.
-    let key = state_dir.join(crate::vault::key_file::KEY_FILE_NAME);
+    let key = state_dir.join(crate::secrets::key_file::KEY_FILE_NAME);
     let mark = crate::lifecycle::log_loss::mark_file(settings_file);
     let log = state_dir.join("log");
     for path in [settings_file.to_owned(), mark, key, state_dir.join("snapshots")] {

@@ -5,7 +5,7 @@
 //! since the login.
 
 use crate::access::Principal;
-use crate::vault::random;
+use crate::secrets::random;
 use model::security::sid::{Account, Sid};
 use model::{BootTime, from_hex, to_hex};
 use ring::hmac;

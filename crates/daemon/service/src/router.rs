@@ -1,10 +1,10 @@
 //! Lets any node serve any request: forwards commands to the leader, and holds reads until this node has caught up.
 
-use super::views;
 use crate::host::controls::HostControls;
-use crate::metrics::COMMIT_LATENCY;
 use crate::peers::Forwarder;
+use crate::runtime::display::node_name;
 use crate::runtime::event::{Event, EventSender};
+use crate::runtime::instruments::COMMIT_LATENCY;
 use crate::runtime::published_state::{PublishedState, StateReader};
 use crate::system::clock::boot_time;
 use cluster_state::command::LogCommand;
@@ -108,7 +108,7 @@ impl Router {
     pub async fn transfer_leadership(&self, node: &str) -> Result<Reply, Refusal> {
         let published = self.read().await?;
         let to = published.state.resolve_node(node)?;
-        let name = views::node_name(&published.state, to);
+        let name = node_name(&published.state, to);
         if published.state.active_incarnation(to).is_none() {
             let message = format!("{name} is down and cannot lead");
             return Err(Refusal::new(Win32Code::ERROR_CLUSTER_NODE_DOWN, message).next("quorate node list"));
@@ -166,7 +166,7 @@ fn no_quorum() -> Refusal {
     .next("quorate status")
 }
 
-pub(super) fn shutting_down() -> Refusal {
+pub(crate) fn shutting_down() -> Refusal {
     Refusal::new(Win32Code::ERROR_CLUSTER_NODE_SHUTTING_DOWN, "This node's service is stopping")
         .next("systemctl status quorate")
 }

@@ -9,7 +9,7 @@ mod memory_stream;
 mod source;
 mod target;
 
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use cluster_state::State;
 use model::ResourceId;
 use resource_host::qmp::QmpConnection;

@@ -2,7 +2,7 @@
 //! server is unavailable.
 
 use super::dns_server;
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use crate::runtime::published_state::StateReader;
 use ::api::keys;

@@ -1,25 +1,20 @@
 //! Encrypts data for resources with a cluster key that the database never holds in plaintext
 //! (docs/decisions/0011-keys.md).
 //!
-//! Each node has its own key in a file ([`key_file`]). The database holds the public keys, and each generation of the
-//! cluster key wrapped for each of them ([`crypto`]). This service unwraps its own copies, and wraps the key for nodes
-//! that join later.
+//! Each node has its own key in a file ([`crate::secrets`]). The database holds the public keys, and each generation of
+//! the cluster key wrapped for each of them ([`crypto`]). This service unwraps its own copies, and wraps the key for
+//! nodes that join later.
 //!
 //! Out of scope: cluster decisions, networking.
 
-mod crypto;
-pub(crate) mod key_file;
-
-pub use crypto::random;
-pub use key_file::NodeSecret;
-
-use crate::api::Router;
 use crate::peers::new_request_id;
+use crate::router::Router;
+use crate::secrets::NodeSecret;
+use crate::secrets::crypto::{self, Container, Key, WrapContext};
 use ::api::sealed;
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::command::{LogCommand, VaultCommand};
-use crypto::{Container, Key, WrapContext};
 use model::hive::join;
 use model::{Guid, NodeId, Refusal, ResourceId, Value, Version, Win32Code};
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! Maintains the cluster's names in /etc/hosts, for clusters without a name server. Each managed line ends in a marker
 //! comment; all other lines are preserved byte for byte.
 
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use cluster_state::{KnownName, State};
 use model::Version;
 use rustix::fs::{Gid, Mode, Uid, XattrFlags, fchmod, fchown, fgetxattr, flistxattr, fsetxattr};

@@ -1,6 +1,6 @@
 //! Reads the cluster's name server setting, decrypts its key, and passes both to the resource host.
 
-use crate::api::ClientApi;
+use crate::api_handle::ClientApi;
 use crate::runtime::event::Event;
 use crate::runtime::key_watcher::KeyWatcher;
 use crate::vault::Vault;

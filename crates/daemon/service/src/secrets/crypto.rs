@@ -119,7 +119,7 @@ fn aead(key: &Key) -> LessSafeKey {
     LessSafeKey::new(UnboundKey::new(&AES_256_GCM, key).expect("a key of 32 bytes"))
 }
 
-pub(super) fn derive(secret: &[u8], salt: &[&[u8]], purpose: &[u8]) -> Key {
+pub(crate) fn derive(secret: &[u8], salt: &[&[u8]], purpose: &[u8]) -> Key {
     let mut key = [0; 32];
     let purpose = [purpose];
     let extracted = Salt::new(HKDF_SHA256, &salt.concat()).extract(secret);

@@ -36,7 +36,7 @@ impl NodeSecret {
         NodeSecret::from(random())
     }
 
-    pub(super) fn sealing(&self) -> &StaticSecret {
+    pub(crate) fn sealing(&self) -> &StaticSecret {
         &self.sealing
     }
 

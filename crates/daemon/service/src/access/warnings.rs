@@ -1,0 +1,28 @@
+//! Warnings about listeners that other machines can reach without encryption.
+
+use crate::settings::Settings;
+use cluster_state::State;
+use model::Version;
+use std::net::SocketAddr;
+
+/// Returns one warning for each insecure aspect of how this service listens.
+pub fn warnings(settings: &Settings, state: &State) -> Vec<String> {
+    let clients = settings.client_listen.filter(is_non_loopback).map(|address| {
+        let all = state.config().cluster.access.is_none();
+        let may = if all {
+            "anyone who reaches it may change the cluster"
+        } else {
+            "the access list determines what they may do"
+        };
+        format!("The service serves clients of other machines on {address}, in the clear, and {may}; with a token they need no port of their own: quorate access token")
+    });
+    let is_first_level = state.is_formed() && state.version() < Version::SECOND;
+    let peers = Some(settings.peer_listen).filter(|address| is_first_level && is_non_loopback(address)).map(|address| {
+        format!("The nodes speak to each other in the clear, here on {address}, until the functional level is raised: quorate cluster upgrade")
+    });
+    clients.into_iter().chain(peers).collect()
+}
+
+pub fn is_non_loopback(address: &SocketAddr) -> bool {
+    !address.ip().is_loopback()
+}

@@ -1,0 +1,60 @@
+//! The handle through which requests and background tasks reach this node. The `api` module implements the gRPC
+//! methods on it.
+
+use crate::heartbeat::Contacts;
+use crate::host::HostPid;
+use crate::host::resource_log::ResourceLogs;
+use crate::planner::Planner;
+use crate::router::Router;
+use crate::runtime::notifications::StepUpdates;
+use crate::runtime::published_state::PublishedState;
+use crate::settings::Settings;
+use crate::system::clock::boot_time;
+use crate::vault::Vault;
+use crate::web_login::Web;
+use crate::witness::WitnessStores;
+use model::{BootTime, Incarnation, NodeId, ResourceId};
+use proto::client::ValidateReply;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use tokio::sync::{Mutex, broadcast, watch};
+
+/// The latest validation result, and its time.
+pub type ValidationCache = Arc<Mutex<Option<(BootTime, ValidateReply)>>>;
+
+/// The volumes that this node could not mount, with the reasons.
+pub type MissingVolumes = Arc<watch::Sender<BTreeMap<ResourceId, String>>>;
+
+#[derive(Clone)]
+pub struct ClientApi {
+    pub router: Router,
+    pub settings: Arc<Settings>,
+    pub incarnation: Incarnation,
+    pub contacts: Arc<Contacts>,
+    pub notifications: broadcast::Sender<StepUpdates>,
+    pub host_pid: HostPid,
+    pub started: BootTime,
+    pub hand_overs: u32,
+    pub vault: Arc<Vault>,
+    pub witnesses: WitnessStores,
+    pub logs: ResourceLogs,
+    pub last_validation: ValidationCache,
+    pub foresight: Planner,
+    pub missing_volumes: MissingVolumes,
+    pub web: Web,
+    /// True if the connection cannot be intercepted: it uses the local Unix socket or TLS.
+    pub is_secure: bool,
+}
+
+impl ClientApi {
+    pub fn me(&self) -> NodeId {
+        NodeId(self.settings.node_id)
+    }
+
+    /// Returns true if this node is the leader and a quorum has confirmed that within one lease. A partitioned leader
+    /// may not know yet that it was replaced.
+    pub fn is_confirmed_leader(&self, published: &PublishedState) -> bool {
+        let confirmed = self.contacts.quorum_confirmed().plus_ms(published.state.members().lease_ms) > boot_time();
+        confirmed && published.is_led_by(self.me())
+    }
+}
