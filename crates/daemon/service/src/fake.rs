@@ -77,7 +77,8 @@ impl FakeService {
         let forwarder = Forwarder::new(Arc::new(Links::new(config).0));
         let controls = HostControls::new(events.clone());
         let router = Router { events: events.clone(), latest: latest.clone(), forwarder, controls };
-        let vault = Vault::new(ME.node, instance, Err("a fake service has no key".into()), router.clone());
+        let no_key = Arc::new(std::io::Error::other("a fake service has no key"));
+        let vault = Vault::new(ME.node, instance, Err(no_key), router.clone());
         let witnesses = WitnessStores::new(vault.clone(), runtime.handle().clone());
         let logs = ResourceLogs::start(&settings.state_dir, latest.clone());
         let api = ClientApi {

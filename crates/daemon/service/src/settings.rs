@@ -7,7 +7,7 @@ use model::NodeKeys;
 use serde::{Deserialize, Serialize};
 use std::fs::File;
 use std::io::{ErrorKind, Write};
-use std::net::SocketAddr;
+use std::net::{AddrParseError, SocketAddr};
 use std::path::{Path, PathBuf};
 
 /// Contents of a node's settings file.
@@ -41,15 +41,21 @@ pub struct Settings {
 #[serde(try_from = "String", into = "String")]
 pub struct WebListen(pub Option<SocketAddr>);
 
-impl TryFrom<String> for WebListen {
-    type Error = String;
+/// A value of `web_listen` that is not an address.
+#[derive(Debug, thiserror::Error)]
+#[error("web_listen = {text:?} is not an address with a port, such as {}", DEFAULT_WEB_LISTEN)]
+pub struct WebListenError {
+    text: String,
+    source: AddrParseError,
+}
 
-    fn try_from(text: String) -> Result<WebListen, String> {
+impl TryFrom<String> for WebListen {
+    type Error = WebListenError;
+
+    fn try_from(text: String) -> Result<WebListen, WebListenError> {
         let address = match text.trim() {
             "" => return Ok(WebListen(None)),
-            address => address.parse().map_err(|_| {
-                format!("web_listen = {text:?} is not an address with a port, such as {DEFAULT_WEB_LISTEN}")
-            })?,
+            address => address.parse().map_err(|source| WebListenError { text: text.clone(), source })?,
         };
         Ok(WebListen(Some(address)))
     }

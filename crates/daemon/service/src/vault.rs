@@ -33,7 +33,7 @@ pub struct Vault {
     me: NodeId,
     instance: Guid,
     /// This node's secret, or the reason why it is unavailable.
-    secret: Result<Arc<NodeSecret>, String>,
+    secret: Result<Arc<NodeSecret>, Arc<std::io::Error>>,
     router: Router,
     /// Cache of unwrapped keys, by generation.
     unwrapped: Mutex<BTreeMap<u32, Key>>,
@@ -57,7 +57,12 @@ pub struct KeyRotation {
 
 impl Vault {
     /// Creates the vault. Without a secret it cannot encrypt, and requests fail with the given reason.
-    pub fn new(me: NodeId, instance: Guid, secret: Result<Arc<NodeSecret>, String>, router: Router) -> Arc<Vault> {
+    pub fn new(
+        me: NodeId,
+        instance: Guid,
+        secret: Result<Arc<NodeSecret>, Arc<std::io::Error>>,
+        router: Router,
+    ) -> Arc<Vault> {
         Arc::new(Vault { me, instance, secret, router, unwrapped: Mutex::default() })
     }
 

@@ -50,7 +50,7 @@ pub(crate) fn decode(owner: Owner, version: u64, text: &[u8]) -> Result<Record, 
     let damaged =
         |detail: String| WitnessStoreError::new(format!("version {version} of the witness's record {detail}"));
     let text = std::str::from_utf8(text).map_err(|_| damaged("is not valid text".into()))?;
-    match parse(text).map_err(damaged)? {
+    match parse(text).map_err(|error| damaged(error.to_string()))? {
         (found_owner, found_version, record) if (found_owner, found_version) == (owner, version) => Ok(record),
         _ => Err(damaged("belongs to another witness".into())),
     }
@@ -74,15 +74,30 @@ pub(crate) fn apply_committed(owner: Owner, record: Record, committed: Option<&[
     }
 }
 
-/// Parses a record with its owner and version. The error text completes a sentence whose subject is the record.
-pub(crate) fn parse(text: &str) -> Result<(Owner, u64, Record), String> {
-    let (header, body) = text.split_once('\n').ok_or("is incomplete")?;
-    let checksum = header.strip_prefix(HEADER_PREFIX).ok_or("has an invalid header")?;
+/// Why a record cannot be parsed. The text completes a sentence whose subject is the record.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum ParseError {
+    #[error("is incomplete")]
+    Incomplete,
+    #[error("has an invalid header")]
+    Header,
+    #[error("is damaged")]
+    Checksum,
+    #[error("cannot be read: {0}")]
+    Json(#[from] serde_json::Error),
+    #[error("has an invalid cluster ID")]
+    ClusterId,
+}
+
+/// Parses a record with its owner and version.
+pub(crate) fn parse(text: &str) -> Result<(Owner, u64, Record), ParseError> {
+    let (header, body) = text.split_once('\n').ok_or(ParseError::Incomplete)?;
+    let checksum = header.strip_prefix(HEADER_PREFIX).ok_or(ParseError::Header)?;
     if u32::from_str_radix(checksum, 16) != Ok(crc32fast::hash(body.as_bytes())) {
-        return Err("is damaged".into());
+        return Err(ParseError::Checksum);
     }
-    let json: RecordJson = serde_json::from_str(body).map_err(|error| format!("cannot be read: {error}"))?;
-    let cluster = json.cluster.parse().map_err(|_| "has an invalid cluster ID")?;
+    let json: RecordJson = serde_json::from_str(body)?;
+    let cluster = json.cluster.parse().map_err(|_| ParseError::ClusterId)?;
     let vote = match json.vote {
         Vote::HeldBy { node, storage } => WitnessVote::Held(VoterId { node: NodeId(node), storage }),
         Vote::FreeAfter { term, index } => WitnessVote::Free((term, index)),

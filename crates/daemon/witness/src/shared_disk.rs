@@ -48,7 +48,7 @@ impl SharedDisk {
         if text.is_empty() {
             return Ok(BlockContents { text, own: None });
         }
-        let (owner, version, record) = parse(&text).map_err(damaged)?;
+        let (owner, version, record) = parse(&text).map_err(|error| damaged(error.to_string()))?;
         Ok(BlockContents { text, own: (owner == self.owner).then_some((version, record)) })
     }
 

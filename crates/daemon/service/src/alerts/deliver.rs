@@ -2,10 +2,11 @@
 
 use super::message::Message;
 use crate::api_handle::ClientApi;
-use crate::system::http_post::post;
-use crate::system::subprocess::Program;
+use crate::system::http_post::{PostError, post};
+use crate::system::subprocess::{Program, ProgramError};
 use api::alert::Way;
 use cluster_state::State;
+use model::Refusal;
 use ring::hmac;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -13,11 +14,29 @@ use std::time::Duration;
 /// Header that authenticates the cluster to a webhook: HMAC-SHA256 of the body with the shared secret.
 const SIGNATURE_HEADER: &str = "X-Quorate-Signature";
 const PROGRAM_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Why an alert was not delivered.
+#[derive(Debug, thiserror::Error)]
+pub enum DeliveryError {
+    #[error("on {node} {source}")]
+    Command { node: String, source: ProgramError },
+    #[error("there is no cluster yet")]
+    NoCluster,
+    #[error("its URL cannot be read: {}", .0.message)]
+    Decrypt(#[source] Refusal),
+    #[error(transparent)]
+    Webhook(#[from] PostError),
+    #[error("cannot send mail: sendmail is not installed on {node}")]
+    NoSendmail { node: String },
+    #[error(transparent)]
+    Sendmail(ProgramError),
+}
+
 /// Directories searched for `sendmail` after `PATH`.
 const SENDMAIL_DIRECTORIES: [&str; 3] = ["/usr/sbin", "/usr/lib", "/usr/bin"];
 
-/// Delivers `message` once. The error is the reason for the failure.
-pub async fn deliver(api: &ClientApi, state: &State, way: &Way, message: &Message) -> Result<(), String> {
+/// Delivers `message` once.
+pub async fn deliver(api: &ClientApi, state: &State, way: &Way, message: &Message) -> Result<(), DeliveryError> {
     match way {
         Way::Command { line, user } => {
             let mut env = message.env_vars();
@@ -25,17 +44,21 @@ pub async fn deliver(api: &ClientApi, state: &State, way: &Way, message: &Messag
             env.push(("QUORATE_CLUSTER", api.settings.socket.display().to_string()));
             let program = Program { args: shell_args(line, user), env, input: message.to_json() };
             // Name the node: the program may be missing only here.
-            program.run_niced(PROGRAM_TIMEOUT).await.map_err(|why| format!("on {} {why}", message.node))
+            program
+                .run_niced(PROGRAM_TIMEOUT)
+                .await
+                .map_err(|source| DeliveryError::Command { node: message.node.clone(), source })
         }
         Way::Webhook { url, secret, text_only, .. } => {
             let (url, secret) = (decrypt(api, state, url)?, decrypt(api, state, secret)?);
-            post_webhook(&url, &secret, if *text_only { message.to_text_json() } else { message.to_json() }).await
+            let body = if *text_only { message.to_text_json() } else { message.to_json() };
+            Ok(post_webhook(&url, &secret, body).await?)
         }
         Way::Mail { to } => {
-            let sendmail =
-                sendmail().ok_or_else(|| format!("cannot send mail: sendmail is not installed on {}", message.node))?;
+            let sendmail = sendmail().ok_or_else(|| DeliveryError::NoSendmail { node: message.node.clone() })?;
             let args = [sendmail.as_str(), "-i"].into_iter().chain(to.iter().map(String::as_str)).collect();
-            Program { args, env: Vec::new(), input: message.to_mail(to) }.run_niced(PROGRAM_TIMEOUT).await
+            let program = Program { args, env: Vec::new(), input: message.to_mail(to) };
+            program.run_niced(PROGRAM_TIMEOUT).await.map_err(DeliveryError::Sendmail)
         }
     }
 }
@@ -58,20 +81,20 @@ fn shell_args<'a>(line: &'a str, user: &'a str) -> Vec<&'a str> {
 }
 
 /// Decrypts text that was encrypted for the cluster name resource, which every cluster has.
-fn decrypt(api: &ClientApi, state: &State, text: &str) -> Result<String, String> {
-    let resource = state.config().cluster.cluster_name_resource.ok_or("there is no cluster yet")?;
+fn decrypt(api: &ClientApi, state: &State, text: &str) -> Result<String, DeliveryError> {
+    let resource = state.config().cluster.cluster_name_resource.ok_or(DeliveryError::NoCluster)?;
     let decrypted = api.vault.decrypt_text(state, resource, text);
-    decrypted.map_err(|refusal| format!("its URL cannot be read: {}", refusal.message))
+    decrypted.map_err(DeliveryError::Decrypt)
 }
 
-async fn post_webhook(url: &str, secret: &str, body: Vec<u8>) -> Result<(), String> {
+async fn post_webhook(url: &str, secret: &str, body: Vec<u8>) -> Result<(), PostError> {
     let signature = format!("sha256={}", sign(secret, &body));
     let headers = [(SIGNATURE_HEADER, signature.as_str())];
     post(url, if secret.is_empty() { &[] } else { &headers }, body).await
 }
 
 fn sign(secret: &str, body: &[u8]) -> String {
-    model::to_hex(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes()), body).as_ref())
+    hex::encode(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes()), body).as_ref())
 }
 
 #[cfg(test)]
@@ -101,7 +124,7 @@ mod tests {
     #[tokio::test]
     async fn webhook_receives_signed_json() {
         let (url, request) = server("204 No Content");
-        assert_eq!(post_webhook(&url, "key", b"{}".to_vec()).await, Ok(()));
+        post_webhook(&url, "key", b"{}".to_vec()).await.unwrap();
         let request = request.join().expect("it was asked").to_lowercase();
         assert!(request.starts_with("post /hook?token=secret http/1.1"), "{request}");
         assert!(request.contains("content-type: application/json"), "{request}");
@@ -112,12 +135,12 @@ mod tests {
     async fn webhook_error_gives_the_reason_but_not_the_url_secret() {
         let (url, request) = server("503 Service Unavailable");
         assert_eq!(
-            post_webhook(&url, "", b"{}".to_vec()).await,
-            Err("it answers 503 Service Unavailable: busy".into())
+            post_webhook(&url, "", b"{}".to_vec()).await.unwrap_err().to_string(),
+            "it answers 503 Service Unavailable: busy"
         );
         assert!(!request.join().expect("it was asked").to_lowercase().contains("x-quorate-signature"));
         // The server has exited, so this request fails.
-        let why = post_webhook(&url, "", b"{}".to_vec()).await.expect_err("the server has ended");
+        let why = post_webhook(&url, "", b"{}".to_vec()).await.expect_err("the server has ended").to_string();
         assert!(!why.contains("secret"), "{why}");
     }
 

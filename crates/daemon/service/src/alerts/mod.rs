@@ -163,7 +163,7 @@ async fn attempt_delivery(
     if is_final {
         let outcome = if result.is_ok() { &ALERTS_DELIVERED } else { &ALERTS_GIVEN_UP };
         outcome.fetch_add(1, Relaxed);
-        let failure = result.err().unwrap_or_default();
+        let failure = result.err().map(|error| error.to_string()).unwrap_or_default();
         let (wall, left_out) = (wall_time(), message.left_out);
         let delivery = Delivery { wall, event, tries, left_out, failure, text: message.text };
         if let Err(refusal) = progress::record_delivery(&api.router, name, &delivery).await {

@@ -174,24 +174,33 @@ fn check_command(state: &State, pending: &PendingResources, command: &mut Comman
             }
             None => check_leftover(change),
         };
-        checked.map_err(|message| {
+        checked.map_err(|error| {
             let noun = if kind == ObjectKind::Resource { "resource" } else { "resource-type" };
             let next = format!("quorate {noun} properties {} --private", shell_word(object));
-            Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next(next)
+            Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, error.to_string()).next(next)
         })?;
     }
     Ok(())
 }
 
-fn check_leftover(change: &PropertyChange) -> Result<(), String> {
+/// A value that a parameter does not accept.
+#[derive(Debug, thiserror::Error)]
+enum InvalidValue {
+    #[error("{} has to be none, service or exclusive", LEFTOVER)]
+    Leftover,
+    #[error("{name} has to be {expected}, and {:?} is not", model::name::shorten(value))]
+    WrongType { name: String, expected: &'static str, value: String },
+}
+
+fn check_leftover(change: &PropertyChange) -> Result<(), InvalidValue> {
     match change.value.as_ref().filter(|_| fold::equals(&change.name, LEFTOVER)) {
         None => Ok(()),
         Some(Value::Sz(word) | Value::ExpandSz(word)) if word.is_empty() || Leftover::parse(word).is_some() => Ok(()),
-        Some(_) => Err(format!("{LEFTOVER} has to be none, service or exclusive")),
+        Some(_) => Err(InvalidValue::Leftover),
     }
 }
 
-fn check_value(parameter: &Key, change: &PropertyChange) -> Result<(), String> {
+fn check_value(parameter: &Key, change: &PropertyChange) -> Result<(), InvalidValue> {
     let Some(Value::Sz(value) | Value::ExpandSz(value)) = &change.value else { return Ok(()) };
     let (is_valid, expected) = match text(parameter, TYPE) {
         INTEGER => (value.trim().parse::<i64>().is_ok(), "a whole number"),
@@ -200,7 +209,7 @@ fn check_value(parameter: &Key, change: &PropertyChange) -> Result<(), String> {
     };
     match is_valid || value.is_empty() {
         true => Ok(()),
-        false => Err(format!("{} has to be {expected}, and {:?} is not", change.name, model::name::shorten(value))),
+        false => Err(InvalidValue::WrongType { name: change.name.clone(), expected, value: value.to_string() }),
     }
 }
 

@@ -10,6 +10,15 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::oneshot;
 
+/// Why the host cannot receive a live migration.
+#[derive(Debug, thiserror::Error)]
+pub enum ReceiveError {
+    #[error("{reason}")]
+    Refused { reason: String },
+    #[error("its resource host has died")]
+    HostDied(#[source] oneshot::error::RecvError),
+}
+
 #[derive(Clone)]
 pub struct HostControls {
     events: EventSender,
@@ -50,14 +59,16 @@ impl HostControls {
         }
     }
 
-    /// Asks the host to prepare for an incoming live migration. An error explains why it cannot.
-    pub async fn prepare_receive(&self, start: Start) -> Result<(), String> {
+    /// Asks the host to prepare for an incoming live migration.
+    pub async fn prepare_receive(&self, start: Start) -> Result<(), ReceiveError> {
         let (call, response) = self.register_call();
         self.events.send(Event::Receive(Receive { call, start: Some(start) }));
         match response.await {
             Ok(Controlled { code: 0, .. }) => Ok(()),
-            Ok(response) => Err(String::from_utf8_lossy(&response.output).into_owned()),
-            Err(_) => Err("its resource host has died".into()),
+            Ok(response) => {
+                Err(ReceiveError::Refused { reason: String::from_utf8_lossy(&response.output).into_owned() })
+            }
+            Err(error) => Err(ReceiveError::HostDied(error)),
         }
     }
 

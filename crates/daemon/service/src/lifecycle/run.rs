@@ -415,8 +415,8 @@ impl ServiceContext {
     }
 
     /// Loads or creates the node's secret. Without it, nodes that know this node's keys reject its messages.
-    fn secret(&self) -> Result<Arc<NodeSecret>, String> {
-        let secret = key_file::load_or_create(&self.settings.state_dir).map_err(|error| error.to_string());
+    fn secret(&self) -> Result<Arc<NodeSecret>, Arc<std::io::Error>> {
+        let secret = key_file::load_or_create(&self.settings.state_dir).map_err(Arc::new);
         if let Err(reason) = &secret {
             tracing::error!(
                 "this node's own key cannot be used, so the other nodes reject its messages and nothing can be encrypted here: {reason}"

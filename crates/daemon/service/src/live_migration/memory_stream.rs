@@ -3,6 +3,7 @@
 //! QEMU notices a lost connection only once it has filled the buffers, which may be after the machine has left. So the
 //! source probes with an empty frame, and the target replies with one when its QEMU has accepted all earlier data.
 
+use super::error::MigrationError;
 use crate::peers::tunnel::{self, FRAME_QUEUE_CAPACITY};
 use bytes::Bytes;
 use peer_proto::peer::MachineFrame;
@@ -13,8 +14,6 @@ use tokio::time::timeout;
 use tokio_stream::Stream;
 use tonic::Status;
 
-pub(super) const CONNECTION_LOST: &str = "the connection to the other node was lost";
-pub(super) const NO_RESPONSE: &str = "the other node does not answer";
 /// Timeout for the target's confirmation, during which the machine is paused.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -50,12 +49,13 @@ impl MemoryStream {
     }
 
     /// Checks that the target is still receiving.
-    pub(super) async fn confirm(&mut self) -> Result<(), String> {
+    pub(super) async fn confirm(&mut self) -> Result<(), MigrationError> {
         let probe = async {
             self.frames.upgrade()?.send(MachineFrame::default()).await.ok()?;
             self.confirmed.recv().await
         };
-        Ok(timeout(CONFIRM_TIMEOUT, probe).await.map_err(|_| NO_RESPONSE)?.ok_or(CONNECTION_LOST)?)
+        let confirmed = timeout(CONFIRM_TIMEOUT, probe).await.map_err(|_| MigrationError::NoResponse)?;
+        confirmed.ok_or(MigrationError::ConnectionLost)
     }
 }
 

@@ -5,12 +5,14 @@
 //! (docs/decisions/0027-live-migration.md).
 
 mod compatibility;
+mod error;
 mod memory_stream;
 mod source;
 mod target;
 
 use crate::api_handle::ClientApi;
 use cluster_state::State;
+use error::MigrationError;
 use model::ResourceId;
 use resource_host::qmp::QmpConnection;
 use resource_types::{MACHINE_MIGRATION, resource_directory};
@@ -77,18 +79,18 @@ impl LiveMigrations {
 }
 
 /// Opens a QMP session with the QEMU whose sockets are in `directory`.
-async fn connect_qmp(directory: &Path) -> Result<QmpConnection, String> {
+async fn connect_qmp(directory: &Path) -> Result<QmpConnection, MigrationError> {
     let handshake = async {
-        let mut qmp = QmpConnection::connect(&directory.join(MACHINE_MIGRATION)).await?;
-        qmp.execute(r#"{"execute":"qmp_capabilities"}"#).await?;
+        let mut qmp = QmpConnection::connect(&directory.join(MACHINE_MIGRATION)).await.map_err(MigrationError::qmp)?;
+        qmp.execute(r#"{"execute":"qmp_capabilities"}"#).await.map_err(MigrationError::qmp)?;
         Ok(qmp)
     };
-    timeout(QMP_TIMEOUT, handshake).await.unwrap_or_else(|_| Err("QEMU does not answer".into()))
+    timeout(QMP_TIMEOUT, handshake).await.unwrap_or(Err(MigrationError::QemuTimedOut))
 }
 
 /// Sends one QMP command that aborts whatever is in progress, and ignores errors.
 async fn send_best_effort(directory: &Path, command: &str) {
-    let send = async { connect_qmp(directory).await?.execute(command).await };
+    let send = async { connect_qmp(directory).await?.execute(command).await.map_err(MigrationError::qmp) };
     // QEMU may have exited.
     drop(timeout(QMP_TIMEOUT, send).await);
 }

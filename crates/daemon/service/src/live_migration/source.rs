@@ -2,7 +2,8 @@
 //! left, and waits. Once the cluster takes the resource offline, the rest is copied. The resource host observes the
 //! outcome and reports it.
 
-use super::memory_stream::{CONNECTION_LOST, MemoryStream, NO_RESPONSE};
+use super::error::MigrationError;
+use super::memory_stream::MemoryStream;
 use super::{LiveMigrations, compatibility, connect_qmp, enable_capabilities, migrate_command, send_best_effort};
 use crate::peers::new_request_id;
 use crate::peers::tunnel::FRAME_QUEUE_CAPACITY;
@@ -40,19 +41,6 @@ const CANCEL: &str = r#"{"execute":"migrate_cancel"}"#;
 const CONTINUE: &str = r#"{"execute":"migrate-continue","arguments":{"state":"pre-switchover"}}"#;
 const QUERY: &str = r#"{"execute":"query-migrate"}"#;
 
-/// The reason why the memory copy failed.
-struct CopyError {
-    why: String,
-    /// True if a retry would fail too.
-    is_permanent: bool,
-}
-
-impl From<String> for CopyError {
-    fn from(why: String) -> CopyError {
-        CopyError { why, is_permanent: false }
-    }
-}
-
 impl LiveMigrations {
     /// Migrates a machine. Returns when the state no longer has this migration: the machine has moved, is shut down
     /// instead, or stays.
@@ -64,16 +52,16 @@ impl LiveMigrations {
             let Err(problem) = tokio::select! {
                 biased;
                 () = self.wait_for_end(id, migration) => break,
-                lost = self.wait_for_target_loss(id, migration) => Err::<Infallible, CopyError>(lost),
+                lost = self.wait_for_target_loss(id, migration) => Err::<Infallible, MigrationError>(lost),
                 never = self.copy(id, migration) => never,
             };
             // Cancelling resumes the machine if it was paused.
             send_best_effort(&self.socket_directory(id), CANCEL).await;
             tries += 1;
-            let (to, why) = (migration.to, &problem.why);
+            let (to, why) = (migration.to, problem.to_string());
             tracing::warn!(resource = %id, %to, tries, "cannot copy the memory of a virtual machine: {why}");
-            if problem.is_permanent || tries == ATTEMPTS_MAX {
-                self.report_copy_result(id, migration, &problem.why).await;
+            if problem.is_permanent() || tries == ATTEMPTS_MAX {
+                self.report_copy_result(id, migration, &why).await;
             }
             tokio::select! {
                 () = self.wait_for_end(id, migration) => break,
@@ -89,13 +77,13 @@ impl LiveMigrations {
     }
 
     /// Returns when the target has been down for longer than a restart of its service takes.
-    async fn wait_for_target_loss(&self, id: ResourceId, migration: Migration) -> CopyError {
+    async fn wait_for_target_loss(&self, id: ResourceId, migration: Migration) -> MigrationError {
         let is_down = |state: &State| state.active_incarnation(migration.to).is_none();
         loop {
             self.wait_until(is_down).await;
             let is_back = timeout(TARGET_DOWN_TIMEOUT, self.wait_until(|state| !is_down(state))).await.is_ok();
             if !is_back && self.is_copying(id, migration) {
-                return CopyError { why: "the other node is down".into(), is_permanent: true };
+                return MigrationError::TargetDown;
             }
         }
     }
@@ -105,7 +93,7 @@ impl LiveMigrations {
         self.api.router.latest.get().state.migration(id) == Some(copying)
     }
 
-    async fn copy(&self, id: ResourceId, migration: Migration) -> Result<Infallible, CopyError> {
+    async fn copy(&self, id: ResourceId, migration: Migration) -> Result<Infallible, MigrationError> {
         if !self.is_copying(id, migration) {
             // The connection was lost during the switchover. The resource host shuts the machine down.
             return pending().await;
@@ -117,11 +105,13 @@ impl LiveMigrations {
         let (requirements, markers) = compatibility::collect_requirements(&mut qmp).await?;
         // Remove the socket of an earlier copy.
         drop(std::fs::remove_file(&socket));
-        let listener = UnixListener::bind(&socket).map_err(|error| format!("{}: {error}", socket.display()))?;
+        let listener = UnixListener::bind(&socket).map_err(|error| MigrationError::file(&socket, error))?;
         let (frames, responses) = self.connect_to_target(id, migration, requirements).await?;
         drop(markers);
-        qmp.execute(&enable_capabilities(&["pause-before-switchover", "return-path", "auto-converge"])).await?;
-        qmp.execute(&migrate_command("migrate", &socket)).await?;
+        qmp.execute(&enable_capabilities(&["pause-before-switchover", "return-path", "auto-converge"]))
+            .await
+            .map_err(MigrationError::qmp)?;
+        qmp.execute(&migrate_command("migrate", &socket)).await.map_err(MigrationError::qmp)?;
         let (stream, tunnel) = MemoryStream::outgoing(listener, frames, responses);
         let tunnel = async {
             tunnel.await;
@@ -139,7 +129,7 @@ impl LiveMigrations {
         id: ResourceId,
         migration: Migration,
         requirements: String,
-    ) -> Result<(mpsc::Sender<MachineFrame>, Streaming<MachineFrame>), String> {
+    ) -> Result<(mpsc::Sender<MachineFrame>, Streaming<MachineFrame>), MigrationError> {
         let (frames, outgoing) = mpsc::channel(FRAME_QUEUE_CAPACITY);
         let first = MachineFrame {
             resource: Bytes::copy_from_slice(&id.0.0),
@@ -151,8 +141,8 @@ impl LiveMigrations {
         // The channel is new, so it has capacity.
         drop(frames.try_send(first));
         let request = self.api.router.forwarder.tunnel_migration(migration.to, ReceiverStream::new(outgoing));
-        let responses = timeout(TARGET_READY_TIMEOUT, request).await.map_err(|_| NO_RESPONSE)?;
-        Ok((frames, responses.map_err(|status| status.message().to_owned())?))
+        let responses = timeout(TARGET_READY_TIMEOUT, request).await.map_err(|_| MigrationError::NoResponse)?;
+        Ok((frames, responses.map_err(|status| MigrationError::Target(status.into()))?))
     }
 
     /// Drives the migration from the first byte through the switchover.
@@ -162,10 +152,10 @@ impl LiveMigrations {
         mut stream: MemoryStream,
         id: ResourceId,
         migration: Migration,
-    ) -> Result<Infallible, CopyError> {
+    ) -> Result<Infallible, MigrationError> {
         while status(qmp).await? != "pre-switchover" {
             if stream.is_lost() {
-                return Err(CopyError::from(CONNECTION_LOST.to_owned()));
+                return Err(MigrationError::ConnectionLost);
             }
             sleep(POLL_INTERVAL).await;
         }
@@ -174,17 +164,17 @@ impl LiveMigrations {
         self.report_copy_result(id, migration, "").await;
         let is_stopping = |runtime: &ResourceRuntime| runtime.state == ResourceState::OfflinePending;
         self.wait_until(|state| state.resource_runtime(id).is_some_and(is_stopping)).await;
-        qmp.execute(CONTINUE).await?;
+        qmp.execute(CONTINUE).await.map_err(MigrationError::qmp)?;
         let started_at = Instant::now();
         while started_at.elapsed() < SWITCHOVER_TIMEOUT {
             match status(qmp).await {
                 Ok(status) if status != "completed" => sleep(POLL_INTERVAL).await,
-                Err(problem) if !problem.is_permanent => return Err(problem),
+                Err(problem) if !problem.is_permanent() => return Err(problem),
                 // QEMU has finished or exited; the resource host takes over from here.
                 _ => return pending().await,
             }
         }
-        Err(CopyError::from("copying the last of its memory took too long".to_owned()))
+        Err(MigrationError::SwitchoverTimedOut)
     }
 
     /// Reports the result of the copy to the cluster, and retries until the state reflects it.
@@ -205,14 +195,18 @@ impl LiveMigrations {
 }
 
 /// Returns QEMU's migration status. A permanent error means that QEMU is gone.
-async fn status(qmp: &mut QmpConnection) -> Result<String, CopyError> {
-    let response = qmp.execute(QUERY).await.map_err(|why| CopyError { why, is_permanent: true })?;
+async fn status(qmp: &mut QmpConnection) -> Result<String, MigrationError> {
+    let response = qmp.execute(QUERY).await.map_err(|error| MigrationError::QemuExited(error.into()))?;
     let response: Value = serde_json::from_str(&response).unwrap_or_default();
     let text = |name: &str| response["return"][name].as_str().unwrap_or_default().to_owned();
     match text("status").as_str() {
         "failed" | "cancelled" => {
-            let why = text("error-desc");
-            Err(CopyError::from(if why.is_empty() { CONNECTION_LOST.to_owned() } else { why }))
+            let description = text("error-desc");
+            Err(if description.is_empty() {
+                MigrationError::ConnectionLost
+            } else {
+                MigrationError::QemuFailed { description }
+            })
         }
         status => Ok(status.to_owned()),
     }

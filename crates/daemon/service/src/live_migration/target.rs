@@ -1,6 +1,7 @@
 //! Target side of a live migration. The resource host starts an empty QEMU, and this module feeds it the incoming
 //! memory.
 
+use super::error::MigrationError;
 use super::{
     LiveMigrations, compatibility, connect_qmp, enable_capabilities, memory_stream, migrate_command, send_best_effort,
 };
@@ -32,7 +33,8 @@ impl LiveMigrations {
         drop(timeout(CATCH_UP_TIMEOUT, self.wait_until(|state| state.index() >= first.index)).await);
         let start = self.api.router.latest.get().state.incoming_migration(id, from, attempt, me);
         let start = start.ok_or_else(|| Status::failed_precondition("the machine is not expected here"))?;
-        self.api.router.controls.prepare_receive(start_to_wire(&start)).await.map_err(Status::failed_precondition)?;
+        let prepared = self.api.router.controls.prepare_receive(start_to_wire(&start)).await;
+        prepared.map_err(|error| Status::failed_precondition(error.to_string()))?;
         match self.start_incoming(id, &first.needs, start.text("Options")).await {
             Ok(memory) => {
                 let (responses, tunnel) = memory_stream::incoming(memory, frames);
@@ -45,21 +47,28 @@ impl LiveMigrations {
             }
             Err(why) => {
                 send_best_effort(&self.socket_directory(id), QUIT).await;
-                Err(Status::failed_precondition(why))
+                Err(Status::failed_precondition(why.to_string()))
             }
         }
     }
 
     /// Checks that this node meets the machine's requirements, and connects to the waiting QEMU.
-    async fn start_incoming(&self, id: ResourceId, requirements: &str, options: &str) -> Result<UnixStream, String> {
+    async fn start_incoming(
+        &self,
+        id: ResourceId,
+        requirements: &str,
+        options: &str,
+    ) -> Result<UnixStream, MigrationError> {
         let directory = self.socket_directory(id);
         let socket = directory.join(MACHINE_MEMORY);
         let mut qmp = connect_qmp(&directory).await?;
         compatibility::check(requirements, options, &mut qmp).await?;
         // The source keeps the disks until the machine resumes here.
-        qmp.execute(&enable_capabilities(&["late-block-activate", "return-path"])).await?;
-        qmp.execute(&migrate_command("migrate-incoming", &socket)).await?;
-        UnixStream::connect(&socket).await.map_err(|error| error.to_string())
+        qmp.execute(&enable_capabilities(&["late-block-activate", "return-path"]))
+            .await
+            .map_err(MigrationError::qmp)?;
+        qmp.execute(&migrate_command("migrate-incoming", &socket)).await.map_err(MigrationError::qmp)?;
+        UnixStream::connect(&socket).await.map_err(MigrationError::Connect)
     }
 
     /// Stops the waiting QEMU unless the machine has moved here. A machine that another node owns cannot be running

@@ -1,15 +1,15 @@
 //! Removes the DNS records of deleted Network Names. Runs on the leader, and keeps retrying however long the name
 //! server is unavailable.
 
-use super::dns_server;
+use super::dns_server::{self, NameServerError};
 use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use crate::runtime::published_state::StateReader;
 use ::api::keys;
 use cluster_state::State;
 use cluster_state::command::{Command, RegistryCommand};
-use dns::{DesiredRecords, Owner, Zone};
-use model::{ResourceId, Value};
+use dns::{DesiredRecords, DnsError, Owner, Zone};
+use model::{Refusal, ResourceId, Value};
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
@@ -17,6 +17,17 @@ use tokio::time::{sleep, timeout};
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Delay before a failed removal is retried.
 const RETRY_INTERVAL: Duration = Duration::from_secs(300);
+
+/// Why records are still in the DNS.
+#[derive(Debug, thiserror::Error)]
+enum CleanupError {
+    #[error(transparent)]
+    NameServer(#[from] NameServerError),
+    #[error("{}", .0.message)]
+    Dns(#[from] DnsError),
+    #[error("{}", .0.message)]
+    Forget(#[from] Refusal),
+}
 
 /// Removes the records of deleted names until the service stops.
 pub(crate) async fn watch(api: ClientApi) {
@@ -54,11 +65,11 @@ async fn changed_since(latest: &mut StateReader, before: &State) -> bool {
 }
 
 /// Removes the records of all deleted names. A name that the server refuses to remove does not block the others.
-async fn remove_all(api: &ClientApi, state: &State) -> Result<(), String> {
+async fn remove_all(api: &ClientApi, state: &State) -> Result<(), CleanupError> {
     let Some(key) = state.hive().key(keys::DELETED_NAMES).filter(|key| key.value_count() > 0) else { return Ok(()) };
     // The removals stay pending until a server is configured again.
     let Some(server) = dns_server::configured(&api.vault, state)? else { return Ok(()) };
-    let zone = Zone::new(&server).map_err(|error| error.message)?;
+    let zone = Zone::new(&server)?;
     let mut result = Ok(());
     for (resource, records) in key.values() {
         if let (Ok(id), Value::MultiSz(records)) = (resource.parse::<ResourceId>(), records)
@@ -68,7 +79,7 @@ async fn remove_all(api: &ClientApi, state: &State) -> Result<(), String> {
             let done = zone.reconcile(Owner(id.0.0), &DesiredRecords::default(), records).await;
             if let Some(error) = done.error {
                 let is_unreachable = error.is_unreachable();
-                result = result.and(Err(error.message));
+                result = result.and(Err(CleanupError::Dns(error)));
                 if is_unreachable {
                     break;
                 }
@@ -78,8 +89,7 @@ async fn remove_all(api: &ClientApi, state: &State) -> Result<(), String> {
         }
         let (path, name) = (keys::DELETED_NAMES.to_owned(), resource.to_owned());
         let forget = Command::Registry(RegistryCommand::DeleteValue { path, name, must_exist: false });
-        let forgotten = api.router.execute(new_request_id().into(), forget.into()).await;
-        forgotten.map_err(|refusal| refusal.message)?;
+        api.router.execute(new_request_id().into(), forget.into()).await?;
     }
     result
 }

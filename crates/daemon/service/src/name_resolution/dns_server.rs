@@ -8,16 +8,26 @@ use ::api::keys;
 use cluster_state::State;
 use dns::{Key, NameServer};
 use host_proto::host as wire;
-use model::{Version, from_hex};
+use model::{Refusal, Version};
 use std::time::Duration;
 use tokio::time::sleep;
 
 /// Minimum interval between checks while the state keeps changing.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Returns the configured name server; `None` if names are not registered, or only in /etc/hosts. The error says why
-/// the server is unusable.
-pub(crate) fn configured(vault: &Vault, state: &State) -> Result<Option<NameServer>, String> {
+/// Why the configured name server is unusable.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum NameServerError {
+    #[error("the cluster has no name resource")]
+    NoNameResource,
+    #[error("the secret of its key cannot be read: {}", .0.message)]
+    Decrypt(#[source] Refusal),
+    #[error("the secret of its key is not hexadecimal")]
+    NotHex(#[source] hex::FromHexError),
+}
+
+/// Returns the configured name server; `None` if names are not registered, or only in /etc/hosts.
+pub(crate) fn configured(vault: &Vault, state: &State) -> Result<Option<NameServer>, NameServerError> {
     let setting = state.name_server();
     if setting.hosts_file || setting.address.is_empty() {
         return Ok(None);
@@ -34,12 +44,11 @@ pub(crate) fn configured(vault: &Vault, state: &State) -> Result<Option<NameServ
     Ok(Some(NameServer { address: setting.address, zone: setting.zone, key }))
 }
 
-fn decrypt_secret(vault: &Vault, state: &State, sealed: &str) -> Result<Vec<u8>, String> {
-    let owner = state.config().cluster.cluster_name_resource.ok_or("the cluster has no name resource")?;
+fn decrypt_secret(vault: &Vault, state: &State, sealed: &str) -> Result<Vec<u8>, NameServerError> {
+    let owner = state.config().cluster.cluster_name_resource.ok_or(NameServerError::NoNameResource)?;
     let decrypted = vault.decrypt_text(state, owner, sealed);
-    let decrypted =
-        decrypted.map_err(|refusal| format!("the secret of its key cannot be read: {}", refusal.message))?;
-    from_hex(&decrypted).ok_or_else(|| "the secret of its key is not hexadecimal".to_owned())
+    let decrypted = decrypted.map_err(NameServerError::Decrypt)?;
+    hex::decode(decrypted).map_err(NameServerError::NotHex)
 }
 
 fn for_host(vault: &Vault, state: &State) -> wire::NameServer {
@@ -59,7 +68,7 @@ fn for_host(vault: &Vault, state: &State) -> wire::NameServer {
                 ..wire::NameServer::default()
             }
         }
-        Err(problem) => wire::NameServer { problem, ..wire::NameServer::default() },
+        Err(error) => wire::NameServer { problem: error.to_string(), ..wire::NameServer::default() },
     }
 }
 

@@ -1,5 +1,6 @@
 //! Runs a fence agent from the `fence-agents` package, passing its options on standard input (FenceAgentAPI).
 
+use super::error::FenceError;
 use crate::system::subprocess::Program;
 use crate::vault::Vault;
 use cluster_state::State;
@@ -24,33 +25,34 @@ pub(super) enum PowerState {
 
 impl FenceAgent {
     /// Returns the node's agent, or `None` if it has none configured.
-    pub(super) fn for_node(vault: &Vault, state: &State, node: NodeId) -> Option<Result<FenceAgent, String>> {
+    pub(super) fn for_node(vault: &Vault, state: &State, node: NodeId) -> Option<Result<FenceAgent, FenceError>> {
         let name = &state.config().nodes.get(&node)?.name;
         let of_type = state.config().resources.values().filter(|resource| resource.type_name == POWER_AGENT);
         let is_for = |id: ResourceId| state.private_sz(id, "Node").is_some_and(|target| fold::equals(&target, name));
         let resource = of_type.map(|resource| resource.id).find(|id| is_for(*id))?;
         let text = |name: &str| state.private_sz(resource, name).unwrap_or_default();
         let opened = vault.decrypt_text(state, resource, &text("Options"));
-        let options = opened.map_err(|refusal| format!("its options cannot be read: {}", refusal.message));
+        let options = opened.map_err(FenceError::Options);
         Some(
             check_power_agent(&text("Agent"))
+                .map_err(|error| FenceError::InvalidAgent(error.into()))
                 .and(options)
                 .map(|options| FenceAgent { program: text("Agent"), options }),
         )
     }
 
-    pub(super) async fn power_off(&self) -> Result<(), String> {
+    pub(super) async fn power_off(&self) -> Result<(), FenceError> {
         self.run("off", &[0]).await.map(drop)
     }
 
-    pub(super) async fn status(&self) -> Result<PowerState, String> {
+    pub(super) async fn status(&self) -> Result<PowerState, FenceError> {
         self.run("status", &[0, EXIT_STATUS_OFF])
             .await
             .map(|status| if status == EXIT_STATUS_OFF { PowerState::Off } else { PowerState::On })
     }
 
     /// Runs an action, and returns the exit status if it is one of `expected`.
-    async fn run(&self, action: &str, expected: &[i32]) -> Result<i32, String> {
+    async fn run(&self, action: &'static str, expected: &[i32]) -> Result<i32, FenceError> {
         let input = format!("{}\naction={action}\n", self.options).into_bytes();
         let output = Program { args: vec![&self.program], env: Vec::new(), input }.run_to_end().await?;
         output.status.code().filter(|code| expected.contains(code)).ok_or_else(|| {
@@ -58,7 +60,7 @@ impl FenceAgent {
             let complete_lines = output.stderr.split_once('\n').map_or("", |(_, complete_lines)| complete_lines);
             let reason =
                 failure_reason(if output.is_truncated { complete_lines } else { &output.stderr }, &self.options);
-            format!("{} {action} failed ({}): {reason}", self.program, output.status)
+            FenceError::Failed { program: self.program.clone(), action, status: output.status, reason }
         })
     }
 }

@@ -3,6 +3,7 @@
 //!
 //! Never required for safety: it only shortens long waits, and ends those that would otherwise need an administrator.
 
+mod error;
 mod fence_agent;
 mod silence;
 
@@ -13,6 +14,7 @@ use crate::runtime::display::node_name;
 use crate::system::clock::boot_time;
 use cluster_state::State;
 use cluster_state::command::{ClusterCommand, Command, MemberCommand};
+use error::FenceError;
 use fence_agent::{FenceAgent, PowerState};
 use model::health::HealthFault;
 use model::{BootTime, Incarnation, NodeId, Version};
@@ -71,9 +73,14 @@ fn needs_fencing(api: &ClientApi, state: &State, node: NodeId, timer: &SilenceTi
     is_silent && !state.members().hand_over_leases.iter().any(|(holder, ..)| *holder == node)
 }
 
-async fn fence_node(api: ClientApi, node: NodeId, incarnation: Option<Incarnation>, agent: Result<FenceAgent, String>) {
+async fn fence_node(
+    api: ClientApi,
+    node: NodeId,
+    incarnation: Option<Incarnation>,
+    agent: Result<FenceAgent, FenceError>,
+) {
     tracing::warn!(%node, "node {node} is silent: its power agent is switching its machine off");
-    let timed_out = |_| Err(format!("the agent took longer than {} s", AGENT_TIMEOUT.as_secs()));
+    let timed_out = |_| Err(FenceError::TimedOut);
     let result = timeout(AGENT_TIMEOUT, power_off_and_confirm(&api, node, agent)).await.unwrap_or_else(timed_out);
     match &result {
         Ok(()) => {
@@ -87,7 +94,7 @@ async fn fence_node(api: ClientApi, node: NodeId, incarnation: Option<Incarnatio
 
 /// Records a failure as a health fault, which stays until `off` succeeds or an administrator removes it: a working
 /// `status` proves nothing about `off`.
-async fn report(api: &ClientApi, node: NodeId, result: Result<(), String>) {
+async fn report(api: &ClientApi, node: NodeId, result: Result<(), FenceError>) {
     let published = api.router.latest.get();
     let name = node_name(&published.state, node);
     let id = format!("power off of {name}");
@@ -109,21 +116,22 @@ async fn report(api: &ClientApi, node: NodeId, result: Result<(), String>) {
     drop(api.router.execute(new_request_id().into(), Command::Cluster(command).into()).await);
 }
 
-async fn power_off_and_confirm(api: &ClientApi, node: NodeId, agent: Result<FenceAgent, String>) -> Result<(), String> {
+async fn power_off_and_confirm(
+    api: &ClientApi,
+    node: NodeId,
+    agent: Result<FenceAgent, FenceError>,
+) -> Result<(), FenceError> {
     let agent = agent?;
     agent.power_off().await?;
     let since = boot_time();
     match agent.status().await? {
-        PowerState::On => Err("the agent says that the machine is still on".into()),
+        PowerState::On => Err(FenceError::StillOn),
         PowerState::Off if api.contacts.last_seen(node).is_some_and(|seen_at| seen_at > since) => {
-            Err(WRONG_MACHINE_MESSAGE.into())
+            Err(FenceError::WrongMachine)
         }
         PowerState::Off => Ok(()),
     }
 }
-
-const WRONG_MACHINE_MESSAGE: &str =
-    "the agent says that the machine is off, but the node answers: the options name another machine";
 
 /// Queries each agent for its machine's status, so that a wrong option or password is found before it matters.
 pub async fn validate(api: &ClientApi) -> Vec<Finding> {
@@ -135,9 +143,9 @@ pub async fn validate(api: &ClientApi) -> Vec<Finding> {
         let (name, is_up) = (node.name.clone(), state.active_incarnation(node.id).is_some());
         checks.spawn(async move {
             let (severity, text) = match timeout(VALIDATE_TIMEOUT, async { agent?.status().await }).await {
-                Ok(Ok(PowerState::Off)) if is_up => (Severity::Error, WRONG_MACHINE_MESSAGE.to_owned()),
+                Ok(Ok(PowerState::Off)) if is_up => (Severity::Error, FenceError::WrongMachine.to_string()),
                 Ok(Ok(_)) => (Severity::Passed, "the agent reaches the machine's power switch".to_owned()),
-                Ok(Err(reason)) => (Severity::Error, reason),
+                Ok(Err(error)) => (Severity::Error, error.to_string()),
                 Err(_) => (Severity::Warning, format!("no answer within {} s", VALIDATE_TIMEOUT.as_secs())),
             };
             finding(severity, &name, CHECK_NAME, text, if severity == Severity::Passed { "" } else { NEXT_COMMAND })

@@ -10,24 +10,35 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 /// Maximum length of an error response's body in a message.
 const BODY_CHARS_MAX: usize = 200;
 
+/// Why a request failed.
+#[derive(Debug, thiserror::Error)]
+pub enum PostError {
+    #[error("{}", error_chain(.0))]
+    Client(#[source] reqwest::Error),
+    #[error("{}", describe_send_error(.0))]
+    Send(#[source] reqwest::Error),
+    #[error("{}", describe_status(*status, body))]
+    Status { status: StatusCode, body: String },
+}
+
 /// Posts `body` to `url`. A redirect counts as a failure. The error never contains the URL, which may be a secret.
-pub async fn post(url: &str, headers: &[(&str, &str)], body: Vec<u8>) -> Result<(), String> {
+pub async fn post(url: &str, headers: &[(&str, &str)], body: Vec<u8>) -> Result<(), PostError> {
     let mut request = client(url)?.post(url).header("Content-Type", "application/json").body(body);
     for (name, value) in headers {
         request = request.header(*name, *value);
     }
-    let response = request.send().await.map_err(|error| describe_send_error(&error.without_url()))?;
+    let response = request.send().await.map_err(|error| PostError::Send(error.without_url()))?;
     let status = response.status();
     if status.is_success() {
         return Ok(());
     }
-    let text = response.text().await.unwrap_or_default();
-    Err(describe_status(status, &text))
+    let body = response.text().await.unwrap_or_default();
+    Err(PostError::Status { status, body })
 }
 
 /// Returns the shared client for TLS or for plain URLs; both pool their connections. The plain one needs no CA
 /// certificates, which a minimal system lacks. A failure is not cached, because they may be installed later.
-fn client(url: &str) -> Result<&'static Client, String> {
+fn client(url: &str) -> Result<&'static Client, PostError> {
     static WITH_TLS: OnceLock<Client> = OnceLock::new();
     static PLAIN: OnceLock<Client> = OnceLock::new();
     let is_plain = url.get(..5).is_some_and(|scheme| scheme.eq_ignore_ascii_case("http:"));
@@ -43,7 +54,7 @@ fn client(url: &str) -> Result<&'static Client, String> {
     // Use the CA certificates if there are any, even for plain URLs: a proxy may need them.
     let client =
         builder().build().or_else(|error| if is_plain { builder().tls_certs_only([]).build() } else { Err(error) });
-    let client = client.map_err(|error| error_chain(&error))?;
+    let client = client.map_err(PostError::Client)?;
     Ok(cache.get_or_init(|| client))
 }
 
@@ -90,7 +101,10 @@ mod tests {
     #[tokio::test]
     async fn connection_error_is_short() {
         let address = std::net::TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr()).expect("a port");
-        let why = post(&format!("http://{address}/secret"), &[], Vec::new()).await.expect_err("there is no server");
+        let why = post(&format!("http://{address}/secret"), &[], Vec::new())
+            .await
+            .expect_err("there is no server")
+            .to_string();
         assert!(why.starts_with("it cannot be reached: Connection refused"), "{why}");
     }
 

@@ -20,6 +20,7 @@ pub struct Program<'a> {
 }
 
 /// Exit status and error output of a program.
+#[derive(Debug)]
 pub struct ProgramExit {
     pub status: ExitStatus,
     /// Tail of standard error.
@@ -28,22 +29,36 @@ pub struct ProgramExit {
     pub is_truncated: bool,
 }
 
+/// Why a program did not succeed.
+#[derive(Debug, thiserror::Error)]
+pub enum ProgramError {
+    #[error("{program} cannot be run: {source}")]
+    Spawn { program: String, source: std::io::Error },
+    #[error("its exit status cannot be determined: {0}")]
+    Wait(#[source] std::io::Error),
+    #[error("it took longer than {} s", .0.as_secs())]
+    TimedOut(Duration),
+    #[error("{}", describe_failure(.0))]
+    Failed(ProgramExit),
+}
+
 impl Program<'_> {
     /// Runs the program at low priority and waits for it. Anything but exit status 0 is an error.
-    pub async fn run_niced(mut self, limit: Duration) -> Result<(), String> {
+    pub async fn run_niced(mut self, limit: Duration) -> Result<(), ProgramError> {
         self.args.splice(..0, ["nice", "-n", "10"]);
         let exit = timeout(limit, self.run_to_end()).await;
-        let exit = exit.map_err(|_| format!("it took longer than {} s", limit.as_secs()))??;
-        if exit.status.success() { Ok(()) } else { Err(describe_failure(&exit)) }
+        let exit = exit.map_err(|_| ProgramError::TimedOut(limit))??;
+        if exit.status.success() { Ok(()) } else { Err(ProgramError::Failed(exit)) }
     }
 
     /// Runs the program and waits for it. Dropping the future kills its whole process group.
-    pub async fn run_to_end(self) -> Result<ProgramExit, String> {
+    pub async fn run_to_end(self) -> Result<ProgramExit, ProgramError> {
         let program = self.args.first().copied().unwrap_or_default();
         let mut command = Command::new(program);
         command.args(self.args.iter().skip(1)).envs(self.env).current_dir("/").process_group(0);
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
-        let mut group = ProcessGroup(command.spawn().map_err(|error| format!("{program} cannot be run: {error}"))?);
+        let spawned = command.spawn().map_err(|source| ProgramError::Spawn { program: program.to_owned(), source });
+        let mut group = ProcessGroup(spawned?);
         let child = &mut group.0;
         if let Some(pid) = child.id() {
             crate::system::open_files_limit::restore_for_child(pid);
@@ -57,7 +72,7 @@ impl Program<'_> {
             status = wait_and_capture(child, pipe, &mut captured) => status,
             status = writing => status,
         };
-        let status = status.map_err(|error| format!("its exit status cannot be determined: {error}"))?;
+        let status = status.map_err(ProgramError::Wait)?;
         Ok(ProgramExit {
             status,
             stderr: String::from_utf8_lossy(&captured).into_owned(),
@@ -122,7 +137,7 @@ fn describe_failure(ProgramExit { status, stderr, .. }: &ProgramExit) -> String 
 mod tests {
     use super::*;
 
-    async fn run(line: &str, limit: Duration) -> Result<(), String> {
+    async fn run(line: &str, limit: Duration) -> Result<(), ProgramError> {
         let env = vec![("QUORATE_EVENT_TEXT", "it's Größe".to_owned())];
         let args = vec!["/bin/sh", "-c", line];
         Program { args, env, input: b"{\"a\":1}".to_vec() }.run_niced(limit).await
@@ -133,17 +148,19 @@ mod tests {
     #[tokio::test]
     async fn program_receives_environment_and_input() {
         let line = r#"test "$QUORATE_EVENT_TEXT" = "it's Größe" && test "$(cat)" = '{"a":1}' && test "$(nice)" -ge 10"#;
-        assert_eq!(run(line, LONG).await, Ok(()));
+        run(line, LONG).await.unwrap();
     }
 
     #[tokio::test]
     async fn failure_is_described() {
-        let failed = |reason: &str| Err(reason.to_owned());
         assert_eq!(
-            run("echo first >&2; echo no route >&2; exit 3", LONG).await,
-            failed("it ended with exit status 3: no route")
+            run("echo first >&2; echo no route >&2; exit 3", LONG).await.unwrap_err().to_string(),
+            "it ended with exit status 3: no route"
         );
-        assert_eq!(run("exec sleep 1000", Duration::from_secs(1)).await, failed("it took longer than 1 s"));
+        assert_eq!(
+            run("exec sleep 1000", Duration::from_secs(1)).await.unwrap_err().to_string(),
+            "it took longer than 1 s"
+        );
     }
 
     #[tokio::test]
@@ -151,6 +168,6 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         // The child outlives the call, however long that takes, and exits when the directory is removed.
         let line = format!("while test -d '{}'; do sleep 0.1; done & exit 0", directory.path().display());
-        assert_eq!(run(&line, LONG).await, Ok(()));
+        run(&line, LONG).await.unwrap();
     }
 }

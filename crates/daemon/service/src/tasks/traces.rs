@@ -8,7 +8,7 @@ use crate::runtime::event_feed::EventFeed;
 use crate::system::http_post::post;
 use cluster_state::State;
 use cluster_state::outcome::Event;
-use model::{GroupId, WallTime, from_hex, to_hex};
+use model::{GroupId, WallTime};
 use ring::digest::{SHA256, digest};
 use serde_json::{Value as Json, json};
 
@@ -64,17 +64,7 @@ impl Endpoint {
 
 /// Decodes percent-encoding, such as `%20` for a space, which the headers variable uses.
 fn percent_decode(text: &str) -> String {
-    let mut parts = text.split('%');
-    let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
-    for part in parts {
-        let (byte, rest) = match part.get(..2).and_then(from_hex) {
-            Some(byte) => (byte, &part[2..]),
-            None => (vec![b'%'], part),
-        };
-        bytes.extend(byte);
-        bytes.extend_from_slice(rest.as_bytes());
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
+    percent_encoding::percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 fn request(state: &State, node: &str, spans: Vec<Json>) -> Json {
@@ -126,7 +116,7 @@ fn spans(state: &State, event: &Event) -> Vec<Json> {
 fn id(state: &State, event: &Event, number: u8, bytes: usize) -> String {
     let instance = state.config().cluster.instance;
     let source = [&instance.0[..], &event.sequence.to_be_bytes(), &[number]].concat();
-    to_hex(&digest(&SHA256, &source).as_ref()[..bytes])
+    hex::encode(&digest(&SHA256, &source).as_ref()[..bytes])
 }
 
 fn attributes(names: &[(&str, &str)]) -> Json {

@@ -50,7 +50,7 @@ pub struct Machine {
     /// The voting witness, and what is needed to read its record.
     pub witness: Option<(VoterId, WitnessStores, State)>,
     /// The server on which Network Names are registered.
-    pub name_server: Option<std::result::Result<NameServer, String>>,
+    pub name_server: Option<std::result::Result<NameServer, dns_server::NameServerError>>,
 }
 
 impl Machine {
@@ -136,7 +136,7 @@ impl Machine {
                 Ok(zone) => zone.with_timeout(NAME_SERVER_TIMEOUT).check().await.map_err(|error| error.message),
                 Err(error) => Err(error.message),
             },
-            Err(why) => Err(why),
+            Err(error) => Err(error.to_string()),
         };
         let (check, next) = ("name server", "quorate network dns test");
         Some(match result {

@@ -67,16 +67,18 @@ impl Volumes {
                 let response = async {
                     match node == me {
                         true => Ok(this.local_status().await),
-                        false => {
-                            this.api.router.forwarder.volumes(node).await.map_err(|status| status.message().to_owned())
-                        }
+                        false => this
+                            .api
+                            .router
+                            .forwarder
+                            .volumes(node)
+                            .await
+                            .map_err(|status| NodeError::Call(status.into())),
                     }
                 };
                 let response = match is_up {
-                    true => {
-                        timeout(PEER_TIMEOUT, response).await.unwrap_or_else(|_| Err("the node does not answer".into()))
-                    }
-                    false => Err("the node is down".into()),
+                    true => timeout(PEER_TIMEOUT, response).await.unwrap_or(Err(NodeError::TimedOut)),
+                    false => Err(NodeError::Down),
                 };
                 (node, response)
             }));
@@ -91,7 +93,18 @@ impl Volumes {
     }
 }
 
-type NodeResponse = Result<VolumesReply, String>;
+/// Why the status of a node is unknown.
+#[derive(Debug, thiserror::Error)]
+enum NodeError {
+    #[error("{}", .0.message())]
+    Call(#[source] Box<tonic::Status>),
+    #[error("the node does not answer")]
+    TimedOut,
+    #[error("the node is down")]
+    Down,
+}
+
+type NodeResponse = Result<VolumesReply, NodeError>;
 
 fn merge_responses(state: &State, volume: &SharedVolume, responses: &BTreeMap<NodeId, NodeResponse>) -> Volume {
     let nodes = responses.iter().map(|(node, response)| {
@@ -100,7 +113,7 @@ fn merge_responses(state: &State, volume: &SharedVolume, responses: &BTreeMap<No
         let on_node = match found {
             Ok(Some(found)) => found,
             Ok(None) => unavailable("the node does not know it yet"),
-            Err(why) => unavailable(why),
+            Err(error) => unavailable(&error.to_string()),
         };
         VolumeOnNode { node: node_name(state, *node), ..on_node }
     });

@@ -23,7 +23,7 @@ use axum::routing::post;
 use axum::{Extension, Router};
 use model::security::access::Rights;
 use model::security::sid::Account;
-use model::{Refusal, Win32Code, from_hex};
+use model::{Refusal, Win32Code};
 use ring::signature::{Ed25519KeyPair, KeyPair};
 use serde::Deserialize;
 use serde_json::json;
@@ -171,7 +171,9 @@ fn parse_token(file: &str) -> Option<[u8; 32]> {
     let words: Vec<&str> = file.trim_start_matches('\u{feff}').split_whitespace().collect();
     let named = words.windows(2).find(|pair| pair[0].eq_ignore_ascii_case("token")).map(|pair| pair[1]);
     let digits = named.or(words.first().filter(|_| words.len() == 1).copied());
-    let seed = digits.and_then(from_hex).or_else(|| tls::seed_of_pem(file.as_bytes()).map(|seed| seed.to_vec()))?;
+    let seed = digits
+        .and_then(|digits| hex::decode(digits).ok())
+        .or_else(|| tls::seed_of_pem(file.as_bytes()).map(|seed| seed.to_vec()))?;
     Ed25519KeyPair::from_seed_unchecked(&seed).ok()?.public_key().as_ref().try_into().ok()
 }
 

@@ -3,7 +3,25 @@
 use crate::api_handle::ClientApi;
 use crate::runtime::published_state::PublishedState;
 use crate::system::clock::boot_time;
+use model::message::Refused;
 use model::{BootTime, GroupState, Incarnation, NodeId};
+
+/// Why this node should get no traffic.
+#[derive(PartialEq, Debug, thiserror::Error)]
+pub enum Unhealthy {
+    #[error("this node is not a member of the cluster now")]
+    NotMember,
+    #[error("this node has no lease")]
+    NoLease,
+    #[error("there is no leader with a majority")]
+    NoLeader,
+    #[error("{}", .0.message)]
+    UnknownGroup(Refused),
+    #[error("{name} is {state}")]
+    NotOnline { name: String, state: GroupState },
+    #[error("{name} is on another node")]
+    Elsewhere { name: String },
+}
 
 /// This node's identity and lease, which it knows without asking others.
 struct LeaseStatus {
@@ -14,13 +32,13 @@ struct LeaseStatus {
 }
 
 /// Succeeds if this node is a member, holds a lease and knows a leader.
-pub fn check_node(api: &ClientApi) -> Result<String, String> {
+pub fn check_node(api: &ClientApi) -> Result<String, Unhealthy> {
     let published = api.router.latest.get();
     lease_status(api).check(&published).map(|()| format!("{} is healthy", api.settings.node_name))
 }
 
 /// Succeeds if this node is healthy and the group is online on it.
-pub fn check_group(api: &ClientApi, group: &str) -> Result<String, String> {
+pub fn check_group(api: &ClientApi, group: &str) -> Result<String, Unhealthy> {
     let published = api.router.latest.get();
     lease_status(api).check(&published)?;
     let name = lease_status(api).check_online_here(&published, group)?;
@@ -37,29 +55,29 @@ fn lease_status(api: &ClientApi) -> LeaseStatus {
 }
 
 impl LeaseStatus {
-    fn check(&self, published: &PublishedState) -> Result<(), String> {
+    fn check(&self, published: &PublishedState) -> Result<(), Unhealthy> {
         let PublishedState { state, status, .. } = published;
         if state.active_incarnation(self.me) != Some(self.incarnation) {
-            Err("this node is not a member of the cluster now".into())
+            Err(Unhealthy::NotMember)
         } else if self.lease_until <= self.now {
-            Err("this node has no lease".into())
+            Err(Unhealthy::NoLease)
         } else if status.leader.is_none() {
-            Err("there is no leader with a majority".into())
+            Err(Unhealthy::NoLeader)
         } else {
             Ok(())
         }
     }
 
     /// Returns the name of the group if it is online on this node.
-    fn check_online_here(&self, published: &PublishedState, group: &str) -> Result<String, String> {
+    fn check_online_here(&self, published: &PublishedState, group: &str) -> Result<String, Unhealthy> {
         let state = &published.state;
-        let id = state.resolve_group(group).map_err(|refused| refused.message.to_string())?;
+        let id = state.resolve_group(group).map_err(Unhealthy::UnknownGroup)?;
         let name = crate::runtime::display::group_name(state, id);
         let is_here = state.group_runtime(id).is_some_and(|runtime| runtime.owner == self.me);
         match state.group_state(id) {
             GroupState::Online if is_here => Ok(name),
-            group_state if is_here => Err(format!("{name} is {group_state}")),
-            _ => Err(format!("{name} is on another node")),
+            group_state if is_here => Err(Unhealthy::NotOnline { name, state: group_state }),
+            _ => Err(Unhealthy::Elsewhere { name }),
         }
     }
 }
@@ -102,7 +120,7 @@ mod tests {
                 lease_until: BootTime(0),
                 now: BootTime(0),
             };
-            lease_status.check_online_here(&published, group).unwrap_or_else(|why| why)
+            lease_status.check_online_here(&published, group).unwrap_or_else(|why| why.to_string())
         };
         assert_eq!(check(2, "web"), "Web is Offline");
         assert_eq!(check(1, "Web"), "Web is on another node");

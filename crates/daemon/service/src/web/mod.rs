@@ -154,9 +154,9 @@ async fn group_health(State(state): State<HttpState>, Path(group): Path<String>)
     health_response(health::check_group(&state.api, &group))
 }
 
-fn health_response(health: Result<String, String>) -> Response {
+fn health_response(health: Result<String, health::Unhealthy>) -> Response {
     match health {
         Ok(text) => (StatusCode::OK, text + "\n").into_response(),
-        Err(text) => (StatusCode::SERVICE_UNAVAILABLE, text + "\n").into_response(),
+        Err(why) => (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n")).into_response(),
     }
 }

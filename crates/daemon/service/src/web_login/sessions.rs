@@ -6,8 +6,8 @@
 
 use crate::access::Principal;
 use crate::secrets::random;
+use model::BootTime;
 use model::security::sid::{Account, Sid};
-use model::{BootTime, from_hex, to_hex};
 use ring::hmac;
 use std::fmt;
 use std::str::FromStr;
@@ -47,13 +47,13 @@ impl Sessions {
     /// `secret` must be the same in every incarnation of the node, so that sessions survive restarts.
     pub fn new(secret: [u8; 32]) -> Sessions {
         let secret = hmac::Key::new(hmac::HMAC_SHA256, &secret);
-        Sessions { secret, incarnation: to_hex(&random::<16>()), tickets: Mutex::default() }
+        Sessions { secret, incarnation: hex::encode(random::<16>()), tickets: Mutex::default() }
     }
 
     /// Issues a single-use login ticket for `principal`. Returns `None` for an anonymous caller.
     pub fn issue_ticket(&self, principal: &Principal, now: BootTime) -> Option<String> {
         let ticket = Ticket {
-            code: to_hex(&random::<16>()),
+            code: hex::encode(random::<16>()),
             user: SessionUser::from_principal(principal)?,
             expires_at: now.plus_ms(TICKET_TTL_MS),
         };
@@ -76,15 +76,15 @@ impl Sessions {
     /// Starts a session. `now_ms` is wall-clock time, because sessions outlive the service.
     pub fn start_session(&self, principal: &Principal, now_ms: u64) -> Option<SessionCredentials> {
         let claim = format!("{}.{}", now_ms + SESSION_TTL_MS, SessionUser::from_principal(principal)?);
-        let name = format!("{claim}.{}", to_hex(self.claim_mac(&claim).as_ref()));
-        Some(SessionCredentials { key: to_hex(self.key_bytes(&name).as_ref()), name })
+        let name = format!("{claim}.{}", hex::encode(self.claim_mac(&claim).as_ref()));
+        Some(SessionCredentials { key: hex::encode(self.key_bytes(&name).as_ref()), name })
     }
 
     /// Returns the incarnation id, and a proof for the session's browser that it comes from this service.
     pub fn prove_identity(&self, name: &str, nonce: &str, now_ms: u64) -> Option<(&str, String)> {
         self.verify_session(name, now_ms)?;
         let proof = hmac::sign(&self.key_of(name), format!("service\n{nonce}\n{}", self.incarnation).as_bytes());
-        Some((&self.incarnation, to_hex(proof.as_ref())))
+        Some((&self.incarnation, hex::encode(proof.as_ref())))
     }
 
     /// Verifies that a request was signed for this incarnation, and returns the signer. `request` is the method, the
@@ -92,13 +92,13 @@ impl Sessions {
     pub fn verify_request(&self, name: &str, signature: &str, request: &[u8], now_ms: u64) -> Option<Principal> {
         let user = self.verify_session(name, now_ms)?;
         let signed = [self.incarnation.as_bytes(), b"\n", request].concat();
-        hmac::verify(&self.key_of(name), &signed, &from_hex(signature)?).ok()?;
+        hmac::verify(&self.key_of(name), &signed, &hex::decode(signature).ok()?).ok()?;
         Some(user.into_principal())
     }
 
     fn verify_session(&self, name: &str, now_ms: u64) -> Option<SessionUser> {
         let (claim, mac) = name.rsplit_once('.')?;
-        hmac::verify(&self.secret, claim_mac_input(claim).as_bytes(), &from_hex(mac)?).ok()?;
+        hmac::verify(&self.secret, claim_mac_input(claim).as_bytes(), &hex::decode(mac).ok()?).ok()?;
         let (expires_at, user) = claim.split_once('.')?;
         if expires_at.parse::<u64>().ok()? <= now_ms { None } else { user.parse().ok() }
     }
@@ -187,8 +187,8 @@ mod tests {
     }
 
     fn sign(credentials: &SessionCredentials, text: &str) -> String {
-        let key = hmac::Key::new(hmac::HMAC_SHA256, &from_hex(&credentials.key).expect("digits"));
-        to_hex(hmac::sign(&key, text.as_bytes()).as_ref())
+        let key = hmac::Key::new(hmac::HMAC_SHA256, &hex::decode(&credentials.key).expect("digits"));
+        hex::encode(hmac::sign(&key, text.as_bytes()).as_ref())
     }
 
     #[test]

@@ -10,7 +10,7 @@ use cluster_state::config::{GroupConfig, GroupSetConfig, ResourceConfig, TypeCon
 use cluster_state::outcome::Event;
 use cluster_state::runtime::Readiness;
 use cluster_state::{AttemptsLeft, GroupCauses, State};
-use model::{GroupId, GroupSetId, NodeId, NodeState, Requester, ResourceId, WallTime};
+use model::{GroupSetId, NodeId, NodeState, Requester, ResourceId, WallTime};
 use proto::answer::object_kind_to_wire;
 use proto::client as wire;
 

@@ -12,7 +12,7 @@ pub use inherited::Inherited;
 use crate::event_loop::EventLoop;
 use crate::heartbeat::PausedHeartbeats;
 use crate::host::PausedHost;
-use crate::runtime::event::{Event, EventSender, HandOverResponder};
+use crate::runtime::event::{Event, EventSender, HandOverResponder, ProbeError};
 use crate::runtime::signals::StopRequests;
 use bytes::Bytes;
 use cluster_state::runtime::HAND_OVER_MS_MAX;
@@ -62,7 +62,7 @@ impl EventLoop {
         }
         let program = match resource_host::installed_program() {
             Ok(program) => program,
-            Err(error) => return drop(responder.send(Err(incompatible_refusal(&error.to_string())))),
+            Err(error) => return drop(responder.send(Err(incompatible_refusal(&error)))),
         };
         self.loop_state.hand_over = HandOverState { responder: Some(responder), program: program.clone() };
         let (events, protocol) = (self.events.clone(), self.host.protocol());
@@ -87,12 +87,15 @@ impl EventLoop {
     }
 
     /// Handles the result of probing the installed program.
-    pub(crate) fn handle_program_probed(&mut self, now: Now, result: std::result::Result<VersionRange, String>) {
+    pub(crate) fn handle_program_probed(&mut self, now: Now, result: std::result::Result<VersionRange, ProbeError>) {
         if self.loop_state.hand_over.responder.is_none() {
             return; // Aborted in the meantime.
         }
-        match result.and_then(|versions| self.node.state().check_runnable(versions).map_err(|error| error.to_string()))
-        {
+        let versions = match result {
+            Ok(versions) => versions,
+            Err(error) => return self.refuse_hand_over(incompatible_refusal(&error)),
+        };
+        match self.node.state().check_runnable(versions) {
             Ok(()) => {
                 let lease_ms = HAND_OVER_MS_MAX;
                 tracing::info!(program = %self.loop_state.hand_over.program.display(), "the service is to be replaced by this program");
@@ -165,7 +168,7 @@ impl EventLoop {
         }
         self.node.handle(now, Input::HandOverFailed);
         crate::system::systemd_notify::ready("the service was not replaced");
-        self.refuse_hand_over(incompatible_refusal(&error.to_string()));
+        self.refuse_hand_over(incompatible_refusal(&error));
     }
 
     /// Executes the next program, so it returns only on failure. `Ok` holds the error of `execve`, after which
@@ -233,13 +236,9 @@ fn successor_args() -> Vec<OsString> {
 
 fn probe_program(program: &std::path::Path, protocol: u32, events: &EventSender) {
     let result = match resource_host::versions::query(program) {
-        Err(error) => Err(error.to_string()),
-        Ok(versions) if !versions.host_protocols.contains(&protocol) => {
-            Err(format!("it does not support protocol version {protocol} of the running resource host"))
-        }
-        Ok(versions) if !versions.hand_over_formats.contains(&FORMAT_VERSION) => {
-            Err("it does not support the hand-over format of this version".into())
-        }
+        Err(error) => Err(ProbeError::Query(error)),
+        Ok(versions) if !versions.host_protocols.contains(&protocol) => Err(ProbeError::HostProtocol(protocol)),
+        Ok(versions) if !versions.hand_over_formats.contains(&FORMAT_VERSION) => Err(ProbeError::HandOverFormat),
         Ok(versions) => Ok(versions.levels),
     };
     events.send(Event::NextProgramProbed(result));
@@ -250,7 +249,7 @@ fn stopping_refusal() -> Refusal {
     Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("systemctl start quorate")
 }
 
-fn incompatible_refusal(reason: &str) -> Refusal {
+fn incompatible_refusal(reason: &dyn std::fmt::Display) -> Refusal {
     let message = format!(
         "The service cannot be replaced by the installed program: {reason}. Resources keep running under the \
          current program; a restart moves them to other nodes and starts the new one"
