@@ -1,5 +1,9 @@
 //! Structured logging to the systemd journal, used when standard error is connected to it. Each entry keeps its fields,
 //! so that `journalctl QUORATE_RESOURCE=Web` finds the entries of one resource.
+//!
+//! The `tracing-journald` crate does not fit: its MESSAGE is the bare message, without the fields, and has no option to
+//! append them. Plain `journalctl` and `systemctl status` would no longer show which resource or node an entry is
+//! about.
 
 use rustix::fs::fstat;
 use std::fmt::{Debug, Write};
