@@ -267,25 +267,20 @@ fn start(
     let (hand_over_assets, secret) = (context.hand_over_assets(lock, &listeners, stop)?, context.secret());
     let Listeners { udp, unix, peer, client } = listeners;
     let mut keys = PeerKeys::new(context.me, context.instance, secret.as_ref().ok(), &context.settings);
-    let trust = keys.trust().clone();
-    let (links, link_events) = context.links(trust.clone(), runtime);
-    let forwarder = Forwarder::new(Arc::new(links));
+    let (links, link_events) = context.links(keys.trust().clone(), runtime);
     let heartbeats = Heartbeats::start(udp, context.membership_config(locked_at), context.instance, events.clone())?;
     keys.send_to_heartbeats(&heartbeats);
     keys.update(node.state(), &heartbeats);
     let (publisher, latest) = published_state::channel(initial_published_state(&node));
     let (notifications, _) = broadcast::channel(NOTIFICATION_QUEUE_CAPACITY);
     let (controls, (descriptions, described)) = (HostControls::new(events.clone()), DescriptionSender::channel());
-    let router = Router { events: events.clone(), latest, forwarder: forwarder.clone(), controls: controls.clone() };
-    let me = (context.me.node, context.settings.peer_listen);
-    let mut peers = Peers::new(me, &context.founders(), forwarder, runtime.handle().clone(), events.clone());
-    peers.update(node.state());
-    node.set_address_mismatch(peers.mismatched_address(node.state()).is_some());
+    let router = Router { events: events.clone(), latest, forwarder: Forwarder::new(Arc::new(links)), controls };
+    let peers = start_peers(&context, &mut node, &router, runtime);
     let logs = ResourceLogs::start(&context.settings.state_dir, router.latest.clone());
-    let (host_events, handle) = (events.clone(), runtime.handle().clone());
-    let host = match (context.host_settings(logs.clone(), controls, descriptions), host) {
-        (settings, Some(running)) => Host::adopt(settings, running, &heartbeats, host_events, handle)?,
-        (settings, None) => Host::start(settings, &peers, &heartbeats, host_events, handle)?,
+    let settings = context.host_settings(logs.clone(), router.controls.clone(), descriptions);
+    let host = match host {
+        Some(running) => Host::adopt(settings, running, &heartbeats, events.clone(), runtime.handle().clone())?,
+        None => Host::start(settings, &peers, &heartbeats, events.clone(), runtime.handle().clone())?,
     };
     let vault = Vault::new(context.me.node, context.instance, secret.clone(), router.clone());
     let witnesses = WitnessStores::new(vault.clone(), runtime.handle().clone());
@@ -308,11 +303,10 @@ fn start(
         web: Web::new(context.page.clone(), secret.ok().as_deref(), &context.settings.node_name),
         is_secure: true,
     };
-    let service = context.peer_service(trust, peer_handler(&api, &heartbeats, runtime));
+    let service = context.peer_service(keys.trust().clone(), peer_handler(&api, &heartbeats, runtime));
     let zone = spawn_background_tasks(runtime, &context, &api, link_events, described);
-    let extra_routes = crate::server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
-    let extra_listeners =
-        ExtraListeners::new(context.settings.peer_listen, service, extra_routes, runtime.handle().clone());
+    let routes = crate::server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
+    let extra_listeners = ExtraListeners::new(context.settings.peer_listen, service, routes, runtime.handle().clone());
     announce(&context, node.state());
     Ok(EventLoop {
         node,
@@ -332,6 +326,15 @@ fn start(
         tick: Duration::from_millis(timing::INITIAL_TICK_MS),
         loop_state: LoopState::default(),
     })
+}
+
+fn start_peers(context: &ServiceContext, node: &mut Node, router: &Router, runtime: &Runtime) -> Peers {
+    let (forwarder, events) = (router.forwarder.clone(), router.events.clone());
+    let me = (context.me.node, context.settings.peer_listen);
+    let mut peers = Peers::new(me, &context.founders(), forwarder, runtime.handle().clone(), events);
+    peers.update(node.state());
+    node.set_address_mismatch(peers.mismatched_address(node.state()).is_some());
+    peers
 }
 
 fn peer_handler(api: &ClientApi, heartbeats: &Heartbeats, runtime: &Runtime) -> PeerRequestHandler {
