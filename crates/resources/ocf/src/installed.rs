@@ -2,7 +2,7 @@
 
 use crate::MetadataError;
 use crate::unsupported::check_allowed;
-use resource_types::ocf::AgentName;
+use resource_schema::ocf::AgentName;
 use std::path::Path;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};

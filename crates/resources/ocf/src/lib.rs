@@ -16,7 +16,7 @@ pub use installed::{InstalledAgent, installed};
 pub use metadata::{Action, AgentMetadata, Parameter, ValueType};
 pub use unsupported::{UnsupportedAgent, check_allowed};
 
-use resource_types::ocf::{ActionVariables, AgentName, action_variables, agent_variables};
+use resource_schema::ocf::{ActionVariables, AgentName, action_variables, agent_variables};
 use std::io;
 use std::time::Duration;
 

@@ -1,8 +1,8 @@
 //! The agents that this version of the cluster refuses to run, and the resource types that replace them.
 
 use crate::metadata::AgentMetadata;
-use resource_types::ADDRESS_TYPES;
-use resource_types::ocf::AgentName;
+use resource_schema::ADDRESS_TYPES;
+use resource_schema::ocf::AgentName;
 
 /// The reason why an agent cannot be used as a resource.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -1,52 +1,39 @@
-//! The built-in resource types, one file each in `types/`, and the contract between a type and the resource host.
+//! The behaviour of the built-in resource types, one file each in `types/`, and the contract between a type and the
+//! resource host, which calls its entry points ([`ResourceType`]).
 //!
-//! The cluster and its clients read a type's description ([`BuiltInType`]). The resource host calls its entry points
-//! ([`ResourceType`]).
+//! The names and properties of the types are in the crate `resource-schema`, which is all that the cluster and its
+//! clients need.
 //!
 //! Out of scope: policy (the cluster decides when to start, restart or move), the protocol to the service, and how
 //! processes are started or addresses added, which the host provides through the [`Context`].
 //!
 //! Start reading at [`ResourceType`], then [`context`], then `types/generic_application.rs`.
 
-mod built_in;
 pub mod context;
 mod exec;
-mod leftover;
+#[cfg(test)]
+mod fixture;
 mod mount_properties;
 pub mod ocf;
 pub mod placeholder;
 mod race;
 pub mod types;
 
-pub use built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass, find, implementation, private_properties};
 pub use context::address::{
     AddressLease, AddressSpec, Addresses, DhcpLeaseInfo, DhcpLeaseSpec, NetworkChoice, ServedAddress,
 };
 pub use context::disk::{
-    CHECK_DISK, GROUP_DISKS, NODE_IS_SILENT, SHARED_VOLUME, VOLUME_MEMBERS, WITNESS_DISK, member_name,
-    volume_directory, volumes_directory,
+    DiskSpec, Disks, FileSystemCheck, MountSpec, Reservation, volume_directory, volumes_directory,
 };
-pub use context::disk::{DiskSpec, Disks, FileSystemCheck, MountSpec, Reservation};
 pub use context::dns_names::{DnsRecordSpec, NameBackend, Names, Registration};
-pub use context::network_names::{NetworkNames, aliases};
 pub use context::probe::{ProbeResponder, ProbeTarget, Probes};
 pub use context::process::{Exit, Identity, Process, ProcessCommand, Processes, Stream};
 pub use context::shared_program::{SharedProgram, SharedProgramSpec};
-pub use context::start::Start;
 pub use context::status_update::StatusUpdate;
 pub use context::system_service::{HeldCgroup, RunningService, ServiceSpec, SystemServices};
 pub use context::{Capabilities, Context, NodeIdentity, Reporter, resource_directory};
 pub use exec::command_line::{CommandLineError, split_command_line};
-pub use leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
-pub use types::file_share::smb::check_share_name;
-pub use types::{ADDRESS_TYPES, CLOUD_WITNESS, FILE_SHARE_WITNESS, POWER_AGENT, SHARE_PATH};
-pub use types::{
-    BUILT_IN_TYPES, DNS_RECORDS, GENERIC_SERVICE, NETWORK_NAME, REGISTER_DNS_RECORDS, RENEW_LEASE, SERVICE_NAME,
-    check_power_agent, check_service_name,
-};
-pub use types::{DISK_ID, DRBD, DRBD_RESOURCE, DrbdReplicas, MOUNT_POINTS, PHYSICAL_DISK};
-pub use types::{FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_PROTOCOL, FILE_SHARE_SERVER};
-pub use types::{MACHINE_MEMORY, MACHINE_MIGRATION, VIRTUAL_MACHINE};
+pub use types::{Constructor, DrbdReplicas, MACHINE_MEMORY, MACHINE_MIGRATION, constructor};
 
 use model::{Value, Win32Code};
 use std::pin::Pin;
@@ -116,7 +103,7 @@ pub trait ResourceType {
         None
     }
 
-    /// Executes one of the type's control codes ([`BuiltInType::controls`]).
+    /// Executes one of the type's control codes ([`resource_schema::BuiltInType::controls`]).
     fn control<'a>(&'a mut self, _context: &'a Context, _code: u32, _input: &'a [u8]) -> Call<'a, Result<(), Failure>> {
         let failure = Failure::new(Win32Code::ERROR_INVALID_FUNCTION, "the type does not know this control code");
         Box::pin(async { Err(failure) })

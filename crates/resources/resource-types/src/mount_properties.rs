@@ -1,18 +1,8 @@
-//! Properties shared by the types that mount file systems: mount points, mount options and the file system check.
+//! Reads the properties of the types that mount file systems: mount points, mount options and the file system check.
 
 use crate::context::disk::{FileSystemCheck, MountSpec};
-use crate::context::start::Start;
-use model::property::Property;
-use model::property::Range::Listed;
-use model::property::row::{dword, text};
-
-pub(crate) const RUN_CHECK: Property = dword(
-    "DiskRunChkDsk",
-    0,
-    Listed(&[(0, "when it needs it"), (2, "always"), (4, "never")]),
-    "when to check a file system before mounting it",
-);
-pub(crate) const MOUNT_OPTIONS: Property = text("MountOptions", "options for `mount`: noatime,discard");
+use resource_schema::Start;
+use resource_schema::mount_properties::{MOUNT_OPTIONS, RUN_CHECK};
 
 /// System directories that must not be mounted over. Their subdirectories are allowed.
 const SYSTEM_DIRECTORIES: &[&str] = &[

@@ -12,7 +12,8 @@ use host_proto::start_from_wire;
 use model::{Attempt, Win32Code};
 use proto::DecodeError;
 use proto::error::required;
-use resource_types::{Context, Failure, Reporter, ResourceType, Start, Stream};
+use resource_schema::Start;
+use resource_types::{Context, Failure, Reporter, ResourceType, Stream};
 use std::rc::Rc;
 use tokio::sync::oneshot;
 use tokio::task::{JoinHandle, spawn_local};
@@ -89,7 +90,7 @@ impl Host {
 
 async fn prepare(context: &Context) -> Result<Box<dyn ResourceType>, Failure> {
     let unknown = || Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, "this node does not know its type");
-    let mut incoming = (resource_types::implementation(&context.start.type_name).ok_or_else(unknown)?.create)();
+    let mut incoming = resource_types::constructor(&context.start.type_name).ok_or_else(unknown)?();
     let preparing = async {
         incoming.open(context).await?;
         incoming.receive(context).await

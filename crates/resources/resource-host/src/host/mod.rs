@@ -37,7 +37,8 @@ use host_proto::host::{Control, Controlled, Hello, LeaseCut, Peers, Ready, ToHos
 use host_proto::start_from_wire;
 use model::{Attempt, BootTime, Epoch, GroupId, ReleaseCause, ResourceId, Win32Code};
 use proto::DecodeError;
-use resource_types::{Failure, NodeIdentity, Start};
+use resource_schema::Start;
+use resource_types::{Failure, NodeIdentity};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::cell::Cell;
 use std::collections::BTreeMap;

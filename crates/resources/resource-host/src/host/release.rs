@@ -11,7 +11,7 @@ use host_proto::host::{Finished, ToHost, from_host, to_host};
 use host_proto::start_from_wire;
 use model::release::{RELEASE_RESEND_INTERVAL_MS, RELEASE_RESEND_TIMEOUT_MS};
 use model::{Epoch, GroupId, NOT_RELEASED, ReleaseCause, Released};
-use resource_types::Start;
+use resource_schema::Start;
 use std::collections::BTreeSet;
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};

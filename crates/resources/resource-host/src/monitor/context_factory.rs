@@ -6,7 +6,8 @@ use crate::network::probes::NetworkProbes;
 use crate::process::attempt::{AttemptProcesses, Spawner};
 use crate::services::{AttemptServices, HostServices};
 use crate::storage::disks::AttemptDisks;
-use resource_types::{Capabilities, Context, Start};
+use resource_schema::Start;
+use resource_types::{Capabilities, Context};
 use std::cell::Cell;
 use std::rc::Rc;
 

@@ -21,7 +21,7 @@ pub(crate) struct ControlSender {
 impl ControlSender {
     /// Returns the sender and the monitor's receiver.
     pub(crate) fn for_type(type_name: &str) -> (ControlSender, mpsc::UnboundedReceiver<ControlRequest>) {
-        let supported = resource_types::implementation(type_name).map_or(&[][..], |supported| supported.controls);
+        let supported = resource_schema::implementation(type_name).map_or(&[][..], |supported| supported.controls);
         let (monitor, requests) = mpsc::unbounded_channel();
         (ControlSender { supported, monitor }, requests)
     }

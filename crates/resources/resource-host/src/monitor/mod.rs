@@ -191,8 +191,8 @@ impl Monitor {
             None => None,
         };
         let type_name = &self.context.start.type_name;
-        match resource_types::implementation(type_name) {
-            Some(known) => self.run_type(migrated.unwrap_or_else(known.create).as_mut()).await,
+        match resource_types::constructor(type_name) {
+            Some(create) => self.run_type(migrated.unwrap_or_else(create).as_mut()).await,
             None if !self.context.start.implementation.is_empty() => {
                 self.run_type(&mut LibraryResource(Rc::clone(&self.library))).await;
             }

@@ -14,7 +14,7 @@ use crate::process::children::Owner;
 use host_proto::{start_from_wire, start_to_wire};
 use model::{GroupId, ResourceId};
 use prost::Message;
-use resource_types::Start;
+use resource_schema::Start;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -138,8 +138,7 @@ impl Terminations {
             start.deadlock_timeout_ms = ms;
         }
         let (resource, name) = (start.resource, start.resource_name.clone());
-        let Some(mut resource_type) = resource_types::implementation(&start.type_name).map(|known| (known.create)())
-        else {
+        let Some(mut resource_type) = resource_types::constructor(&start.type_name).map(|create| create()) else {
             self.outbox
                 .log_host(&format!("resource `{name}` cannot be terminated: there is no type `{}`", start.type_name));
             return false;

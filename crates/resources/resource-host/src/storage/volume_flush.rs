@@ -2,7 +2,8 @@
 //! there.
 
 use crate::monitor::slow_wait::log_if_slow;
-use resource_types::{Context, NETWORK_NAME, ResourceClass, Stream, volumes_directory};
+use resource_schema::{NETWORK_NAME, ResourceClass};
+use resource_types::{Context, Stream, volumes_directory};
 use std::io;
 use std::time::Duration;
 use tokio::sync::Semaphore;
@@ -33,7 +34,7 @@ pub(crate) async fn flush_shared_volumes(context: &Context) {
 /// Returns whether a resource of this type may write files. Addresses and names do not, and a disk may be the very one
 /// that the flush would wait for.
 fn may_have_written(type_name: &str) -> bool {
-    resource_types::find(type_name)
+    resource_schema::find(type_name)
         .is_none_or(|known| known.class == ResourceClass::Unknown && known.name != NETWORK_NAME)
 }
 

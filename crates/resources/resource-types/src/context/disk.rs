@@ -2,27 +2,8 @@
 //! and mounts it. The next owner's reservation fences this node, whatever is still running here.
 
 use crate::{Call, Context, Failure, Process};
-use model::{Incarnation, NodeId, ResourceId};
+use model::ResourceId;
 use std::path::{Path, PathBuf};
-
-/// Extra property passed to a Physical Disk that is a shared volume: the volume's name.
-pub const SHARED_VOLUME: &str = "SharedVolume";
-/// Extra property passed to a shared volume: the nodes that may reclaim their open files ([`member_name`]).
-pub const VOLUME_MEMBERS: &str = "VolumeMembers";
-
-/// Extra property passed to a Physical Disk: 1 if it holds the cluster's witness.
-pub const WITNESS_DISK: &str = "WitnessDisk";
-
-/// Extra property passed to a Virtual Machine: the ids of the disk resources in its group, which do their own fencing.
-pub const GROUP_DISKS: &str = "GroupDisks";
-
-/// Extra property passed to a Physical Disk or Virtual Machine: 1 if a node was unreachable when it started. That node
-/// may have owned the disk and may still write to it.
-pub const NODE_IS_SILENT: &str = "NodeIsSilent";
-
-/// Control code that checks the disk now, and fails the resource if the check fails. It is in the range that WSFC
-/// leaves to applications.
-pub const CHECK_DISK: u32 = 0x0120_0001;
 
 /// Returns the directory, under the node's state directory, that contains one directory per shared volume.
 pub fn volumes_directory(state_dir: &Path) -> PathBuf {
@@ -32,11 +13,6 @@ pub fn volumes_directory(state_dir: &Path) -> PathBuf {
 
 pub fn volume_directory(state_dir: &Path, resource: ResourceId) -> PathBuf {
     volumes_directory(state_dir).join(resource.to_string())
-}
-
-/// Returns the name by which the server of a shared volume knows an incarnation of a node.
-pub fn member_name(node: NodeId, incarnation: Incarnation) -> String {
-    format!("quorate-{node}-{incarnation}")
 }
 
 /// Specifies a disk and how to reserve and mount it.

@@ -5,10 +5,6 @@ use model::ResourceId;
 use std::net::IpAddr;
 use std::time::Duration;
 
-/// Extra property that lists the addresses on which a Network Name depends: one resource id per line, followed by its
-/// configured address if it has one. The cluster generates it for the host only.
-pub const ADDRESS_PROVIDERS: &str = "AddressProviders";
-
 /// The backend in which the cluster registers its names.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum NameBackend {

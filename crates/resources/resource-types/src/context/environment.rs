@@ -1,8 +1,8 @@
 //! The `QUORATE_*` environment variables that describe an attempt to its processes.
 
 use crate::context::NodeIdentity;
-use crate::context::start::Start;
 use model::Value;
+use resource_schema::Start;
 use std::fmt::Write;
 
 /// Longer values are omitted: the kernel allows at most 128 KiB per variable (`execve(2)`).
@@ -63,9 +63,9 @@ pub(crate) fn text(value: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::NetworkNames;
     use bytes::Bytes;
     use model::{Attempt, Epoch, GroupId, Guid, Incarnation, NodeId, ResourceId};
+    use resource_schema::NetworkNames;
 
     #[test]
     fn properties_become_variables() {

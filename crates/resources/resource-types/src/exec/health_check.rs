@@ -4,25 +4,12 @@
 use crate::context::Context;
 use crate::context::probe::ProbeTarget;
 use crate::context::process::{Exit, Process, Stream};
-use crate::context::start::Start;
 use http::Uri;
 use model::Value;
-use model::property::Range::Within;
-use model::property::row::{dword, text};
 use model::property::{self, Property};
+use resource_schema::Start;
+use resource_schema::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
 use std::time::Duration;
-
-pub(crate) const HEALTH_CHECK: Property = text(
-    "HealthCheck",
-    "health check: http://127.0.0.1:8080/health, tcp://127.0.0.1:5432, or a command that exits with status 0 when healthy",
-)
-.since(2);
-pub(crate) const HEALTH_CHECK_TIMEOUT: Property =
-    dword("HealthCheckTimeout", 5_000, Within(1, 3_600_000), "timeout for the health check").unit("ms").since(2);
-pub(crate) const STARTUP_TIME: Property =
-    dword("StartupTime", 100, Within(0, 3_600_000), "how long it must run before it counts as online")
-        .unit("ms")
-        .since(2);
 
 /// Bounds of the backoff between checks during startup.
 const BACKOFF_MIN: Duration = Duration::from_millis(10);

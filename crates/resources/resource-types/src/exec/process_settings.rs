@@ -4,22 +4,8 @@
 use crate::context::Context;
 use crate::context::process::{Identity, LineReceiver, ProcessCommand};
 use crate::exec::command_line::split_command_line;
-use model::property::Property;
-use model::property::row::{list, text};
+use resource_schema::types::generic_application::{GROUP, LIMITS, SHELL, USER};
 use std::path::PathBuf;
-
-pub(crate) const GROUP: Property =
-    text("Group", "the group that the program runs as; if empty, the primary group of User").since(2);
-pub(crate) const LIMITS: Property =
-    list("Limits", "resource limits of the program: nofile=65536, core=unlimited, memlock=1G:2G").since(2);
-pub(crate) const SHELL: Property =
-    text("Shell", "the shell that runs CommandLine, such as /bin/sh; if empty, the program runs without a shell")
-        .since(2);
-pub(crate) const USER: Property = text(
-    "User",
-    "the user that the program runs as, with that user's groups and HOME; if empty, the user of the cluster service, usually root",
-)
-.since(2);
 
 #[derive(Default)]
 pub(crate) struct ProcessSettings {

@@ -4,15 +4,16 @@
 //! Processes that `start` leaves running belong to the resource and are killed with it. Anything that it starts through
 //! another daemon is only stopped by `stop`.
 
-use super::exit_status::{self, describe_status};
-use super::name::AgentName;
-use super::reload::{can_reload, differences};
-use super::variables::{ActionVariables, action_variables, agent_variables, instance_name, parameters};
-use super::{EXIT_REASON_PREFIX, MONITOR_DEPTH, MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS, RELOAD_ACTION, RELOADABLE};
+use super::parameters::parameters;
 use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Signal, Stream};
 use crate::exec::output_tail::OutputTail;
 use crate::{Call, Context, Failure, ResourceType};
 use model::{Value, Win32Code, limit};
+use resource_schema::ocf::exit_status::{self, describe_status};
+use resource_schema::ocf::{
+    ActionVariables, AgentName, EXIT_REASON_PREFIX, MONITOR_DEPTH, MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS, RELOAD_ACTION,
+    RELOADABLE, action_variables, agent_variables, can_reload, differences, instance_name,
+};
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
@@ -22,8 +23,12 @@ const RUN_DIRECTORY: &str = "/run/resource-agents";
 /// Time to wait for the rest of a call's process group to exit after it was killed.
 const KILL_TIMEOUT: Duration = Duration::from_secs(2);
 
+pub(crate) fn create() -> Box<dyn ResourceType> {
+    Box::<OcfAgent>::default()
+}
+
 #[derive(Default)]
-pub(crate) struct OcfAgent {
+struct OcfAgent {
     thorough: ThoroughCheck,
     /// The version of the resource's data, if that determines which programs the agent needs.
     version: OnceCell<String>,

@@ -1,6 +1,6 @@
 //! Works around Debian installing programs in other places than its agents expect.
 
-use super::name::AgentName;
+use resource_schema::ocf::AgentName;
 use std::path::{Path, PathBuf};
 
 const PROGRAMS: &str = "/usr/lib/postgresql";

@@ -5,40 +5,19 @@
 //! under a cgroup that the host and its guard can kill. That cgroup is unique to the resource and the node's
 //! incarnation. The engine starts the container once and never restarts it.
 
-use crate::built_in::BuiltInType;
 use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand};
 use crate::context::system_service::HeldCgroup;
 use crate::exec::command_line::split_command_line;
-use crate::exec::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
+use crate::exec::health_check::Health;
 use crate::exec::output_tail::OutputTail;
 use crate::exec::short_command;
-use crate::leftover::{Leftover, LeftoverRule};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
-use model::property::Range;
-use model::property::row::{dword, text};
+use resource_schema::types::container::TERMINATE_DELAY;
 use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
-pub(super) const TYPE: BuiltInType = BuiltInType {
-    private: &[
-        text("Command", "the command and its arguments; if empty, the image's default"),
-        text("Engine", "podman or docker; if empty, the first of these that is installed on the node"),
-        HEALTH_CHECK,
-        HEALTH_CHECK_TIMEOUT,
-        text("Image", "the image: docker.io/library/nginx:1.27").required(),
-        text("Options", "additional options for `podman run`: --publish 80:80 --volume /srv/web:/usr/share/nginx/html"),
-        STARTUP_TIME,
-        dword(TERMINATE_DELAY, 10_000, Range::Any, "how long it may take to stop before it is killed").unit("ms"),
-    ],
-    level: 2,
-    ..BuiltInType::new("Container", "container", LeftoverRule::Always(Leftover::Nothing), || {
-        Box::<Container>::default()
-    })
-};
-
-const TERMINATE_DELAY: &str = "TerminateDelay";
 /// Supported engines, in order of preference.
 const ENGINES: [&str; 2] = ["podman", "docker"];
 /// Options that the cluster sets itself, or that would take the container out of its control.
@@ -51,6 +30,10 @@ const POLL_BACKOFF_MIN: Duration = Duration::from_millis(20);
 const POLL_BACKOFF_MAX: Duration = Duration::from_secs(1);
 /// The exit status with which the engines report SIGKILL.
 const KILLED: Exit = Exit::Status(128 + 9);
+
+pub(super) fn create() -> Box<dyn ResourceType> {
+    Box::<Container>::default()
+}
 
 #[derive(Default)]
 struct Container {

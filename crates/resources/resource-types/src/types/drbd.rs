@@ -3,36 +3,17 @@
 //! The cluster database records which replica may be used, and `quorate drbd` enforces that. Stopping a resource does
 //! not need the cluster.
 
-use crate::built_in::{BuiltInType, ResourceClass};
 use crate::context::disk::DiskSpec;
 use crate::context::process::{LineReceiver, ProcessCommand, Stream};
 use crate::exec::short_command;
-use crate::leftover::{Leftover, LeftoverRule};
-use crate::mount_properties::{self, MOUNT_OPTIONS, RUN_CHECK};
+use crate::mount_properties;
 use crate::{Call, Context, Failure, Identity, ResourceType};
 use model::Win32Code;
-use model::property::row::{list, text};
+use resource_schema::types::drbd::DRBD_RESOURCE;
+use resource_schema::types::physical_disk::MOUNT_POINTS;
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
-
-pub(super) const TYPE: BuiltInType = BuiltInType {
-    private: &[
-        RUN_CHECK,
-        text(DRBD_RESOURCE, "the name of the resource in /etc/drbd.d, the same on every node").required(),
-        MOUNT_OPTIONS,
-        list(super::MOUNT_POINTS, "where its file system is mounted: /srv/data"),
-    ],
-    level: 2,
-    class: ResourceClass::Storage,
-    is_alive_poll_interval_ms: 10_000,
-    ..BuiltInType::new(DRBD, "drbd-disk", LeftoverRule::Always(Leftover::Exclusive), || Box::<Drbd>::default())
-};
-
-/// The name of the type.
-pub const DRBD: &str = "DRBD";
-/// The property that names the DRBD resource.
-pub const DRBD_RESOURCE: &str = "DrbdResource";
 
 /// The running executable, which is also the CLI.
 const OWN_PROGRAM: &str = "/proc/self/exe";
@@ -42,6 +23,10 @@ const KERNEL_MODULE: &str = "/proc/drbd";
 const UP_TO_DATE: &str = "UpToDate";
 /// Timeout for one command. DRBD's own tools give up after at most 2 minutes.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(130);
+
+pub(super) fn create() -> Box<dyn ResourceType> {
+    Box::<Drbd>::default()
+}
 
 #[derive(Default)]
 struct Drbd {
@@ -57,7 +42,7 @@ fn read(context: &Context) -> Result<(&str, DiskSpec), Failure> {
         check_name(resource)?;
         let spec = DiskSpec {
             id: format!("drbd.{resource}"),
-            mounts: mount_properties::mounts(start.list(super::MOUNT_POINTS))?,
+            mounts: mount_properties::mounts(start.list(MOUNT_POINTS))?,
             options: mount_properties::options(start),
             check: mount_properties::check_policy(start),
             reservation: None,

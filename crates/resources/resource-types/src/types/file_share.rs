@@ -3,76 +3,21 @@
 pub(crate) mod nfs;
 pub(crate) mod smb;
 
-use crate::built_in::BuiltInType;
 use crate::context::shared_program::SharedProgram;
-use crate::context::start::Start;
 use crate::exec::user_path::{PathError, UserPath};
-use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
-use model::property::Range::Any;
-use model::property::row::{ALL_BITS, SWITCH, dword, list, text};
 use nfs::Export;
+use resource_schema::Start;
+use resource_schema::types::file_share::{FILE_SHARE_PROTOCOL, PATH, is_nfs};
 use smb::SmbShare;
 use std::time::Duration;
-
-/// The name of the type.
-pub const FILE_SHARE: &str = "File Share";
-pub const FILE_SHARE_PROTOCOL: &str = "Protocol";
-/// Two properties whose defaults come from the group.
-pub const FILE_SHARE_ADDRESSES: &str = "Addresses";
-pub const FILE_SHARE_SERVER: &str = "ServerName";
-
-pub(crate) const CLIENTS: &str = "Clients";
-pub(crate) const MAX_USERS: &str = "MaxUsers";
-pub(crate) const OPTIONS: &str = "Options";
-pub(crate) const PATH: &str = "Path";
-pub(crate) const READ_ONLY: &str = "ReadOnly";
-pub(crate) const REMARK: &str = "Remark";
-pub(crate) const SHARE_FLAGS: &str = "ShareFlags";
-pub(crate) const SHARE_NAME: &str = "ShareName";
-pub(crate) const STATE_DIRECTORY: &str = "StateDirectory";
-
-pub(super) const TYPE: BuiltInType = BuiltInType {
-    private: &[
-        list(FILE_SHARE_ADDRESSES, "SMB: the addresses to listen on; if empty, those of its group"),
-        list(CLIENTS, "who may use it: 10.0.0.0/24, host names; required for NFS; for SMB, everyone if empty"),
-        dword(MAX_USERS, ALL_BITS, Any, "SMB: maximum number of simultaneous connections"),
-        list(
-            OPTIONS,
-            "additional settings of the share: smb.conf lines (valid users = @staff) or exportfs options (no_root_squash)",
-        ),
-        text(PATH, "the directory, with the same path on every node").required(),
-        text(FILE_SHARE_PROTOCOL, "SMB or NFS; if empty, SMB"),
-        dword(READ_ONLY, 0, SWITCH, "clients cannot change anything"),
-        text(REMARK, "SMB: the comment that clients see next to the share's name"),
-        text(FILE_SHARE_SERVER, "SMB: the server name; if empty, the network name of its group"),
-        dword(
-            SHARE_FLAGS,
-            0,
-            Any,
-            "SMB flags: 0x10 to 0x30 offline caching mode, 0x800 list only files that the user may read, 0x8000 require encryption",
-        ),
-        text(SHARE_NAME, "SMB: the share's name; NFS clients use the path").required(),
-        text(
-            STATE_DIRECTORY,
-            "SMB: directory for the server's databases, such as one on the group's disk; if empty, a local directory on the node",
-        ),
-    ],
-    level: 2,
-    ..BuiltInType::new(FILE_SHARE, "file-share", LeftoverRule::Depends(leftover), || Box::<FileShare>::default())
-};
-
-/// An NFS export lives on in the kernel, but no client can reach it without the group's address.
-fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
-    if is_nfs(resource.text(FILE_SHARE_PROTOCOL)) { Leftover::Fenced } else { Leftover::Nothing }
-}
 
 /// Timeout for checking the directory. A hung file system counts as failed.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
 
-fn is_nfs(protocol: &str) -> bool {
-    protocol.trim().eq_ignore_ascii_case("nfs")
+pub(super) fn create() -> Box<dyn ResourceType> {
+    Box::<FileShare>::default()
 }
 
 #[derive(Default)]

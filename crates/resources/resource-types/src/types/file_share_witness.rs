@@ -1,31 +1,14 @@
 //! `File Share Witness`: a directory on a share that every node has mounted. The service writes the witness data
 //! (docs/decisions/0015-witness.md); the resource only reports whether the directory is reachable.
 
-use crate::built_in::{BuiltInType, CAN_BE_QUORUM};
 use crate::context::process::{Identity, ProcessCommand};
-use crate::leftover::{Leftover, LeftoverRule};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
-use model::property::Range::Within;
-use model::property::row::{SWITCH, dword, text};
+use resource_schema::types::file_share_witness::SHARE_PATH;
 
-/// The name of the type.
-pub const FILE_SHARE_WITNESS: &str = "File Share Witness";
-/// The property that names the directory.
-pub const SHARE_PATH: &str = "SharePath";
-
-pub(super) const TYPE: BuiltInType = BuiltInType {
-    private: &[
-        dword("ArbitrationDelay", 6, Within(0, 60), "kept for old clients; has no effect").unit("s"),
-        dword("ImpersonateCNO", 1, SWITCH, "kept for old clients; has no effect").read_only(),
-        text(SHARE_PATH, "the directory, with the same path on every node").required(),
-    ],
-    level: 2,
-    characteristics: CAN_BE_QUORUM,
-    ..BuiltInType::new(FILE_SHARE_WITNESS, "file-share-witness", LeftoverRule::Always(Leftover::Nothing), || {
-        Box::<FileShareWitness>::default()
-    })
-};
+pub(super) fn create() -> Box<dyn ResourceType> {
+    Box::<FileShareWitness>::default()
+}
 
 #[derive(Default)]
 struct FileShareWitness;

@@ -2,52 +2,21 @@
 //! passes its health check, if it has one. It fails when it exits (properties, Generic Application;
 //! docs/applications.md).
 
-use crate::built_in::BuiltInType;
 use crate::context::process::{Exit, Process, Signal};
-use crate::exec::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
+use crate::exec::health_check::Health;
 use crate::exec::output_tail::OutputTail;
-use crate::exec::process_settings::{self, ProcessSettings};
+use crate::exec::process_settings::ProcessSettings;
 use crate::exec::short_command;
-use crate::leftover::{Leftover, LeftoverRule};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
-use model::property::Range;
-use model::property::row::{SWITCH, dword, list, text};
+use resource_schema::types::generic_application::{STOP_SIGNAL, TERMINATE_DELAY, TERMINATE_DELAY_MS};
 use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
-pub(super) const TYPE: BuiltInType = BuiltInType {
-    private: &[
-        text("CommandLine", "the program and its arguments").required(),
-        text("CurrentDirectory", "the working directory of the program").required(),
-        list("Environment", "NAME=value strings that are added to the environment of the program"),
-        process_settings::GROUP,
-        HEALTH_CHECK,
-        HEALTH_CHECK_TIMEOUT,
-        dword("InteractWithDesktop", 0, SWITCH, "kept for old clients; has no effect"),
-        process_settings::LIMITS,
-        process_settings::SHELL,
-        STARTUP_TIME,
-        text(STOP_SIGNAL, "the signal that asks the program to stop: SIGINT, SIGQUIT ...; if empty, SIGTERM").since(2),
-        dword("UseNetworkName", 0, SWITCH, "the program sees the network name of its group as its host name"),
-        process_settings::USER,
-    ],
-    optional: &[dword(
-        TERMINATE_DELAY,
-        TERMINATE_DELAY_MS as u64,
-        Range::Any,
-        "how long the program may take to exit after StopSignal before it gets SIGKILL",
-    )
-    .unit("ms")],
-    ..BuiltInType::new("Generic Application", "generic-application", LeftoverRule::Always(Leftover::Nothing), || {
-        Box::<GenericApplication>::default()
-    })
-};
-
-const STOP_SIGNAL: &str = "StopSignal";
-const TERMINATE_DELAY: &str = "TerminateDelay";
-const TERMINATE_DELAY_MS: u32 = 5_000;
+pub(super) fn create() -> Box<dyn ResourceType> {
+    Box::<GenericApplication>::default()
+}
 
 #[derive(Default)]
 struct GenericApplication {

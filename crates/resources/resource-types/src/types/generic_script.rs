@@ -10,40 +10,23 @@
 //! unlocks it. A locked resource is neither moved nor taken offline, unless a request overrides the lock. The last such
 //! line of a call wins.
 
-use crate::built_in::BuiltInType;
 use crate::context::process::{Identity, LineReceiver, ProcessCommand, Signal, Stream};
 use crate::exec::output_tail::OutputTail;
-use crate::leftover::{LEFTOVER_PROPERTY, Leftover, LeftoverRule, ResourceSettings};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
-use model::property::Range;
-use model::property::row::{dword, text};
-use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
 use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
-
-pub(super) const TYPE: BuiltInType = BuiltInType {
-    private: &[text("ScriptFilepath", "the executable to call").required()],
-    optional: &[LEFTOVER_PROPERTY, dword(
-        TERMINATE_TIMEOUT,
-        TERMINATE_TIMEOUT_MS as u64,
-        Range::Any,
-        "timeout for `terminate` when the node releases all its resources; 0 for a script that starts nothing outside its own processes",
-    )
-    .unit("ms")],
-    ..BuiltInType::new("Generic Script", "generic-script", LeftoverRule::Depends(leftover), || Box::<GenericScript>::default())
-};
-
-fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
-    resource.declared().unwrap_or(Leftover::Service)
-}
 
 /// Time to wait for the rest of a call's process group to exit after it was killed.
 const KILL_TIMEOUT: Duration = Duration::from_secs(2);
 
 const LOCK: &str = "quorate:lock";
 const UNLOCK: &str = "quorate:unlock";
+
+pub(super) fn create() -> Box<dyn ResourceType> {
+    Box::<GenericScript>::default()
+}
 
 #[derive(Default)]
 struct GenericScript;

@@ -3,71 +3,30 @@
 
 pub(crate) mod load_balancer;
 
-use crate::built_in::{BuiltInType, ResourceClass};
 use crate::context::address::{AddressLease, AddressSpec, DhcpLeaseSpec, NetworkChoice, ServedAddress};
-use crate::context::start::Start;
 use crate::context::status_update::StatusUpdate;
-use crate::leftover::{Leftover, LeftoverRule};
 use crate::race::first_of;
 use crate::{Call, Context, Failure, ResourceType};
-use load_balancer::{LoadBalancerProbes, PROBE_PORT, PROBE_THRESHOLD};
-use model::property::Range::{Any, Within, WithinOr};
-use model::property::row::{SWITCH, dword, file_time, text};
+use load_balancer::LoadBalancerProbes;
 use model::{Value, Win32Code};
+use resource_schema::Start;
+use resource_schema::types::ip_address::DHCP_ADDRESS;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-/// The types whose resources are addresses in a cluster network.
-pub const ADDRESS_TYPES: [&str; 2] = [IPV4_TYPE.name, IPV6_TYPE.name];
-
-pub(super) const IPV4_TYPE: BuiltInType = BuiltInType {
-    private: &[
-        text("Address", "IPv4 address; not needed with DHCP").required(),
-        text(DHCP_ADDRESS, "address assigned by DHCP").read_only(),
-        text("DhcpServer", "DHCP server that assigned the address").read_only(),
-        text("DhcpSubnetMask", "subnet mask assigned by DHCP").read_only(),
-        dword("EnableDhcp", 0, SWITCH, "obtain the address from DHCP"),
-        dword("EnableNetBIOS", 1, WithinOr(0, 1, &[(2, "as the adapter")]), "NetBIOS on this address"),
-        file_time("LeaseExpiresTime", "end of the DHCP lease").read_only(),
-        file_time("LeaseObtainedTime", "start of the DHCP lease").read_only(),
-        text("Network", "network, by interface name or subnet; if empty, the one that contains the address"),
-        dword("OverrideAddressMatch", 0, SWITCH, "the address may lie outside the subnet of the network"),
-        dword(PROBE_THRESHOLD, 0, Any, "number of missed load balancer probes before the address counts as failed"),
-        dword(PROBE_PORT, 0, Within(0, 65535), "port on which to answer load balancer probes; 0 for none"),
-        text("SubnetMask", "IPv4 subnet mask; if empty, that of the network"),
-    ],
-    class: ResourceClass::Network,
-    subclass: SUBCLASS,
-    reconfigurable: &[PROBE_PORT, PROBE_THRESHOLD],
-    controls: &[RENEW_LEASE],
-    ..BuiltInType::new("IP Address", "ip-address", LeftoverRule::Always(Leftover::Nothing), || {
-        Box::new(IpAddress::new(read_ipv4))
-    })
-};
-
-pub(super) const IPV6_TYPE: BuiltInType = BuiltInType {
-    private: &[
-        text("Address", "IPv6 address, or the prefix to make one in").required(),
-        text("Network", "network, by interface name or subnet; if empty, the one that contains the address"),
-        dword("PrefixLength", 0, Within(0, 128), "prefix length; if 0, that of the network"),
-    ],
-    class: ResourceClass::Network,
-    subclass: SUBCLASS,
-    ..BuiltInType::new("IPv6 Address", "ipv6-address", LeftoverRule::Always(Leftover::Nothing), || {
-        Box::new(IpAddress::new(read_ipv6))
-    })
-};
-
-/// CLUS_RESSUBCLASS_SHARED.
-const SUBCLASS: u32 = 0x8000_0000;
-/// CLUSCTL_RESOURCE_IPADDRESS_RENEW_LEASE
-pub const RENEW_LEASE: u32 = 0x0140_01BE;
-const DHCP_ADDRESS: &str = "DhcpAddress";
 /// Maximum number of DHCP leases to try if the offered address is already in use.
 const LEASE_TRIES_MAX: usize = 2;
 
 type AddressAndPrefix = (IpAddr, Option<u8>);
 /// Reads the address and prefix from the properties. This is the only difference between the two types.
 type ReadAddress = fn(&Start) -> Result<AddressAndPrefix, Failure>;
+
+pub(super) fn create_ipv4() -> Box<dyn ResourceType> {
+    Box::new(IpAddress::new(read_ipv4))
+}
+
+pub(super) fn create_ipv6() -> Box<dyn ResourceType> {
+    Box::new(IpAddress::new(read_ipv6))
+}
 
 struct IpAddress {
     read: ReadAddress,

@@ -1,13 +1,10 @@
-//! The built-in resource types. Each has a file with its description and behaviour, and a row in the table here.
-//!
-//! Where the sources on WSFC leave a property open, these choices apply: `CommandLine` and `CurrentDirectory` are SZ,
-//! not EXPAND_SZ; `EnableNetBIOS` defaults to 1 (0 in later versions); `Network` of an IP Address is writable; `Static`
-//! and `PrefixLength` of an IPv6 Address are writable, since none could be created otherwise.
+//! The behaviour of the built-in resource types. Each has a file here, named like its file in `resource-schema`, and a
+//! row in the table.
 
 mod cloud_witness;
 mod container;
 mod drbd;
-pub(crate) mod file_share;
+mod file_share;
 mod file_share_witness;
 mod generic_application;
 mod generic_script;
@@ -18,55 +15,51 @@ mod physical_disk;
 mod power_agent;
 pub mod virtual_machine;
 
-use crate::built_in::BuiltInType;
+use crate::{ResourceType, ocf};
+use resource_schema::types as schema;
 
-pub use cloud_witness::CLOUD_WITNESS;
-pub use drbd::{DRBD, DRBD_RESOURCE, DrbdReplicas};
-pub(crate) use file_share::{
-    CLIENTS, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME, STATE_DIRECTORY, shared_path,
-};
-pub use file_share::{FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_PROTOCOL, FILE_SHARE_SERVER};
-pub use file_share_witness::{FILE_SHARE_WITNESS, SHARE_PATH};
-pub use generic_service::{GENERIC_SERVICE, SERVICE_NAME, check_service_name};
-pub use ip_address::{ADDRESS_TYPES, RENEW_LEASE};
-pub use network_name::{DNS_RECORDS, NETWORK_NAME, REGISTER_DNS_RECORDS};
-pub use physical_disk::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK, USE_RESERVATIONS};
-pub use power_agent::{POWER_AGENT, check_power_agent};
-pub use virtual_machine::{MEMORY as MACHINE_MEMORY, MIGRATION as MACHINE_MIGRATION, VIRTUAL_MACHINE};
+pub use drbd::DrbdReplicas;
+pub use virtual_machine::{MEMORY as MACHINE_MEMORY, MIGRATION as MACHINE_MIGRATION};
 
-/// All built-in types, sorted by name.
-pub const BUILT_IN_TYPES: &[BuiltInType] = &[
-    cloud_witness::TYPE,
-    container::TYPE,
-    drbd::TYPE,
-    file_share::TYPE,
-    file_share_witness::TYPE,
-    generic_application::TYPE,
-    generic_script::TYPE,
-    generic_service::TYPE,
-    ip_address::IPV4_TYPE,
-    ip_address::IPV6_TYPE,
-    network_name::TYPE,
-    physical_disk::TYPE,
-    power_agent::TYPE,
-    virtual_machine::TYPE,
+/// Creates the instance of a type for one attempt.
+pub type Constructor = fn() -> Box<dyn ResourceType>;
+
+/// The constructor of each implementation, by its DllName.
+const CONSTRUCTORS: &[(&str, Constructor)] = &[
+    (schema::cloud_witness::TYPE.implementation, cloud_witness::create),
+    (schema::container::TYPE.implementation, container::create),
+    (schema::drbd::TYPE.implementation, drbd::create),
+    (schema::file_share::TYPE.implementation, file_share::create),
+    (schema::file_share_witness::TYPE.implementation, file_share_witness::create),
+    (schema::generic_application::TYPE.implementation, generic_application::create),
+    (schema::generic_script::TYPE.implementation, generic_script::create),
+    (schema::generic_service::TYPE.implementation, generic_service::create),
+    (schema::ip_address::IPV4_TYPE.implementation, ip_address::create_ipv4),
+    (schema::ip_address::IPV6_TYPE.implementation, ip_address::create_ipv6),
+    (schema::network_name::TYPE.implementation, network_name::create),
+    (schema::physical_disk::TYPE.implementation, physical_disk::create),
+    (schema::power_agent::TYPE.implementation, power_agent::create),
+    (schema::virtual_machine::TYPE.implementation, virtual_machine::create),
+    (resource_schema::ocf::TYPE.implementation, ocf::create),
 ];
+
+/// Returns the constructor for a built-in type or an OCF agent, or `None` for any other type.
+pub fn constructor(type_name: &str) -> Option<Constructor> {
+    let known = resource_schema::implementation(type_name)?;
+    CONSTRUCTORS.iter().find(|(implementation, _)| *implementation == known.implementation).map(|(_, create)| *create)
+}
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::find;
-    use model::fold;
-    use model::name::check_resource_type_name;
+    use resource_schema::BUILT_IN_TYPES;
 
     #[test]
-    fn types_have_valid_names_and_sorted_properties() {
-        for built_in in BUILT_IN_TYPES {
-            assert_eq!(check_resource_type_name(built_in.name), Ok(()));
-            assert!(built_in.private.is_sorted_by_key(|property| fold::fold(property.name)), "{}", built_in.name);
-            assert_eq!(find(&built_in.name.to_uppercase()).map(|found| found.name), Some(built_in.name));
+    fn every_built_in_type_has_its_behaviour() {
+        for name in BUILT_IN_TYPES.iter().map(|built_in| built_in.name).chain(["ocf:heartbeat:pgsql"]) {
+            assert!(constructor(name).is_some(), "{name} has no row in CONSTRUCTORS");
         }
-        assert!(BUILT_IN_TYPES.is_sorted_by_key(|built_in| fold::fold(built_in.name)));
-        assert!(find("Fax").is_none());
+        assert_eq!(CONSTRUCTORS.len(), BUILT_IN_TYPES.len() + 1);
+        assert!(constructor("Fax").is_none());
     }
 }

@@ -4,72 +4,26 @@
 //! Coming online never waits for a name server. A failed registration is reported and retried, and the name stays
 //! online regardless.
 
-use crate::built_in::{BuiltInType, ResourceClass};
-use crate::context::dns_names::{ADDRESS_PROVIDERS, DnsRecordSpec, NameBackend, Registration};
-use crate::context::network_names::aliases;
-use crate::context::start::Start;
+use crate::context::dns_names::{DnsRecordSpec, NameBackend, Registration};
 use crate::context::status_update::StatusUpdate;
-use crate::leftover::{Leftover, LeftoverRule};
 use crate::{Call, Context, Failure, ResourceType};
-use model::property::Range::{Any, Within, WithinOr};
-use model::property::row::{ALL_BITS, SWITCH, binary, dword, file_time, list, text};
 use model::{ResourceId, Value, Win32Code};
+use resource_schema::types::network_name::{
+    ADDRESS_PROVIDERS, ALIASES, ALL_ADDRESSES, DNS_NAME, DNS_RECORDS, NAME, REVERSE, TTL,
+};
+use resource_schema::{Start, aliases};
 use std::net::{IpAddr, Ipv4Addr};
 use std::time::{Duration, Instant};
-
-pub(super) const TYPE: BuiltInType = BuiltInType {
-    private: &[
-        dword("ADAware", ALL_BITS, WithinOr(0, 2, &[(ALL_BITS, "not set")]), "how the name is stored in the directory"),
-        text(ALIASES, "additional names, separated by commas"),
-        text("CreatingDC", "directory server that created the computer object").read_only(),
-        text("CryptoContainerGUID", "id of the key container").read_only(),
-        text(DNS_NAME, "DNS label; if not set, Name"),
-        list(DNS_RECORDS, "the records registered in the DNS: names, and addresses with a reverse record")
-            .read_only()
-            .since(2),
-        text("DnsSuffix", "DNS domain").read_only(),
-        dword(TTL, 1200, Any, "time to live of the host record").unit("s"),
-        file_time("LastDNSUpdateTime", "last registration in DNS").read_only(),
-        text(NAME, "the name").required(),
-        text("ObjectGUID", "id of the computer object").read_only(),
-        dword(REVERSE, 0, SWITCH, "also register reverse records"),
-        dword(ALL_ADDRESSES, 0, SWITCH, "register the address of every provider, online or not"),
-        dword("RemapPipeNames", 0, SWITCH, "map pipe names to the name"),
-        binary("ResourceData", "secret of the computer object").read_only(),
-        dword("StatusDNS", ALL_BITS, Any, "result code of the last registration in DNS").read_only(),
-        dword("StatusKerberos", ALL_BITS, Any, "result code of the last registration in the directory").read_only(),
-        dword("StatusNetBIOS", ALL_BITS, Any, "result code of the last NetBIOS registration").read_only(),
-        dword("TimerCallbackAdditionalThreshold", 5, Within(0, 0x7FFF_FFFF), "time added to the registration timer"),
-        text("VcoContainer", "directory container of the computer object").read_only(),
-    ],
-    required_class: Some(ResourceClass::Network),
-    name_only: true,
-    reconfigurable: &[ALIASES, TTL, REVERSE, ALL_ADDRESSES],
-    controls: &[REGISTER_DNS_RECORDS],
-    ..BuiltInType::new(NETWORK_NAME, "network-name", LeftoverRule::Always(Leftover::Nothing), || {
-        Box::<NetworkName>::default()
-    })
-};
-
-/// The name of the type.
-pub const NETWORK_NAME: &str = "Network Name";
-/// The property that lists the records to remove when the resource is deleted.
-pub const DNS_RECORDS: &str = "DnsRecords";
-/// CLUSCTL_RESOURCE_NETNAME_REGISTER_DNS_RECORDS
-pub const REGISTER_DNS_RECORDS: u32 = 0x0100_0172;
-
-const ALIASES: &str = "Aliases";
-const ALL_ADDRESSES: &str = "RegisterAllProvidersIP";
-const DNS_NAME: &str = "DnsName";
-const NAME: &str = "Name";
-const REVERSE: &str = "PublishPTRRecords";
-const TTL: &str = "HostRecordTTL";
 
 /// Interval at which a successful registration is refreshed, as in WSFC.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
 /// Bounds of the retry delay after a failed registration. It doubles with each further failure.
 const RETRY_DELAY_MIN: Duration = Duration::from_secs(15);
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(15 * 60);
+
+pub(super) fn create() -> Box<dyn ResourceType> {
+    Box::<NetworkName>::default()
+}
 
 #[derive(Default)]
 struct NetworkName {
@@ -299,6 +253,7 @@ impl ResourceType for NetworkName {
 mod tests {
     use super::*;
     use model::{Attempt, Epoch, GroupId, Guid};
+    use resource_schema::types::network_name::NETWORK_NAME;
 
     const ADDRESS: ResourceId = ResourceId(Guid([3; 16]));
 

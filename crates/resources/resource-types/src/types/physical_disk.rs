@@ -10,59 +10,19 @@
 
 pub(crate) mod shared_volume;
 
-use crate::built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass};
-use crate::context::disk::{CHECK_DISK, NODE_IS_SILENT, SHARED_VOLUME, WITNESS_DISK, volume_directory};
+use crate::context::disk::volume_directory;
 use crate::context::disk::{DiskSpec, MountSpec, Reservation};
-use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
-use crate::mount_properties::{self, MOUNT_OPTIONS, RUN_CHECK};
+use crate::mount_properties;
 use crate::{Call, Context, Failure, ResourceType};
-use model::property::row::{SWITCH, dword, list, text};
-use model::{SET_BACKUP_MODE, Win32Code};
+use model::Win32Code;
+use resource_schema::types::physical_disk::{
+    DISK_ID, MOUNT_POINTS, NODE_IS_SILENT, SHARED_VOLUME, USE_RESERVATIONS, WITNESS_DISK,
+};
 use shared_volume::ServedVolume;
 
-pub(super) const TYPE: BuiltInType = BuiltInType {
-    private: &[
-        text(DISK_ID, "the disk, by the id that `quorate disk list` shows").required(),
-        RUN_CHECK,
-        MOUNT_OPTIONS,
-        list(
-            MOUNT_POINTS,
-            "where its file system is mounted: /srv/data. With several partitions, prefix each with its number: 1=/srv/data,2=/srv/log",
-        ),
-        dword("TakeFromOthers", 0, SWITCH, "take the disk even if another cluster or program has reserved it"),
-        dword(
-            USE_RESERVATIONS,
-            1,
-            SWITCH,
-            "reserve the disk for its owner. If 0, its group waits until an unreachable node is back or known to be off",
-        ),
-    ],
-    level: 2,
-    characteristics: CAN_BE_QUORUM,
-    class: ResourceClass::Storage,
-    subclass: SUBCLASS,
-    is_alive_poll_interval_ms: 10_000,
-    controls: &[SET_BACKUP_MODE, CHECK_DISK],
-    ..BuiltInType::new(PHYSICAL_DISK, "physical-disk", LeftoverRule::Depends(leftover), || {
-        Box::<PhysicalDisk>::default()
-    })
-};
-
-fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
-    if resource.is_off(USE_RESERVATIONS) { Leftover::Exclusive } else { Leftover::Fenced }
+pub(super) fn create() -> Box<dyn ResourceType> {
+    Box::<PhysicalDisk>::default()
 }
-
-/// The name of the type.
-pub const PHYSICAL_DISK: &str = "Physical Disk";
-/// The property that holds the disk's id.
-pub const DISK_ID: &str = "DiskId";
-/// The property that lists the mount points.
-pub const MOUNT_POINTS: &str = "MountPoints";
-/// The property that is set to 0 for a disk that does not support reservations.
-pub const USE_RESERVATIONS: &str = "UseReservations";
-
-/// CLUS_RESSUBCLASS_SHARED.
-const SUBCLASS: u32 = 0x8000_0000;
 
 #[derive(Default)]
 struct PhysicalDisk {

@@ -8,69 +8,23 @@
 pub(crate) mod disk_fencing;
 pub mod disk_image;
 
-use super::USE_RESERVATIONS;
-use crate::built_in::BuiltInType;
 use crate::context::disk::DiskSpec;
 use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Stream};
-use crate::context::start::Start;
 use crate::exec::command_line::split_command_line;
-use crate::exec::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
+use crate::exec::health_check::Health;
 use crate::exec::output_tail::OutputTail;
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command;
-use crate::leftover::LeftoverRule;
 use crate::{Call, Context, Failure, ResourceType};
-use disk_fencing::{IMAGE, TAKE_FROM_OTHERS, cache_mode, disk_to_reserve, leftover};
+use disk_fencing::{cache_mode, disk_to_reserve};
 use disk_image::read_format;
 use model::Win32Code;
-use model::property::Range::{Any, Within};
-use model::property::row::{SWITCH, dword, text};
+use resource_schema::Start;
+use resource_schema::types::virtual_machine::{IMAGE, TERMINATE_DELAY};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
 
-pub(super) const TYPE: BuiltInType = BuiltInType {
-    private: &[
-        text(
-            "Bridge",
-            "the bridge on the node to which its network card is connected; if empty, it can only make outgoing connections, through the node",
-        ),
-        HEALTH_CHECK,
-        HEALTH_CHECK_TIMEOUT,
-        text(IMAGE, "its disk: a file or a device, with the same path on every node").required(),
-        dword("Memory", 1024, Within(16, 16 * 1024 * 1024), "memory size").unit("MB"),
-        text("Options", "additional QEMU options: -cdrom /srv/debian.iso -vnc :1"),
-        dword("Processors", 1, Within(1, 1024), "number of virtual processors"),
-        STARTUP_TIME,
-        dword(
-            TERMINATE_DELAY,
-            180_000,
-            Any,
-            "how long its operating system may take to shut down before the machine is powered off",
-        )
-        .unit("ms"),
-    ],
-    optional: &[
-        dword(TAKE_FROM_OTHERS, 0, SWITCH, "take its device even if another cluster or program has reserved it")
-            .since(3),
-        dword(
-            USE_RESERVATIONS,
-            1,
-            SWITCH,
-            "reserve an Image that is a device. If 0, its group waits until an unreachable node is back or known to be off",
-        )
-        .since(3),
-    ],
-    level: 2,
-    migrates: true,
-    ..BuiltInType::new(VIRTUAL_MACHINE, "virtual-machine", LeftoverRule::Depends(leftover), || {
-        Box::<VirtualMachine>::default()
-    })
-};
-
-/// The name of the type.
-pub const VIRTUAL_MACHINE: &str = "Virtual Machine";
-const TERMINATE_DELAY: &str = "TerminateDelay";
 /// The HealthCheck value that pings the QEMU guest agent.
 const GUEST_AGENT: &str = "guest-agent";
 /// Names of QEMU's sockets in the resource's directory.
@@ -96,6 +50,10 @@ const POLL_INTERVAL: Duration = Duration::from_millis(5);
 const MONITOR_TIMEOUT: Duration = Duration::from_secs(10);
 /// The path of QEMU on Red Hat.
 const RED_HAT_PROGRAM: &str = "/usr/libexec/qemu-kvm";
+
+pub(super) fn create() -> Box<dyn ResourceType> {
+    Box::<VirtualMachine>::default()
+}
 
 #[derive(Default)]
 struct VirtualMachine {
@@ -382,7 +340,7 @@ mod tests {
 
     fn machine(properties: &[(&str, &str)]) -> String {
         let properties: Vec<_> = properties.iter().map(|(name, text)| (*name, Value::Sz((*text).into()))).collect();
-        let start = Start::for_test("Virtual Machine", &properties);
+        let start = crate::fixture::start("Virtual Machine", &properties);
         arguments(&start, Path::new("/run/vm"), "qcow2", "none").unwrap().join(" ")
     }
 

@@ -4,14 +4,15 @@
 //! The group's address must depend on the share, not the other way round: a client that reaches a node without the
 //! export gets an error instead of waiting.
 
+use super::shared_path;
 use crate::context::process::{Identity, ProcessCommand, Stream};
-use crate::context::start::Start;
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command;
 use crate::exec::user_path::UserPath;
-use crate::types::{CLIENTS, OPTIONS, READ_ONLY, shared_path};
 use crate::{Context, Failure};
 use model::Win32Code;
+use resource_schema::Start;
+use resource_schema::types::file_share::{CLIENTS, OPTIONS, READ_ONLY};
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;

@@ -2,19 +2,20 @@
 //! group's addresses, so other groups and the machine itself can run their own. Users and passwords are those of the
 //! machine.
 
+use super::shared_path;
 use crate::context::probe::ProbeTarget;
 use crate::context::process::{Exit, Identity, ProcessCommand, Stream};
 use crate::context::shared_program::{SharedProgram, SharedProgramSpec};
-use crate::context::start::Start;
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command;
 use crate::exec::user_path::UserPath;
-use crate::types::{
-    CLIENTS, FILE_SHARE_ADDRESSES, FILE_SHARE_SERVER, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME,
-    STATE_DIRECTORY, shared_path,
-};
 use crate::{Context, Failure};
 use model::{Win32Code, limit};
+use resource_schema::Start;
+use resource_schema::types::file_share::{
+    CLIENTS, FILE_SHARE_ADDRESSES, FILE_SHARE_SERVER, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME,
+    STATE_DIRECTORY, check_share_name,
+};
 use std::fmt::Write;
 use std::io::ErrorKind;
 use std::net::{IpAddr, TcpListener};
@@ -247,23 +248,6 @@ fn failed(message: String) -> Failure {
     Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
 }
 
-/// Validates a share name: Windows' rules apply, and names that are special to Samba are rejected.
-pub fn check_share_name(name: &str) -> Result<(), String> {
-    const FORBIDDEN: &str = "\\/[]:|<>+=;,*?\"%";
-    const RESERVED: [&str; 5] = ["global", "homes", "printers", "print$", "ipc$"];
-    let is_bad = |c: char| c.is_control() || FORBIDDEN.contains(c);
-    match name {
-        "" => Err("ShareName is not set".into()),
-        _ if name.chars().count() > 80 || name.contains(is_bad) => Err(format!(
-            "ShareName `{name}` is not a valid share name: it may have at most 80 characters, and none of {FORBIDDEN}"
-        )),
-        _ if RESERVED.iter().any(|reserved| name.eq_ignore_ascii_case(reserved)) => {
-            Err(format!("ShareName `{name}` is reserved by Samba"))
-        }
-        _ => Ok(()),
-    }
-}
-
 /// Derives a NetBIOS name of at most 15 letters, digits and hyphens.
 fn net_bios_name(name: &str) -> String {
     let name = name.split('.').next().unwrap_or_default();
@@ -339,7 +323,7 @@ mod tests {
     use model::Value;
 
     fn start(properties: &[(&str, Value)]) -> Start {
-        Start::for_test("File Share", properties)
+        crate::fixture::start("File Share", properties)
     }
 
     fn text(text: &str) -> Value {
@@ -394,13 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn share_and_netbios_names_are_valid_for_clients() {
-        for good in ["Data", "Daten 2024", "Größe", "old$"] {
-            assert_eq!(check_share_name(good), Ok(()), "{good}");
-        }
-        for bad in ["", "a/b", "a]", "GLOBAL", "ipc$", "a\nb"] {
-            assert!(check_share_name(bad).is_err(), "{bad}");
-        }
+    fn netbios_names_are_valid_for_clients() {
         assert_eq!(net_bios_name("files.example.org"), "FILES");
         assert_eq!(net_bios_name("Größe 2 with a long name"), "GRE2WITHALONGNA");
         assert_eq!(net_bios_name("Ä"), "QUORATE");

@@ -2,14 +2,12 @@
 //! while the address is online. Clouds need this because they ignore address announcements.
 
 use crate::context::probe::ProbeResponder;
-use crate::context::start::Start;
 use crate::{Context, Failure};
 use model::Win32Code;
+use resource_schema::Start;
+use resource_schema::types::ip_address::{PROBE_PORT, PROBE_THRESHOLD};
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
-
-pub(crate) const PROBE_PORT: &str = "ProbePort";
-pub(crate) const PROBE_THRESHOLD: &str = "ProbeFailureThreshold";
 
 /// Lower bound for the estimated probe period. No known load balancer probes more often, but several that take turns
 /// can appear to.

@@ -1,10 +1,11 @@
 //! A Physical Disk in the role of a shared volume: serves it to all nodes while the disk is healthy, and freezes it for
 //! backups.
 
-use crate::context::disk::{CHECK_DISK, DiskSpec, SHARED_VOLUME, VOLUME_MEMBERS};
+use crate::context::disk::DiskSpec;
 use crate::race::first_of;
 use crate::{Call, Context, Exit, Failure, Process, StatusUpdate};
 use model::{BackupMode, Win32Code, fold};
+use resource_schema::types::physical_disk::{CHECK_DISK, SHARED_VOLUME, VOLUME_MEMBERS};
 
 /// Default duration of a backup freeze in seconds, the longest that WSFC allows.
 const BACKUP_S_DEFAULT: u32 = 60;

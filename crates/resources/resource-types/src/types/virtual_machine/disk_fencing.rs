@@ -5,22 +5,11 @@
 //! does (leases 25).
 
 use crate::context::Context;
-use crate::context::disk::{DiskSpec, FileSystemCheck, GROUP_DISKS, NODE_IS_SILENT, Reservation};
+use crate::context::disk::{DiskSpec, FileSystemCheck, Reservation};
 use crate::exec::user_path::{PathError, UserPath};
-use crate::leftover::{Leftover, ResourceSettings};
-use crate::types::USE_RESERVATIONS;
 use model::{Version, shell_word};
-
-pub(crate) const IMAGE: &str = "Image";
-pub(crate) const TAKE_FROM_OTHERS: &str = "TakeFromOthers";
-const DEVICES: &str = "/dev/";
-
-/// After a failure a reservation stays until the next owner preempts it, so only an unreserved device leaves something
-/// to wait for.
-pub(crate) fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
-    let is_unreserved = resource.text(IMAGE).starts_with(DEVICES) && resource.is_off(USE_RESERVATIONS);
-    if is_unreserved && resource.has_level(Version::THIRD) { Leftover::Exclusive } else { Leftover::Nothing }
-}
+use resource_schema::types::physical_disk::{NODE_IS_SILENT, USE_RESERVATIONS};
+use resource_schema::types::virtual_machine::{DEVICES, GROUP_DISKS, IMAGE, TAKE_FROM_OTHERS};
 
 fn image(context: &Context) -> UserPath<'_> {
     UserPath::new(context, context.start.text(IMAGE).trim(), context.start.call_timeout())

@@ -1,7 +1,7 @@
 //! The parameters that a host receives to start an attempt.
 
-use crate::context::network_names::NetworkNames;
 use crate::leftover::{Leftover, ResourceSettings};
+use crate::network_names::NetworkNames;
 use model::checkpoint::Checkpoint;
 use model::property::Property;
 use model::release::TERMINATE_TIMEOUT;
@@ -115,34 +115,6 @@ impl Start {
             Some(Value::MultiSz(items)) => items,
             Some(Value::Sz(text) | Value::ExpandSz(text)) if !text.is_empty() => std::slice::from_ref(text),
             _ => &[],
-        }
-    }
-}
-
-#[cfg(test)]
-impl Start {
-    /// Creates an attempt with the default timeouts.
-    pub(crate) fn for_test(type_name: &str, properties: &[(&str, Value)]) -> Start {
-        use model::Guid;
-        Start {
-            resource: ResourceId(Guid([1; 16])),
-            resource_name: "Data".into(),
-            type_name: type_name.into(),
-            implementation: String::new(),
-            group: GroupId(Guid([2; 16])),
-            group_name: "Files".into(),
-            epoch: Epoch(1),
-            attempt: Attempt(1),
-            properties: properties.iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect(),
-            looks_alive_ms: 5_000,
-            is_alive_ms: 60_000,
-            pending_timeout_ms: 180_000,
-            deadlock_timeout_ms: 300_000,
-            separate_monitor: false,
-            level: 2,
-            network_names: None,
-            checkpoints: Vec::new(),
-            continues: false,
         }
     }
 }

@@ -1,7 +1,6 @@
 //! The static description of a built-in resource type: its name, its properties and everything else that the cluster
 //! needs to know about it.
 
-use crate::ResourceType;
 use crate::leftover::{Leftover, LeftoverRule};
 use crate::ocf::{self, AgentName};
 use model::Version;
@@ -36,8 +35,6 @@ pub struct BuiltInType {
     pub name: &'static str,
     /// The DllName property, which selects the code that a resource host runs for this type.
     pub implementation: &'static str,
-    /// Creates an instance for one attempt.
-    pub create: fn() -> Box<dyn ResourceType>,
     /// The functional level that introduced the type.
     pub level: u16,
     /// The private properties of its resources, sorted by name.
@@ -62,22 +59,16 @@ pub struct BuiltInType {
     /// The rule for what a resource may leave on a node after its processes are gone. There is no default, because a
     /// wrong one would let a resource run twice.
     pub leftover: LeftoverRule,
-    /// The type supports live migration ([`ResourceType::receive`]).
+    /// The type supports live migration.
     pub migrates: bool,
 }
 
 impl BuiltInType {
     /// Returns a description with the defaults that suit most types.
-    pub(crate) const fn new(
-        name: &'static str,
-        implementation: &'static str,
-        leftover: LeftoverRule,
-        create: fn() -> Box<dyn ResourceType>,
-    ) -> BuiltInType {
+    pub(crate) const fn new(name: &'static str, implementation: &'static str, leftover: LeftoverRule) -> BuiltInType {
         BuiltInType {
             name,
             implementation,
-            create,
             level: Version::FIRST.level,
             private: &[],
             optional: &[],

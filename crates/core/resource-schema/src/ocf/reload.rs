@@ -9,7 +9,7 @@ pub fn can_reload<'a>(reloadable: Option<&Value>, changed: impl IntoIterator<Ite
 }
 
 /// Returns the names of the properties that differ between two lists.
-pub(super) fn differences<'a>(old: &'a [(String, Value)], new: &'a [(String, Value)]) -> impl Iterator<Item = &'a str> {
+pub fn differences<'a>(old: &'a [(String, Value)], new: &'a [(String, Value)]) -> impl Iterator<Item = &'a str> {
     let lacks = |list: &[(String, Value)], property: &(String, Value)| !list.contains(property);
     let removed = old.iter().filter(move |property| lacks(new, property));
     let added = new.iter().filter(move |property| lacks(old, property));

@@ -1,0 +1,52 @@
+//! Open Cluster Framework (OCF) agents: programs under `/usr/lib/ocf/resource.d` that start, stop and monitor a
+//! service. The resource type `ocf:PROVIDER:NAME` runs one of them.
+//!
+//! This module has their names, exit statuses and environment, and the description of their type. The crate
+//! `resource-types` runs them, and the crate `ocf` reads their metadata.
+
+pub mod exit_status;
+mod leftover_classes;
+mod name;
+mod reload;
+mod variables;
+
+pub use exit_status::{NOT_RUNNING, SUCCESS, describe_status, is_running};
+pub use name::AgentName;
+pub use reload::{can_reload, differences};
+pub use variables::{ActionVariables, action_variables, agent_variables, instance_name, is_parameter};
+
+use crate::built_in::BuiltInType;
+use crate::leftover::{LEFTOVER_PROPERTY, LeftoverRule};
+use model::property::Range;
+use model::property::row::{dword, list, text};
+use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
+
+/// The implementation of all `ocf:` types. It is not among the built-in types, because the cluster registers each
+/// `ocf:` type on first use.
+pub static TYPE: BuiltInType = BuiltInType {
+    optional: &[
+        LEFTOVER_PROPERTY,
+        dword(MONITOR_DEPTH, 0, Range::Any, "depth of the agent's `monitor` action for the thorough check; 0 uses the basic check"),
+        dword(MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS as u64, Range::Any, "timeout for the agent's `monitor` action").unit("ms"),
+        text(RELOAD_ACTION, "the agent's action that applies changed parameters to an online resource"),
+        list(RELOADABLE, "the parameters that this action can apply; any other change needs a restart"),
+        dword(
+            TERMINATE_TIMEOUT,
+            TERMINATE_TIMEOUT_MS as u64,
+            Range::Any,
+            "timeout for `stop` when the node releases all its resources; 0 for an agent that starts nothing outside its own processes",
+        )
+        .unit("ms"),
+    ],
+    ..BuiltInType::new("ocf", "ocf", LeftoverRule::Depends(leftover_classes::leftover))
+};
+
+/// Prefix of the line in which an agent gives the reason for a failure.
+pub const EXIT_REASON_PREFIX: &str = "ocf-exit-reason:";
+
+/// Private properties that belong to the cluster and are not passed to the agent as parameters.
+pub const MONITOR_DEPTH: &str = "MonitorDepth";
+pub const MONITOR_TIMEOUT: &str = "MonitorTimeout";
+pub const RELOAD_ACTION: &str = "ReloadAction";
+pub const RELOADABLE: &str = "ReloadableParameters";
+pub const MONITOR_TIMEOUT_MS: u32 = 30_000;

@@ -1,0 +1,24 @@
+//! `Container`: a podman or docker container.
+
+use crate::built_in::BuiltInType;
+use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
+use crate::leftover::{Leftover, LeftoverRule};
+use model::property::Range;
+use model::property::row::{dword, text};
+
+pub const TYPE: BuiltInType = BuiltInType {
+    private: &[
+        text("Command", "the command and its arguments; if empty, the image's default"),
+        text("Engine", "podman or docker; if empty, the first of these that is installed on the node"),
+        HEALTH_CHECK,
+        HEALTH_CHECK_TIMEOUT,
+        text("Image", "the image: docker.io/library/nginx:1.27").required(),
+        text("Options", "additional options for `podman run`: --publish 80:80 --volume /srv/web:/usr/share/nginx/html"),
+        STARTUP_TIME,
+        dword(TERMINATE_DELAY, 10_000, Range::Any, "how long it may take to stop before it is killed").unit("ms"),
+    ],
+    level: 2,
+    ..BuiltInType::new("Container", "container", LeftoverRule::Always(Leftover::Nothing))
+};
+
+pub const TERMINATE_DELAY: &str = "TerminateDelay";

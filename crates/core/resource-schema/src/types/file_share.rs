@@ -1,0 +1,93 @@
+//! `File Share`: a directory that clients access over SMB or NFS.
+
+use crate::built_in::BuiltInType;
+use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
+use model::property::Range::Any;
+use model::property::row::{ALL_BITS, SWITCH, dword, list, text};
+
+pub const TYPE: BuiltInType = BuiltInType {
+    private: &[
+        list(FILE_SHARE_ADDRESSES, "SMB: the addresses to listen on; if empty, those of its group"),
+        list(CLIENTS, "who may use it: 10.0.0.0/24, host names; required for NFS; for SMB, everyone if empty"),
+        dword(MAX_USERS, ALL_BITS, Any, "SMB: maximum number of simultaneous connections"),
+        list(
+            OPTIONS,
+            "additional settings of the share: smb.conf lines (valid users = @staff) or exportfs options (no_root_squash)",
+        ),
+        text(PATH, "the directory, with the same path on every node").required(),
+        text(FILE_SHARE_PROTOCOL, "SMB or NFS; if empty, SMB"),
+        dword(READ_ONLY, 0, SWITCH, "clients cannot change anything"),
+        text(REMARK, "SMB: the comment that clients see next to the share's name"),
+        text(FILE_SHARE_SERVER, "SMB: the server name; if empty, the network name of its group"),
+        dword(
+            SHARE_FLAGS,
+            0,
+            Any,
+            "SMB flags: 0x10 to 0x30 offline caching mode, 0x800 list only files that the user may read, 0x8000 require encryption",
+        ),
+        text(SHARE_NAME, "SMB: the share's name; NFS clients use the path").required(),
+        text(
+            STATE_DIRECTORY,
+            "SMB: directory for the server's databases, such as one on the group's disk; if empty, a local directory on the node",
+        ),
+    ],
+    level: 2,
+    ..BuiltInType::new(FILE_SHARE, "file-share", LeftoverRule::Depends(leftover))
+};
+
+/// The name of the type.
+pub const FILE_SHARE: &str = "File Share";
+pub const FILE_SHARE_PROTOCOL: &str = "Protocol";
+/// Two properties whose defaults come from the group.
+pub const FILE_SHARE_ADDRESSES: &str = "Addresses";
+pub const FILE_SHARE_SERVER: &str = "ServerName";
+pub const CLIENTS: &str = "Clients";
+pub const MAX_USERS: &str = "MaxUsers";
+pub const OPTIONS: &str = "Options";
+pub const PATH: &str = "Path";
+pub const READ_ONLY: &str = "ReadOnly";
+pub const REMARK: &str = "Remark";
+pub const SHARE_FLAGS: &str = "ShareFlags";
+pub const SHARE_NAME: &str = "ShareName";
+pub const STATE_DIRECTORY: &str = "StateDirectory";
+
+/// An NFS export lives on in the kernel, but no client can reach it without the group's address.
+fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
+    if is_nfs(resource.text(FILE_SHARE_PROTOCOL)) { Leftover::Fenced } else { Leftover::Nothing }
+}
+
+pub fn is_nfs(protocol: &str) -> bool {
+    protocol.trim().eq_ignore_ascii_case("nfs")
+}
+
+/// Validates a share name: Windows' rules apply, and names that are special to Samba are rejected.
+pub fn check_share_name(name: &str) -> Result<(), String> {
+    const FORBIDDEN: &str = "\\/[]:|<>+=;,*?\"%";
+    const RESERVED: [&str; 5] = ["global", "homes", "printers", "print$", "ipc$"];
+    let is_bad = |c: char| c.is_control() || FORBIDDEN.contains(c);
+    match name {
+        "" => Err("ShareName is not set".into()),
+        _ if name.chars().count() > 80 || name.contains(is_bad) => Err(format!(
+            "ShareName `{name}` is not a valid share name: it may have at most 80 characters, and none of {FORBIDDEN}"
+        )),
+        _ if RESERVED.iter().any(|reserved| name.eq_ignore_ascii_case(reserved)) => {
+            Err(format!("ShareName `{name}` is reserved by Samba"))
+        }
+        _ => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::check_share_name;
+
+    #[test]
+    fn share_names_are_valid_for_clients() {
+        for good in ["Data", "Daten 2024", "Größe", "old$"] {
+            assert_eq!(check_share_name(good), Ok(()), "{good}");
+        }
+        for bad in ["", "a/b", "a]", "GLOBAL", "ipc$", "a\nb"] {
+            assert!(check_share_name(bad).is_err(), "{bad}");
+        }
+    }
+}

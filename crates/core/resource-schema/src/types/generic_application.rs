@@ -1,0 +1,50 @@
+//! `Generic Application`: any program that stays in the foreground.
+
+use crate::built_in::BuiltInType;
+use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
+use crate::leftover::{Leftover, LeftoverRule};
+use model::property::row::{SWITCH, dword, list, text};
+use model::property::{Property, Range};
+
+pub const TYPE: BuiltInType = BuiltInType {
+    private: &[
+        text("CommandLine", "the program and its arguments").required(),
+        text("CurrentDirectory", "the working directory of the program").required(),
+        list("Environment", "NAME=value strings that are added to the environment of the program"),
+        GROUP,
+        HEALTH_CHECK,
+        HEALTH_CHECK_TIMEOUT,
+        dword("InteractWithDesktop", 0, SWITCH, "kept for old clients; has no effect"),
+        LIMITS,
+        SHELL,
+        STARTUP_TIME,
+        text(STOP_SIGNAL, "the signal that asks the program to stop: SIGINT, SIGQUIT ...; if empty, SIGTERM").since(2),
+        dword("UseNetworkName", 0, SWITCH, "the program sees the network name of its group as its host name"),
+        USER,
+    ],
+    optional: &[dword(
+        TERMINATE_DELAY,
+        TERMINATE_DELAY_MS as u64,
+        Range::Any,
+        "how long the program may take to exit after StopSignal before it gets SIGKILL",
+    )
+    .unit("ms")],
+    ..BuiltInType::new("Generic Application", "generic-application", LeftoverRule::Always(Leftover::Nothing))
+};
+
+pub const STOP_SIGNAL: &str = "StopSignal";
+pub const TERMINATE_DELAY: &str = "TerminateDelay";
+pub const TERMINATE_DELAY_MS: u32 = 5_000;
+
+pub const GROUP: Property =
+    text("Group", "the group that the program runs as; if empty, the primary group of User").since(2);
+pub const LIMITS: Property =
+    list("Limits", "resource limits of the program: nofile=65536, core=unlimited, memlock=1G:2G").since(2);
+pub const SHELL: Property =
+    text("Shell", "the shell that runs CommandLine, such as /bin/sh; if empty, the program runs without a shell")
+        .since(2);
+pub const USER: Property = text(
+    "User",
+    "the user that the program runs as, with that user's groups and HOME; if empty, the user of the cluster service, usually root",
+)
+.since(2);

@@ -1,0 +1,52 @@
+//! `IP Address` and `IPv6 Address`: an address through which clients reach the group.
+
+use crate::built_in::{BuiltInType, ResourceClass};
+use crate::leftover::{Leftover, LeftoverRule};
+use model::property::Range::{Any, Within, WithinOr};
+use model::property::row::{SWITCH, dword, file_time, text};
+
+pub const IPV4_TYPE: BuiltInType = BuiltInType {
+    private: &[
+        text("Address", "IPv4 address; not needed with DHCP").required(),
+        text(DHCP_ADDRESS, "address assigned by DHCP").read_only(),
+        text("DhcpServer", "DHCP server that assigned the address").read_only(),
+        text("DhcpSubnetMask", "subnet mask assigned by DHCP").read_only(),
+        dword("EnableDhcp", 0, SWITCH, "obtain the address from DHCP"),
+        dword("EnableNetBIOS", 1, WithinOr(0, 1, &[(2, "as the adapter")]), "NetBIOS on this address"),
+        file_time("LeaseExpiresTime", "end of the DHCP lease").read_only(),
+        file_time("LeaseObtainedTime", "start of the DHCP lease").read_only(),
+        text("Network", "network, by interface name or subnet; if empty, the one that contains the address"),
+        dword("OverrideAddressMatch", 0, SWITCH, "the address may lie outside the subnet of the network"),
+        dword(PROBE_THRESHOLD, 0, Any, "number of missed load balancer probes before the address counts as failed"),
+        dword(PROBE_PORT, 0, Within(0, 65535), "port on which to answer load balancer probes; 0 for none"),
+        text("SubnetMask", "IPv4 subnet mask; if empty, that of the network"),
+    ],
+    class: ResourceClass::Network,
+    subclass: SUBCLASS,
+    reconfigurable: &[PROBE_PORT, PROBE_THRESHOLD],
+    controls: &[RENEW_LEASE],
+    ..BuiltInType::new("IP Address", "ip-address", LeftoverRule::Always(Leftover::Nothing))
+};
+
+pub const IPV6_TYPE: BuiltInType = BuiltInType {
+    private: &[
+        text("Address", "IPv6 address, or the prefix to make one in").required(),
+        text("Network", "network, by interface name or subnet; if empty, the one that contains the address"),
+        dword("PrefixLength", 0, Within(0, 128), "prefix length; if 0, that of the network"),
+    ],
+    class: ResourceClass::Network,
+    subclass: SUBCLASS,
+    ..BuiltInType::new("IPv6 Address", "ipv6-address", LeftoverRule::Always(Leftover::Nothing))
+};
+
+/// The types whose resources are addresses in a cluster network.
+pub const ADDRESS_TYPES: [&str; 2] = [IPV4_TYPE.name, IPV6_TYPE.name];
+/// CLUSCTL_RESOURCE_IPADDRESS_RENEW_LEASE
+pub const RENEW_LEASE: u32 = 0x0140_01BE;
+pub const DHCP_ADDRESS: &str = "DhcpAddress";
+
+pub const PROBE_PORT: &str = "ProbePort";
+pub const PROBE_THRESHOLD: &str = "ProbeFailureThreshold";
+
+/// CLUS_RESSUBCLASS_SHARED.
+const SUBCLASS: u32 = 0x8000_0000;

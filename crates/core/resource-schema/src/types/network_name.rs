@@ -1,0 +1,55 @@
+//! `Network Name`: a name by which clients find the group.
+
+use crate::built_in::{BuiltInType, ResourceClass};
+use crate::leftover::{Leftover, LeftoverRule};
+use model::property::Range::{Any, Within, WithinOr};
+use model::property::row::{ALL_BITS, SWITCH, binary, dword, file_time, list, text};
+
+pub const TYPE: BuiltInType = BuiltInType {
+    private: &[
+        dword("ADAware", ALL_BITS, WithinOr(0, 2, &[(ALL_BITS, "not set")]), "how the name is stored in the directory"),
+        text(ALIASES, "additional names, separated by commas"),
+        text("CreatingDC", "directory server that created the computer object").read_only(),
+        text("CryptoContainerGUID", "id of the key container").read_only(),
+        text(DNS_NAME, "DNS label; if not set, Name"),
+        list(DNS_RECORDS, "the records registered in the DNS: names, and addresses with a reverse record")
+            .read_only()
+            .since(2),
+        text("DnsSuffix", "DNS domain").read_only(),
+        dword(TTL, 1200, Any, "time to live of the host record").unit("s"),
+        file_time("LastDNSUpdateTime", "last registration in DNS").read_only(),
+        text(NAME, "the name").required(),
+        text("ObjectGUID", "id of the computer object").read_only(),
+        dword(REVERSE, 0, SWITCH, "also register reverse records"),
+        dword(ALL_ADDRESSES, 0, SWITCH, "register the address of every provider, online or not"),
+        dword("RemapPipeNames", 0, SWITCH, "map pipe names to the name"),
+        binary("ResourceData", "secret of the computer object").read_only(),
+        dword("StatusDNS", ALL_BITS, Any, "result code of the last registration in DNS").read_only(),
+        dword("StatusKerberos", ALL_BITS, Any, "result code of the last registration in the directory").read_only(),
+        dword("StatusNetBIOS", ALL_BITS, Any, "result code of the last NetBIOS registration").read_only(),
+        dword("TimerCallbackAdditionalThreshold", 5, Within(0, 0x7FFF_FFFF), "time added to the registration timer"),
+        text("VcoContainer", "directory container of the computer object").read_only(),
+    ],
+    required_class: Some(ResourceClass::Network),
+    name_only: true,
+    reconfigurable: &[ALIASES, TTL, REVERSE, ALL_ADDRESSES],
+    controls: &[REGISTER_DNS_RECORDS],
+    ..BuiltInType::new(NETWORK_NAME, "network-name", LeftoverRule::Always(Leftover::Nothing))
+};
+
+/// The name of the type.
+pub const NETWORK_NAME: &str = "Network Name";
+/// The property that lists the records to remove when the resource is deleted.
+pub const DNS_RECORDS: &str = "DnsRecords";
+/// CLUSCTL_RESOURCE_NETNAME_REGISTER_DNS_RECORDS
+pub const REGISTER_DNS_RECORDS: u32 = 0x0100_0172;
+pub const ALIASES: &str = "Aliases";
+pub const ALL_ADDRESSES: &str = "RegisterAllProvidersIP";
+pub const DNS_NAME: &str = "DnsName";
+pub const NAME: &str = "Name";
+pub const REVERSE: &str = "PublishPTRRecords";
+pub const TTL: &str = "HostRecordTTL";
+
+/// Extra property that lists the addresses on which a Network Name depends: one resource id per line, followed by its
+/// configured address if it has one. The cluster generates it for the host only.
+pub const ADDRESS_PROVIDERS: &str = "AddressProviders";

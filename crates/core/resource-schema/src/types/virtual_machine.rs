@@ -1,0 +1,65 @@
+//! `Virtual Machine`: a QEMU guest.
+
+use super::physical_disk::USE_RESERVATIONS;
+use crate::built_in::BuiltInType;
+use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
+use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
+use model::Version;
+use model::property::Range::{Any, Within};
+use model::property::row::{SWITCH, dword, text};
+
+pub const TYPE: BuiltInType = BuiltInType {
+    private: &[
+        text(
+            "Bridge",
+            "the bridge on the node to which its network card is connected; if empty, it can only make outgoing connections, through the node",
+        ),
+        HEALTH_CHECK,
+        HEALTH_CHECK_TIMEOUT,
+        text(IMAGE, "its disk: a file or a device, with the same path on every node").required(),
+        dword("Memory", 1024, Within(16, 16 * 1024 * 1024), "memory size").unit("MB"),
+        text("Options", "additional QEMU options: -cdrom /srv/debian.iso -vnc :1"),
+        dword("Processors", 1, Within(1, 1024), "number of virtual processors"),
+        STARTUP_TIME,
+        dword(
+            TERMINATE_DELAY,
+            180_000,
+            Any,
+            "how long its operating system may take to shut down before the machine is powered off",
+        )
+        .unit("ms"),
+    ],
+    optional: &[
+        dword(TAKE_FROM_OTHERS, 0, SWITCH, "take its device even if another cluster or program has reserved it")
+            .since(3),
+        dword(
+            USE_RESERVATIONS,
+            1,
+            SWITCH,
+            "reserve an Image that is a device. If 0, its group waits until an unreachable node is back or known to be off",
+        )
+        .since(3),
+    ],
+    level: 2,
+    migrates: true,
+    ..BuiltInType::new(VIRTUAL_MACHINE, "virtual-machine", LeftoverRule::Depends(leftover))
+};
+
+/// The name of the type.
+pub const VIRTUAL_MACHINE: &str = "Virtual Machine";
+pub const TERMINATE_DELAY: &str = "TerminateDelay";
+pub const IMAGE: &str = "Image";
+pub const TAKE_FROM_OTHERS: &str = "TakeFromOthers";
+
+/// Extra property passed to a Virtual Machine: the ids of the disk resources in its group, which do their own fencing.
+pub const GROUP_DISKS: &str = "GroupDisks";
+
+/// An image below this directory is a device.
+pub const DEVICES: &str = "/dev/";
+
+/// After a failure a reservation stays until the next owner preempts it, so only an unreserved device leaves something
+/// to wait for.
+fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
+    let is_unreserved = resource.text(IMAGE).starts_with(DEVICES) && resource.is_off(USE_RESERVATIONS);
+    if is_unreserved && resource.has_level(Version::THIRD) { Leftover::Exclusive } else { Leftover::Nothing }
+}
