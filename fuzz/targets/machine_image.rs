@@ -4,12 +4,12 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resource_types::types::virtual_machine::disk_image::{Format, judge};
+use resource_types::types::virtual_machine::disk_image::{ImageFormat, detect_format};
 
 fuzz_target!(|header: &[u8]| {
-    assert!(!matches!(judge("a.raw", header), Ok(Format::Qcow2(_))));
-    assert_ne!(judge("a.qcow2", header), Ok(Format::Raw));
-    if let Ok(Format::Qcow2(_)) = judge("a.img", header) {
+    assert!(!matches!(detect_format("a.raw", header), Ok(ImageFormat::Qcow2(_))));
+    assert_ne!(detect_format("a.qcow2", header), Ok(ImageFormat::Raw));
+    if let Ok(ImageFormat::Qcow2(_)) = detect_format("a.img", header) {
         assert_eq!(header[8..16], [0; 8], "it has a backing file");
     }
 });

@@ -6,7 +6,7 @@ use crate::ffi::{handle, marshal};
 use crate::session::Resource;
 use crate::sys::*;
 use model::Win32Code;
-use resource_types::PHYSICAL_DISK;
+use resource_schema::PHYSICAL_DISK;
 use std::time::Duration;
 
 /// Quorum type in which a disk has the only vote. The metadata has no constant for it.

@@ -9,7 +9,7 @@ use crate::properties::encoding;
 use client::{ClusterView, Reply};
 use model::flags::UpgradeAction;
 use model::{Value, Win32Code, fold};
-use resource_types::NetworkNames;
+use resource_schema::NetworkNames;
 
 /// The control codes, in the order of the WSFC reference.
 pub const CODES: &[Code] = &[

@@ -22,7 +22,7 @@ fn request(target: &Target<'_>, host: Option<&str>) -> Option<ControlResourceReq
     let mut request = ControlResourceRequest::default();
     match target.object {
         Object::Resource(id) if !built_in().contains(id) => request.resource = id.to_owned(),
-        Object::ResourceType(name) if resource_types::implementation(name).is_none() => {
+        Object::ResourceType(name) if resource_schema::implementation(name).is_none() => {
             request.resource_type = name.to_owned();
             request.node = host.unwrap_or_default().to_owned();
         }

@@ -10,7 +10,7 @@ use crate::sys::RESOURCE_FAILURE_INFO_VERSION_1;
 use client::{ControlResourceRequest, PropertyScope, PropertyView, ResourceTypeView, ResourceView};
 use model::dependency::Expression;
 use model::{SET_BACKUP_MODE, Win32Code, fold};
-use resource_types::{CAN_BE_QUORUM, NetworkNames, REGISTER_DNS_RECORDS, RENEW_LEASE};
+use resource_schema::{CAN_BE_QUORUM, NetworkNames, REGISTER_DNS_RECORDS, RENEW_LEASE};
 use std::collections::BTreeSet;
 
 /// The control codes, in the order of the WSFC reference.

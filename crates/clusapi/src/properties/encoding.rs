@@ -58,7 +58,7 @@ pub fn encode_selected(
 /// Encodes the formats of a resource type's private properties or, without a type, of the common resource properties.
 pub fn resource_formats(type_name: Option<&str>) -> Vec<u8> {
     let table = match type_name {
-        Some(type_name) => resource_types::private_properties(type_name),
+        Some(type_name) => resource_schema::private_properties(type_name),
         None => property::table(ObjectKind::Resource),
     };
     let format = |row: &property::Property| {

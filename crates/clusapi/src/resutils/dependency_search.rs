@@ -14,7 +14,7 @@ use crate::sys::*;
 use client::{PropertyView, ResourceView};
 use model::{Subnet, Value, Win32Code, fold};
 use proto::command::value_from_wire;
-use resource_types::MOUNT_POINTS;
+use resource_schema::MOUNT_POINTS;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::sync::Arc;

@@ -9,7 +9,7 @@ use crate::sys::*;
 use crate::win32::system::quorate_LocalFree;
 use core::ffi::c_void;
 use model::Win32Code;
-use resource_types::NetworkNames;
+use resource_schema::NetworkNames;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 

@@ -4,7 +4,7 @@ use crate::file_format::{API_VERSION, FILE, Field, FieldType, VERSION_FIELD};
 use crate::properties::PropertySchema;
 use model::ObjectKind;
 use model::property::{self, Property, Range, Syntax};
-use resource_types::{BUILT_IN_TYPES, BuiltInType};
+use resource_schema::{BUILT_IN_TYPES, BuiltInType};
 use serde_json::{Map, Value as Json, json};
 
 pub fn schema() -> Json {

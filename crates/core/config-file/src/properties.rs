@@ -11,8 +11,8 @@ use model::fold::equals;
 use model::hive::{Key, join};
 use model::property::{self, Access, Property};
 use model::{Hive, ObjectKind, Value, near_name};
-use resource_types::BuiltInType;
-use resource_types::ocf::AgentName;
+use resource_schema::BuiltInType;
+use resource_schema::ocf::AgentName;
 
 /// Common properties that a file represents in another form, or that are derived from its other contents.
 const NOT_IN_FILES: &[(ObjectKind, &[&str])] = &[
@@ -77,7 +77,7 @@ impl<'a> PropertySchema<'a> {
 
     /// Returns the schema of a resource. `key` is the key of its type, if the cluster has that type.
     pub(crate) fn of_resource(type_name: &'a str, key: Option<&'a Key>) -> PropertySchema<'a> {
-        let implementation = resource_types::implementation(type_name);
+        let implementation = resource_schema::implementation(type_name);
         let values = key.and_then(|key| key.subkey(PARAMETERS));
         PropertySchema {
             kind: ObjectKind::Resource,
@@ -200,7 +200,7 @@ pub(crate) fn is_property(name: &str) -> bool {
     const KINDS: [ObjectKind; 4] =
         [ObjectKind::Group, ObjectKind::Resource, ObjectKind::GroupSet, ObjectKind::FaultDomain];
     let common = KINDS.iter().flat_map(|kind| PropertySchema::of(*kind).common());
-    let private = resource_types::BUILT_IN_TYPES.iter().flat_map(|known| known.properties());
+    let private = resource_schema::BUILT_IN_TYPES.iter().flat_map(|known| known.properties());
     common.chain(private).any(|row| row.access == Access::ReadWrite && equals(row.name, name))
 }
 

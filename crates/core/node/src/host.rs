@@ -2,7 +2,7 @@
 
 use cluster_state::command::{LogCommand, MemberCommand, ResourceReport};
 use model::{Attempt, Epoch, GroupId, Released, ResourceId};
-use resource_types::Start;
+use resource_schema::Start;
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum HostCommand {

@@ -4,7 +4,7 @@ use crate::args::HELP_COLUMNS;
 use crate::input::property_value;
 use model::ObjectKind;
 use model::property::{self, Access, DefaultValue, Property, Range};
-use resource_types::{BUILT_IN_TYPES, BuiltInType};
+use resource_schema::{BUILT_IN_TYPES, BuiltInType};
 use std::fmt::Write;
 
 /// Column at which a property's description starts.

@@ -19,7 +19,7 @@ use config_file::{
 };
 use model::{Guid, Hive, NodeId, fold};
 use proto::command::types::{ResourceCommand, Transaction};
-use resource_types::ocf::AgentName;
+use resource_schema::ocf::AgentName;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

@@ -194,7 +194,7 @@ async fn private_properties(session: &Session<'_>, object: Object<'_>) -> Result
     let mut private =
         PrivateProperties { known: listed.filter_map(syntax_of).collect(), ..PrivateProperties::default() };
     let Object::Resource(resource) = object else { return Ok(private) };
-    let Some(built_in) = resource_types::implementation(&session.client.resource(resource).await?.type_name) else {
+    let Some(built_in) = resource_schema::implementation(&session.client.resource(resource).await?.type_name) else {
         private.accepts_any = true;
         return Ok(private);
     };

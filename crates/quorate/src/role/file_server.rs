@@ -5,7 +5,7 @@ use crate::args::properties::Assignment;
 use crate::args::workloads::role::{FileServer, Protocol};
 use crate::exit_status::Failure;
 use model::fold;
-use resource_types::{FILE_SHARE_ADDRESSES, check_share_name};
+use resource_schema::{FILE_SHARE_ADDRESSES, check_share_name};
 use std::path::Path;
 
 pub(super) fn add(plan: &mut RolePlan, server: &FileServer, disk: Option<usize>) -> Result<(), Failure> {

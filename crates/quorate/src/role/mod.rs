@@ -9,7 +9,7 @@ mod workload;
 use crate::args::properties::Assignment;
 use crate::args::workloads::role::{Role, RoleKind};
 use crate::exit_status::Failure;
-use resource_types::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK};
+use resource_schema::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK};
 
 /// A group and its resources.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -4,10 +4,10 @@ use super::{Contract, Expected, StepAction, TestStep, step};
 use crate::exit_status::Failure;
 use model::Win32Code;
 use ocf::{AgentMetadata, MetadataError, check_allowed, read_metadata};
-use resource_types::ocf::{
+use resource_schema::ocf::{
     ActionVariables, AgentName, NOT_RUNNING, SUCCESS, action_variables, agent_variables, describe_status, is_running,
-    parameter_variables, version_file,
 };
+use resource_types::ocf::{parameter_variables, version_file};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 

@@ -16,7 +16,7 @@ use crate::exit_status::{Exit, Failure};
 use crate::output::Output;
 use model::Win32Code;
 use ocf::{AgentCall, CallOutput};
-use resource_types::ocf::{AgentName, EXIT_REASON_PREFIX};
+use resource_schema::ocf::{AgentName, EXIT_REASON_PREFIX};
 use serde::Serialize;
 use std::path::Path;
 use std::time::Duration;

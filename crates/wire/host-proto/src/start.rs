@@ -7,7 +7,7 @@ use proto::DecodeError;
 use proto::checkpoint::{image_from_wire, image_to_wire};
 use proto::command::{value_from_wire, value_to_wire};
 use proto::error::{decode_all, decode_guid, encode_guid, required};
-use resource_types::{NetworkNames, Start};
+use resource_schema::{NetworkNames, Start};
 
 pub fn start_to_wire(start: &Start) -> wire::Start {
     let property =

@@ -13,7 +13,7 @@ use core::net::IpAddr;
 use model::ObjectKind;
 use model::property;
 use model::{NetworkId, NodeId, Refused, ResourceId, Subnet, Value, Win32Code, fold, message, name};
-use resource_types::ADDRESS_TYPES;
+use resource_schema::ADDRESS_TYPES;
 use std::collections::BTreeSet;
 
 /// The CLUSTER_NETWORK_ROLE bit for client access.

@@ -311,7 +311,7 @@ impl Config {
             characteristics: reader.dword(keys::CHARACTERISTICS)?.unwrap_or(0)
                 | built_in.map_or(0, |known| known.characteristics),
             // This has no effect at functional level 1, so it need not be gated on level 2.
-            starts_elsewhere: resource_types::implementation(name).is_some_and(|known| known.may_outlive_host()),
+            starts_elsewhere: resource_schema::implementation(name).is_some_and(|known| known.may_outlive_host()),
         };
         let previous = self.types.insert(fold(name), Arc::new(of_type));
         if previous.is_some() {

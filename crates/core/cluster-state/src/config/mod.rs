@@ -281,7 +281,7 @@ pub struct TypeConfig {
     pub possible_owners: Option<Vec<NodeId>>,
     /// CLUS_CHAR_* flags: those of the built-in type combined with those in the database.
     pub characteristics: u32,
-    /// See [`resource_types::BuiltInType::starts_elsewhere`].
+    /// See [`resource_schema::BuiltInType::starts_elsewhere`].
     pub starts_elsewhere: bool,
 }
 

@@ -2,7 +2,7 @@
 
 use crate::state::State;
 use model::{ResourceId, Value, fold};
-use resource_types::{ADDRESS_TYPES, FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_SERVER, NETWORK_NAME, NetworkNames};
+use resource_schema::{ADDRESS_TYPES, FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_SERVER, NETWORK_NAME, NetworkNames};
 
 impl State {
     pub(crate) fn complete_file_share(&self, resource: ResourceId, properties: &mut [(String, Value)]) {

@@ -18,7 +18,7 @@ use bytes::Bytes;
 use model::{
     Attempt, ClusterTime, Epoch, GroupId, GroupState, Guid, Incarnation, NodeId, ResourceId, ResourceState, Value, fold,
 };
-use resource_types::{
+use resource_schema::{
     DISK_ID, DRBD, DRBD_RESOURCE, GROUP_DISKS, NODE_IS_SILENT, PHYSICAL_DISK, Start, VIRTUAL_MACHINE,
 };
 use std::collections::BTreeSet;
@@ -190,7 +190,7 @@ impl State {
     /// Returns the DllName of a type that is not built in; empty for a built-in type.
     fn implementation(&self, type_name: &str) -> String {
         let of_type =
-            self.config.types.get(&model::fold::fold(type_name)).filter(|_| resource_types::find(type_name).is_none());
+            self.config.types.get(&model::fold::fold(type_name)).filter(|_| resource_schema::find(type_name).is_none());
         of_type.map(|known| known.dll_name.clone()).unwrap_or_default()
     }
 

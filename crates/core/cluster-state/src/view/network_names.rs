@@ -5,8 +5,7 @@ use crate::state::State;
 use api::keys;
 use api::name_server::NameServer;
 use model::{ResourceId, ResourceState, Value, Version, fold};
-use resource_types::context::dns_names::ADDRESS_PROVIDERS;
-use resource_types::{NETWORK_NAME, NetworkNames, ResourceClass, aliases};
+use resource_schema::{ADDRESS_PROVIDERS, NETWORK_NAME, NetworkNames, ResourceClass, aliases};
 
 /// A Network Name as clients should resolve it. The names and addresses are not validated.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -64,7 +63,7 @@ impl State {
     /// empty.
     fn provider_addresses(&self, name: ResourceId) -> Vec<(ResourceId, String)> {
         let of_class = |id: &ResourceId| {
-            let known = resource_types::find(&self.config.resource(*id).type_name);
+            let known = resource_schema::find(&self.config.resource(*id).type_name);
             known.is_some_and(|known| known.class == ResourceClass::Network)
         };
         let address = |id: ResourceId| {

@@ -13,7 +13,7 @@ use model::hive::join;
 use model::name::shorten;
 use model::property::parse_switch;
 use model::{ObjectKind, Value, fold, group_type, near_name};
-use resource_types::ocf::AgentName;
+use resource_schema::ocf::AgentName;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -6,8 +6,8 @@
 
 use model::property::Access;
 use model::{Version, property};
-use resource_types::ocf::AgentName;
-use resource_types::{Start, private_properties};
+use resource_schema::ocf::AgentName;
+use resource_schema::{Start, private_properties};
 
 /// Makes the start fail if it needs a newer host. Properties that only the cluster sets have no effect on a host.
 pub fn adapt(start: &mut Start) {
@@ -16,7 +16,7 @@ pub fn adapt(start: &mut Start) {
         row.filter(|row| row.access == Access::ReadWrite)
             .is_some_and(|row| row.level > u32::from(Version::FIRST.level) && *value != property::default_value(row))
     };
-    let is_newer_type = resource_types::implementation(&start.type_name)
+    let is_newer_type = resource_schema::implementation(&start.type_name)
         .is_some_and(|known| known.level > Version::FIRST.level)
         || AgentName::is_agent_type(&start.type_name);
     let unknown = match start.properties.iter().find(|property| is_newer_property(property)) {

@@ -13,8 +13,8 @@ use model::{ObjectKind, Refusal, Value, Win32Code, fold, shell_word};
 use ocf::{AgentMetadata, ValueType};
 use proto::client as wire;
 use proto::command::value_to_wire;
-use resource_types::ocf::{AgentName, MONITOR_DEPTH, MONITOR_TIMEOUT, RELOAD_ACTION, RELOADABLE, is_parameter};
-use resource_types::{LEFTOVER, Leftover};
+use resource_schema::ocf::{AgentName, MONITOR_DEPTH, MONITOR_TIMEOUT, RELOAD_ACTION, RELOADABLE, is_parameter};
+use resource_schema::{LEFTOVER, Leftover};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -161,7 +161,7 @@ fn check_command(state: &State, pending: &PendingResources, command: &mut Comman
     };
     let Some(type_name) = type_of(state, pending, kind, object) else { return Ok(()) };
     let agent = agent(state, &type_name);
-    let is_script = resource_types::implementation(&type_name)
+    let is_script = resource_schema::implementation(&type_name)
         .is_some_and(|known| model::property::find(known.optional, LEFTOVER).is_some());
     if agent.is_none() && !is_script {
         return Ok(());

@@ -13,7 +13,7 @@ use model::limit::milliseconds;
 use model::message::capitalized;
 use model::{Refusal, Request, Version, Win32Code, shell_word};
 use ocf::{AgentMetadata, MetadataError, check_allowed, read_metadata};
-use resource_types::ocf::AgentName;
+use resource_schema::ocf::AgentName;
 use std::collections::BTreeMap;
 use std::time::Duration;
 

@@ -7,7 +7,7 @@ use block_device::{DiskOperation, Key, ScannedDisk};
 use cluster_state::State;
 use model::{Epoch, NodeId, fold};
 use proto::client::{Disk, DiskPath, DisksReply, FileSystem, MissingNode};
-use resource_types::{DISK_ID, PHYSICAL_DISK};
+use resource_schema::{DISK_ID, PHYSICAL_DISK};
 use std::io::{BufRead, BufReader, Error, Result};
 use std::process::Stdio;
 use std::thread;

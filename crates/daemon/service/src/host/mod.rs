@@ -21,7 +21,7 @@ use resource_host::launch::{Launched, LeaseSender, launch};
 use resource_host::released;
 use resource_host::wire::{FrameReader, encode_frame};
 use resource_log::ResourceLogs;
-use resource_types::Start;
+use resource_schema::Start;
 use rustix::process::{Pid, WaitOptions, waitpid};
 use std::io::Result;
 use std::os::fd::{AsFd, BorrowedFd};

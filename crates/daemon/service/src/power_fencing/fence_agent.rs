@@ -5,7 +5,7 @@ use crate::system::subprocess::Program;
 use crate::vault::Vault;
 use cluster_state::State;
 use model::{NodeId, ResourceId, fold};
-use resource_types::{POWER_AGENT, check_power_agent};
+use resource_schema::{POWER_AGENT, check_power_agent};
 
 /// Exit status of the `status` action for a machine that is off.
 const EXIT_STATUS_OFF: i32 = 2;

@@ -6,7 +6,7 @@ use ip_address::Interfaces;
 use model::{BootTime, NodeId, Refusal, Released, Request, VersionRange};
 use node::quorum::split_brain::SplitBrain;
 use node::{ClientResponse, Input};
-use resource_types::Start;
+use resource_schema::Start;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::mpsc;

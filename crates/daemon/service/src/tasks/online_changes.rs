@@ -8,7 +8,7 @@ use ::api::keys::{self, Object};
 use cluster_state::State;
 use cluster_state::config::ResourceConfig;
 use model::{Attempt, ResourceId, ResourceState, Version};
-use resource_types::ocf::{AgentName, RELOAD_ACTION};
+use resource_schema::ocf::{AgentName, RELOAD_ACTION};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::sleep;
@@ -70,7 +70,7 @@ fn send_changes(api: &ClientApi, state: &State, last_check: Option<&LastCheck>) 
 
 /// Returns whether the resource has anything that its host can change while it is online.
 fn accepts_online_changes(state: &State, config: &ResourceConfig) -> bool {
-    let type_accepts_any = match resource_types::find(&config.type_name) {
+    let type_accepts_any = match resource_schema::find(&config.type_name) {
         Some(known) => !known.reconfigurable.is_empty(),
         None => AgentName::is_agent_type(&config.type_name) && state.private_sz(config.id, RELOAD_ACTION).is_some(),
     };

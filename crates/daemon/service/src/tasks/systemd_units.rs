@@ -6,7 +6,7 @@ use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;
 use model::{ResourceId, Version};
-use resource_types::{GENERIC_SERVICE, SERVICE_NAME, check_service_name};
+use resource_schema::{GENERIC_SERVICE, SERVICE_NAME, check_service_name};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::Duration;

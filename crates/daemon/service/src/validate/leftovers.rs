@@ -6,8 +6,8 @@ use cluster_state::State;
 use model::level::SUPPORTED_VERSIONS;
 use model::shell_word;
 use proto::client::{Finding, Severity};
-use resource_types::ocf::AgentName;
-use resource_types::{LEFTOVER, Leftover};
+use resource_schema::ocf::AgentName;
+use resource_schema::{LEFTOVER, Leftover};
 use std::collections::BTreeMap;
 
 const CHECK: &str = "leftover";

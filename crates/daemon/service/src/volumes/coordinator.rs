@@ -7,7 +7,7 @@ use crate::peers::tunnel::{FRAME_QUEUE_CAPACITY, read};
 use crate::system::clock::boot_time;
 use model::{Guid, Incarnation, NodeId, ResourceId, Win32Code};
 use proto::client::ControlResourceRequest;
-use resource_types::CHECK_DISK;
+use resource_schema::CHECK_DISK;
 use shared_volume::ReplyScanner;
 use std::future::pending;
 use tokio::io::AsyncWriteExt;

@@ -6,7 +6,7 @@ use super::Volumes;
 use super::mount::blocking;
 use cluster_state::State;
 use model::{Incarnation, NodeId};
-use resource_types::member_name;
+use resource_schema::member_name;
 use std::collections::BTreeSet;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;

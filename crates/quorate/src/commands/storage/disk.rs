@@ -8,7 +8,7 @@ use crate::wait::{self, ResourceGoal};
 use crate::{render, shell};
 use client::{Disk, DiskPurpose, DisksReply, Refusal, Reply, find_disk};
 use model::{ResourceState, Win32Code, group_type};
-use resource_types::PHYSICAL_DISK;
+use resource_schema::PHYSICAL_DISK;
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
     let DisksReply { disks, missing } = session.client.disks().await?;

@@ -10,7 +10,7 @@ use crate::render;
 use crate::view::NameServerView;
 use client::{ControlResourceRequest, DnsKey, DnsServer, Refusal, Reply};
 use model::Win32Code;
-use resource_types::REGISTER_DNS_RECORDS;
+use resource_schema::REGISTER_DNS_RECORDS;
 use std::path::Path;
 
 /// Name of the name server check in `quorate validate`.

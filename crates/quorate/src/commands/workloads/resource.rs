@@ -14,8 +14,8 @@ use crate::wait::{self, ResourceGoal};
 use client::{Object, PropertyScope, Reply};
 use model::flags::{OfflineResourceFlags, OnlineResourceFlags};
 use model::{Refusal, ResourceState, fold, shell_word};
-use resource_types::LEFTOVER;
-use resource_types::ocf::AgentName;
+use resource_schema::LEFTOVER;
+use resource_schema::ocf::AgentName;
 use serde::Serialize;
 
 /// Number of log lines shown for a failed resource.

@@ -15,7 +15,7 @@ use client::{Command, NewDisk, ObjectKind, Reply, ResourceView, find_disk};
 use model::property::{self, Access, Property};
 use model::{GroupId, Guid, NodeId, Win32Code, fold, near_name, shell_word};
 use proto::command::types::GroupCommand;
-use resource_types::{BuiltInType, DISK_ID, PHYSICAL_DISK};
+use resource_schema::{BuiltInType, DISK_ID, PHYSICAL_DISK};
 
 pub(crate) async fn run(session: &Session<'_>, command: RoleCommand) -> Result<(), Failure> {
     let RoleCommand::Create(kind) = command;
@@ -78,7 +78,7 @@ async fn check(session: &Session<'_>, plan: &RolePlan) -> Result<(), Failure> {
     client.check(&Command::Group(create)).await?;
     let level = client.cluster().await?.functional_level;
     for resource in &plan.resources {
-        let built_in = resource_types::find(resource.type_name);
+        let built_in = resource_schema::find(resource.type_name);
         if let Some(needed) = built_in.map(|known| u32::from(known.level)).filter(|needed| *needed > level) {
             return Err(level_too_low(&format!("The resource type {}", resource.type_name), needed));
         }
@@ -95,7 +95,7 @@ async fn check(session: &Session<'_>, plan: &RolePlan) -> Result<(), Failure> {
 
 fn check_property(resource: &PlannedResource, assignment: &Assignment, level: u32) -> Result<(), Failure> {
     let name = &assignment.name;
-    let private = || resource_types::find(resource.type_name).into_iter().flat_map(BuiltInType::properties);
+    let private = || resource_schema::find(resource.type_name).into_iter().flat_map(BuiltInType::properties);
     let common = property::find(property::table(ObjectKind::Resource), name);
     // Same choice as in `resource set`: a resource's common `Name` is read-only, but a Network Name's private `Name` is
     // writable.

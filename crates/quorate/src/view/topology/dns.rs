@@ -2,7 +2,7 @@
 
 use super::super::text_or_none;
 use client as wire;
-use resource_types::NETWORK_NAME;
+use resource_schema::NETWORK_NAME;
 use serde::Serialize;
 
 #[derive(Serialize, Debug)]

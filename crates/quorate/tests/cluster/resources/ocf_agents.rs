@@ -3,7 +3,7 @@
 use crate::support::{DEADLINE, DevCluster, kill, quorate, stderr, stdout, wait_until};
 use lab::write_script;
 use ocf::{Action, AgentMetadata};
-use resource_types::ocf::AgentName;
+use resource_schema::ocf::AgentName;
 use rustix::process::Signal;
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, symlink};

@@ -4,7 +4,7 @@
 use crate::canary::Canary;
 use crate::world::World;
 use model::Version;
-use resource_types::Start;
+use resource_schema::Start;
 
 impl World {
     fn has_older_hosts(&self) -> bool {
@@ -21,7 +21,7 @@ impl World {
     /// Returns true if the host refuses the start. A real host quotes the unknown type name in its message.
     pub(crate) fn refuses_type(&mut self, start: &Start) -> bool {
         let is_known =
-            resource_types::implementation(&start.type_name).is_some_and(|known| known.level <= Version::FIRST.level);
+            resource_schema::implementation(&start.type_name).is_some_and(|known| known.level <= Version::FIRST.level);
         if is_known || !self.has_older_hosts() {
             return false;
         }

@@ -7,7 +7,7 @@ use crate::machine::resource_host::{AttemptRecord, Phase, Process, ProcessStage}
 use crate::world::World;
 use cluster_state::command::ReportStatus;
 use model::{Attempt, NodeId, ReleaseCause, ResourceId};
-use resource_types::Start;
+use resource_schema::Start;
 
 const CHILDREN_PERCENT: u64 = 30;
 

@@ -263,7 +263,7 @@ impl World {
         }
     }
 
-    fn start_process(&mut self, node: NodeId, number: HostNumber, spec: &resource_types::Start) {
+    fn start_process(&mut self, node: NodeId, number: HostNumber, spec: &resource_schema::Start) {
         let boot = self.computers[&node].boot(self.now);
         let is_refused = self.refuses_type(spec);
         let Some(host) = self.host(node, number) else { return };

@@ -7,9 +7,10 @@ use std::process::Command;
 const ALLOWED: &[(&str, &[&str])] = &[
     ("model", &[]),
     ("api", &["model"]),
-    ("resource-types", &["model"]),
-    ("config-file", &["model", "api", "resource-types"]),
-    ("cluster-state", &["model", "api", "resource-types"]),
+    ("resource-schema", &["model"]),
+    ("resource-types", &["model", "resource-schema"]),
+    ("config-file", &["model", "api", "resource-schema"]),
+    ("cluster-state", &["model", "api", "resource-schema"]),
     ("membership", &["model"]),
     ("consensus", &["model"]),
     ("raft-log", &["model", "consensus"]),
@@ -19,18 +20,18 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("tls", &["model"]),
     ("quorate-client", &["model", "api", "proto", "tls"]),
     ("systemd", &["model"]),
-    ("ocf", &["model", "resource-types"]),
-    ("clusapi", &["model", "proto", "quorate-client", "resource-types", "systemd"]),
-    ("drbd", &["model", "quorate-client", "resource-types"]),
+    ("ocf", &["model", "resource-schema"]),
+    ("clusapi", &["model", "proto", "quorate-client", "resource-schema", "systemd"]),
+    ("drbd", &["model", "quorate-client", "resource-schema"]),
     ("quorate-windows-core", &[]),
     ("quorate-windows", &["quorate-windows-core", "clusapi"]),
-    ("host-proto", &["model", "proto", "resource-types"]),
+    ("host-proto", &["model", "proto", "resource-schema"]),
     ("resource-abi", &[]),
     ("quorate-resource", &["resource-abi"]),
     ("library-host", &["model", "host-proto", "resource-abi"]),
     ("peer-proto", &["model", "api", "proto", "membership", "consensus"]),
     ("store-proto", &["model", "api", "proto", "cluster-state"]),
-    ("node", &["model", "resource-types", "cluster-state", "membership", "consensus", "store-proto"]),
+    ("node", &["model", "resource-schema", "cluster-state", "membership", "consensus", "store-proto"]),
     ("transport", &["model", "proto", "peer-proto", "store-proto", "tls"]),
     ("ip-address", &["model"]),
     ("gate", &["model", "ip-address"]),
@@ -45,6 +46,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "model",
             "proto",
             "host-proto",
+            "resource-schema",
             "resource-types",
             "resource-abi",
             "library-host",
@@ -62,6 +64,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         &[
             "model",
             "api",
+            "resource-schema",
             "resource-types",
             "cluster-state",
             "membership",
@@ -89,6 +92,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "quorate",
         &[
             "model",
+            "resource-schema",
             "resource-types",
             "config-file",
             "ocf",
@@ -103,7 +107,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "simulator",
         &[
             "model",
-            "resource-types",
+            "resource-schema",
             "cluster-state",
             "membership",
             "consensus",
@@ -120,7 +124,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     // Examples use only the public crates, as a user would.
     ("roles", &["quorate-windows"]),
     ("greeter", &["quorate-resource"]),
-    ("tidy", &["model", "resource-types", "cluster-state"]),
+    ("tidy", &["model", "resource-schema", "cluster-state"]),
 ];
 
 #[test]
@@ -153,7 +157,8 @@ fn crates_have_only_allowed_dependencies() {
 
 #[test]
 fn core_crates_use_no_hash_order_clocks_or_io() {
-    const CORE: &[&str] = &["model", "core/cluster-state", "core/membership", "core/consensus", "core/node"];
+    const CORE: &[&str] =
+        &["model", "core/cluster-state", "core/membership", "core/consensus", "core/node", "core/resource-schema"];
     const FORBIDDEN: &[&str] = &[
         "HashMap",
         "HashSet",

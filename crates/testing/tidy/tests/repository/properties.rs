@@ -3,7 +3,7 @@
 use model::ObjectKind;
 use model::fold;
 use model::property::{Access, Property, Range, Syntax, check, default_value, markdown, table};
-use resource_types::BUILT_IN_TYPES;
+use resource_schema::BUILT_IN_TYPES;
 use std::fmt::Write;
 
 fn every_table() -> impl Iterator<Item = (&'static str, &'static [Property])> {
@@ -52,7 +52,7 @@ fn property_tables_are_sorted_by_name() {
 #[test]
 fn properties_page_is_up_to_date() {
     let mut page = String::from(
-        "# Properties\n\nMade from the tables in `crates/model/src/property/` and `crates/resources/resource-types/src/types/`; change those, then run `./fix`. The same tables check \
+        "# Properties\n\nMade from the tables in `crates/model/src/property/` and `crates/core/resource-schema/src/types/`; change those, then run `./fix`. The same tables check \
          values and make\nthe help of `quorate ... set`. Set one with `quorate group set NAME Property=value`.\n",
     );
     for kind in ObjectKind::ALL {

@@ -1,16 +1,23 @@
-//! Checks that each resource type is one file and one table row, and that no other cluster code names it.
+//! Checks that each resource type has one schema file and one behaviour file, each with a table row, and that no other
+//! cluster code names it.
 
-use resource_types::BUILT_IN_TYPES;
+use resource_schema::BUILT_IN_TYPES;
 
-const TYPES: &str = "crates/resources/resource-types/src/types";
+const TYPES: &str = "crates/core/resource-schema/src/types";
+const BEHAVIOURS: &str = "crates/resources/resource-types/src/types";
 
 #[test]
 fn every_type_file_has_a_table_row() {
-    let rows = std::fs::read_to_string(tidy::root().join(TYPES).join("mod.rs")).expect("the table is there");
-    for entry in std::fs::read_dir(tidy::root().join(TYPES)).expect("the folder is there") {
-        let path = entry.expect("a file").path();
-        let name = path.file_stem().expect("a name").to_string_lossy().into_owned();
-        assert!(name == "mod" || rows.contains(&format!("    {name}::")), "{name}.rs has no row in {TYPES}/mod.rs");
+    for directory in [TYPES, BEHAVIOURS] {
+        let rows = std::fs::read_to_string(tidy::root().join(directory).join("mod.rs")).expect("the table is there");
+        for entry in std::fs::read_dir(tidy::root().join(directory)).expect("the folder is there") {
+            let path = entry.expect("a file").path();
+            let name = path.file_stem().expect("a name").to_string_lossy().into_owned();
+            assert!(
+                name == "mod" || rows.contains(&format!(" {name}::")),
+                "{name}.rs has no row in {directory}/mod.rs"
+            );
+        }
     }
 }
 

@@ -8,7 +8,7 @@ use crate::command::{Form, NewNode, PropertyScope};
 use crate::outcome::Reply;
 use api::keys::{self, Object};
 use model::{Message, Refused, Value, Version, Win32Code, fold, group_type, message, name};
-use resource_types::NETWORK_NAME;
+use resource_schema::NETWORK_NAME;
 
 impl Apply<'_> {
     pub(crate) fn apply_form(&mut self, form: &Form) -> Result<Reply, Refused> {

@@ -9,7 +9,7 @@ use crate::outcome::{Level, Reply};
 use crate::state::State;
 use api::keys::{self, Object};
 use model::{GroupId, Refused, ResourceId, Value, Version, Win32Code, fold, message};
-use resource_types::{CAN_BE_QUORUM, CLOUD_WITNESS, DISK_ID, PHYSICAL_DISK, SHARE_PATH, WITNESS_DISK};
+use resource_schema::{CAN_BE_QUORUM, CLOUD_WITNESS, DISK_ID, PHYSICAL_DISK, SHARE_PATH, WITNESS_DISK};
 
 const RULE: &str = "policies 14";
 const ACCOUNT_NAME: &str = "AccountName";

@@ -12,7 +12,7 @@ use api::keys::{self, Object};
 use model::property::{self, Access, Property};
 use model::security::{Descriptor, access};
 use model::{Refused, ResourceId, ResourceState, Value, Version, Win32Code, message, near_name};
-use resource_types::ocf::{AgentName, RELOADABLE, can_reload};
+use resource_schema::ocf::{AgentName, RELOADABLE, can_reload};
 
 /// Common resource properties that the host reads when an attempt starts. A change takes effect at the next start.
 const READ_AT_START: &[&str] = &["LooksAlivePollInterval", "IsAlivePollInterval", "DeadlockTimeout", "SeparateMonitor"];

@@ -5,14 +5,14 @@ use crate::admin::draft::Draft;
 use crate::config::Config;
 use api::keys::{self, Object};
 use model::{ObjectKind, Refused, Value, property};
-use resource_types::{BUILT_IN_TYPES, BuiltInType};
+use resource_schema::{BUILT_IN_TYPES, BuiltInType};
 use std::ops::RangeInclusive;
 
 impl Config {
     /// Looks up a built-in type that exists at the cluster's functional level. A type from a later level counts as
     /// user-defined, because that is how older releases treat it.
     pub fn built_in_type(&self, name: &str) -> Option<&'static BuiltInType> {
-        resource_types::find(name).filter(|built_in| built_in.level <= self.cluster.version.level)
+        resource_schema::find(name).filter(|built_in| built_in.level <= self.cluster.version.level)
     }
 }
 

@@ -5,7 +5,7 @@ use super::super::Draft;
 use crate::state::State;
 use api::keys;
 use model::{Refused, ResourceId, Value, fold};
-use resource_types::{DNS_RECORDS, NETWORK_NAME};
+use resource_schema::{DNS_RECORDS, NETWORK_NAME};
 
 impl State {
     /// Queues the resource's DNS records for removal. Call it before removing the resource from the draft. Writes

@@ -19,7 +19,7 @@ use model::release::TERMINATE_TIMEOUT;
 use model::{
     ClusterTime, Epoch, GroupId, Incarnation, NOT_RELEASED, NodeId, Refused, ResourceId, Version, Win32Code, message,
 };
-use resource_types::{Leftover, ResourceSettings};
+use resource_schema::{Leftover, ResourceSettings};
 
 /// The wait of a group that may still have something running on `node`, outside the processes of its resource host.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -12,7 +12,7 @@ use crate::state::State;
 use model::{
     Attempt, Epoch, GroupId, Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, Value, Version, message,
 };
-use resource_types::{ResourceClass, Start};
+use resource_schema::{ResourceClass, Start};
 
 /// The migration of one virtual machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -64,7 +64,7 @@ impl Apply<'_> {
     /// Cancels the migration if the client's move parameters request a stop instead.
     pub(crate) fn apply_move_parameters(&mut self, group: GroupId, parameters: &[(String, Value)]) {
         let stops = |(name, value): &(String, Value)| {
-            resource_types::find(name).is_some_and(|known| known.migrates) && *value != LIVE_MIGRATION
+            resource_schema::find(name).is_some_and(|known| known.migrates) && *value != LIVE_MIGRATION
         };
         if parameters.iter().any(stops) {
             self.end_migrations(group);
@@ -140,7 +140,7 @@ impl State {
     /// Returns whether the resource can be live-migrated. It cannot if it depends on a disk of its group, because the
     /// disk cannot move ahead of it.
     fn can_migrate(&self, resource: ResourceId, why: MoveCause) -> bool {
-        let type_of = |id: ResourceId| resource_types::find(&self.config.resource(id).type_name);
+        let type_of = |id: ResourceId| resource_schema::find(&self.config.resource(id).type_name);
         self.version() >= Version::SECOND
             && why.is_on_request()
             && self.resource(resource).state == ResourceState::Online

@@ -9,7 +9,7 @@ use model::property_list::{ListedProperty, PropertyValue, encode_property_list};
 use model::{
     Attempt, GroupId, NodeId, Refused, ResourceId, ResourceState, Value, VolumeState, Win32Code, fold, message,
 };
-use resource_types::{PHYSICAL_DISK, SHARED_VOLUME, VOLUME_MEMBERS, member_name};
+use resource_schema::{PHYSICAL_DISK, SHARED_VOLUME, VOLUME_MEMBERS, member_name};
 
 /// Size of a name in WSFC's structures: 260 UTF-16 characters.
 const NAME_BYTES: usize = 520;

@@ -432,10 +432,10 @@ fn table(world: &World, scope: PropertyScope, kind: &str, name: &str) -> Option<
     let of_kind = self::kind(kind).ok()?;
     match (scope, of_kind) {
         (PropertyScope::Common, _) => Some(property::table(of_kind)),
-        (PropertyScope::Private, ObjectKind::ResourceType) => Some(resource_types::private_properties(name)),
+        (PropertyScope::Private, ObjectKind::ResourceType) => Some(resource_schema::private_properties(name)),
         (PropertyScope::Private, ObjectKind::Resource) => {
             let resource = world.resource(name).ok()?;
-            Some(resource_types::private_properties(&world.state.config().resources.get(&resource)?.type_name))
+            Some(resource_schema::private_properties(&world.state.config().resources.get(&resource)?.type_name))
         }
         (PropertyScope::Private, _) => None,
     }

@@ -20,7 +20,7 @@ pub(crate) fn describes(world: &World, node: NodeId, tokens: &mut Tokens) -> Res
     let of_type = &world.state.config().resources.get(&resource).ok_or("there is no such resource")?.type_name;
     let mut properties = Vec::new();
     while let Some(name) = tokens.try_next() {
-        let row = property::find(resource_types::private_properties(of_type), &name);
+        let row = property::find(resource_schema::private_properties(of_type), &name);
         properties.push((name, value(row, &tokens.next("a value")?)?));
     }
     let description = Description { resource, attempt, text, code, properties };
