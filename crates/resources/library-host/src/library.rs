@@ -256,9 +256,9 @@ mod tests {
     fn invalid_table_is_rejected_with_a_reason() {
         let error_of = |read: Result<Functions, String>| read.err().expect("refused");
         // SAFETY: null is allowed.
-        assert_eq!(error_of(unsafe { read_table(null()) }), "it gave no table of functions");
+        assert_eq!(error_of(unsafe { read_table(null()) }), "it returned no function table");
         assert!(error_of(read(88, 0x500)).contains("version 0x500"));
         assert!(error_of(read(80, VERSION_1)).contains("has 80 bytes"));
-        assert_eq!(error_of(read(88, VERSION_1)), "its table of functions has no Open");
+        assert_eq!(error_of(read(88, VERSION_1)), "its function table has no Open");
     }
 }

@@ -217,7 +217,7 @@ More of it.</longdesc>
             <resource-agent>&f;&f;&f;&f;&f;&f;&f;&f;&f;&f;</resource-agent>"#;
         let without_stop = AGENT.replace("name=\"stop\"", "name=\"halt\"");
         for (text, why) in
-            [("usage: web start", "no XML"), ("<html/>", "\"html\""), (bomb, ""), (&without_stop, "`stop`")]
+            [("usage: web start", "not valid XML"), ("<html/>", "\"html\""), (bomb, ""), (&without_stop, "`stop`")]
         {
             let refused = AgentMetadata::parse(text).expect_err(text);
             assert!(refused.contains(why), "{refused}");

@@ -11,7 +11,7 @@ const DESCRIPTIONS: &[(i32, &str)] = &[
     (SUCCESS, "success"),
     (1, "error"),
     (2, "invalid parameter on this machine"),
-    (UNIMPLEMENTED, "action not implemented"),
+    (UNIMPLEMENTED, "not implemented"),
     (4, "insufficient permissions"),
     (5, "a required component is not installed"),
     (6, "invalid parameter"),

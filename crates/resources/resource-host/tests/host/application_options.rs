@@ -61,11 +61,11 @@ async fn invalid_options_fail_with_a_reason() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let cases = [
-        ("User", text("no-such-user"), "as user `no-such-user`: there is no such one"),
-        ("Group", text("no-such-group"), "as group `no-such-group`: there is no such one"),
-        ("Limits", text("files=1"), "there is no limit `files`"),
-        ("StopSignal", text("SIGNO"), "`SIGNO` is no signal"),
-        ("HealthCheck", text("https://127.0.0.1/"), "a command can do it"),
+        ("User", text("no-such-user"), "as user `no-such-user`: it does not exist on this node"),
+        ("Group", text("no-such-group"), "as group `no-such-group`: it does not exist on this node"),
+        ("Limits", text("files=1"), "unknown limit `files`"),
+        ("StopSignal", text("SIGNO"), "`SIGNO` is not a signal"),
+        ("HealthCheck", text("https://127.0.0.1/"), "use a command instead"),
     ];
     for (number, (name, value, reason)) in (1..).zip(cases) {
         let message =
@@ -95,8 +95,8 @@ async fn stop_uses_the_stop_signal_and_reports_forced_kills() {
     let leaves = "trap 'exit 0' TERM; setsid sh -c 'echo ready; exec sleep 1000' & while :; do sleep 0.01; done";
     let cases = [
         (interrupted, ("StopSignal", text("int")), ""),
-        (stubborn, ("TerminateDelay", Value::Dword(50)), "it had not ended 50 ms after SIGTERM (TerminateDelay)"),
-        (leaves, ("TerminateDelay", Value::Dword(20_000)), "it had left 1 of its processes running when it ended"),
+        (stubborn, ("TerminateDelay", Value::Dword(50)), "it was still running 50 ms after SIGTERM (TerminateDelay)"),
+        (leaves, ("TerminateDelay", Value::Dword(20_000)), "it left 1 of its processes running when it exited"),
     ];
     for (number, (script, property, message)) in (1..).zip(cases) {
         host.bring_online(shell_command(number, script, &[property])).await;
@@ -131,13 +131,13 @@ async fn health_check_decides_online_and_failed() {
     let check = format!("test -e {} || {{ echo it is cold >&2; exit 1; }}", node.file("warm").display());
     let properties = [("HealthCheck", text(check)), ("HealthCheckTimeout", Value::Dword(20_000))];
     host.send_start(Start { looks_alive_ms: 20, ..shell_command(1, "exec sleep 1000", &properties) }).await;
-    host.line("not good yet: it is cold").await;
+    host.line("has not passed yet: it is cold").await;
     assert!(host.reports.is_empty(), "{:?}", host.reports);
     fs::write(node.file("warm"), "").unwrap();
     assert_eq!(status(&host.report(1).await), "online");
     fs::remove_file(node.file("warm")).unwrap();
     let report = host.report(1).await;
-    assert_eq!((status(&report), report.message.as_str()), ("failed", "its health check was not good: it is cold"));
+    assert_eq!((status(&report), report.message.as_str()), ("failed", "its health check failed: it is cold"));
     host.send_terminate(1, 1).await;
     assert_eq!(status(&host.report(1).await), "gone");
 

@@ -71,7 +71,7 @@ async fn start_errors_fail_with_a_reason() {
     let cases = [
         (application(9, 1, "/no/such/program --x"), 2, "`/no/such/program` cannot be run: No such file or directory"),
         (application(9, 1, &plain.display().to_string()), 5, "Permission denied"),
-        (application(9, 1, "app 'open"), 5943, "without its other end"),
+        (application(9, 1, "app 'open"), 5943, "has an unclosed"),
         (application(9, 1, ""), 5943, "empty"),
         (missing_directory, 5943, "/no/such/directory"),
         (bad_environment, 5943, "novalue"),

@@ -82,7 +82,7 @@ async fn container_failure_reports_the_reason() {
     assert!(report.message.ends_with("exit status 125: Error: missing: image not known"), "{report:?}");
     let reserved_option = start(3, 1, "Container", &[("Image", text("web")), ("Options", text("--restart=always"))]);
     host.send_start(reserved_option).await;
-    assert!(host.report(3).await.message.contains("Options cannot have --restart"));
+    assert!(host.report(3).await.message.contains("Options cannot contain --restart"));
     host.bring_online(container(&node, 1, "until test -e $D/end; do sleep 0.01; done; echo the disk is full; exit 4"))
         .await;
     fs::write(node.file("end"), "").unwrap();
@@ -99,7 +99,7 @@ async fn container_ignoring_sigterm_is_killed_and_reported() {
     let pid = node.number("pid");
     host.send_stop(1, 1).await;
     let report = host.report(1).await;
-    assert!(status(&report) == "offline" && report.message.contains("had not ended 100 ms"), "{report:?}");
+    assert!(status(&report) == "offline" && report.message.contains("was still running 100 ms"), "{report:?}");
     host.bring_online(container(&node, 2, IGNORES_SIGTERM)).await;
     eventually("another one runs", || node.number("pid") != pid);
     let pid = node.number("pid");

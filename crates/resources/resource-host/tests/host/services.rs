@@ -64,7 +64,7 @@ async fn service_runs_while_its_resource_is_online() {
     let mut host = Host::start_with_systemd(&node, &systemd.address).await;
     host.lease_ms(3_600_000);
     host.bring_online(generic_service(1)).await;
-    host.line("web.service ran beside the cluster").await;
+    host.line("web.service was running outside the cluster's control").await;
     eventually("another process runs", || node.number("pid") != outside_pid);
     assert!(!is_running(outside_pid) && is_running(node.number("pid")) && web.permit().exists());
     // A second resource for the same service is refused, and the running service is left alone.

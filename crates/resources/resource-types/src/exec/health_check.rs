@@ -167,9 +167,9 @@ mod tests {
             ("tcp://localhost", "needs a port"),
             ("tcp://localhost:0", "needs a port"),
             ("tcp://localhost:80/x", "only http://"),
-            ("http://me:secret@localhost/", "user's name"),
-            ("http://local host/", "is no address"),
-            ("http://localhost/\r\nX: y", "is no address"),
+            ("http://me:secret@localhost/", "contains a user name"),
+            ("http://local host/", "is not a valid URL"),
+            ("http://localhost/\r\nX: y", "is not a valid URL"),
             ("http://localhost:99999/", "needs a port"),
         ] {
             let refused = parse(text).expect_err(text);
