@@ -9,6 +9,7 @@ mod built_in;
 pub mod health_properties;
 mod leftover;
 pub mod mount_properties;
+mod name_error;
 mod network_names;
 pub mod ocf;
 mod start;
@@ -16,6 +17,7 @@ pub mod types;
 
 pub use built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass, find, implementation, private_properties};
 pub use leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
+pub use name_error::NameError;
 pub use network_names::{NetworkNames, aliases};
 pub use start::Start;
 pub use types::BUILT_IN_TYPES;

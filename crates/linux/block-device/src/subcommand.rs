@@ -170,7 +170,8 @@ fn check(disk: &Disk, key: Option<Key>, directories: &[String]) -> OperationResu
 
 fn release(machine: &Machine, paths: &[String], reserved: ReleaseMode, directories: &[String]) -> OperationResult {
     for directory in directories.iter().rev() {
-        unmount_all(machine, paths, Path::new(directory)).map_err(|why| OperationError(DiskExit::InUse, why))?;
+        unmount_all(machine, paths, Path::new(directory))
+            .map_err(|error| OperationError(DiskExit::InUse, error.to_string()))?;
     }
     for disk in paths.iter().filter_map(|name| machine.find_by_name(name)) {
         // A mount in a container outlives the unmount. It would write as soon as a later owner clears the reservation.

@@ -6,13 +6,24 @@ use rustix::fs::syncfs;
 use rustix::io::Errno;
 use rustix::mount::{UnmountFlags, unmount};
 use std::fs::File;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// Time to keep retrying: a process that was just killed may still have a file open.
 const UNMOUNT_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// The reason why a disk is still mounted.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum UnmountError {
+    #[error("something else is mounted over {}", .directory.display())]
+    Covered { directory: PathBuf },
+    #[error("{} is in use by {users}", .directory.display())]
+    InUse { directory: PathBuf, users: String },
+    #[error("{} cannot be unmounted: {source}", .directory.display())]
+    Refused { directory: PathBuf, source: Errno },
+}
 
 /// The state of the disk's mount at a directory.
 #[derive(PartialEq, Eq, Debug)]
@@ -40,12 +51,12 @@ fn mount_state(machine: &Machine, mounts: &[Mount], paths: &[String], directory:
 
 /// Unmounts the disk from `directory`, or returns the reason why it is still mounted. On success all writes have
 /// reached the disk, even if another mount namespace still has the file system.
-pub(crate) fn unmount_all(machine: &Machine, paths: &[String], directory: &Path) -> Result<(), String> {
+pub(crate) fn unmount_all(machine: &Machine, paths: &[String], directory: &Path) -> Result<(), UnmountError> {
     let started_at = Instant::now();
     loop {
         match mount_state(machine, &machine.mounts(), paths, directory) {
             MountState::Nothing => return Ok(()),
-            MountState::Covered => return Err(format!("something else is mounted over {}", directory.display())),
+            MountState::Covered => return Err(UnmountError::Covered { directory: directory.to_owned() }),
             MountState::Own => {}
         }
         if let Ok(mounted) = File::open(directory) {
@@ -60,11 +71,11 @@ pub(crate) fn unmount_all(machine: &Machine, paths: &[String], directory: &Path)
     }
 }
 
-fn unmount_error(directory: &Path, error: Errno) -> String {
-    let display = directory.display();
-    match mount_users::of(directory) {
-        users if error == Errno::BUSY && !users.is_empty() => format!("{display} is in use by {users}"),
-        _ => format!("{display} cannot be unmounted: {error}"),
+fn unmount_error(directory: &Path, source: Errno) -> UnmountError {
+    let (users, directory) = (mount_users::of(directory), directory.to_owned());
+    match source {
+        Errno::BUSY if !users.is_empty() => UnmountError::InUse { directory, users },
+        _ => UnmountError::Refused { directory, source },
     }
 }
 

@@ -22,7 +22,7 @@ pub(super) fn add(plan: &mut RolePlan, server: &FileServer, disk: Option<usize>)
     for share in &server.share {
         let (name, path) = parse_share(share)?;
         if server.protocol == Protocol::Smb {
-            check_share_name(&name).map_err(Failure::usage)?;
+            check_share_name(&name).map_err(|error| Failure::usage(error.to_string()))?;
         }
         let properties = with_overrides(properties(server, &name, path), &server.role.properties);
         let mut resource = PlannedResource::new(format!("{}-{name}", plan.group), "File Share", properties);

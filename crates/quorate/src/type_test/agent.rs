@@ -25,7 +25,8 @@ pub(super) struct Agent {
 impl Agent {
     pub(super) fn new(type_name: &str, parameters: Vec<(String, String)>) -> Result<Agent, Failure> {
         let refused = |code, message: String| Failure::refused(code, message).next(LIST_COMMAND);
-        let name = AgentName::parse(type_name).map_err(|why| refused(Win32Code::ERROR_INVALID_NAME, why))?;
+        let name =
+            AgentName::parse(type_name).map_err(|error| refused(Win32Code::ERROR_INVALID_NAME, error.to_string()))?;
         let path = name.path();
         let definition = read_metadata(&name).map_err(|why| match why {
             MetadataError::NotInstalled => {

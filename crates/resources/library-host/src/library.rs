@@ -111,15 +111,29 @@ fn functions(file: &File, type_name: &[u16]) -> Result<Functions, LoadError> {
         return Err(LoadError { code, message: format!("its startup function answered {code}") });
     }
     // SAFETY: `table` is null or the table that the library just returned, which stays valid.
-    unsafe { read_table(table) }.map_err(|message| LoadError { code: Win32Code::ERROR_REVISION_MISMATCH, message })
+    unsafe { read_table(table) }
+        .map_err(|error| LoadError { code: Win32Code::ERROR_REVISION_MISMATCH, message: error.to_string() })
+}
+
+/// Error from reading the function table of a library.
+#[derive(Debug, thiserror::Error)]
+enum TableError {
+    #[error("it returned no function table")]
+    Null,
+    #[error("its function table has the unsupported version {0:#x}")]
+    UnsupportedVersion(u32),
+    #[error("its function table has {size} bytes, but its version requires {expected}")]
+    WrongSize { size: usize, expected: usize },
+    #[error("its function table has no {0}")]
+    MissingFunction(&'static str),
 }
 
 /// # Safety
 ///
 /// `table` must be null or point to a table of the version and size that its header declares.
-unsafe fn read_table(table: *const Head) -> Result<Functions, String> {
+unsafe fn read_table(table: *const Head) -> Result<Functions, TableError> {
     if table.is_null() {
-        return Err("it returned no function table".into());
+        return Err(TableError::Null);
     }
     // SAFETY: guaranteed by the caller. `checked` verifies the size before any function pointer is read.
     unsafe {
@@ -128,7 +142,7 @@ unsafe fn read_table(table: *const Head) -> Result<Functions, String> {
             VERSION_2 => functions_v2(checked(table)?),
             VERSION_3 => functions_v3(checked(table)?),
             VERSION_4 => functions_v4(checked(table)?),
-            other => Err(format!("its function table has the unsupported version {other:#x}")),
+            other => Err(TableError::UnsupportedVersion(other)),
         }
     }
 }
@@ -136,25 +150,25 @@ unsafe fn read_table(table: *const Head) -> Result<Functions, String> {
 /// # Safety
 ///
 /// Same as [`read_table`], and `table` must not be null.
-unsafe fn checked<'a, Functions>(table: *const Head) -> Result<&'a Functions, String> {
+unsafe fn checked<'a, Functions>(table: *const Head) -> Result<&'a Functions, TableError> {
     // SAFETY: guaranteed by the caller.
     let size = unsafe { (*table).size } as usize;
     if size != size_of::<Functions>() {
         let expected = size_of::<Functions>();
-        return Err(format!("its function table has {size} bytes, but its version requires {expected}"));
+        return Err(TableError::WrongSize { size, expected });
     }
     // SAFETY: guaranteed by the caller, and the size matches.
     Ok(unsafe { &(*table.cast::<Table<Functions>>()).functions })
 }
 
-fn needed<Function>(function: Option<Function>, name: &str) -> Result<Function, String> {
-    function.ok_or_else(|| format!("its function table has no {name}"))
+fn needed<Function>(function: Option<Function>, name: &'static str) -> Result<Function, TableError> {
+    function.ok_or(TableError::MissingFunction(name))
 }
 
 /// Defines one reader for each table version. The parameters name the entries that differ between versions.
 macro_rules! versions {
     ($($read:ident: $of:ident, $entries:ident, $cancel:ident $resource_control:ident $type_control:ident;)*) => {$(
-        fn $read(of: &$of) -> Result<Functions, String> {
+        fn $read(of: &$of) -> Result<Functions, TableError> {
             Ok(Functions {
                 open: Either::$entries(needed(of.open, "Open")?),
                 close: needed(of.close, "Close")?,
@@ -233,7 +247,7 @@ impl Functions {
 mod tests {
     use super::*;
 
-    fn read(size: u32, version: u32) -> Result<Functions, String> {
+    fn read(size: u32, version: u32) -> Result<Functions, TableError> {
         let of = FunctionsV1 {
             open: None,
             close: None,
@@ -254,7 +268,7 @@ mod tests {
 
     #[test]
     fn invalid_table_is_rejected_with_a_reason() {
-        let error_of = |read: Result<Functions, String>| read.err().expect("refused");
+        let error_of = |read: Result<Functions, TableError>| read.err().expect("refused").to_string();
         // SAFETY: null is allowed.
         assert_eq!(error_of(unsafe { read_table(null()) }), "it returned no function table");
         assert!(error_of(read(88, 0x500)).contains("version 0x500"));

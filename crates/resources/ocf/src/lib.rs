@@ -13,7 +13,7 @@ mod unsupported;
 
 pub use call::{AgentCall, CallOutput};
 pub use installed::{InstalledAgent, installed};
-pub use metadata::{Action, AgentMetadata, Parameter, ValueType};
+pub use metadata::{Action, AgentMetadata, Parameter, ParseError, ValueType};
 pub use unsupported::{UnsupportedAgent, check_allowed};
 
 use resource_schema::ocf::{ActionVariables, AgentName, action_variables, agent_variables};
@@ -53,6 +53,6 @@ pub fn read_metadata(agent: &AgentName) -> Result<AgentMetadata, MetadataError> 
         Some(status) if outcome.stdout.trim().is_empty() => {
             Err(invalid(format!("`meta-data` printed nothing; {status}")))
         }
-        Some(_) => AgentMetadata::parse(&outcome.stdout).map_err(invalid),
+        Some(_) => AgentMetadata::parse(&outcome.stdout).map_err(|error| invalid(error.to_string())),
     }
 }

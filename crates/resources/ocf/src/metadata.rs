@@ -49,16 +49,28 @@ pub struct Action {
     pub depth: u32,
 }
 
+/// Error from parsing an agent's metadata.
+#[derive(Debug, thiserror::Error)]
+pub enum ParseError {
+    #[error("it is not valid XML: {0}")]
+    Xml(#[from] roxmltree::Error),
+    #[error("its root element is {0:?}, not resource-agent")]
+    WrongRoot(String),
+    #[error("it has {0} parameters, but at most {PARAMETERS_MAX} are supported")]
+    TooManyParameters(usize),
+    #[error("it has no action `{0}`")]
+    MissingAction(&'static str),
+}
+
 impl AgentMetadata {
-    /// Parses and validates the XML. The error message says what is invalid or missing.
-    pub fn parse(text: &str) -> Result<AgentMetadata, String> {
+    /// Parses and validates the XML.
+    pub fn parse(text: &str) -> Result<AgentMetadata, ParseError> {
         let text = text.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
         let options = ParsingOptions { allow_dtd: true, nodes_limit: XML_NODES_MAX, ..ParsingOptions::default() };
-        let document =
-            Document::parse_with_options(text, options).map_err(|error| format!("it is not valid XML: {error}"))?;
+        let document = Document::parse_with_options(text, options)?;
         let root = document.root_element();
         if !root.has_tag_name("resource-agent") {
-            return Err(format!("its root element is {:?}, not resource-agent", root.tag_name().name()));
+            return Err(ParseError::WrongRoot(root.tag_name().name().to_owned()));
         }
         let all = |tag: &'static str| root.descendants().filter(move |node| node.has_tag_name(tag));
         let actions: Vec<Action> = all("action").filter_map(action).collect();
@@ -70,11 +82,11 @@ impl AgentMetadata {
         let parameters: Vec<Parameter> =
             all("parameter").filter_map(|node| parameter(node, reloadable_marker)).collect();
         if parameters.len() > PARAMETERS_MAX {
-            return Err(format!("it has {} parameters, but at most {PARAMETERS_MAX} are supported", parameters.len()));
+            return Err(ParseError::TooManyParameters(parameters.len()));
         }
         let definition = AgentMetadata { description: description(root, ""), parameters, actions };
         match ["start", "stop", "monitor"].into_iter().find(|name| !definition.has_action(name)) {
-            Some(missing) => Err(format!("it has no action `{missing}`")),
+            Some(missing) => Err(ParseError::MissingAction(missing)),
             None => Ok(definition),
         }
     }
@@ -219,7 +231,7 @@ More of it.</longdesc>
         for (text, why) in
             [("usage: web start", "not valid XML"), ("<html/>", "\"html\""), (bomb, ""), (&without_stop, "`stop`")]
         {
-            let refused = AgentMetadata::parse(text).expect_err(text);
+            let refused = AgentMetadata::parse(text).expect_err(text).to_string();
             assert!(refused.contains(why), "{refused}");
         }
     }

@@ -1,5 +1,6 @@
 //! Client for the QEMU Machine Protocol and the QEMU guest agent. Each command and each response is one line of JSON.
 
+use resource_types::QmpError;
 use std::io;
 use std::path::{Path, PathBuf};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines, Take};
@@ -17,33 +18,33 @@ pub struct QmpConnection {
 }
 
 impl QmpConnection {
-    pub async fn connect(socket: &Path) -> Result<QmpConnection, String> {
+    pub async fn connect(socket: &Path) -> Result<QmpConnection, QmpError> {
         let connected = UnixStream::connect(socket).await;
-        let (reading, writing) = connected.map_err(|error| io_failure(socket, &error))?.into_split();
+        let (reading, writing) = connected.map_err(|error| io_failure(socket, error))?.into_split();
         let lines = BufReader::new(reading.take(RESPONSE_BYTES_MAX)).lines();
         Ok(QmpConnection { socket: socket.to_owned(), lines, writing })
     }
 
     /// Sends a command and returns the response line. Skips greetings and events.
-    pub async fn execute(&mut self, line: &str) -> Result<String, String> {
+    pub async fn execute(&mut self, line: &str) -> Result<String, QmpError> {
         self.lines.get_mut().get_mut().set_limit(RESPONSE_BYTES_MAX);
-        let failure = |error: io::Error| io_failure(&self.socket, &error);
+        let failure = |error: io::Error| io_failure(&self.socket, error);
         self.writing.write_all(format!("{line}\n").as_bytes()).await.map_err(failure)?;
         loop {
             match self.lines.next_line().await.map_err(failure)? {
                 Some(response) if response.contains("\"return\"") => return Ok(response),
                 Some(response) if response.contains("\"error\"") => {
-                    return Err(format!("{line} was refused: {response}"));
+                    return Err(QmpError::Refused { command: line.to_owned(), response });
                 }
                 Some(_) => {}
-                None => return Err(format!("{} was closed", self.socket.display())),
+                None => return Err(QmpError::Closed { socket: self.socket.clone() }),
             }
         }
     }
 }
 
-fn io_failure(socket: &Path, error: &io::Error) -> String {
-    format!("{} does not answer: {error}", socket.display())
+fn io_failure(socket: &Path, source: io::Error) -> QmpError {
+    QmpError::Io { socket: socket.to_owned(), source }
 }
 
 #[cfg(test)]
@@ -74,8 +75,8 @@ mod tests {
         let client = async {
             let limit = Duration::from_secs(20);
             let response = NetworkProbes.qmp_command(&socket, &["a", "b"], limit).await;
-            assert_eq!(response.as_deref(), Ok("{\"return\": {}}"));
-            let refused = NetworkProbes.qmp_command(&socket, &["a", "bad"], limit).await.unwrap_err();
+            assert_eq!(response.unwrap(), "{\"return\": {}}");
+            let refused = NetworkProbes.qmp_command(&socket, &["a", "bad"], limit).await.unwrap_err().to_string();
             assert!(refused.contains("bad was refused"), "{refused}");
             assert!(NetworkProbes.qmp_command(&directory.path().join("no"), &["a"], limit).await.is_err());
         };

@@ -9,6 +9,7 @@
 //!
 //! Start reading at [`ResourceType`], then [`context`], then `types/generic_application.rs`.
 
+mod config_error;
 pub mod context;
 mod exec;
 #[cfg(test)]
@@ -26,7 +27,7 @@ pub use context::disk::{
     DiskSpec, Disks, FileSystemCheck, MountSpec, Reservation, volume_directory, volumes_directory,
 };
 pub use context::dns_names::{DnsRecordSpec, NameBackend, Names, Registration};
-pub use context::probe::{ProbeResponder, ProbeTarget, Probes};
+pub use context::probe::{ProbeError, ProbeResponder, ProbeTarget, Probes, QmpError};
 pub use context::process::{Exit, Identity, Process, ProcessCommand, Processes, Stream};
 pub use context::shared_program::{SharedProgram, SharedProgramSpec};
 pub use context::status_update::StatusUpdate;
@@ -116,7 +117,8 @@ pub trait ResourceType {
 }
 
 /// Error from an entry point: a message for the user, with the code that WSFC would return.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{message}")]
 pub struct Failure {
     pub code: Win32Code,
     pub message: String,

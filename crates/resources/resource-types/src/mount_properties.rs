@@ -1,5 +1,6 @@
 //! Reads the properties of the types that mount file systems: mount points, mount options and the file system check.
 
+use crate::config_error::ConfigError;
 use crate::context::disk::{FileSystemCheck, MountSpec};
 use resource_schema::Start;
 use resource_schema::mount_properties::{MOUNT_OPTIONS, RUN_CHECK};
@@ -23,31 +24,36 @@ pub(crate) fn options(start: &Start) -> String {
 }
 
 /// Parses and validates the MountPoints property.
-pub(crate) fn mounts(items: &[String]) -> Result<Vec<MountSpec>, String> {
+pub(crate) fn mounts(items: &[String]) -> Result<Vec<MountSpec>, ConfigError> {
     let mounts = items.iter().map(|item| parse_mount(item)).collect::<Result<Vec<_>, _>>()?;
     let is_duplicate = |mount: &MountSpec| {
         mounts.iter().filter(|other| other.directory == mount.directory || other.partition == mount.partition).count()
             > 1
     };
     match mounts.iter().find(|mount| is_duplicate(mount)) {
-        Some(duplicate) => Err(format!("MountPoints lists {} or its partition twice", duplicate.directory)),
+        Some(duplicate) => {
+            Err(ConfigError::invalid(format!("MountPoints lists {} or its partition twice", duplicate.directory)))
+        }
         None => Ok(mounts),
     }
 }
 
 /// Parses one item: `/srv/data`, or `2=/srv/log` for partition 2.
-fn parse_mount(item: &str) -> Result<MountSpec, String> {
+fn parse_mount(item: &str) -> Result<MountSpec, ConfigError> {
     let (partition, directory) = match item.trim().split_once('=') {
         Some((number, directory)) if !number.starts_with('/') => {
             let known = number.trim().parse().ok().filter(|number| *number > 0);
-            let number = known.ok_or_else(|| format!("MountPoints: `{number}` is not a partition number"))?;
+            let number = known
+                .ok_or_else(|| ConfigError::invalid(format!("MountPoints: `{number}` is not a partition number")))?;
             (Some(number), directory.trim())
         }
         _ => (None, item.trim()),
     };
     let mut components = directory.split('/').skip(1).filter(|component| !component.is_empty()).peekable();
     if !directory.starts_with('/') || components.clone().any(|component| [".", ".."].contains(&component)) {
-        return Err(format!("MountPoints: `{directory}` is not an absolute path such as /srv/data"));
+        return Err(ConfigError::invalid(format!(
+            "MountPoints: `{directory}` is not an absolute path such as /srv/data"
+        )));
     }
     // Normalize the path to the form in which the kernel lists it.
     let directory = if components.peek().is_none() {
@@ -56,7 +62,7 @@ fn parse_mount(item: &str) -> Result<MountSpec, String> {
         components.map(|component| format!("/{component}")).collect()
     };
     match SYSTEM_DIRECTORIES.contains(&directory.as_str()) {
-        true => Err(format!("MountPoints: {directory} is a system directory of the node")),
+        true => Err(ConfigError::invalid(format!("MountPoints: {directory} is a system directory of the node"))),
         false => Ok(MountSpec { partition, directory }),
     }
 }
@@ -67,19 +73,19 @@ mod tests {
 
     #[test]
     fn mount_points_are_absolute_paths_with_optional_partition() {
-        let read = |item| parse_mount(item).map(|mount| (mount.partition, mount.directory));
-        assert_eq!(read("/srv/data/"), Ok((None, "/srv/data".into())));
-        assert_eq!(read(" 2 = /srv//log"), Ok((Some(2), "/srv/log".into())));
-        assert_eq!(read("/srv/a=b"), Ok((None, "/srv/a=b".into())));
+        let read = |item| parse_mount(item).ok().map(|mount| (mount.partition, mount.directory));
+        assert_eq!(read("/srv/data/"), Some((None, "/srv/data".into())));
+        assert_eq!(read(" 2 = /srv//log"), Some((Some(2), "/srv/log".into())));
+        assert_eq!(read("/srv/a=b"), Some((None, "/srv/a=b".into())));
         for bad in ["", "srv", "0=/srv/a", "x=/srv/a", "/srv/../etc", "/", "/etc/", "1=/var/lib"] {
-            assert!(read(bad).is_err(), "{bad}");
+            assert!(read(bad).is_none(), "{bad}");
         }
     }
 
     #[test]
     fn duplicate_directory_or_partition_is_rejected() {
         let read = |items: &[&str]| mounts(&items.iter().map(|item| (*item).to_owned()).collect::<Vec<_>>());
-        assert_eq!(read(&["1=/srv/a", "2=/srv/b"]).map(|mounts| mounts.len()), Ok(2));
+        assert_eq!(read(&["1=/srv/a", "2=/srv/b"]).unwrap().len(), 2);
         assert!(read(&["1=/srv/a", "2=/srv/a"]).is_err());
         assert!(read(&["/srv/a", "/srv/b"]).is_err());
     }

@@ -1,5 +1,6 @@
 //! Parses `ocf:PROVIDER:NAME` and maps it to the agent's path.
 
+use crate::NameError;
 use std::fmt;
 use std::path::PathBuf;
 
@@ -21,9 +22,9 @@ impl AgentName {
         type_name.starts_with(PREFIX)
     }
 
-    /// Parses a resource type name. The error message says what is invalid.
-    pub fn parse(type_name: &str) -> Result<AgentName, String> {
-        let invalid = |why: &str| Err(format!("{type_name:?} is not a valid agent name: {why}"));
+    /// Parses a resource type name.
+    pub fn parse(type_name: &str) -> Result<AgentName, NameError> {
+        let invalid = |reason| Err(NameError::InvalidAgent { name: type_name.to_owned(), reason });
         let Some(rest) = type_name.strip_prefix(PREFIX) else { return invalid("it does not begin with ocf:") };
         let Some((provider, name)) = rest.split_once(':') else {
             return invalid("it must have the form ocf:PROVIDER:NAME, such as ocf:heartbeat:pgsql");

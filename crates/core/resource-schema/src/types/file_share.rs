@@ -1,5 +1,6 @@
 //! `File Share`: a directory that clients access over SMB or NFS.
 
+use crate::NameError;
 use crate::built_in::BuiltInType;
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
 use model::property::Range::Any;
@@ -60,18 +61,18 @@ pub fn is_nfs(protocol: &str) -> bool {
     protocol.trim().eq_ignore_ascii_case("nfs")
 }
 
+/// Characters that a share name must not contain.
+pub(crate) const SHARE_NAME_FORBIDDEN: &str = "\\/[]:|<>+=;,*?\"%";
+
 /// Validates a share name: Windows' rules apply, and names that are special to Samba are rejected.
-pub fn check_share_name(name: &str) -> Result<(), String> {
-    const FORBIDDEN: &str = "\\/[]:|<>+=;,*?\"%";
+pub fn check_share_name(name: &str) -> Result<(), NameError> {
     const RESERVED: [&str; 5] = ["global", "homes", "printers", "print$", "ipc$"];
-    let is_bad = |c: char| c.is_control() || FORBIDDEN.contains(c);
+    let is_bad = |c: char| c.is_control() || SHARE_NAME_FORBIDDEN.contains(c);
     match name {
-        "" => Err("ShareName is not set".into()),
-        _ if name.chars().count() > 80 || name.contains(is_bad) => Err(format!(
-            "ShareName `{name}` is not a valid share name: it may have at most 80 characters, and none of {FORBIDDEN}"
-        )),
+        "" => Err(NameError::NotSet(SHARE_NAME)),
+        _ if name.chars().count() > 80 || name.contains(is_bad) => Err(NameError::InvalidShare(name.to_owned())),
         _ if RESERVED.iter().any(|reserved| name.eq_ignore_ascii_case(reserved)) => {
-            Err(format!("ShareName `{name}` is reserved by Samba"))
+            Err(NameError::ReservedShare(name.to_owned()))
         }
         _ => Ok(()),
     }

@@ -1,5 +1,6 @@
 //! `Generic Service`: a systemd service.
 
+use crate::NameError;
 use crate::built_in::BuiltInType;
 use crate::leftover::{Leftover, LeftoverRule};
 use model::property::row::{SWITCH, dword, text};
@@ -24,12 +25,12 @@ const ESSENTIAL_SERVICES: &[&str] = &["dbus", "dbus-broker", "quorate"];
 const SYSTEMD_PREFIX: &str = "systemd-";
 
 /// Checks that a service is allowed to be a resource. Whether it exists is left to systemd.
-pub fn check_service_name(name: &str) -> Result<(), String> {
+pub fn check_service_name(name: &str) -> Result<(), NameError> {
     let stem = name.strip_suffix(".service").unwrap_or(name);
     match stem {
-        "" => Err("ServiceName is not set".into()),
+        "" => Err(NameError::NotSet(SERVICE_NAME)),
         stem if ESSENTIAL_SERVICES.contains(&stem) || stem.starts_with(SYSTEMD_PREFIX) => {
-            Err(format!("{stem} has to run on every node, so it cannot be a resource"))
+            Err(NameError::EssentialService(stem.to_owned()))
         }
         _ => Ok(()),
     }

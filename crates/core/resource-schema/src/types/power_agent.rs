@@ -1,5 +1,6 @@
 //! `Power Agent`: a program from the package `fence-agents` that powers off one node.
 
+use crate::NameError;
 use crate::built_in::BuiltInType;
 use crate::leftover::{Leftover, LeftoverRule};
 use model::property::row::text;
@@ -40,16 +41,13 @@ const NON_POWER_AGENTS: &[&str] = &[
 ];
 
 /// Checks that this agent's success proves that a machine is off.
-pub fn check_power_agent(agent: &str) -> Result<(), String> {
+pub fn check_power_agent(agent: &str) -> Result<(), NameError> {
     let is_name = |rest: &str| !rest.is_empty() && rest.bytes().all(|c| c.is_ascii_alphanumeric() || c == b'_');
     if !agent.strip_prefix("fence_").is_some_and(is_name) {
-        return Err(format!(
-            "\"{}\" is not a program of fence-agents: their names begin with fence_",
-            model::name::shorten(agent)
-        ));
+        return Err(NameError::NotFenceAgent(agent.to_owned()));
     }
     match NON_POWER_AGENTS.contains(&agent) {
-        true => Err(format!("{agent} does not prove that a machine is off")),
+        true => Err(NameError::NotPowerAgent(agent.to_owned())),
         false => Ok(()),
     }
 }

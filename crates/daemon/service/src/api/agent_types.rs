@@ -100,7 +100,7 @@ impl ClientApi {
         let agent = match AgentName::parse(type_name) {
             Ok(agent) => agent,
             Err(_) if is_optional => return Ok(None),
-            Err(why) => return Err(type_not_found(why)),
+            Err(error) => return Err(type_not_found(error.to_string())),
         };
         let agent_name = agent.clone();
         let result = tokio::task::spawn_blocking(move || read_metadata(&agent_name)).await;

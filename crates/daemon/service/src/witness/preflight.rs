@@ -8,7 +8,7 @@ use cluster_state::view::WitnessLocation;
 use consensus::io::Record;
 use model::{NodeId, Refusal, ResourceId, Win32Code, fold};
 use peer_proto::peer::FindWitnessRequest;
-use resource_types::{CLOUD_WITNESS, FILE_SHARE_WITNESS, SHARE_PATH};
+use resource_schema::{CLOUD_WITNESS, FILE_SHARE_WITNESS, SHARE_PATH};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 use witness::{AnyWitnessStore, WitnessStore, WitnessStoreError};

@@ -15,7 +15,7 @@ use crate::libraries::{AttemptLibrary, LibraryResource};
 use crate::network::addresses::AttemptAddresses;
 use crate::process::attempt::AttemptProcesses;
 use crate::services::AttemptServices;
-use crate::storage::checkpoints::Checkpoints;
+use crate::storage::checkpoints::{Checkpoints, RestoreError};
 use crate::storage::volume_flush::flush_shared_volumes;
 use check_schedule::{ReadDelay, next_check};
 use controls::ControlRequest;
@@ -208,10 +208,8 @@ impl Monitor {
     async fn run_type(&mut self, resource_type: &mut dyn ResourceType) {
         let limit = self.context.start.call_timeout();
         let restored = timeout(limit, self.checkpoints.restore(&self.reporter)).await;
-        if let Err(reason) =
-            restored.unwrap_or_else(|_| Err("timed out writing the files that move with the resource".into()))
-        {
-            let failure = Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, reason);
+        if let Err(error) = restored.unwrap_or(Err(RestoreError::TimedOut)) {
+            let failure = Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, error.to_string());
             return self.reporter.report_failed(&failure, true);
         }
         let (opened, outcome) = match self.call(resource_type, EntryPoint::Open).await {

@@ -4,7 +4,7 @@
 
 use crate::network::probe_port::ProbePort;
 use crate::qmp::QmpConnection;
-use resource_types::{Call, ProbeResponder, ProbeTarget, Probes};
+use resource_types::{Call, ProbeError, ProbeResponder, ProbeTarget, Probes, QmpError};
 use std::io;
 use std::path::Path;
 use std::time::Duration;
@@ -22,10 +22,10 @@ impl Probes for NetworkProbes {
         Box::new(ProbePort::open(port))
     }
 
-    fn probe<'a>(&'a self, target: &'a ProbeTarget, limit: Duration) -> Call<'a, Result<(), String>> {
+    fn probe<'a>(&'a self, target: &'a ProbeTarget, limit: Duration) -> Call<'a, Result<(), ProbeError>> {
         Box::pin(async move {
             let response = timeout(limit, run_probe(target)).await;
-            response.unwrap_or_else(|_| Err(format!("no answer within {} ms", limit.as_millis())))
+            response.unwrap_or(Err(ProbeError::TimedOut(limit)))
         })
     }
 
@@ -34,15 +34,15 @@ impl Probes for NetworkProbes {
         socket: &'a Path,
         lines: &'a [&'a str],
         limit: Duration,
-    ) -> Call<'a, Result<String, String>> {
+    ) -> Call<'a, Result<String, QmpError>> {
         Box::pin(async move {
             let response = timeout(limit, run_qmp_commands(socket, lines)).await;
-            response.unwrap_or_else(|_| Err(format!("no answer within {} ms", limit.as_millis())))
+            response.unwrap_or(Err(QmpError::TimedOut(limit)))
         })
     }
 }
 
-async fn run_qmp_commands(socket: &Path, lines: &[&str]) -> Result<String, String> {
+async fn run_qmp_commands(socket: &Path, lines: &[&str]) -> Result<String, QmpError> {
     let mut connection = QmpConnection::connect(socket).await?;
     let mut response = String::new();
     for line in lines {
@@ -51,19 +51,20 @@ async fn run_qmp_commands(socket: &Path, lines: &[&str]) -> Result<String, Strin
     Ok(response)
 }
 
-async fn run_probe(target: &ProbeTarget) -> Result<(), String> {
+async fn run_probe(target: &ProbeTarget) -> Result<(), ProbeError> {
     let ProbeTarget { host, port, path } = target;
     let authority = if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") };
     let connected = TcpStream::connect((host.as_str(), *port)).await;
-    let mut connection = connected.map_err(|error| format!("{authority} cannot be reached: {error}"))?;
+    let mut connection = connected.map_err(|source| ProbeError::Connect { authority: authority.clone(), source })?;
     let Some(path) = path else { return Ok(()) };
-    let line =
-        get(&mut connection, &authority, path).await.map_err(|error| format!("{authority} did not answer: {error}"))?;
+    let line = get(&mut connection, &authority, path)
+        .await
+        .map_err(|source| ProbeError::Request { authority: authority.clone(), source })?;
     match parse_status(&line) {
         Some(200..=299) => Ok(()),
-        Some(300..=399) => Err(format!("{authority} answered {}, and redirects are not followed", line.trim_end())),
-        Some(_) => Err(format!("{authority} answered {}", line.trim_end())),
-        None => Err(format!("{authority} does not speak HTTP")),
+        Some(300..=399) => Err(ProbeError::Redirect { authority, status_line: line.trim_end().to_owned() }),
+        Some(_) => Err(ProbeError::Status { authority, status_line: line.trim_end().to_owned() }),
+        None => Err(ProbeError::NotHttp { authority }),
     }
 }
 
@@ -94,7 +95,7 @@ mod tests {
 
     /// Probes a server that sends `text`. The server sends it before reading the whole request, and never closes the
     /// connection.
-    async fn probe_server(text: &'static str, path: Option<&str>, limit_ms: u64) -> Result<(), String> {
+    async fn probe_server(text: &'static str, path: Option<&str>, limit_ms: u64) -> Result<(), ProbeError> {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let port = listener.local_addr().unwrap().port();
         let serving = async {
@@ -109,32 +110,34 @@ mod tests {
 
     #[tokio::test(flavor = "current_thread")]
     async fn only_a_2xx_status_is_healthy() {
-        assert_eq!(probe_server("HTTP/1.1 204 No Content\r\n\r\n", Some("/"), 20_000).await, Ok(()));
-        assert_eq!(probe_server("HTTP/1.0 200\n", Some("/"), 20_000).await, Ok(()));
-        assert_eq!(probe_server("", None, 20_000).await, Ok(()), "that it listens is enough");
+        probe_server("HTTP/1.1 204 No Content\r\n\r\n", Some("/"), 20_000).await.unwrap();
+        probe_server("HTTP/1.0 200\n", Some("/"), 20_000).await.unwrap();
+        probe_server("", None, 20_000).await.expect("that it listens is enough");
         for (text, reason) in [
             ("HTTP/1.1 503 Service Unavailable\r\n", "503 Service Unavailable"),
             ("HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1:1/\r\n", "not followed"),
             ("SSH-2.0-OpenSSH\r\n", "does not speak HTTP"),
             ("HTTP/1.1 999 What\r\n", "does not speak HTTP"),
         ] {
-            let refused = probe_server(text, Some("/"), 20_000).await.unwrap_err();
+            let refused = probe_server(text, Some("/"), 20_000).await.unwrap_err().to_string();
             assert!(refused.contains(reason), "{refused}");
         }
     }
 
     #[tokio::test(flavor = "current_thread")]
     async fn response_time_and_length_are_limited() {
-        assert!(probe_server("HTTP/1.1 200 OK", Some("/"), 50).await.unwrap_err().contains("within 50 ms"));
+        assert!(probe_server("HTTP/1.1 200 OK", Some("/"), 50).await.unwrap_err().to_string().contains("within 50 ms"));
         let endless: &'static str = Box::leak("x".repeat(100_000).into_boxed_str());
-        assert!(probe_server(endless, Some("/"), 20_000).await.unwrap_err().contains("does not speak HTTP"));
+        assert!(
+            probe_server(endless, Some("/"), 20_000).await.unwrap_err().to_string().contains("does not speak HTTP")
+        );
     }
 
     #[tokio::test(flavor = "current_thread")]
     async fn closed_port_fails_the_probe() {
         let port = TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap().port();
         let target = ProbeTarget { host: "127.0.0.1".into(), port, path: None };
-        let refused = NetworkProbes.probe(&target, Duration::from_secs(20)).await.unwrap_err();
+        let refused = NetworkProbes.probe(&target, Duration::from_secs(20)).await.unwrap_err().to_string();
         assert!(refused.contains("cannot be reached"), "{refused}");
     }
 }

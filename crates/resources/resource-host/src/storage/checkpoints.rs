@@ -68,6 +68,15 @@ impl Fingerprint {
     }
 }
 
+/// Error from restoring the files of a resource.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum RestoreError {
+    #[error("the file {file}, which moves with the resource, cannot be written: {source}")]
+    Write { file: String, source: io::Error },
+    #[error("timed out writing the files that move with the resource")]
+    TimedOut,
+}
+
 enum ReadOutcome {
     Unchanged,
     Read(Fingerprint, Result<FileImage, String>),
@@ -94,7 +103,7 @@ impl Checkpoints {
     }
 
     /// Restores the files that other nodes have saved. Stops at the first file that cannot be written.
-    pub(crate) async fn restore(&self, reporter: &AttemptReporter) -> Result<(), String> {
+    pub(crate) async fn restore(&self, reporter: &AttemptReporter) -> Result<(), RestoreError> {
         let files = self.files.borrow().clone();
         for (path, TrackedFile { image, is_own, .. }) in files {
             let Some(image) = image else { continue };
@@ -103,9 +112,7 @@ impl Checkpoints {
             match written.unwrap_or_else(|error| Err(io::Error::other(error))) {
                 Ok(true) => reporter.log(Stream::Host, &format!("{file} was restored from its last node")),
                 Ok(false) => {}
-                Err(error) => {
-                    return Err(format!("the file {file}, which moves with the resource, cannot be written: {error}"));
-                }
+                Err(source) => return Err(RestoreError::Write { file, source }),
             }
         }
         Ok(())

@@ -104,7 +104,7 @@ impl AttemptDisks {
                 run_disk_command(context, &DiskOperation::Acquire { disk: disk.to_owned(), claimant, until }).await?;
             // Retry if the lease was renewed in the meantime, which the child process cannot know.
             if outcome.ended != DiskExit::NoLease || !self.lease.is_held() {
-                return outcome.to_result().map_err(|message| acquire_failure(context, outcome.ended, message));
+                return outcome.to_result().map_err(|error| acquire_failure(context, outcome.ended, error.to_string()));
             }
         }
     }
@@ -143,10 +143,10 @@ impl AttemptDisks {
         }
     }
 
-    fn check_mounts(&self, request: &DiskSpec) -> Result<(), String> {
-        let disk = self.path(request).ok_or("the disk is gone")?;
+    fn check_mounts(&self, request: &DiskSpec) -> Result<(), DiskError> {
+        let disk = self.path(request).ok_or(DiskError::Gone)?;
         if let Some(loss) = self.machine.path_failure(&disk.name) {
-            return Err(loss);
+            return Err(DiskError::PathLost(loss));
         }
         let mounts = self.machine.mounts();
         let may_be_read_only = request.options.split(',').any(|option| option == "ro");
@@ -154,10 +154,8 @@ impl AttemptDisks {
             let directory = &desired.directory;
             let seen = mounts.iter().rfind(|mount| is_mounted_at(mount, directory));
             match seen.filter(|mount| mount.device().is_some_and(|device| disk.devices().any(|own| own == device))) {
-                None => Err(format!("it is not mounted at {directory} any more")),
-                Some(mount) if mount.is_read_only && !may_be_read_only => {
-                    Err(format!("the file system at {directory} has become read-only after an error"))
-                }
+                None => Err(DiskError::NotMounted(directory.clone())),
+                Some(mount) if mount.is_read_only && !may_be_read_only => Err(DiskError::ReadOnly(directory.clone())),
                 Some(_) => Ok(()),
             }
         })
@@ -251,18 +249,39 @@ fn mount_points(request: &DiskSpec) -> Vec<String> {
     request.mounts.iter().map(|mount| mount.directory.clone()).collect()
 }
 
+/// Error from selecting, checking or operating on a disk.
+#[derive(Debug, thiserror::Error)]
+enum DiskError {
+    #[error("the disk is gone")]
+    Gone,
+    /// Holds the description of the path's state.
+    #[error("{0}")]
+    PathLost(String),
+    #[error("it is not mounted at {0} any more")]
+    NotMounted(String),
+    #[error("the file system at {0} has become read-only after an error")]
+    ReadOnly(String),
+    #[error("the disk has {count} partitions, so name one: {first}={directory}")]
+    SeveralPartitions { count: usize, first: u32, directory: String },
+    #[error("the disk has no partition {0}")]
+    NoPartition(u32),
+    /// Holds the message of the `resource-disk` process that failed.
+    #[error("{0}")]
+    Operation(String),
+}
+
 /// Returns the device to mount.
-fn device_of<'a>(disk: &'a Disk, mount: &MountSpec) -> Result<&'a str, String> {
+fn device_of<'a>(disk: &'a Disk, mount: &MountSpec) -> Result<&'a str, DiskError> {
     match (mount.partition, disk.partitions.as_slice()) {
         (None, []) => Ok(&disk.name),
         (None, [only]) => Ok(&only.name),
         (None, several) => {
             let first = several[0].number;
-            Err(format!("the disk has {} partitions, so name one: {first}={}", several.len(), mount.directory))
+            Err(DiskError::SeveralPartitions { count: several.len(), first, directory: mount.directory.clone() })
         }
         (Some(number), all) => {
             let found = all.iter().find(|partition| partition.number == number);
-            found.map(|partition| partition.name.as_str()).ok_or_else(|| format!("the disk has no partition {number}"))
+            found.map(|partition| partition.name.as_str()).ok_or(DiskError::NoPartition(number))
         }
     }
 }
@@ -274,8 +293,8 @@ struct DiskOutcome {
 }
 
 impl DiskOutcome {
-    fn to_result(&self) -> Result<(), String> {
-        if self.ended == DiskExit::Done { Ok(()) } else { Err(self.message.clone()) }
+    fn to_result(&self) -> Result<(), DiskError> {
+        if self.ended == DiskExit::Done { Ok(()) } else { Err(DiskError::Operation(self.message.clone())) }
     }
 }
 
@@ -326,8 +345,8 @@ pub(crate) async fn wait_for_exit(context: &Context, process: &mut dyn Process) 
     }
 }
 
-fn failed(reason: String) -> Failure {
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, reason)
+fn failed(reason: impl ToString) -> Failure {
+    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, reason.to_string())
 }
 
 fn acquire_failure(context: &Context, ended: DiskExit, reason: String) -> Failure {
@@ -362,7 +381,9 @@ mod tests {
             Disk { name: "sdb".into(), partitions, ..Disk::default() }
         };
         let find = |partition, count| {
-            device_of(&disk(count), &MountSpec { partition, directory: "/srv".into() }).map(str::to_owned)
+            device_of(&disk(count), &MountSpec { partition, directory: "/srv".into() })
+                .map(str::to_owned)
+                .map_err(|error| error.to_string())
         };
         assert_eq!(find(None, 0).as_deref(), Ok("sdb"));
         assert_eq!(find(None, 1).as_deref(), Ok("sdb1"));

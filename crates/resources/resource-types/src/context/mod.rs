@@ -15,6 +15,7 @@ pub(crate) mod signal;
 pub(crate) mod status_update;
 pub mod system_service;
 
+use crate::config_error::ConfigError;
 use address::Addresses;
 use disk::Disks;
 use status_update::StatusUpdate;
@@ -109,12 +110,12 @@ impl Context {
     }
 
     /// Like [`Context::resource_directory`], but creates the directory if it is missing.
-    pub fn create_resource_directory(&self) -> Result<PathBuf, String> {
+    pub(crate) fn create_resource_directory(&self) -> Result<PathBuf, ConfigError> {
         let directory = self.resource_directory();
         // This runs before every health check, and a stat is cheaper than a mkdir.
         match if directory.is_dir() { Ok(()) } else { std::fs::create_dir_all(&directory) } {
             Ok(()) => Ok(directory),
-            Err(error) => Err(format!("cannot create the directory {}: {error}", directory.display())),
+            Err(source) => Err(ConfigError::CreateDirectory { path: directory, source }),
         }
     }
 

@@ -34,22 +34,35 @@ pub struct ResourceLimit {
     pub hard: Option<u64>,
 }
 
-impl FromStr for ResourceLimit {
-    type Err = String;
+/// Error from parsing a resource limit.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum LimitError {
+    #[error("`{0}` is not NAME=VALUE")]
+    Syntax(String),
+    #[error("unknown limit `{0}`; the limits are {all}", all = LIMITS.join(", "))]
+    Unknown(String),
+    #[error("`{amount}` is not a valid value for {name}")]
+    InvalidAmount { name: &'static str, amount: String },
+    #[error("the soft limit of {name} cannot exceed its hard limit: `{value}`")]
+    SoftAboveHard { name: &'static str, value: String },
+}
 
-    fn from_str(text: &str) -> Result<ResourceLimit, String> {
-        let (name, value) = text.split_once('=').ok_or_else(|| format!("`{text}` is not NAME=VALUE"))?;
+impl FromStr for ResourceLimit {
+    type Err = LimitError;
+
+    fn from_str(text: &str) -> Result<ResourceLimit, LimitError> {
+        let (name, value) = text.split_once('=').ok_or_else(|| LimitError::Syntax(text.to_owned()))?;
         let name = LIMITS
             .into_iter()
             .find(|known| known.eq_ignore_ascii_case(name.trim()))
-            .ok_or_else(|| format!("unknown limit `{}`; the limits are {}", name.trim(), LIMITS.join(", ")))?;
+            .ok_or_else(|| LimitError::Unknown(name.trim().to_owned()))?;
         let (soft, hard) = value.split_once(':').unwrap_or((value, value));
         let amount = |text: &str| {
-            amount(text.trim()).ok_or_else(|| format!("`{}` is not a valid value for {name}", text.trim()))
+            amount(text.trim()).ok_or_else(|| LimitError::InvalidAmount { name, amount: text.trim().to_owned() })
         };
         let (soft, hard) = (amount(soft)?, amount(hard)?);
         if soft.unwrap_or(u64::MAX) > hard.unwrap_or(u64::MAX) {
-            return Err(format!("the soft limit of {name} cannot exceed its hard limit: `{value}`"));
+            return Err(LimitError::SoftAboveHard { name, value: value.to_owned() });
         }
         Ok(ResourceLimit { name, soft, hard })
     }

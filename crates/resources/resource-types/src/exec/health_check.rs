@@ -1,9 +1,12 @@
 //! The HealthCheck property: `http://127.0.0.1:8080/health`, `tcp://127.0.0.1:5432`, or a command line. Also decides
 //! when a started process is up: once it has run for StartupTime and passes its check.
 
+use crate::config_error::ConfigError;
 use crate::context::Context;
-use crate::context::probe::ProbeTarget;
+use crate::context::probe::{ProbeError, ProbeTarget, QmpError};
 use crate::context::process::{Exit, Process, Stream};
+use crate::exec::command_line::CommandLineError;
+use crate::exec::short_command::CommandError;
 use http::Uri;
 use model::Value;
 use model::property::{self, Property};
@@ -21,6 +24,19 @@ enum HealthCheck {
     Command(String),
 }
 
+/// Error from a health check that did not pass.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum CheckError {
+    #[error(transparent)]
+    Probe(#[from] ProbeError),
+    #[error(transparent)]
+    GuestAgent(#[from] QmpError),
+    #[error(transparent)]
+    CommandLine(#[from] CommandLineError),
+    #[error(transparent)]
+    Command(#[from] CommandError),
+}
+
 /// The health check and startup settings of a resource.
 #[derive(Default)]
 pub(crate) struct Health {
@@ -30,7 +46,7 @@ pub(crate) struct Health {
 }
 
 impl Health {
-    pub(crate) fn read(start: &Start) -> Result<Health, String> {
+    pub(crate) fn read(start: &Start) -> Result<Health, ConfigError> {
         let ms = |row: &Property| match property::default_value(row) {
             Value::Dword(default) if start.level >= row.level => start.dword(row.name, default).into(),
             _ => 0,
@@ -50,11 +66,11 @@ impl Health {
     pub(crate) async fn run_check(
         &self,
         context: &Context,
-        run: impl AsyncFn(&str, Duration) -> Result<(), String>,
-    ) -> Result<(), String> {
+        run: impl AsyncFn(&str, Duration) -> Result<(), CheckError>,
+    ) -> Result<(), CheckError> {
         match &self.check {
             None => Ok(()),
-            Some(HealthCheck::Probe(target)) => context.probes().probe(target, self.timeout).await,
+            Some(HealthCheck::Probe(target)) => Ok(context.probes().probe(target, self.timeout).await?),
             Some(HealthCheck::Command(line)) => run(line, self.timeout).await,
         }
     }
@@ -64,7 +80,7 @@ impl Health {
         &self,
         context: &Context,
         process: &mut dyn Process,
-        run: impl AsyncFn(&str, Duration) -> Result<(), String>,
+        run: impl AsyncFn(&str, Duration) -> Result<(), CheckError>,
     ) -> Result<(), Exit> {
         let waited =
             if self.has_check() { self.wait_until_healthy(context, process, run).await? } else { Duration::ZERO };
@@ -81,7 +97,7 @@ impl Health {
         &self,
         context: &Context,
         process: &mut dyn Process,
-        run: impl AsyncFn(&str, Duration) -> Result<(), String>,
+        run: impl AsyncFn(&str, Duration) -> Result<(), CheckError>,
     ) -> Result<Duration, Exit> {
         let (mut waited, mut pause, mut last_logged) = (Duration::ZERO, BACKOFF_MIN, String::new());
         loop {
@@ -89,7 +105,8 @@ impl Health {
                 return Err(exit);
             }
             waited += pause;
-            let Err(why) = self.run_check(context, &run).await else { return Ok(waited) };
+            let Err(error) = self.run_check(context, &run).await else { return Ok(waited) };
+            let why = error.to_string();
             if last_logged != why {
                 context.log(Stream::Host, &format!("its health check has not passed yet: {why}"));
                 last_logged = why;
@@ -100,25 +117,25 @@ impl Health {
 }
 
 /// Parses the HealthCheck property. Returns `None` if it is empty.
-fn parse(text: &str) -> Result<Option<HealthCheck>, String> {
+fn parse(text: &str) -> Result<Option<HealthCheck>, ConfigError> {
     let text = text.trim();
     let scheme = text.split_once("://").map(|(scheme, _)| scheme.to_ascii_lowercase());
     match scheme.as_deref() {
         _ if text.is_empty() => Ok(None),
         Some("http" | "tcp") => parse_target(text).map(|target| Some(HealthCheck::Probe(target))),
-        Some("https") => {
-            Err(format!("HealthCheck does not support TLS; use a command instead: curl --fail --silent {text}"))
-        }
+        Some("https") => Err(ConfigError::invalid(format!(
+            "HealthCheck does not support TLS; use a command instead: curl --fail --silent {text}"
+        ))),
         Some(other) if other.bytes().all(|c| c.is_ascii_alphanumeric()) => {
-            Err(format!("HealthCheck supports http:// and tcp://, not {other}://"))
+            Err(ConfigError::invalid(format!("HealthCheck supports http:// and tcp://, not {other}://")))
         }
         _ => Ok(Some(HealthCheck::Command(text.to_owned()))),
     }
 }
 
-fn parse_target(text: &str) -> Result<ProbeTarget, String> {
-    let bad = |why: &str| format!("HealthCheck `{text}` {why}");
-    let address: Uri = text.parse().map_err(|error| bad(&format!("is not a valid URL: {error}")))?;
+fn parse_target(text: &str) -> Result<ProbeTarget, ConfigError> {
+    let bad = |why: &str| ConfigError::invalid(format!("HealthCheck `{text}` {why}"));
+    let address: Uri = text.parse().map_err(|source| ConfigError::Url { text: text.to_owned(), source })?;
     let is_http = address.scheme_str().is_some_and(|scheme| scheme.eq_ignore_ascii_case("http"));
     let authority = address.authority().map_or("", |authority| authority.as_str());
     if authority.contains('@') {
@@ -143,7 +160,7 @@ mod tests {
     #[track_caller]
     fn assert_probe(text: &str, host: &str, port: u16, path: Option<&str>) {
         let target = ProbeTarget { host: host.into(), port, path: path.map(str::to_owned) };
-        assert_eq!(parse(text), Ok(Some(HealthCheck::Probe(target))), "{text}");
+        assert_eq!(parse(text).unwrap(), Some(HealthCheck::Probe(target)), "{text}");
     }
 
     #[test]
@@ -153,9 +170,9 @@ mod tests {
         assert_probe("http://[::1]:81/", "::1", 81, Some("/"));
         assert_probe("tcp://127.0.0.1:5432", "127.0.0.1", 5432, None);
         assert_probe("tcp://[::1]:5432/", "::1", 5432, None);
-        assert_eq!(parse("  "), Ok(None));
+        assert_eq!(parse("  ").unwrap(), None);
         for command in ["pg_isready -q", "curl --fail http://localhost/", "/usr/bin/test -e /x"] {
-            assert_eq!(parse(command), Ok(Some(HealthCheck::Command(command.into()))));
+            assert_eq!(parse(command).unwrap(), Some(HealthCheck::Command(command.into())));
         }
     }
 
@@ -172,7 +189,7 @@ mod tests {
             ("http://localhost/\r\nX: y", "is not a valid URL"),
             ("http://localhost:99999/", "needs a port"),
         ] {
-            let refused = parse(text).expect_err(text);
+            let refused = parse(text).expect_err(text).to_string();
             assert!(refused.contains(why), "{refused}");
         }
     }

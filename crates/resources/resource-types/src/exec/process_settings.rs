@@ -1,9 +1,11 @@
 //! The settings with which a Generic Application's programs run: working directory, environment, user, limits and
 //! optional shell.
 
+use crate::config_error::ConfigError;
 use crate::context::Context;
 use crate::context::process::{Identity, LineReceiver, ProcessCommand};
-use crate::exec::command_line::split_command_line;
+use crate::context::resource_limit::ResourceLimit;
+use crate::exec::command_line::{CommandLineError, split_command_line};
 use resource_schema::types::generic_application::{GROUP, LIMITS, SHELL, USER};
 use std::path::PathBuf;
 
@@ -18,19 +20,23 @@ pub(crate) struct ProcessSettings {
 
 impl ProcessSettings {
     /// Reads the properties. Creates the resource's own directory if no other is set.
-    pub(crate) fn read(context: &Context) -> Result<ProcessSettings, String> {
+    pub(crate) fn read(context: &Context) -> Result<ProcessSettings, ConfigError> {
         let start = &context.start;
         let given = start.text("CurrentDirectory");
         let user = start.text(USER.name).trim();
         let network_variables = context.network_variables();
         let host_name = start.host_names().map(|names| names.host.clone()).unwrap_or_default();
-        let limits = start.list(LIMITS.name).iter().filter(|limit| !limit.trim().is_empty()).map(|limit| limit.parse());
+        let limits = start
+            .list(LIMITS.name)
+            .iter()
+            .filter(|limit| !limit.trim().is_empty())
+            .map(|limit| limit.parse::<ResourceLimit>());
         let identity = Identity {
             user: user.to_owned(),
             group: start.text(GROUP.name).trim().to_owned(),
             // Other users cannot enter the parent of the resource's own directory.
             start_in_home: given.is_empty() && !user.is_empty(),
-            limits: limits.collect::<Result<_, _>>().map_err(|why| format!("Limits cannot be used: {why}"))?,
+            limits: limits.collect::<Result<_, _>>()?,
             host_name,
         };
         let directory = match given {
@@ -41,22 +47,22 @@ impl ProcessSettings {
         let mut environment = context.environment();
         environment.extend(network_variables);
         for item in start.list("Environment") {
-            let (name, value) = item
-                .split_once('=')
-                .filter(|(name, _)| !name.is_empty() && !item.contains('\0'))
-                .ok_or_else(|| format!("Environment contains `{item}`, which is not NAME=VALUE"))?;
+            let (name, value) =
+                item.split_once('=').filter(|(name, _)| !name.is_empty() && !item.contains('\0')).ok_or_else(|| {
+                    ConfigError::invalid(format!("Environment contains `{item}`, which is not NAME=VALUE"))
+                })?;
             environment.push((name.to_owned(), value.to_owned()));
         }
         Ok(ProcessSettings { directory, environment, identity, shell: start.text(SHELL.name).trim().to_owned() })
     }
 
     /// Returns the program and arguments for a command line.
-    pub(crate) fn argv(&self, line: &str) -> Result<Vec<String>, String> {
+    pub(crate) fn argv(&self, line: &str) -> Result<Vec<String>, CommandLineError> {
         if self.shell.is_empty() {
-            return split_command_line(line).map_err(|error| error.to_string());
+            return split_command_line(line);
         }
         match line.trim() {
-            "" => Err("the command line is empty".to_owned()),
+            "" => Err(CommandLineError::Empty),
             _ => Ok(vec![self.shell.clone(), "-c".to_owned(), line.to_owned()]),
         }
     }

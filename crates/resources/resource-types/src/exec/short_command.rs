@@ -1,16 +1,33 @@
 //! Runs short-lived commands to completion and returns their output.
 
+use crate::Failure;
 use crate::context::Context;
-use crate::context::process::{ProcessCommand, Signal};
+use crate::context::process::{Exit, ProcessCommand, Signal};
 use crate::exec::output_tail::OutputTail;
 use std::time::Duration;
 
+/// Error from running a command.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum CommandError {
+    #[error("{0}")]
+    Spawn(#[source] Failure),
+    #[error("`{program}` took longer than {} ms", .timeout.as_millis())]
+    TimedOut { program: String, timeout: Duration },
+    #[error("{}", exit_message(.program, .exit, .last_line))]
+    Exited { program: String, exit: Exit, last_line: String },
+}
+
+/// Returns the program's own last words, or else how it exited.
+fn exit_message(program: &str, exit: &Exit, last_line: &str) -> String {
+    if last_line.is_empty() { format!("`{program}` {exit}") } else { last_line.to_owned() }
+}
+
 /// Runs a command and returns the last line of its stdout. Fails if it cannot be started, exits unsuccessfully or
 /// exceeds `timeout`. Kills whatever is left of its process group.
-pub(crate) async fn run(context: &Context, command: ProcessCommand, timeout: Duration) -> Result<String, String> {
+pub(crate) async fn run(context: &Context, command: ProcessCommand, timeout: Duration) -> Result<String, CommandError> {
     let program = command.program.clone();
     let result = try_run(context, command, timeout).await;
-    result.unwrap_or_else(|| Err(format!("`{program}` took longer than {} ms", timeout.as_millis())))
+    result.unwrap_or(Err(CommandError::TimedOut { program, timeout }))
 }
 
 /// Like [`run`], but returns `None` on timeout. The timeout includes the start, because the program or its directory
@@ -19,19 +36,18 @@ pub(crate) async fn try_run(
     context: &Context,
     mut command: ProcessCommand,
     timeout: Duration,
-) -> Option<Result<String, String>> {
+) -> Option<Result<String, CommandError>> {
     let tail = OutputTail::default();
     command.receive_line = tail.record(command.receive_line);
     let program = command.program.clone();
     let (mut process, exit) = match context.run_process(command, timeout).await? {
         Ok(finished) => finished,
-        Err(failure) => return Some(Err(failure.message)),
+        Err(failure) => return Some(Err(CommandError::Spawn(failure))),
     };
     process.signal_group(Signal::KILL);
     process.output_received().await;
     Some(match tail.last_line() {
         _ if exit.success() => Ok(tail.stdout()),
-        line if line.is_empty() => Err(format!("`{program}` {exit}")),
-        line => Err(line),
+        last_line => Err(CommandError::Exited { program, exit, last_line }),
     })
 }

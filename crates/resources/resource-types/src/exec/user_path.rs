@@ -6,8 +6,7 @@
 
 use crate::context::Context;
 use crate::context::process::{Identity, ProcessCommand};
-use crate::exec::short_command;
-use std::fmt;
+use crate::exec::short_command::{self, CommandError};
 use std::path::Path;
 use std::rc::Rc;
 use std::time::Duration;
@@ -18,18 +17,17 @@ pub(crate) struct UserPath<'a> {
     timeout: Duration,
 }
 
-/// Error from accessing a user's path, with a message for the user.
-#[derive(Debug)]
+/// Error from accessing a user's path.
+#[derive(Debug, thiserror::Error)]
 pub(crate) enum PathError {
-    TimedOut(String),
-    Failed(String),
+    #[error("the file system of {path} does not answer")]
+    TimedOut { path: String },
+    #[error("{}", without_program_name(.program, .source))]
+    Failed { program: String, source: CommandError },
 }
 
-impl fmt::Display for PathError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (PathError::TimedOut(why) | PathError::Failed(why)) = self;
-        f.write_str(why)
-    }
+fn without_program_name(program: &str, error: &CommandError) -> String {
+    error.to_string().trim_start_matches(&format!("{program}: ")).to_owned()
 }
 
 impl<'a> UserPath<'a> {
@@ -49,12 +47,12 @@ impl<'a> UserPath<'a> {
             receive_line: Rc::new(|_, _| {}),
             identity: Identity::default(),
         };
-        let timeout_message = format!("the file system of {} does not answer", self.path);
+        let timed_out = PathError::TimedOut { path: self.path.clone() };
         let running = short_command::try_run(self.context, command, self.timeout);
-        match self.context.waiting(timeout_message.clone(), running).await {
+        match self.context.waiting(timed_out.to_string(), running).await {
             Some(Ok(line)) => Ok(line),
-            Some(Err(stderr)) => Err(PathError::Failed(stderr.trim_start_matches(&format!("{program}: ")).to_owned())),
-            None => Err(PathError::TimedOut(timeout_message)),
+            Some(Err(source)) => Err(PathError::Failed { program: program.to_owned(), source }),
+            None => Err(timed_out),
         }
     }
 

@@ -5,6 +5,7 @@
 //! another daemon is only stopped by `stop`.
 
 use super::parameters::parameters;
+use crate::config_error::ConfigError;
 use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Signal, Stream};
 use crate::exec::output_tail::OutputTail;
 use crate::{Call, Context, Failure, ResourceType};
@@ -124,24 +125,22 @@ impl ActionResult {
     }
 }
 
-fn configuration_error(message: String) -> Failure {
-    Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message)
-}
-
 fn timed_out(message: String) -> Failure {
     Failure::new(Win32Code::ERROR_RESOURCE_CALL_TIMED_OUT, message)
 }
 
 impl OcfAgent {
     async fn call(&self, context: &Context, action: Action) -> Result<ActionResult, Failure> {
-        let agent = AgentName::parse(&context.start.type_name).map_err(configuration_error)?;
-        let directory = context.create_resource_directory().map_err(configuration_error)?;
+        let agent = AgentName::parse(&context.start.type_name).map_err(ConfigError::Name)?;
+        let directory = context.create_resource_directory()?;
         let settings = action.variables(context);
         let instance = instance_name(&context.start.resource_name, &context.start.resource.to_string());
         let environment = [
             context.environment(),
             agent_variables(&agent, &instance),
-            parameters(context, &agent, &self.version, settings.timeout).await.map_err(timed_out)?,
+            parameters(context, &agent, &self.version, settings.timeout)
+                .await
+                .map_err(|error| timed_out(error.to_string()))?,
             action_variables(action.name(), &settings),
         ];
         let (tail, exit_reason) = (OutputTail::default(), Rc::<RefCell<Option<String>>>::default());

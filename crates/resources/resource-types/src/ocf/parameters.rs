@@ -15,7 +15,7 @@ pub(super) async fn parameters(
     agent: &AgentName,
     version: &OnceCell<String>,
     timeout: Duration,
-) -> Result<Vec<(String, String)>, String> {
+) -> Result<Vec<(String, String)>, PathError> {
     let properties = context.start.properties.iter().filter(|(name, _)| is_parameter(name));
     let set = properties.map(|(name, value)| (name.clone(), text(value))).filter(|(_, value)| !value.contains('\0'));
     let set: Vec<(String, String)> = set.collect();
@@ -23,8 +23,8 @@ pub(super) async fn parameters(
         match UserPath::new(context, file, timeout).run("cat", &[]).await {
             Ok(read) => drop(version.set(read)),
             // The agent itself reports what is missing.
-            Err(PathError::Failed(_)) => {}
-            Err(PathError::TimedOut(why)) => return Err(why),
+            Err(PathError::Failed { .. }) => {}
+            Err(error @ PathError::TimedOut { .. }) => return Err(error),
         }
     }
     Ok(parameter_variables(set, version.get().map(String::as_str)))

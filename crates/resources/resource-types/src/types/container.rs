@@ -5,12 +5,13 @@
 //! under a cgroup that the host and its guard can kill. That cgroup is unique to the resource and the node's
 //! incarnation. The engine starts the container once and never restarts it.
 
+use crate::config_error::ConfigError;
 use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand};
 use crate::context::system_service::HeldCgroup;
 use crate::exec::command_line::split_command_line;
-use crate::exec::health_check::Health;
+use crate::exec::health_check::{CheckError, Health};
 use crate::exec::output_tail::OutputTail;
-use crate::exec::short_command;
+use crate::exec::short_command::{self, CommandError};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 use resource_schema::types::container::TERMINATE_DELAY;
@@ -50,16 +51,16 @@ struct Container {
 }
 
 impl Container {
-    fn read_properties(&mut self, context: &Context) -> Result<(), String> {
+    fn read_properties(&mut self, context: &Context) -> Result<(), ConfigError> {
         let start = &context.start;
-        let split = |name: &str| match start.text(name).trim() {
+        let split = |property: &'static str| match start.text(property).trim() {
             "" => Ok(Vec::new()),
-            line => split_command_line(line).map_err(|error| format!("{name} cannot be used: {error}")),
+            line => split_command_line(line).map_err(|source| ConfigError::CommandLine { property, source }),
         };
         let (options, command, image) = (split("Options")?, split("Command")?, start.text("Image").trim());
         check_options(&options)?;
         if image.is_empty() || image.starts_with('-') || image.contains(char::is_whitespace) {
-            return Err(format!("Image `{image}` is not a valid image name"));
+            return Err(ConfigError::invalid(format!("Image `{image}` is not a valid image name")));
         }
         self.engine = find_engine(start.text("Engine").trim())?;
         self.name = format!("quorate-{}", start.resource);
@@ -85,7 +86,7 @@ impl Container {
         }
     }
 
-    async fn run_engine(&self, context: &Context, args: &[&str], limit: Duration) -> Result<String, String> {
+    async fn run_engine(&self, context: &Context, args: &[&str], limit: Duration) -> Result<String, CommandError> {
         short_command::run(context, self.command(context, args, Rc::new(|_, _| {})), limit).await
     }
 
@@ -148,7 +149,7 @@ impl Container {
             // Checking the cgroup is cheap, but only the engine knows whether the container is ready or runs in another
             // cgroup.
             let may_run = group.is_populated() || pause == POLL_BACKOFF_MAX;
-            if may_run && self.run_engine(context, &running, COMMAND_TIMEOUT).await.as_deref() == Ok("true") {
+            if may_run && self.run_engine(context, &running, COMMAND_TIMEOUT).await.is_ok_and(|state| state == "true") {
                 break;
             }
             pause = (pause * 2).min(POLL_BACKOFF_MAX);
@@ -166,11 +167,12 @@ impl Container {
     }
 
     /// Runs the command of a health check inside the container.
-    async fn run_check(&self, context: &Context, line: &str, limit: Duration) -> Result<(), String> {
-        let args = split_command_line(line).map_err(|error| error.to_string())?;
+    async fn run_check(&self, context: &Context, line: &str, limit: Duration) -> Result<(), CheckError> {
+        let args = split_command_line(line)?;
         let mut all = vec!["exec", &self.name];
         all.extend(args.iter().map(String::as_str));
-        self.run_engine(context, &all, limit).await.map(drop)
+        self.run_engine(context, &all, limit).await?;
+        Ok(())
     }
 
     /// Stops the container through the engine, which sends the image's stop signal and kills it after TerminateDelay.
@@ -205,8 +207,8 @@ impl Container {
     }
 }
 
-fn failed(message: String) -> Failure {
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
+fn failed(reason: impl ToString) -> Failure {
+    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, reason.to_string())
 }
 
 async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &OutputTail) -> Failure {
@@ -218,24 +220,26 @@ async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &Outpu
 }
 
 /// Returns the named engine, or the first installed one if none is named.
-fn find_engine(named: &str) -> Result<String, String> {
+fn find_engine(named: &str) -> Result<String, ConfigError> {
     let engines: Vec<&str> = ENGINES.into_iter().filter(|engine| named.is_empty() || *engine == named).collect();
     if engines.is_empty() {
-        return Err(format!("Engine must be podman or docker, not `{named}`"));
+        return Err(ConfigError::invalid(format!("Engine must be podman or docker, not `{named}`")));
     }
     let path = std::env::var_os("PATH").unwrap_or_default();
     let is_installed = |engine: &&str| std::env::split_paths(&path).any(|directory| directory.join(engine).is_file());
     let found = engines.iter().copied().find(is_installed);
-    found.map(str::to_owned).ok_or_else(|| format!("this node has no {}", engines.join(" and no ")))
+    found.map(str::to_owned).ok_or_else(|| ConfigError::NotInstalled(engines.join(" and no ")))
 }
 
-fn check_options(options: &[String]) -> Result<(), String> {
+fn check_options(options: &[String]) -> Result<(), ConfigError> {
     for option in options {
         let name = option.split_once('=').map_or(option.as_str(), |(name, _)| name);
         // Several flags may be combined in one argument: -dit.
         let flags = option.strip_prefix('-').filter(|flags| flags.bytes().all(|c| b"ditPq".contains(&c)));
         if RESERVED_OPTIONS.contains(&name) || flags.is_some_and(|flags| flags.contains('d')) {
-            return Err(format!("Options cannot contain {name}: the cluster starts and stops the container"));
+            return Err(ConfigError::invalid(format!(
+                "Options cannot contain {name}: the cluster starts and stops the container"
+            )));
         }
     }
     Ok(())
@@ -243,10 +247,7 @@ fn check_options(options: &[String]) -> Result<(), String> {
 
 impl ResourceType for Container {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(async {
-            self.read_properties(context)
-                .map_err(|why| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))
-        })
+        Box::pin(async { self.read_properties(context).map_err(Failure::from) })
     }
 
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
@@ -304,7 +305,7 @@ mod tests {
     fn reserved_options_are_rejected() {
         let check = |line: &str| check_options(&split_command_line(line).unwrap());
         for good in ["--publish 80:80 -v /srv:/data", "-e d=1", "-it", "--env-file /x", "-P -p 1:1"] {
-            assert_eq!(check(good), Ok(()), "{good}");
+            assert!(check(good).is_ok(), "{good}");
         }
         for bad in ["-d", "-itd", "--detach=true", "--restart always", "--restart=always", "-p 1:1 --name web", "--rm"]
         {

@@ -3,9 +3,10 @@
 //! The cluster database records which replica may be used, and `quorate drbd` enforces that. Stopping a resource does
 //! not need the cluster.
 
+use crate::config_error::ConfigError;
 use crate::context::disk::DiskSpec;
 use crate::context::process::{LineReceiver, ProcessCommand, Stream};
-use crate::exec::short_command;
+use crate::exec::short_command::{self, CommandError};
 use crate::mount_properties;
 use crate::{Call, Context, Failure, Identity, ResourceType};
 use model::Win32Code;
@@ -37,7 +38,7 @@ struct Drbd {
 /// Reads the name of the DRBD resource and the mounts from the properties.
 fn read(context: &Context) -> Result<(&str, DiskSpec), Failure> {
     let start = &context.start;
-    let read = || {
+    let read = || -> Result<_, ConfigError> {
         let resource = start.text(DRBD_RESOURCE).trim();
         check_name(resource)?;
         let spec = DiskSpec {
@@ -50,24 +51,29 @@ fn read(context: &Context) -> Result<(&str, DiskSpec), Failure> {
         };
         Ok((resource, spec))
     };
-    read().map_err(|why: String| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))
+    read().map_err(Failure::from)
 }
 
 /// Validates the resource name, which is used as a command argument and in a path.
-fn check_name(resource: &str) -> Result<(), String> {
+fn check_name(resource: &str) -> Result<(), ConfigError> {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
     match resource {
-        "" => Err("DrbdResource is not set: `drbdadm status` lists the DRBD resources".to_owned()),
+        "" => Err(ConfigError::invalid("DrbdResource is not set: `drbdadm status` lists the DRBD resources")),
         // drbdadm interprets this as every resource.
-        "all" => Err("DrbdResource must name one resource, not all".to_owned()),
-        _ if resource.starts_with(['-', '.']) || !resource.chars().all(is_allowed) => {
-            Err(format!("DrbdResource: `{}` is not a valid DRBD resource name", model::name::shorten(resource)))
-        }
+        "all" => Err(ConfigError::invalid("DrbdResource must name one resource, not all")),
+        _ if resource.starts_with(['-', '.']) || !resource.chars().all(is_allowed) => Err(ConfigError::invalid(
+            format!("DrbdResource: `{}` is not a valid DRBD resource name", model::name::shorten(resource)),
+        )),
         _ => Ok(()),
     }
 }
 
-async fn run(context: &Context, program: &str, args: &[&str], receive_line: LineReceiver) -> Result<String, String> {
+async fn run(
+    context: &Context,
+    program: &str,
+    args: &[&str],
+    receive_line: LineReceiver,
+) -> Result<String, CommandError> {
     let command = ProcessCommand {
         program: program.to_owned(),
         arguments: args.iter().map(|arg| (*arg).to_owned()).collect(),
@@ -79,7 +85,25 @@ async fn run(context: &Context, program: &str, args: &[&str], receive_line: Line
     short_command::run(context, command, COMMAND_TIMEOUT).await
 }
 
-async fn drbdadm(context: &Context, args: &[&str]) -> Result<String, String> {
+/// Error from `drbdadm`.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", if self.reason.is_empty() { self.source.to_string() } else { self.reason.clone() })]
+struct DrbdadmError {
+    /// The last meaningful line of stderr; empty if there was none.
+    reason: String,
+    source: CommandError,
+}
+
+/// Error from finding out whether a resource is primary.
+#[derive(Debug, thiserror::Error)]
+enum RoleError {
+    #[error(transparent)]
+    Command(#[from] CommandError),
+    #[error("the list of drbdsetup is incomplete")]
+    IncompleteList,
+}
+
+async fn drbdadm(context: &Context, args: &[&str]) -> Result<String, DrbdadmError> {
     let stderr = Rc::new(RefCell::new(String::new()));
     let sink = Rc::clone(&stderr);
     let receive_line: LineReceiver = Rc::new(move |stream, line| {
@@ -89,12 +113,12 @@ async fn drbdadm(context: &Context, args: &[&str]) -> Result<String, String> {
         }
     });
     let result = run(context, "drbdadm", args, receive_line).await;
-    result.map_err(|why| if stderr.borrow().is_empty() { why } else { stderr.borrow().clone() })
+    result.map_err(|source| DrbdadmError { reason: stderr.take(), source })
 }
 
 /// Returns true if the resource is primary on this node. An error from `drbdadm` proves nothing, because it also fails
 /// for a running resource, for example while its file is being edited. In that case this queries the kernel.
-async fn is_primary(context: &Context, resource: &str) -> Result<bool, String> {
+async fn is_primary(context: &Context, resource: &str) -> Result<bool, RoleError> {
     match drbdadm(context, &["role", resource]).await {
         Ok(role) if role.starts_with("Primary") => return Ok(true),
         Ok(role) if role.starts_with("Secondary") => return Ok(false),
@@ -105,7 +129,7 @@ async fn is_primary(context: &Context, resource: &str) -> Result<bool, String> {
     let sink = Rc::clone(&lines);
     let receive_line: LineReceiver = Rc::new(move |_, line| sink.borrow_mut().push(line.to_owned()));
     run(context, "drbdsetup", &["events2", "--now", "all"], receive_line).await?;
-    is_listed_as_primary(&lines.take(), resource).ok_or_else(|| "the list of drbdsetup is incomplete".to_owned())
+    is_listed_as_primary(&lines.take(), resource).ok_or(RoleError::IncompleteList)
 }
 
 /// Parses the output of `drbdsetup events2 --now`. Returns `None` if its final line is missing.
@@ -125,8 +149,8 @@ async fn quorate_drbd(context: &Context, verb: &str, resource: &str) -> Result<(
     }
 }
 
-fn failed(why: String) -> Failure {
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, why)
+fn failed(reason: impl ToString) -> Failure {
+    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, reason.to_string())
 }
 
 impl Drbd {
@@ -274,7 +298,7 @@ mod tests {
 
     #[test]
     fn name_must_not_be_an_option_or_path() {
-        assert_eq!(check_name("data-1_a.b"), Ok(()));
+        assert!(check_name("data-1_a.b").is_ok());
         for bad in ["", "all", "--force", "a/0", "..", "a b", "a\nb", "$x"] {
             assert!(check_name(bad).is_err(), "{bad}");
         }

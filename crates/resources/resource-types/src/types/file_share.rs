@@ -3,6 +3,7 @@
 pub(crate) mod nfs;
 pub(crate) mod smb;
 
+use crate::config_error::ConfigError;
 use crate::context::shared_program::SharedProgram;
 use crate::exec::user_path::{PathError, UserPath};
 use crate::{Call, Context, Failure, ResourceType};
@@ -34,23 +35,22 @@ enum Share {
 impl Share {
     fn read(context: &Context) -> Result<Share, Failure> {
         let start = &context.start;
-        let invalid = |why: String| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why);
         match start.text(FILE_SHARE_PROTOCOL).trim() {
-            protocol if is_nfs(protocol) => Export::read(start).map(Share::Nfs).map_err(invalid),
+            protocol if is_nfs(protocol) => Export::read(start).map(Share::Nfs).map_err(Failure::from),
             protocol if protocol.is_empty() || protocol.eq_ignore_ascii_case("smb") => {
-                SmbShare::read(context).map(Share::Smb).map_err(invalid)
+                SmbShare::read(context).map(Share::Smb).map_err(Failure::from)
             }
-            protocol => Err(invalid(format!("Protocol must be SMB or NFS, not `{protocol}`"))),
+            protocol => Err(ConfigError::invalid(format!("Protocol must be SMB or NFS, not `{protocol}`")).into()),
         }
     }
 }
 
 /// Returns the shared directory, which must be an absolute path without control characters.
-pub(crate) fn shared_path(start: &Start) -> Result<&str, String> {
+pub(crate) fn shared_path(start: &Start) -> Result<&str, ConfigError> {
     let path = start.text(PATH).trim();
     match path.starts_with('/') && !path.contains(char::is_control) {
         true => Ok(path),
-        false => Err(format!("Path is `{path}`, but has to begin with /")),
+        false => Err(ConfigError::invalid(format!("Path is `{path}`, but has to begin with /"))),
     }
 }
 
@@ -58,8 +58,8 @@ async fn check_directory(context: &Context) -> Result<(), Failure> {
     let path = context.start.text(PATH).trim();
     let why = match UserPath::new(context, path, CHECK_TIMEOUT).run("test", &["-d"]).await {
         Ok(_) => return Ok(()),
-        Err(PathError::Failed(_)) => format!("{path} is not a directory on this node"),
-        Err(PathError::TimedOut(why)) => why,
+        Err(PathError::Failed { .. }) => format!("{path} is not a directory on this node"),
+        Err(error @ PathError::TimedOut { .. }) => error.to_string(),
     };
     Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, why))
 }

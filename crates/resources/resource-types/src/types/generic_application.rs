@@ -2,8 +2,9 @@
 //! passes its health check, if it has one. It fails when it exits (properties, Generic Application;
 //! docs/applications.md).
 
+use crate::config_error::ConfigError;
 use crate::context::process::{Exit, Process, Signal};
-use crate::exec::health_check::Health;
+use crate::exec::health_check::{CheckError, Health};
 use crate::exec::output_tail::OutputTail;
 use crate::exec::process_settings::ProcessSettings;
 use crate::exec::short_command;
@@ -29,18 +30,17 @@ struct GenericApplication {
 }
 
 impl GenericApplication {
-    fn read_properties(&mut self, context: &Context) -> Result<(), String> {
+    fn read_properties(&mut self, context: &Context) -> Result<(), ConfigError> {
         let start = &context.start;
         self.settings = ProcessSettings::read(context)?;
         let argv = self.settings.argv(start.text("CommandLine"));
-        self.argv = argv.map_err(|why| format!("CommandLine cannot be used: {why}"))?;
+        self.argv = argv.map_err(|source| ConfigError::CommandLine { property: "CommandLine", source })?;
         self.health = Health::read(start)?;
         self.stop_signal = match start.text(STOP_SIGNAL) {
             "" => None,
-            text => Some(
-                Signal::parse(text)
-                    .ok_or_else(|| format!("StopSignal `{text}` is not a signal that stops a program"))?,
-            ),
+            text => Some(Signal::parse(text).ok_or_else(|| {
+                ConfigError::invalid(format!("StopSignal `{text}` is not a signal that stops a program"))
+            })?),
         };
         Ok(())
     }
@@ -96,9 +96,15 @@ impl GenericApplication {
 }
 
 /// Runs the command of a health check with the application's own settings.
-async fn run_check(context: &Context, settings: &ProcessSettings, line: &str, limit: Duration) -> Result<(), String> {
+async fn run_check(
+    context: &Context,
+    settings: &ProcessSettings,
+    line: &str,
+    limit: Duration,
+) -> Result<(), CheckError> {
     let argv = settings.argv(line)?;
-    short_command::run(context, settings.command(&argv, Rc::new(|_, _| {})), limit).await.map(drop)
+    short_command::run(context, settings.command(&argv, Rc::new(|_, _| {})), limit).await?;
+    Ok(())
 }
 
 /// Builds the failure for an application that has exited, including its last line of output.
@@ -120,10 +126,7 @@ async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &Outpu
 
 impl ResourceType for GenericApplication {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(async {
-            self.read_properties(context)
-                .map_err(|why| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))
-        })
+        Box::pin(async { self.read_properties(context).map_err(Failure::from) })
     }
 
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {

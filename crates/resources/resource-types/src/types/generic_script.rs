@@ -47,9 +47,7 @@ impl GenericScript {
                 "ScriptFilepath is empty: it has to name an executable",
             ));
         }
-        let directory = context
-            .create_resource_directory()
-            .map_err(|why| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))?;
+        let directory = context.create_resource_directory()?;
         let (tail, locked) = (OutputTail::default(), Rc::new(Cell::new(None)));
         let lines = capture_lock(context.log_lines_as_progress(), Rc::clone(&locked));
         let command = ProcessCommand {

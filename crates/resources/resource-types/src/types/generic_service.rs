@@ -1,6 +1,7 @@
 //! `Generic Service`: a systemd service. It is online while systemd reports it as running, and fails when it exits by
 //! itself. While the resource exists, only the cluster can start the service, on every node.
 
+use crate::config_error::ConfigError;
 use crate::context::system_service::{RunningService, ServiceSpec};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
@@ -39,8 +40,7 @@ impl GenericService {
 impl ResourceType for GenericService {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            check_service_name(context.start.text(SERVICE_NAME))
-                .map_err(|why| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))
+            check_service_name(context.start.text(SERVICE_NAME)).map_err(|error| ConfigError::Name(error).into())
         })
     }
 

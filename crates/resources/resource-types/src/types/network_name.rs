@@ -73,8 +73,27 @@ fn primary_name(start: &Start) -> &str {
     }
 }
 
-/// Returns the records to register, or a status text that explains why there are none.
-fn spec(start: &Start, name: &str, backend: &NameBackend, served: Vec<IpAddr>) -> Result<DnsRecordSpec, String> {
+/// The reason why a name has no records to register. Its text is the status of the resource.
+#[derive(PartialEq, Eq, Debug, thiserror::Error)]
+enum NoRecords {
+    #[error("")]
+    NothingToReport,
+    #[error("it has no name yet")]
+    Unnamed,
+    #[error("{0} is registered nowhere: quorate network dns set --help")]
+    NoBackend(String),
+    #[error("{0} depends on no address, so it is registered nowhere")]
+    NoProvider(String),
+    #[error("{0} waits for an address that is online")]
+    NoAddressOnline(String),
+    #[error("{0} is in /etc/hosts of the nodes")]
+    HostsFile(String),
+    #[error("{name} is not registered in the DNS: {reason}")]
+    UnusableServer { name: String, reason: String },
+}
+
+/// Returns the records to register.
+fn spec(start: &Start, name: &str, backend: &NameBackend, served: Vec<IpAddr>) -> Result<DnsRecordSpec, NoRecords> {
     let all = providers(start);
     let mut addresses = served;
     if start.dword(ALL_ADDRESSES, 0) == 1 {
@@ -83,15 +102,17 @@ fn spec(start: &Start, name: &str, backend: &NameBackend, served: Vec<IpAddr>) -
     addresses.sort();
     addresses.dedup();
     let (zone, settings) = match backend {
-        NameBackend::Unknown => return Err(String::new()),
+        NameBackend::Unknown => return Err(NoRecords::NothingToReport),
         // Clients do not expect to resolve such a name, so report nothing.
-        NameBackend::Nowhere if all.is_empty() || name.is_empty() => return Err(String::new()),
-        NameBackend::Nowhere => return Err(format!("{name} is registered nowhere: quorate network dns set --help")),
-        _ if name.is_empty() => return Err("it has no name yet".to_owned()),
-        _ if all.is_empty() => return Err(format!("{name} depends on no address, so it is registered nowhere")),
-        _ if addresses.is_empty() => return Err(format!("{name} waits for an address that is online")),
-        NameBackend::HostsFile => return Err(format!("{name} is in /etc/hosts of the nodes")),
-        NameBackend::Unusable(why) => return Err(format!("{name} is not registered in the DNS: {why}")),
+        NameBackend::Nowhere if all.is_empty() || name.is_empty() => return Err(NoRecords::NothingToReport),
+        NameBackend::Nowhere => return Err(NoRecords::NoBackend(name.to_owned())),
+        _ if name.is_empty() => return Err(NoRecords::Unnamed),
+        _ if all.is_empty() => return Err(NoRecords::NoProvider(name.to_owned())),
+        _ if addresses.is_empty() => return Err(NoRecords::NoAddressOnline(name.to_owned())),
+        NameBackend::HostsFile => return Err(NoRecords::HostsFile(name.to_owned())),
+        NameBackend::Unusable(why) => {
+            return Err(NoRecords::UnusableServer { name: name.to_owned(), reason: why.clone() });
+        }
         NameBackend::Zone { zone, settings } => (zone, *settings),
     };
     // A name that contains a dot is already fully qualified.
@@ -107,7 +128,7 @@ fn spec(start: &Start, name: &str, backend: &NameBackend, served: Vec<IpAddr>) -
 }
 
 /// Returns the configured inputs of a registration, independent of which addresses are online. Used to detect changes.
-fn settings(start: &Start) -> (Result<DnsRecordSpec, String>, Vec<Provider>) {
+fn settings(start: &Start) -> (Result<DnsRecordSpec, NoRecords>, Vec<Provider>) {
     let backend = NameBackend::Zone { zone: String::new(), settings: 0 };
     (spec(start, "name", &backend, vec![Ipv4Addr::UNSPECIFIED.into()]), providers(start))
 }
@@ -145,7 +166,7 @@ fn registration_status(spec: &DnsRecordSpec, result: &Registration) -> StatusUpd
 }
 
 impl NetworkName {
-    fn current_spec(&self, context: &Context) -> Result<DnsRecordSpec, String> {
+    fn current_spec(&self, context: &Context) -> Result<DnsRecordSpec, NoRecords> {
         let ids: Vec<ResourceId> = providers(&context.start).into_iter().map(|(id, _)| id).collect();
         let names = context.names();
         spec(&context.start, &self.name, &names.backend(), names.served(&ids))
@@ -157,7 +178,8 @@ impl NetworkName {
             let changes = context.names().change_count();
             let wait = match self.current_spec(context) {
                 Ok(spec) => self.register(context, spec).await,
-                Err(why) => {
+                Err(reason) => {
+                    let why = reason.to_string();
                     self.last = None;
                     // Having no backend is reported by `online`. Repeat it here only to replace a different status.
                     let should_report =
@@ -203,7 +225,8 @@ impl ResourceType for NetworkName {
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             // The result of the registration is reported later, when it is known.
-            self.reported_status = self.current_spec(context).err().unwrap_or_default();
+            self.reported_status =
+                self.current_spec(context).err().map(|reason| reason.to_string()).unwrap_or_default();
             context.set_status(&self.reported_status);
             Ok(())
         })
@@ -289,7 +312,7 @@ mod tests {
         (ADDRESS_PROVIDERS, Value::MultiSz(vec![format!("{ADDRESS} 10.0.0.80"), format!("{other} 10.0.1.80")]))
     }
 
-    fn names_and_addresses(properties: &[(&str, Value)], served: &[&str]) -> Result<(String, String), String> {
+    fn names_and_addresses(properties: &[(&str, Value)], served: &[&str]) -> Result<(String, String), NoRecords> {
         let (start, backend) = (start(properties), NameBackend::Zone { zone: "example.org".to_owned(), settings: 1 });
         let served = served.iter().map(|address| address.parse().unwrap()).collect();
         let order = spec(&start, primary_name(&start), &backend, served)?;
@@ -306,9 +329,12 @@ mod tests {
             names_and_addresses(&[name.clone(), two_addresses(), (ALL_ADDRESSES, Value::Dword(1))], &["10.0.0.80"]);
         assert_eq!(all, Ok(("SHOP.example.org".into(), "10.0.0.80 10.0.1.80".into())));
         assert!(
-            names_and_addresses(&[name.clone(), two_addresses()], &[]).unwrap_err().contains("waits for an address")
+            names_and_addresses(&[name.clone(), two_addresses()], &[])
+                .unwrap_err()
+                .to_string()
+                .contains("waits for an address")
         );
-        assert!(names_and_addresses(&[name], &[]).unwrap_err().contains("depends on no address"));
+        assert!(names_and_addresses(&[name], &[]).unwrap_err().to_string().contains("depends on no address"));
     }
 
     #[test]
@@ -323,17 +349,18 @@ mod tests {
             names(&[(NAME, text("shop.example.org")), aliases]),
             Ok("shop.example.org www.example.org app.example.org".into())
         );
-        assert_eq!(names(&[]), Err("it has no name yet".into()));
+        assert_eq!(names(&[]), Err(NoRecords::Unnamed));
     }
 
     #[test]
     fn unregistered_name_reports_reason() {
         let start = start(&[(NAME, text("shop")), two_addresses()]);
-        let why = |backend: NameBackend| spec(&start, "shop", &backend, vec![[10, 0, 0, 80].into()]).unwrap_err();
+        let why =
+            |backend: NameBackend| spec(&start, "shop", &backend, vec![[10, 0, 0, 80].into()]).unwrap_err().to_string();
         assert_eq!(why(NameBackend::Unknown), "");
         assert!(why(NameBackend::Nowhere).contains("quorate network dns set"));
         let alone = super::spec(&self::start(&[]), "shop", &NameBackend::Nowhere, Vec::new());
-        assert_eq!(alone, Err(String::new()), "clients do not expect to find it");
+        assert_eq!(alone, Err(NoRecords::NothingToReport), "clients do not expect to find it");
         assert_eq!(why(NameBackend::HostsFile), "shop is in /etc/hosts of the nodes");
         assert!(why(NameBackend::Unusable("its key is gone".into())).ends_with("its key is gone"));
     }

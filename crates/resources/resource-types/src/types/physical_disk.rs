@@ -10,6 +10,7 @@
 
 pub(crate) mod shared_volume;
 
+use crate::config_error::ConfigError;
 use crate::context::disk::volume_directory;
 use crate::context::disk::{DiskSpec, MountSpec, Reservation};
 use crate::mount_properties;
@@ -39,7 +40,7 @@ fn read_spec(context: &Context) -> Result<DiskSpec, Failure> {
     let read = || {
         let id = start.text(DISK_ID).trim();
         if id.is_empty() {
-            return Err("DiskId is not set: `quorate disk list` shows the disks".to_owned());
+            return Err(ConfigError::invalid("DiskId is not set: `quorate disk list` shows the disks"));
         }
         let is_witness = start.dword(WITNESS_DISK, 0) == 1;
         let mounts = match is_shared(context) {
@@ -48,7 +49,9 @@ fn read_spec(context: &Context) -> Result<DiskSpec, Failure> {
             false => mount_properties::mounts(start.list(MOUNT_POINTS))?,
         };
         if is_shared(context) && start.dword(USE_RESERVATIONS, 1) == 0 {
-            return Err("a shared volume has to be on a disk that supports reservations (UseReservations)".to_owned());
+            return Err(ConfigError::invalid(
+                "a shared volume has to be on a disk that supports reservations (UseReservations)",
+            ));
         }
         Ok(DiskSpec {
             id: id.to_owned(),
@@ -63,7 +66,7 @@ fn read_spec(context: &Context) -> Result<DiskSpec, Failure> {
             witness_owner: is_witness.then(|| start.group.to_string()),
         })
     };
-    read().map_err(|why| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))
+    read().map_err(Failure::from)
 }
 
 fn volume_mount(context: &Context) -> MountSpec {

@@ -8,10 +8,11 @@
 pub(crate) mod disk_fencing;
 pub mod disk_image;
 
+use crate::config_error::ConfigError;
 use crate::context::disk::DiskSpec;
 use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Stream};
 use crate::exec::command_line::split_command_line;
-use crate::exec::health_check::Health;
+use crate::exec::health_check::{CheckError, Health};
 use crate::exec::output_tail::OutputTail;
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command;
@@ -21,6 +22,7 @@ use disk_image::read_format;
 use model::Win32Code;
 use resource_schema::Start;
 use resource_schema::types::virtual_machine::{IMAGE, TERMINATE_DELAY};
+use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
@@ -68,10 +70,10 @@ struct VirtualMachine {
 }
 
 impl VirtualMachine {
-    async fn read_properties(&mut self, context: &Context) -> Result<(), String> {
+    async fn read_properties(&mut self, context: &Context) -> Result<(), ConfigError> {
         let name = format!("qemu-system-{}", std::env::consts::ARCH);
         let red_hat = || Some(PathBuf::from(RED_HAT_PROGRAM)).filter(|program| program.is_file());
-        self.program = find_program(&name).or_else(red_hat).ok_or_else(|| format!("this node has no {name}"))?;
+        self.program = find_program(&name).or_else(red_hat).ok_or(ConfigError::NotInstalled(name))?;
         self.directory = context.create_resource_directory()?;
         let format = read_format(context, context.start.text(IMAGE).trim()).await?;
         self.disk = disk_to_reserve(context).await?;
@@ -91,14 +93,16 @@ impl VirtualMachine {
         }
     }
 
-    async fn run_check(&self, context: &Context, line: &str, timeout: Duration) -> Result<(), String> {
+    async fn run_check(&self, context: &Context, line: &str, timeout: Duration) -> Result<(), CheckError> {
         if line == GUEST_AGENT {
             let socket = self.directory.join(AGENT);
-            return context.probes().qmp_command(&socket, &[r#"{"execute":"guest-ping"}"#], timeout).await.map(drop);
+            context.probes().qmp_command(&socket, &[r#"{"execute":"guest-ping"}"#], timeout).await?;
+            return Ok(());
         }
-        let argv = split_command_line(line).map_err(|error| error.to_string())?;
+        let argv = split_command_line(line)?;
         let command = self.command(&argv[0], &argv[1..], Rc::new(|_, _| {}));
-        short_command::run(context, command, timeout).await.map(drop)
+        short_command::run(context, command, timeout).await?;
+        Ok(())
     }
 
     async fn start(&mut self, context: &Context, extra_args: &[&str]) -> Result<Box<dyn Process>, Failure> {
@@ -137,13 +141,16 @@ impl VirtualMachine {
     /// Resumes the guest after its memory has arrived and the source has exited.
     async fn resume(&self, context: &Context) -> Result<(), Failure> {
         let socket = self.directory.join(MONITOR);
-        let resumed = match context.probes().qmp_command(&socket, &STATUS, MONITOR_TIMEOUT).await {
-            Ok(status) if !has_status(&status, "paused") => Err(format!("its memory is incomplete: {status}")),
-            Ok(_) => context.probes().qmp_command(&socket, &RESUME, MONITOR_TIMEOUT).await.map(drop),
-            Err(why) => Err(why),
+        let failed = |why: &dyn Display| {
+            let message = format!("the machine was migrated from another node but cannot resume: {why}");
+            Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
         };
-        let failed = |why| format!("the machine was migrated from another node but cannot resume: {why}");
-        resumed.map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, failed(why)))
+        let status =
+            context.probes().qmp_command(&socket, &STATUS, MONITOR_TIMEOUT).await.map_err(|error| failed(&error))?;
+        if !has_status(&status, "paused") {
+            return Err(failed(&format!("its memory is incomplete: {status}")));
+        }
+        context.probes().qmp_command(&socket, &RESUME, MONITOR_TIMEOUT).await.map(drop).map_err(|error| failed(&error))
     }
 
     /// Returns true if the migration to another node has completed. QEMU knows: it pauses the guest for the last step,
@@ -208,7 +215,7 @@ async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &Outpu
     Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
 }
 
-fn arguments(start: &Start, directory: &Path, format: &str, cache: &str) -> Result<Vec<String>, String> {
+fn arguments(start: &Start, directory: &Path, format: &str, cache: &str) -> Result<Vec<String>, ConfigError> {
     // QEMU treats a single comma as an option separator.
     let quoted = |path: &Path| path.display().to_string().replace(',', ",,");
     let machine = if std::env::consts::ARCH == "x86_64" { "q35" } else { "virt" };
@@ -241,18 +248,16 @@ fn arguments(start: &Start, directory: &Path, format: &str, cache: &str) -> Resu
     let mut arguments: Vec<String> = pairs.into_iter().flat_map(|(name, value)| [name.to_owned(), value]).collect();
     match start.text("Options").trim() {
         "" => {}
-        line => arguments.extend(split_command_line(line).map_err(|why| format!("Options cannot be used: {why}"))?),
+        line => arguments.extend(
+            split_command_line(line).map_err(|source| ConfigError::CommandLine { property: "Options", source })?,
+        ),
     }
     Ok(arguments)
 }
 
 impl ResourceType for VirtualMachine {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(async {
-            self.read_properties(context)
-                .await
-                .map_err(|why| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))
-        })
+        Box::pin(async { self.read_properties(context).await.map_err(Failure::from) })
     }
 
     fn receive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {

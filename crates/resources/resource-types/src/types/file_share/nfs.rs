@@ -5,6 +5,7 @@
 //! export gets an error instead of waiting.
 
 use super::shared_path;
+use crate::config_error::ConfigError;
 use crate::context::process::{Identity, ProcessCommand, Stream};
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command;
@@ -33,22 +34,21 @@ pub(crate) struct Export {
 
 impl Export {
     /// Reads and validates the properties. Has no side effects.
-    pub(crate) fn read(start: &Start) -> Result<Export, String> {
+    pub(crate) fn read(start: &Start) -> Result<Export, ConfigError> {
         let path = shared_path(start)?.trim_end_matches('/').to_owned();
         if path.is_empty() || path.contains(char::is_whitespace) {
-            return Err(format!(
+            return Err(ConfigError::invalid(format!(
                 "Path `{path}` cannot be exported: NFS needs a directory below / with no spaces in its path"
-            ));
+            )));
         }
         let clients: Vec<String> = start.list(CLIENTS).iter().map(|client| client.trim().to_owned()).collect();
         if clients.is_empty() {
-            return Err(
-                "Clients has to say who may use it, such as 10.0.0.0/24, because NFS does not ask for a password"
-                    .into(),
-            );
+            return Err(ConfigError::invalid(
+                "Clients has to say who may use it, such as 10.0.0.0/24, because NFS does not ask for a password",
+            ));
         }
         if let Some(bad) = clients.iter().find(|client| client.is_empty() || client.contains(char::is_whitespace)) {
-            return Err(format!("Clients contains `{bad}`, which is not a valid client"));
+            return Err(ConfigError::invalid(format!("Clients contains `{bad}`, which is not a valid client")));
         }
         let access = if start.dword(READ_ONLY, 0) == 1 { "ro" } else { "rw" };
         let mut options = format!("{access},sync,no_subtree_check,fsid={}", start.resource);
@@ -115,7 +115,7 @@ async fn exportfs(context: &Context, arguments: &[&str]) -> Result<(), Failure> 
         identity: Identity::default(),
     };
     let outcome = short_command::run(context, command, COMMAND_TIMEOUT).await;
-    outcome.map(drop).map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, why))
+    outcome.map(drop).map_err(|error| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, error.to_string()))
 }
 
 /// Formats a `client:path` argument for `exportfs`. An IPv6 address goes in brackets, with its prefix length outside

@@ -3,12 +3,13 @@
 //! machine.
 
 use super::shared_path;
-use crate::context::probe::ProbeTarget;
+use crate::config_error::ConfigError;
+use crate::context::probe::{ProbeError, ProbeTarget};
 use crate::context::process::{Exit, Identity, ProcessCommand, Stream};
 use crate::context::shared_program::{SharedProgram, SharedProgramSpec};
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command;
-use crate::exec::user_path::UserPath;
+use crate::exec::user_path::{PathError, UserPath};
 use crate::{Context, Failure};
 use model::{Win32Code, limit};
 use resource_schema::Start;
@@ -62,22 +63,21 @@ pub(crate) struct SmbShare {
 
 impl SmbShare {
     /// Reads and validates the properties. Has no side effects.
-    pub(crate) fn read(context: &Context) -> Result<SmbShare, String> {
+    pub(crate) fn read(context: &Context) -> Result<SmbShare, ConfigError> {
         let start = &context.start;
         let name = start.text(SHARE_NAME).trim().to_owned();
         check_share_name(&name)?;
-        let address = |text: &String| {
-            text.trim().parse().map_err(|_| format!("Addresses contains `{text}`, which is not an IP address"))
-        };
+        let address =
+            |text: &String| text.trim().parse().map_err(|source| ConfigError::Address { text: text.clone(), source });
         let addresses: Vec<IpAddr> = start.list(FILE_SHARE_ADDRESSES).iter().map(address).collect::<Result<_, _>>()?;
         if addresses.is_empty() {
-            return Err("its group has no IP Address through which clients could reach it".into());
+            return Err(ConfigError::invalid("its group has no IP Address through which clients could reach it"));
         }
         let directory = context.node.state_dir.join("file-servers").join(start.group.to_string());
         let state = match start.text(STATE_DIRECTORY).trim() {
             "" => directory.clone(),
             given if given.starts_with('/') => PathBuf::from(given),
-            given => return Err(format!("StateDirectory is `{given}`, but has to begin with /")),
+            given => return Err(ConfigError::invalid(format!("StateDirectory is `{given}`, but has to begin with /"))),
         };
         let server_name = match start.text(FILE_SHARE_SERVER).trim() {
             "" => net_bios_name(&start.group_name),
@@ -151,16 +151,17 @@ impl SmbShare {
     }
 
     /// Succeeds if the server accepts connections on any of its addresses. The others may belong to other subnets.
-    async fn probe(&self, context: &Context) -> Result<(), String> {
-        let mut last_error = String::new();
+    async fn probe(&self, context: &Context) -> Result<(), ProbeError> {
+        // `read` has made sure that there is an address.
+        let mut result = Ok(());
         for address in &self.addresses {
             let target = ProbeTarget { host: address.to_string(), port: PORT, path: None };
-            match context.probes().probe(&target, PROBE_TIMEOUT).await {
-                Ok(()) => return Ok(()),
-                Err(why) => last_error = why,
+            result = context.probes().probe(&target, PROBE_TIMEOUT).await;
+            if result.is_ok() {
+                break;
             }
         }
-        Err(last_error)
+        result
     }
 
     pub(crate) async fn check(&self, context: &Context) -> Result<(), Failure> {
@@ -190,11 +191,11 @@ impl SmbShare {
         }
     }
 
-    async fn create_directories(&self, context: &Context) -> Result<(), String> {
+    async fn create_directories(&self, context: &Context) -> Result<(), PathError> {
         let databases = DIRECTORIES.map(|(_, name, mode)| (self.state.join(name), mode));
         for (directory, mode) in [(self.directory.clone(), 0o755)].into_iter().chain(databases) {
             let directory = UserPath::new(context, directory, context.start.call_timeout());
-            directory.run("mkdir", &["-p", "-m", &format!("{mode:o}")]).await.map_err(|error| error.to_string())?;
+            directory.run("mkdir", &["-p", "-m", &format!("{mode:o}")]).await?;
         }
         Ok(())
     }
@@ -244,8 +245,8 @@ pub(crate) fn exit_failure(exit: Exit) -> Failure {
     failed(format!("smbd {exit}; quorate resource log shows its output"))
 }
 
-fn failed(message: String) -> Failure {
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
+fn failed(reason: impl ToString) -> Failure {
+    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, reason.to_string())
 }
 
 /// Derives a NetBIOS name of at most 15 letters, digits and hyphens.
@@ -260,16 +261,18 @@ fn net_bios_name(name: &str) -> String {
 
 /// Returns the share's path, which must not contain `%`: Samba would expand `%U` and similar variables and serve a
 /// different directory.
-fn literal_path(start: &Start) -> Result<&str, String> {
+fn literal_path(start: &Start) -> Result<&str, ConfigError> {
     let path = shared_path(start)?;
     match path.contains('%') {
         false => Ok(path),
-        true => Err(format!("Path is `{path}`, but Samba cannot serve a directory with a % in its path")),
+        true => Err(ConfigError::invalid(format!(
+            "Path is `{path}`, but Samba cannot serve a directory with a % in its path"
+        ))),
     }
 }
 
 /// Returns the share's section of the configuration.
-fn section(name: &str, start: &Start) -> Result<String, String> {
+fn section(name: &str, start: &Start) -> Result<String, ConfigError> {
     let yes_or_no = |yes: bool| if yes { "yes" } else { "no" };
     let flags = start.dword(SHARE_FLAGS, 0);
     let caching = match flags & CACHING {
@@ -302,17 +305,19 @@ fn section(name: &str, start: &Start) -> Result<String, String> {
         match option.contains('=') && !option.trim_start().starts_with('[') {
             true => lines.push(option.trim().to_owned()),
             false => {
-                return Err(format!(
+                return Err(ConfigError::invalid(format!(
                     "Options contains `{option}`, which is not NAME = VALUE; type a comma in a value as \\,"
-                ));
+                )));
             }
         }
     }
     if let Some(line) = lines.iter().find(|line| line.contains(char::is_control)) {
-        return Err(format!("`{}` has to be one line", line.escape_debug()));
+        return Err(ConfigError::invalid(format!("`{}` has to be one line", line.escape_debug())));
     }
     if let Some(line) = lines.iter().find(|line| line.trim_end().ends_with('\\')) {
-        return Err(format!("`{line}` cannot end with a backslash: Samba would treat the next setting as part of it"));
+        return Err(ConfigError::invalid(format!(
+            "`{line}` cannot end with a backslash: Samba would treat the next setting as part of it"
+        )));
     }
     Ok(format!("\n[{name}]\n\t{}\n", lines.join("\n\t")))
 }

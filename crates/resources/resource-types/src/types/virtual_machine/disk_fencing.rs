@@ -4,6 +4,7 @@
 //! then, for as long as the path to the device is down. The machine therefore reserves a device just as a Physical Disk
 //! does (leases 25).
 
+use crate::config_error::ConfigError;
 use crate::context::Context;
 use crate::context::disk::{DiskSpec, FileSystemCheck, Reservation};
 use crate::exec::user_path::{PathError, UserPath};
@@ -16,36 +17,37 @@ fn image(context: &Context) -> UserPath<'_> {
 }
 
 /// Returns QEMU's `cache` option. On file systems without direct I/O, each write at least waits for the disk.
-pub(crate) async fn cache_mode(context: &Context) -> Result<&'static str, String> {
+pub(crate) async fn cache_mode(context: &Context) -> Result<&'static str, ConfigError> {
     match image(context).run("sh", &["-c", r#"exec dd if="$0" iflag=direct count=0"#]).await {
         Ok(_) => Ok("none"),
-        Err(PathError::Failed(_)) => Ok("writethrough"),
-        Err(PathError::TimedOut(why)) => Err(why),
+        Err(PathError::Failed { .. }) => Ok("writethrough"),
+        Err(error @ PathError::TimedOut { .. }) => Err(error.into()),
     }
 }
 
 /// Returns the disk that the machine must reserve, if any, or the reason why its image is unusable. There is none
 /// before functional level 3, because older versions would not preempt the reservation.
-pub(crate) async fn disk_to_reserve(context: &Context) -> Result<Option<DiskSpec>, String> {
+pub(crate) async fn disk_to_reserve(context: &Context) -> Result<Option<DiskSpec>, ConfigError> {
     let (start, disks, file) = (&context.start, context.disks(), image(context));
-    let query = async |program, arguments| file.run(program, arguments).await.map_err(|error| error.to_string());
+    let query = async |program, arguments| file.run(program, arguments).await;
     if start.level < Version::THIRD.level.into() || query("stat", &["-L", "-c", "%F"]).await? != "block special file" {
         return Ok(None);
     }
     let (configured, real) = (start.text(IMAGE).trim(), query("realpath", &[]).await?);
     let device = real.strip_prefix(DEVICES).filter(|_| configured.starts_with(DEVICES));
-    let device =
-        device.ok_or_else(|| format!("Image {configured} is a device: specify it by its path in /dev/disk/by-id"))?;
+    let device = device.ok_or_else(|| {
+        ConfigError::invalid(format!("Image {configured} is a device: specify it by its path in /dev/disk/by-id"))
+    })?;
     let is_group_disk = start.list(GROUP_DISKS).iter().any(|id| disks.has_device(id, device));
     if is_group_disk || start.dword(USE_RESERVATIONS, 1) == 0 {
         return Ok(None);
     }
     let id = disks.id_of(device).ok_or_else(|| {
         let next = format!("quorate resource set {} {USE_RESERVATIONS}=0", shell_word(&start.resource_name));
-        format!(
+        ConfigError::invalid(format!(
             "Image {configured} is not a whole disk in /dev/disk/by-id, so it cannot be reserved. To use it anyway, and \
              make the group wait for an unreachable node: `{next}`"
-        )
+        ))
     })?;
     let from_others = start.dword(TAKE_FROM_OTHERS, 0) == 1;
     let reservation = Some(Reservation { from_others, node_was_missing: start.dword(NODE_IS_SILENT, 0) == 1 });

@@ -3,6 +3,7 @@
 //! QEMU must not guess the format. It would boot a qcow2 image that has lost its header as a raw disk. A guest could
 //! also write a qcow2 header to its raw disk that names a file on the node, and then read that file.
 
+use crate::config_error::ConfigError;
 use crate::context::Context;
 use crate::exec::user_path::{PathError, UserPath};
 use std::path::Path;
@@ -28,18 +29,18 @@ pub enum ImageFormat {
 }
 
 /// Returns QEMU's name for the image's format, or the reason why the image is unusable.
-pub(crate) async fn read_format(context: &Context, image: &str) -> Result<&'static str, String> {
+pub(crate) async fn read_format(context: &Context, image: &str) -> Result<&'static str, ConfigError> {
     let file = UserPath::new(context, image, context.start.call_timeout());
-    let unreadable = |error: PathError| format!("Image cannot be read: {error}");
-    let header = file.read_bytes(0, HEADER_BYTES).await.map_err(unreadable)?;
-    let ImageFormat::Qcow2(table) = detect_format(image, &header).map_err(|why| format!("Image {image} {why}"))? else {
+    let header = file.read_bytes(0, HEADER_BYTES).await.map_err(ConfigError::UnreadableImage)?;
+    let unusable = |why| ConfigError::invalid(format!("Image {image} {why}"));
+    let ImageFormat::Qcow2(table) = detect_format(image, &header).map_err(unusable)? else {
         return Ok("raw");
     };
     // QEMU reads zeros past the end of the file, and would treat a truncated image as an empty disk.
     match file.read_bytes(table, 1).await {
         Ok(bytes) if !bytes.is_empty() => Ok("qcow2"),
-        Err(error @ PathError::TimedOut(_)) => Err(unreadable(error)),
-        _ => Err(format!("Image {image} is damaged: it ends before its tables")),
+        Err(error @ PathError::TimedOut { .. }) => Err(ConfigError::UnreadableImage(error)),
+        _ => Err(ConfigError::invalid(format!("Image {image} is damaged: it ends before its tables"))),
     }
 }
 
@@ -47,15 +48,21 @@ pub(crate) async fn read_format(context: &Context, image: &str) -> Result<&'stat
 pub fn detect_format(image: &str, header: &[u8]) -> Result<ImageFormat, &'static str> {
     let has_extension = |format| Path::new(image).extension().is_some_and(|end| end.eq_ignore_ascii_case(format));
     if header.len() < HEADER_BYTES {
-        return Err("is empty or truncated");
+        return Err(ConfigError::invalid("is empty or truncated"));
     }
     if has_extension("raw") || !header.starts_with(MAGIC) {
-        return if has_extension("qcow2") { Err("is damaged: it has no qcow2 header") } else { Ok(ImageFormat::Raw) };
+        return if has_extension("qcow2") {
+            Err(ConfigError::invalid("is damaged: it has no qcow2 header"))
+        } else {
+            Ok(ImageFormat::Raw)
+        };
     }
     let field = |at: usize| header[at..].first_chunk().map_or(0, |bytes| u64::from_be_bytes(*bytes));
     let has_data_file = header[VERSION] >= 3 && field(INCOMPATIBLE_FEATURES) & EXTERNAL_DATA_FILE != 0;
     if (field(BACKING_FILE) != 0 || has_data_file) && !has_extension("qcow2") {
-        return Err("refers to another file of the node, which only an image whose name ends in .qcow2 may do");
+        return Err(ConfigError::invalid(
+            "refers to another file of the node, which only an image whose name ends in .qcow2 may do",
+        ));
     }
     Ok(ImageFormat::Qcow2(field(L1_TABLE).max(field(REFCOUNT_TABLE))))
 }
