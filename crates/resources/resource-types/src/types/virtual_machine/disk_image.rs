@@ -48,21 +48,15 @@ pub(crate) async fn read_format(context: &Context, image: &str) -> Result<&'stat
 pub fn detect_format(image: &str, header: &[u8]) -> Result<ImageFormat, &'static str> {
     let has_extension = |format| Path::new(image).extension().is_some_and(|end| end.eq_ignore_ascii_case(format));
     if header.len() < HEADER_BYTES {
-        return Err(ConfigError::invalid("is empty or truncated"));
+        return Err("is empty or truncated");
     }
     if has_extension("raw") || !header.starts_with(MAGIC) {
-        return if has_extension("qcow2") {
-            Err(ConfigError::invalid("is damaged: it has no qcow2 header"))
-        } else {
-            Ok(ImageFormat::Raw)
-        };
+        return if has_extension("qcow2") { Err("is damaged: it has no qcow2 header") } else { Ok(ImageFormat::Raw) };
     }
     let field = |at: usize| header[at..].first_chunk().map_or(0, |bytes| u64::from_be_bytes(*bytes));
     let has_data_file = header[VERSION] >= 3 && field(INCOMPATIBLE_FEATURES) & EXTERNAL_DATA_FILE != 0;
     if (field(BACKING_FILE) != 0 || has_data_file) && !has_extension("qcow2") {
-        return Err(ConfigError::invalid(
-            "refers to another file of the node, which only an image whose name ends in .qcow2 may do",
-        ));
+        return Err("refers to another file of the node, which only an image whose name ends in .qcow2 may do");
     }
     Ok(ImageFormat::Qcow2(field(L1_TABLE).max(field(REFCOUNT_TABLE))))
 }
