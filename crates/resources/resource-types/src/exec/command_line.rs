@@ -1,5 +1,8 @@
 //! Splits a command line into words with POSIX shell quoting (POSIX.1-2024 Shell 2.2). There are no variables, globs,
 //! redirections or comments.
+//!
+//! The `shlex` and `shell-words` crates treat a word that starts with `#` as a comment, which would silently drop
+//! arguments from stored command lines.
 
 use std::fmt;
 
