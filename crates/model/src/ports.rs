@@ -4,3 +4,5 @@
 pub const DEFAULT_NODE_PORT: u16 = 3343;
 /// Port that the C interface tries when it is given only a host name.
 pub const DEFAULT_CLIENT_PORT: u16 = 3344;
+/// Port for metrics, health checks and the web page.
+pub const DEFAULT_WEB_PORT: u16 = 3345;

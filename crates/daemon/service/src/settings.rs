@@ -2,13 +2,16 @@
 //! ([`crate::lifecycle::setup`]), or by `quorate node add --settings` or `quorate dev`. All other configuration is in
 //! the cluster database.
 
-use crate::ports::DEFAULT_WEB_LISTEN;
+use model::ports::DEFAULT_WEB_PORT;
 use model::NodeKeys;
 use serde::{Deserialize, Serialize};
 use std::fs::File;
 use std::io::{ErrorKind, Write};
-use std::net::{AddrParseError, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
+
+/// Default address for metrics, health checks and the web page.
+const DEFAULT_WEB_LISTEN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), DEFAULT_WEB_PORT);
 
 /// Contents of a node's settings file.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
