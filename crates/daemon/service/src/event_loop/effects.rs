@@ -131,7 +131,7 @@ impl EventLoop {
     fn apply_members(&mut self, members: MembersView) -> MembersUpdate {
         self.update_timing(&members);
         self.tick = Duration::from_millis(timing::tick_ms(members.lease_ms));
-        self.peers.update(self.node.state());
+        self.update_peers();
         self.keys.update(self.node.state(), &self.heartbeats);
         self.host.update_peers(&self.peers);
         let routes = self.peers.heartbeat_routes();

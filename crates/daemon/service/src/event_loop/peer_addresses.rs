@@ -6,13 +6,22 @@ impl EventLoop {
     /// Updates links, routes and listeners; addresses may change while the members stay the same.
     pub(crate) fn update_addresses(&mut self) {
         self.peers.update_linked_nodes(self.node.status());
-        let state = self.node.state();
-        if self.peers.update(state) {
-            let has_address_mismatch = self.peers.mismatched_address(state).is_some();
-            self.node.set_address_mismatch(has_address_mismatch);
+        if self.update_peers() {
             self.publish_routes();
         }
         self.update_extra_listeners();
+    }
+
+    /// Returns whether the peers have changed. Each change is seen only once, so this is also the place to tell the
+    /// core whether the cluster knows this node's address (witness 11).
+    pub(crate) fn update_peers(&mut self) -> bool {
+        let state = self.node.state();
+        let has_changed = self.peers.update(state);
+        if has_changed {
+            let has_address_mismatch = self.peers.mismatched_address(state).is_some();
+            self.node.set_address_mismatch(has_address_mismatch);
+        }
+        has_changed
     }
 
     pub(crate) fn publish_routes(&mut self) {
