@@ -1,7 +1,7 @@
 # shellcheck shell=dash
 # shellcheck source=system-tests/storage-guest/lab.sh
 # Tests the kernel without Quorate: reservations and the restart of an NFS server, on which disks and shared volumes
-# rely, and direct access (pNFS), on which they do not (docs/decisions/0023-shared-volumes.md).
+# rely, and direct access (pNFS), on which they do not (docs/decisions/0020-shared-volumes.md).
 # Runs in the guest. A successful run ends with "ALL PASSED".
 . /lab.sh
 

@@ -1,7 +1,7 @@
 // The connection to the service: login, requests, and the stream of changes.
 //
 // Another local user could bind the port while the service is down. So the service must prove its identity before it
-// gets a request, and each request is signed for that service process only: docs/decisions/0026-web-page.md.
+// gets a request, and each request is signed for that service process only: docs/decisions/0021-web-page.md.
 
 /** The connection counts as lost after this much silence. The service sends a keepalive every two seconds. */
 const SILENCE_MS = 7_000;

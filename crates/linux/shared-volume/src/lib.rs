@@ -2,7 +2,7 @@
 //! node has.
 //!
 //! Each server and each mount lives in its own isolated network namespace, and the cluster services relay the traffic
-//! between them (docs/decisions/0023-shared-volumes.md). No other machine can reach a server, and a mount left by an
+//! between them (docs/decisions/0020-shared-volumes.md). No other machine can reach a server, and a mount left by an
 //! earlier incarnation of a node cannot reach one either.
 //!
 //! Out of scope: which node serves a volume, who may use it, and how its traffic travels between nodes.

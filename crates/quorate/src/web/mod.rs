@@ -1,6 +1,6 @@
 //! Backend of the web page, which is one more front end of this program: it sends the command lines that users type and
 //! receives a stream of changes. The service authenticates visitors and connects each to the client API under their own
-//! account (docs/decisions/0026-web-page.md).
+//! account (docs/decisions/0021-web-page.md).
 //!
 //! Start reading at [`command`] and [`live`]. The page itself is in this crate's `web/` directory.
 

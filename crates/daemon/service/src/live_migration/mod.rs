@@ -2,7 +2,7 @@
 //! link ([`source`]); the target node's service feeds it to a waiting QEMU ([`target`]).
 //!
 //! Makes no decisions: the cluster state says which machine moves where, and whether it resumes there
-//! (docs/decisions/0027-live-migration.md).
+//! (docs/decisions/0022-live-migration.md).
 
 mod compatibility;
 mod error;

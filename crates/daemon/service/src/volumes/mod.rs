@@ -3,7 +3,7 @@
 //! a member ([`coordinator`], [`fence`]).
 //!
 //! Makes no decisions: the cluster state says which volumes exist, which nodes serve them and which are members. See
-//! docs/decisions/0023-shared-volumes.md.
+//! docs/decisions/0020-shared-volumes.md.
 
 mod coordinator;
 mod fence;

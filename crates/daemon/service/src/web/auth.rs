@@ -1,5 +1,5 @@
 //! Access control for the web page: only browsers on this machine, and only known users
-//! (docs/decisions/0026-web-page.md). The page itself is implemented elsewhere, and uses the client API with the rights
+//! (docs/decisions/0021-web-page.md). The page itself is implemented elsewhere, and uses the client API with the rights
 //! of the logged-in user.
 
 use super::RemoteAddr;

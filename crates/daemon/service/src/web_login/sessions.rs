@@ -1,4 +1,4 @@
-//! Sessions of the web page: login tickets and signed requests (docs/decisions/0026-web-page.md).
+//! Sessions of the web page: login tickets and signed requests (docs/decisions/0021-web-page.md).
 //!
 //! Every local user can reach the port, and could even bind it while the service is down. So a browser never sends
 //! anything replayable: it signs each request for one incarnation of the service, with a key that both have shared

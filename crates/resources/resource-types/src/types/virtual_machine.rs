@@ -2,7 +2,7 @@
 //! The guest is shut down through its power button, and the QEMU guest agent can report its health (docs/roles.md).
 //!
 //! When its group moves, the guest is migrated live: the services of both nodes copy its memory through [`MIGRATION`]
-//! and [`MEMORY`] (docs/decisions/0027-live-migration.md). This module only detects on the source that the migration
+//! and [`MEMORY`] (docs/decisions/0022-live-migration.md). This module only detects on the source that the migration
 //! has finished, and resumes the guest on the target.
 
 pub(crate) mod disk_fencing;

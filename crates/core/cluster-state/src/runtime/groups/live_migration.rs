@@ -1,4 +1,4 @@
-//! Live migration of virtual machines (policies 31, docs/decisions/0027-live-migration.md).
+//! Live migration of virtual machines (policies 31, docs/decisions/0022-live-migration.md).
 //!
 //! A move of the group starts by copying the machine's memory, while the whole group keeps running. It then proceeds
 //! like any other move. The machine's `offline` transfers only the remaining memory, and its next attempt resumes from
