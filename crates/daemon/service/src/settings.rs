@@ -2,8 +2,8 @@
 //! ([`crate::lifecycle::setup`]), or by `quorate node add --settings` or `quorate dev`. All other configuration is in
 //! the cluster database.
 
-use model::ports::DEFAULT_WEB_PORT;
 use model::NodeKeys;
+use model::ports::DEFAULT_WEB_PORT;
 use serde::{Deserialize, Serialize};
 use std::fs::File;
 use std::io::{ErrorKind, Write};

@@ -1182,7 +1182,7 @@ pub struct ExplanationView {
     /// Why it is on no other node, one for each.
     #[prost(message, repeated, tag = "9")]
     pub nodes: ::prost::alloc::vec::Vec<StatementView>,
-    /// What keeps it from running as wanted, what matters most first.
+    /// What keeps the cluster from running as expected, most important first.
     #[prost(message, repeated, tag = "10")]
     pub obstacles: ::prost::alloc::vec::Vec<StatementView>,
     /// What comes next by itself.
