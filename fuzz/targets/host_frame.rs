@@ -2,8 +2,8 @@
 
 #![no_main]
 
-use libfuzzer_sys::fuzz_target;
 use host_proto::host::{FromHost, ToHost};
+use libfuzzer_sys::fuzz_target;
 use resource_host::wire::{FrameReader, encode_frame};
 use tokio::runtime::{Builder, Runtime};
 

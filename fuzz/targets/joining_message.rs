@@ -5,8 +5,8 @@
 
 use libfuzzer_sys::fuzz_target;
 use prost::Message;
-use proto::joining::{JoinCode, Said};
 use proto::join::{ConfigureRequest, NodeConfiguration};
+use proto::joining::{JoinCode, Said};
 
 fuzz_target!(|data: &[u8]| {
     let Ok(request) = ConfigureRequest::decode(data) else { return };

@@ -9,9 +9,9 @@ use bytes::Bytes;
 use consensus::io::{EntryKind, LogEntry, Persist, Vote};
 use libfuzzer_sys::fuzz_target;
 use model::{Guid, NodeId, VoterId};
+use raft_log::{DiskLog, LogStore};
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
-use raft_log::{DiskLog, LogStore};
 
 const CLUSTER: Guid = Guid([7; 16]);
 const VOTER: VoterId = VoterId { node: NodeId(1), storage: 1 };

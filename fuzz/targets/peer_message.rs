@@ -3,9 +3,9 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use prost::Message;
 use peer_proto::message::{message_from_wire, message_to_wire};
 use peer_proto::peer::ConsensusMessage;
+use prost::Message;
 
 fuzz_target!(|data: &[u8]| {
     let Ok(wire) = ConsensusMessage::decode(data) else { return };

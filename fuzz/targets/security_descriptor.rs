@@ -25,7 +25,10 @@ fuzz_target!(|bytes: &[u8]| {
         assert_eq!(Descriptor::parse(&changed.encode()), Ok(changed.clone()));
         let rights = changed.access_list().rights(&who);
         match change {
-            Change::Allow(_) => assert!(descriptor.access_list().entries().iter().any(|e| e.kind == Kind::Deny) || rights.contains(Rights::READ)),
+            Change::Allow(_) => assert!(
+                descriptor.access_list().entries().iter().any(|e| e.kind == Kind::Deny)
+                    || rights.contains(Rights::READ)
+            ),
             Change::Deny(_) | Change::Forget => assert_eq!(rights, Rights::NONE),
         }
     }

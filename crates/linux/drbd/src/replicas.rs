@@ -1,7 +1,7 @@
 //! Queries the state and settings of a DRBD resource's replicas with `drbdadm` and `drbdsetup`.
 
 use model::{Refusal, Win32Code};
-use resource_schema::DrbdReplicas;
+use resource_types::DrbdReplicas;
 use std::io::ErrorKind;
 use std::process::Command;
 

@@ -22,7 +22,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("systemd", &["model"]),
     ("ocf", &["model", "resource-schema"]),
     ("clusapi", &["model", "proto", "quorate-client", "resource-schema", "systemd"]),
-    ("drbd", &["model", "quorate-client", "resource-schema"]),
+    ("drbd", &["model", "quorate-client", "resource-types"]),
     ("quorate-windows-core", &[]),
     ("quorate-windows", &["quorate-windows-core", "clusapi"]),
     ("host-proto", &["model", "proto", "resource-schema"]),
