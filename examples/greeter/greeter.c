@@ -70,7 +70,7 @@ static BOOL GreeterListen(GREETER_RESOURCE *pResource)
     return FALSE;
 }
 
-/* Waits while another program has the port, and tells the cluster that it goes on. */
+/* Waits while another program holds the port, and reports progress to the cluster. */
 static DWORD WINAPI GreeterOnlineThread(PCLUS_WORKER pWorker, LPVOID pParameter)
 {
     GREETER_RESOURCE *pResource = (GREETER_RESOURCE *)pParameter;
@@ -172,7 +172,7 @@ static BOOL WINAPI GreeterIsAlive(RESID ResourceId)
     return bAlive;
 }
 
-/* The private properties are those of the table; everything else the cluster does by default. */
+/* Handles the private properties in the table; leaves all other controls to the cluster's default handling. */
 static DWORD WINAPI GreeterResourceControl(RESID ResourceId, DWORD dwCode, PVOID pIn, DWORD cbIn, PVOID pOut, DWORD cbOut, LPDWORD pcbReturned)
 {
     GREETER_RESOURCE *pResource = (GREETER_RESOURCE *)ResourceId;
@@ -191,7 +191,7 @@ static DWORD WINAPI GreeterResourceControl(RESID ResourceId, DWORD dwCode, PVOID
         dwError = ResUtilVerifyPropertyTable(GreeterPrivateProperties, NULL, TRUE, pIn, cbIn, (LPBYTE)&Props);
         if (dwError == ERROR_SUCCESS && dwCode == CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES) {
             dwError = ResUtilSetPropertyTable(pResource->hkeyParameters, GreeterPrivateProperties, NULL, TRUE, pIn, cbIn, NULL);
-            /* It reads them when it comes online. */
+            /* The resource reads the properties when it comes online. */
             if (dwError == ERROR_SUCCESS)
                 dwError = ERROR_RESOURCE_PROPERTIES_STORED;
         }

@@ -1,9 +1,9 @@
-/* Texts of automation (BSTR), which know their lengths: those that helpers for property lists compare and free. */
+/* Length-prefixed Automation strings (BSTR), which the property list helpers compare and free. */
 #include "text.h"
 #include <stdlib.h>
 #include <string.h>
 
-/* Before the text, where Windows has it: its size in bytes. What is given out is at a multiple of 16 all the same. */
+/* As on Windows, the size in bytes precedes the string. The returned pointer is still aligned to 16 bytes. */
 enum { BEFORE = 16 };
 
 static uint32_t *size_of(unit *text)
@@ -28,7 +28,7 @@ unit *SysAllocString(const unit *text)
     return text ? SysAllocStringLen(text, (uint32_t)quorate_wcslen(text)) : NULL;
 }
 
-/* In bytes. */
+/* Returns the length in bytes. */
 uint32_t SysStringByteLen(unit *text)
 {
     return text ? *size_of(text) : 0;

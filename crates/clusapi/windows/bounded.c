@@ -1,4 +1,4 @@
-/* Functions that are told how much room there is for a text: those of strsafe.h, and those whose names end in _s. */
+/* Wide string functions that take a buffer size: those of strsafe.h, and those whose names end in _s. */
 #include "text.h"
 #include <errno.h>
 #include <limits.h>
@@ -18,7 +18,7 @@ unit *quorate_wmemcpy(unit *to, const unit *from, size_t units);
 static const result OK = 0;
 static const result TOO_LONG = (result)0x8007007A, INVALID = (result)0x80070057;
 
-/* Copies what fits, and a terminator. */
+/* Copies as much as fits, plus a terminator. */
 result quorate_StringCchCopyW(unit *to, size_t room, const unit *from)
 {
     if (!room || room > INT_MAX)
@@ -35,7 +35,7 @@ result quorate_StringCchCatW(unit *to, size_t room, const unit *from)
     return length == room ? INVALID : quorate_StringCchCopyW(to + length, room - length, from);
 }
 
-/* Of `from` at most so many units. */
+/* Copies at most the given number of code units from `from`. */
 result quorate_StringCchCopyNW(unit *to, size_t room, const unit *from, size_t most)
 {
     if (!room || room > INT_MAX)
@@ -77,7 +77,7 @@ result quorate_StringCchPrintfW(unit *out, size_t room, const unit *format, ...)
     return code;
 }
 
-/* -1 and an empty text for what does not fit. */
+/* Returns -1 and an empty string if the output does not fit. */
 int quorate_vswprintf_s(unit *out, size_t room, const unit *format, va_list arguments)
 {
     int units = quorate_vswprintf(out, room, format, arguments);
@@ -95,7 +95,7 @@ int quorate_swprintf_s(unit *out, size_t room, const unit *format, ...)
     return units;
 }
 
-/* As much as there is room for, and a terminator if there is room for that too; without `out`, the length of all. */
+/* Converts as much as fits, plus a terminator if that fits too. Without `out`, returns the full length. */
 size_t quorate_mbstowcs(unit *out, const char *text, size_t room)
 {
     unit *copy = quorate_utf16_copy(text);
@@ -108,7 +108,7 @@ size_t quorate_mbstowcs(unit *out, const char *text, size_t room)
     return length;
 }
 
-/* The same to UTF-8, where a character is written as a whole or not at all. */
+/* Like quorate_mbstowcs, but to UTF-8; never writes a partial character. */
 size_t quorate_wcstombs(char *out, const unit *text, size_t room)
 {
     char *copy = quorate_utf8_copy(text);
@@ -124,8 +124,9 @@ size_t quorate_wcstombs(char *out, const unit *text, size_t room)
     return length;
 }
 
-/* How much of a text goes where there is `room`, without the terminator, if `most` is wanted: SIZE_MAX (_TRUNCATE) is what there is room for, and all is
- * asked for without `out`. The answer is the code. */
+/* Computes how much of a string, excluding the terminator, goes into a buffer of size `room` when at most `most` is
+ * wanted. SIZE_MAX (_TRUNCATE) means as much as fits; without `out`, the whole string counts. Returns the error
+ * code. */
 static int allot(const void *out, size_t room, size_t length, size_t most, size_t *fitting)
 {
     const int truncated = 80;
@@ -136,7 +137,7 @@ static int allot(const void *out, size_t room, size_t length, size_t most, size_
     return most == SIZE_MAX ? truncated : ERANGE;
 }
 
-/* Here `made` counts the terminator. */
+/* `made` includes the terminator. */
 int quorate_mbstowcs_s(size_t *made, unit *out, size_t room, const char *text, size_t most)
 {
     size_t fitting;
@@ -163,7 +164,7 @@ int quorate_wcstombs_s(size_t *made, char *out, size_t room, const unit *text, s
     return code;
 }
 
-/* Its callers have room for 1024 units. */
+/* Callers must provide a buffer of 1024 code units. */
 int quorate_wsprintfW(unit *out, const unit *format, ...)
 {
     va_list arguments;
@@ -186,7 +187,7 @@ int quorate_sprintf_s(char *out, size_t room, const char *format, ...)
     return -1;
 }
 
-/* At most `most` units, or with SIZE_MAX, which programs call _TRUNCATE, what there is room for; -1 if that is not all. */
+/* Writes at most `most` code units, or with SIZE_MAX (_TRUNCATE) as many as fit. Returns -1 if truncated. */
 int quorate_vsnwprintf_s(unit *out, size_t room, size_t most, const unit *format, va_list arguments)
 {
     int units = quorate_vswprintf(out, most < room ? most + 1 : room, format, arguments);
@@ -223,7 +224,7 @@ size_t quorate_wcsnlen_s(const unit *text, size_t most)
     return text ? quorate_wcsnlen(text, most) : 0;
 }
 
-/* What does not fit is cut. */
+/* Truncates a message that does not fit. */
 int quorate_strerror_s(char *out, size_t room, int error)
 {
     if (!out || !room)
@@ -256,7 +257,7 @@ int quorate_fopen_s(FILE **file, const char *name, const char *mode)
     return *file ? 0 : errno;
 }
 
-/* The size has the terminator, and is 0 without such a variable. */
+/* The size includes the terminator, and is 0 if the variable does not exist. */
 int quorate_getenv_s(size_t *size, char *out, size_t room, const char *name)
 {
     if (!size || !name || (room && !out))

@@ -1,5 +1,5 @@
-/* What happens to a console: signals, told to the handlers of the program. SIGINT is Ctrl+C, SIGTERM is Ctrl+Break, by which one program asks
- * another to end, and SIGHUP is the end of the console. */
+/* Console control events: signals, delivered to the program's handlers. SIGINT is Ctrl+C; SIGTERM is Ctrl+Break, with
+ * which one program asks another to exit; SIGHUP means that the console was closed. */
 #define _GNU_SOURCE
 #include "../include/clusapi.h"
 #include <errno.h>
@@ -12,7 +12,7 @@ enum { HANDLERS_MAX = 32 };
 
 typedef BOOL (*Handler)(uint32_t event);
 
-/* In the order of their numbers, from 0 on. */
+/* The signals, indexed by control event number. */
 static const int signals[] = {SIGINT, SIGTERM, SIGHUP};
 enum { SIGNALS = sizeof signals / sizeof *signals };
 
@@ -20,7 +20,7 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static Handler handlers[HANDLERS_MAX];
 static size_t count;
 static BOOL ignores_ctrl_c;
-/* From the signal handler to the thread that calls the program's. */
+/* A pipe from the signal handler to the thread that calls the program's handlers. */
 static int ends[2] = {-1, -1};
 
 static void take(int number)
@@ -32,7 +32,7 @@ static void take(int number)
     errno = before;
 }
 
-/* The newest first, until one says that it has done what there is to do. */
+/* Calls the handlers, newest first, until one reports that it has handled the event. */
 static BOOL is_handled(uint32_t event)
 {
     Handler all[HANDLERS_MAX];
@@ -47,7 +47,7 @@ static BOOL is_handled(uint32_t event)
     return FALSE;
 }
 
-/* Otherwise the program ends by the signal. With its console it ends in either case, as on Windows. */
+/* An unhandled signal terminates the program. A closed console terminates it in either case, as on Windows. */
 static void *follow(void *parameter)
 {
     (void)parameter;
@@ -75,7 +75,7 @@ static BOOL begin(void)
     pthread_t thread;
     if (pipe2(ends, O_CLOEXEC))
         return FALSE;
-    /* Other threads are to have the signals. */
+    /* Signals must be delivered to other threads. */
     sigset_t all, before;
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &before);
@@ -114,7 +114,7 @@ static BOOL change(Handler handler, BOOL adds)
     return FALSE;
 }
 
-/* A null handler has this program, and those that it starts, ignore Ctrl+C, or no longer. */
+/* A null handler turns ignoring Ctrl+C on or off, for this program and its children. */
 BOOL SetConsoleCtrlHandler(Handler handler, BOOL adds)
 {
     BOOL is_done = TRUE;
@@ -128,7 +128,7 @@ BOOL SetConsoleCtrlHandler(Handler handler, BOOL adds)
     return is_done;
 }
 
-/* To a process group, or with 0 to that of this program. */
+/* Sends the event to a process group; 0 means this program's group. */
 BOOL GenerateConsoleCtrlEvent(uint32_t event, uint32_t group)
 {
     if (event > 1 || kill(group ? -(pid_t)group : 0, signals[event])) {

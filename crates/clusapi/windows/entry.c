@@ -1,5 +1,5 @@
-/* The entry point of a program that begins with wmain: its arguments come in UTF-8, and go on in UTF-16. A program with a main of its own does not
- * get this file from the archive. */
+/* The entry point of a program that defines wmain: converts the arguments from UTF-8 to UTF-16. A program with its own
+ * main does not link this file from the archive. */
 #include "text.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,7 +26,8 @@ int main(int count, char **arguments, char **environment)
     size_t variables = 0;
     while (environment[variables])
         variables++;
-    /* They are the program's until it ends. Volatile, so that they are really kept there, and a tool does not call them lost. */
+    /* The arrays live until the program exits. Volatile, so that the pointers are really stored and a leak checker does
+     * not report them. */
     static unit **volatile wide_arguments, **volatile wide_environment;
     wide_arguments = wide(arguments, (size_t)count);
     wide_environment = wide(environment, variables);

@@ -1,4 +1,4 @@
-/* Keys of a console that are read at once, without Enter and unseen. Where the input is no console, it is read as it is. */
+/* Reads console keys immediately, without Enter and without echo. Input that is not a console is read as is. */
 #include <poll.h>
 #include <stdio.h>
 #include <termios.h>
@@ -10,7 +10,7 @@ static int is_there(void)
     return poll(&input, 1, 0) > 0;
 }
 
-/* Calls without lines and echo. */
+/* Runs `call` with line buffering and echo turned off. */
 static int at_once(int (*call)(void))
 {
     struct termios before, now;

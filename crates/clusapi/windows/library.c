@@ -1,14 +1,14 @@
-/* The entry point of a library that is written for Windows: DllMain is called when the library is loaded, and when it goes. pkg-config's flags take this
- * file from the archive; what has no DllMain has nothing to call. */
+/* The entry point of a library written for Windows: calls DllMain, if there is one, when the library is loaded and
+ * unloaded. The pkg-config flags pull this file from the archive. */
 #include <stddef.h>
 #include <stdint.h>
 
 enum { DETACH, ATTACH };
 
-/* Hidden, so that a library never calls that of another. */
+/* Hidden, so that a library never calls another library's DllMain. */
 extern int32_t DllMain(void *library, uint32_t reason, void *reserved) __attribute__((weak, visibility("hidden")));
 
-/* What pkg-config's flags ask for. */
+/* The symbol that the pkg-config flags require, to pull in this file. */
 int quorate_library = 1;
 
 static void call(uint32_t reason)

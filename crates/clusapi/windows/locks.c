@@ -1,5 +1,5 @@
-/* Locks of Windows, in the program's own memory: critical sections, slim locks for readers and writers, and condition variables for both. What
- * is all zeros is ready for use, as there. */
+/* Windows locks, in the program's own memory: critical sections, slim reader/writer locks, and condition variables for
+ * both. A zero-initialized object is ready for use, as on Windows. */
 #include "../include/clusapi.h"
 #include <errno.h>
 #include <linux/futex.h>
@@ -13,7 +13,7 @@ enum { TIMEOUT = 1460 };
 _Static_assert(sizeof(pthread_mutex_t) <= 64, "a CRITICAL_SECTION has 64 bytes");
 _Static_assert(sizeof(pthread_rwlock_t) <= 64, "an SRWLOCK has 64 bytes");
 
-/* A mutex that its owner can take again. */
+/* A critical section is a recursive mutex. */
 void InitializeCriticalSection(void *section)
 {
     pthread_mutexattr_t kind;
@@ -73,8 +73,8 @@ void ReleaseSRWLockShared(void *lock)
     pthread_rwlock_unlock(lock);
 }
 
-/* A condition variable counts how often it was woken: a thread that has seen a number sleeps only while it is the same. So no call is missed between
- * the lock and the sleep. */
+/* A condition variable counts its wake-ups, and a thread sleeps only while the count is the one it saw. So no wake-up
+ * is lost between unlocking and sleeping. */
 static BOOL sleep_on(uint32_t *woken, uint32_t seen, uint32_t milliseconds)
 {
     struct timespec timeout = {.tv_sec = milliseconds / 1000, .tv_nsec = milliseconds % 1000 * 1000000L};

@@ -1,5 +1,5 @@
-/* FormatMessage: the system's texts for codes, which are their names here, and texts of the program with places for arguments (%1, %2!u!). In the
- * narrow form all of them are UTF-8. */
+/* FormatMessage: system messages for error codes, which here are the codes' names, and the program's own messages with
+ * inserts (%1, %2!u!). The narrow variant uses UTF-8 throughout. */
 #include "../include/clusapi.h"
 #include "text.h"
 #include <stdarg.h>
@@ -11,7 +11,7 @@ enum { NO_MESSAGE = 317, ARGUMENTS_MAX = 99, STYLE_MAX = 32 };
 
 int quorate_vsnwprintf(unit *out, size_t room, const unit *format, va_list arguments);
 
-/* Those that libclusapi has no name for. */
+/* The codes for which libclusapi has no name. */
 static const struct {
     uint32_t code;
     const char *name;
@@ -22,11 +22,11 @@ static const struct {
 struct message {
     unit *text;
     size_t length, room;
-    /* An argument that is a text is a narrow one. */
+    /* Whether string arguments are narrow. */
     BOOL is_narrow;
 };
 
-/* Room for that many units more, and a terminator. */
+/* Reserves space for `units` more code units and a terminator. */
 static unit *more(struct message *message, size_t units)
 {
     if (message->length + units >= message->room) {
@@ -66,7 +66,7 @@ static BOOL put_formatted(struct message *message, const unit *format, ...)
     return TRUE;
 }
 
-/* The number of an argument, and its style as printf has it; the rest of the text. */
+/* Parses an insert's argument number and printf format, and returns the rest of the message. */
 static const unit *read_insert(const unit *text, unsigned *number, unit *style, BOOL is_narrow)
 {
     for (*number = 0; *text >= '0' && *text <= '9' && *number < 10; text++)
@@ -93,7 +93,7 @@ static const unit *read_insert(const unit *text, unsigned *number, unit *style, 
     return text;
 }
 
-/* What stands behind a percent sign that begins no argument. */
+/* Translates the character after a percent sign that does not begin an insert. */
 static unit escaped(unit character)
 {
     return character == 'n' ? '\n' : character == 'r' ? '\r' : character == 't' ? '\t' : character;
@@ -113,7 +113,7 @@ static BOOL fill(struct message *message, const unit *text, const uint64_t *argu
         if (*text == '0')
             return TRUE;
         if (*text < '1' || *text > '9' || !arguments) {
-            /* An argument that is not wanted stays as it is. */
+            /* If inserts are to be ignored, they are copied unchanged. */
             BOOL is_argument = *text >= '1' && *text <= '9';
             if ((is_argument && !put(message, '%')) || !put(message, is_argument ? *text : escaped(*text)))
                 return FALSE;
@@ -127,7 +127,7 @@ static BOOL fill(struct message *message, const unit *text, const uint64_t *argu
     return TRUE;
 }
 
-/* How many arguments a text takes. */
+/* Counts the arguments that a message takes. */
 static unsigned count(const unit *text)
 {
     unit style[STYLE_MAX];
@@ -162,7 +162,7 @@ static BOOL fill_from(struct message *message, const unit *text, uint32_t flags,
     return fill(message, text, all);
 }
 
-/* The name of a code, also of one within an HRESULT, with the end of line that such texts have. */
+/* Appends the name of a code, which may be wrapped in an HRESULT, with the line ending of system messages. */
 static BOOL put_name(struct message *message, uint32_t code, uint32_t flags)
 {
     code = (code & 0xFFFF0000) == 0x80070000 ? code & 0xFFFF : code;

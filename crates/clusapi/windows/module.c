@@ -1,4 +1,4 @@
-/* Programs and libraries as modules: where they are, and functions that are looked for by name. So a program may ask for clusapi.dll. */
+/* Programs and libraries as modules: their paths, and function lookup by name. This lets a program load clusapi.dll. */
 #define _GNU_SOURCE
 #include "../include/clusapi.h"
 #include "text.h"
@@ -13,13 +13,13 @@
 
 enum { PROCEDURE_NOT_FOUND = 127, MODULE_NOT_FOUND = 126 };
 
-/* Where the program begins: it is its own module by that. */
+/* Returns the program's base address, which serves as its module handle. */
 static void *program(void)
 {
     return (void *)getauxval(AT_ENTRY);
 }
 
-/* A module is a place in its file, as the program and what DllMain is given, or a handle of the loader. */
+/* A module is either an address within its file, as for the program and DllMain's argument, or a loader handle. */
 static BOOL find_file(void *module, char *path)
 {
     Dl_info found;
@@ -33,7 +33,7 @@ static BOOL find_file(void *module, char *path)
     return path[0] != 0;
 }
 
-/* The file of a module; null is the program. What does not fit is cut. */
+/* Returns the path of a module, truncated if it does not fit; null means the program. */
 uint32_t GetModuleFileNameW(void *module, WCHAR *buffer, uint32_t size)
 {
     char path[PATH_MAX + 1] = "";
@@ -57,7 +57,7 @@ uint32_t GetModuleFileNameW(void *module, WCHAR *buffer, uint32_t size)
     return units < size ? (uint32_t)units : size;
 }
 
-/* The libraries of clusters are one here, whatever their names on Windows are. */
+/* All cluster DLLs of Windows map to one library here. */
 static const char *file_of(const char *name)
 {
     static const char *const known[] = {"clusapi", "resutils", "ntlanman"};
@@ -70,7 +70,7 @@ static const char *file_of(const char *name)
     return name;
 }
 
-/* It frees the name. */
+/* Frees `name`. */
 static void *loaded(char *name, int flags)
 {
     for (char *at = name; at && *at; at++)
@@ -97,7 +97,7 @@ void *LoadLibraryA(const char *name)
     return loaded(name ? strdup(name) : NULL, RTLD_NOW | RTLD_LOCAL);
 }
 
-/* One that is there already. It needs no FreeLibrary. */
+/* Finds a module that is already loaded. The handle needs no FreeLibrary. */
 static void *present(char *name)
 {
     void *library = loaded(name, RTLD_NOW | RTLD_NOLOAD);
@@ -106,7 +106,7 @@ static void *present(char *name)
     return library;
 }
 
-/* Null is the program. */
+/* A null name means the program. */
 void *GetModuleHandleW(const WCHAR *name)
 {
     return name ? present(narrow(name)) : program();

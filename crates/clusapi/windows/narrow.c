@@ -1,4 +1,4 @@
-/* Narrow texts, in functions that are told how much room there is: those of strsafe.h, and those whose names end in _s. */
+/* Narrow string functions that take a buffer size: those of strsafe.h, and those whose names end in _s. */
 #include <errno.h>
 #include <limits.h>
 #include <stdarg.h>
@@ -12,7 +12,7 @@ int quorate_vsnprintf(char *out, size_t room, const char *format, va_list argume
 static const result OK = 0;
 static const result TOO_LONG = (result)0x8007007A, INVALID = (result)0x80070057;
 
-/* With SIZE_MAX, which programs call _TRUNCATE, as much as there is room for: then the answer is STRUNCATE. */
+/* With SIZE_MAX (_TRUNCATE), copies as much as fits and returns STRUNCATE if it truncates. */
 int quorate_strncpy_s(char *to, size_t room, const char *from, size_t most)
 {
     const int truncated = 80;
@@ -48,7 +48,7 @@ int quorate_strcat_s(char *to, size_t room, const char *from)
     return code;
 }
 
-/* What does not fit leaves zeros. */
+/* Zeroes the destination if the data does not fit. */
 int quorate_memcpy_s(void *to, size_t room, const void *from, size_t bytes)
 {
     if (!bytes)
@@ -62,7 +62,7 @@ int quorate_memcpy_s(void *to, size_t room, const void *from, size_t bytes)
     return 0;
 }
 
-/* At most `most` bytes, or with SIZE_MAX what there is room for; -1 if that is not all. */
+/* Writes at most `most` bytes, or with SIZE_MAX as many as fit. Returns -1 if truncated. */
 int quorate_vsnprintf_s(char *out, size_t room, size_t most, const char *format, va_list arguments)
 {
     size_t usable = most < room ? most + 1 : room;
@@ -83,7 +83,7 @@ int quorate_snprintf_s(char *out, size_t room, size_t most, const char *format, 
     return bytes;
 }
 
-/* Copies what fits, and a terminator. */
+/* Copies as much as fits, plus a terminator. */
 result quorate_StringCchCopyA(char *to, size_t room, const char *from)
 {
     if (!room || room > INT_MAX)

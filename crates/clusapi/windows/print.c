@@ -1,5 +1,5 @@
-/* The printf family as on Windows: %s is wide in the wide functions and narrow in the others, %S the other way round; h means narrow, l and w
- * wide; a long has 32 bits, I64 means 64. Files get UTF-8. */
+/* The printf family as on Windows: %s is wide in the wide functions and narrow in the others, %S the other way round; h
+ * means narrow, l and w wide; a long has 32 bits, I64 means 64. Files are written in UTF-8. */
 #include "format.h"
 #include "text.h"
 #include <errno.h>
@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What has been made so far, in UTF-8, and where the arguments are. */
+/* The output so far, in UTF-8, and the remaining arguments. */
 struct printer {
     char *text;
     size_t length, room;
@@ -26,7 +26,7 @@ struct directive {
     char kind;
 };
 
-/* Room for that many bytes more, and one; null without memory. */
+/* Reserves space for `bytes` more bytes and a terminator; returns null if out of memory. */
 static char *more(struct printer *printer, size_t bytes)
 {
     if (printer->has_failed)
@@ -62,7 +62,7 @@ static void pad(struct printer *printer, size_t count)
     }
 }
 
-/* A text of UTF-8 that counts as so many characters, in its width. */
+/* Appends a UTF-8 string with the given character count, padded to the field width. */
 static void put_text(struct printer *printer, const struct directive *directive, const char *text, size_t bytes, size_t characters)
 {
     size_t width = (size_t)directive->width, missing = width > characters ? width - characters : 0;
@@ -114,7 +114,7 @@ static void put_character(struct printer *printer, const struct directive *direc
         put_text(printer, directive, &narrow, 1, 1);
 }
 
-/* Has libc format a number, whose type is 64 bits, double or long double. */
+/* Formats a number with libc; its type is a 64-bit integer, double or long double. */
 static void put_number(struct printer *printer, const struct directive *directive, const char *type, ...)
 {
     char format[32];
@@ -206,7 +206,7 @@ const char *quorate_read_size(const char *format, enum size *size)
     return format;
 }
 
-/* A number in the format, or an argument for a star. */
+/* Reads a number from the format, or from the arguments for an asterisk. */
 static const char *read_number(struct printer *printer, const char *format, int *number)
 {
     if (*format == '*') {
@@ -218,7 +218,7 @@ static const char *read_number(struct printer *printer, const char *format, int 
     return format;
 }
 
-/* From after the percent sign to after the directive. */
+/* Formats the directive that follows a percent sign, and returns the rest of the format. */
 static const char *put_directive(struct printer *printer, const char *format)
 {
     struct directive directive = {.precision = -1};
@@ -241,7 +241,8 @@ static const char *put_directive(struct printer *printer, const char *format)
     return format + 1;
 }
 
-/* The text that a format gives, to be freed by the caller; null, and errno, without memory or for %n, which Windows refuses. */
+/* Returns the formatted string, which the caller frees. Returns null and sets errno if out of memory, or for %n, which
+ * Windows refuses. */
 static char *made(const char *format, bool is_wide, va_list arguments, size_t *length)
 {
     struct printer printer = {.is_wide = is_wide};
@@ -271,7 +272,7 @@ static char *made_wide(const unit *format, va_list arguments, size_t *length)
     return text;
 }
 
-/* Writes to a file: halves of pairs, which are three bytes here, are U+FFFD in UTF-8. */
+/* Writes to a file, replacing unpaired surrogates, which are three bytes here, with U+FFFD. */
 static int write_out(FILE *file, char *text, size_t length, int count)
 {
     if (!text)
@@ -298,7 +299,7 @@ int quorate_vfprintf(FILE *file, const char *format, va_list arguments)
     return write_out(file, text, length, (int)length);
 }
 
-/* As much as there is room for, with a terminator; the answer is the length of all, or -1. */
+/* Writes as much as fits, with a terminator. Returns the full length, or -1. */
 int quorate_vsnwprintf(unit *out, size_t room, const unit *format, va_list arguments)
 {
     size_t length = 0;
@@ -331,7 +332,7 @@ int quorate_vsnprintf(char *out, size_t room, const char *format, va_list argume
     return text ? (int)length : -1;
 }
 
-/* -1 for what does not fit. */
+/* Returns -1 if the output does not fit. */
 int quorate_vswprintf(unit *out, size_t room, const unit *format, va_list arguments)
 {
     int units = quorate_vsnwprintf(out, room, format, arguments);

@@ -1,11 +1,11 @@
-/* Wide characters that are read from files, which have UTF-8. The end of a line is one character, also where the file has CR and LF. */
+/* Reads wide characters from UTF-8 files. A line ending is one character, even if the file has CR LF. */
 #include "text.h"
 #include <stdio.h>
 
-/* The end, as a character of 16 bits too: programs compare it with what they have put into a wchar_t. */
+/* The end-of-file value has 16 bits too, because programs compare it with a value stored in a wchar_t. */
 enum { END = 0xFFFF };
 
-/* What comes next is this. Half a pair is kept as three bytes. */
+/* Pushes code units back, to be read next. An unpaired surrogate is stored as three bytes. */
 static void give_back(const unit *units, size_t count, FILE *file)
 {
     char bytes[12];
@@ -56,7 +56,7 @@ unsigned quorate_ungetwc(unsigned character, FILE *file)
     return character;
 }
 
-/* A line with its end, or as much of it as there is room for; null when there is nothing. */
+/* Reads a line with its ending, or as much as fits; returns null if there is nothing to read. */
 unit *quorate_fgetws(unit *out, int room, FILE *file)
 {
     int length = 0;
@@ -73,7 +73,7 @@ unit *quorate_fgetws(unit *out, int room, FILE *file)
     return length ? out : NULL;
 }
 
-/* A line without its end. One that does not fit is read, and gives null and an empty text. */
+/* Reads a line without its ending. A line that does not fit is consumed, and yields null and an empty string. */
 unit *quorate_getws_s(unit *out, size_t room)
 {
     size_t length = 0;

@@ -1,5 +1,6 @@
-/* The scanf family as on Windows: texts are wide in the wide functions and narrow in the others, and %S the other way round; a long has 32 bits, so
- * that %lu fills a DWORD. Those whose names end in _s are told after each text how much room it has. All of them read UTF-8. */
+/* The scanf family as on Windows: strings are wide in the wide functions and narrow in the others, and %S the other way
+ * round; a long has 32 bits, so that %lu fills a DWORD. The _s functions take a buffer size after each string argument.
+ * All functions read UTF-8. */
 #include "format.h"
 #include "text.h"
 #include <ctype.h>
@@ -10,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What is read: a file, or a text. */
+/* The input: a file or a string. */
 struct scanner {
     FILE *file;
     const char *text;
@@ -19,7 +20,7 @@ struct scanner {
     va_list arguments;
 };
 
-/* What one directive takes: characters of the text until there are as many as its width. */
+/* The characters that one directive consumes, up to its field width. */
 struct token {
     char *text;
     size_t length, room;
@@ -31,7 +32,7 @@ struct directive {
     int width;
     enum size size;
     char kind;
-    /* Those that are taken by %[, as bytes. */
+    /* The bytes that %[ accepts. */
     bool set[256];
 };
 
@@ -43,7 +44,7 @@ static int peek(struct scanner *scanner)
     return next == EOF ? EOF : ungetc(next, scanner->file);
 }
 
-/* How many characters of the program a byte of UTF-8 stands for. */
+/* Returns how many of the program's characters a UTF-8 byte stands for. */
 static int units(const struct scanner *scanner, int byte)
 {
     return !scanner->is_wide ? 1 : (byte & 0xC0) == 0x80 ? 0 : byte >= 0xF0 ? 2 : 1;
@@ -61,7 +62,7 @@ static void skip_spaces(struct scanner *scanner)
         skip(scanner);
 }
 
-/* Takes the next byte if it is in the set and there is room for it. */
+/* Consumes the next byte if it is in the set and fits. */
 static bool take(struct scanner *scanner, struct token *token, const bool *set)
 {
     int next = peek(scanner);
@@ -158,7 +159,8 @@ static bool scan_real(struct scanner *scanner, const struct directive *directive
     return true;
 }
 
-/* Writes the text, with a terminator unless characters were asked for; an empty one, and nothing more is read, where it does not fit. */
+/* Stores the string, with a terminator unless the directive is %c. If it does not fit, stores an empty string and stops
+ * scanning. */
 static bool put_text(struct scanner *scanner, const struct directive *directive, const struct token *token)
 {
     bool is_other = directive->kind == 'S' || directive->kind == 'C', is_wide = scanner->is_wide != is_other;
@@ -198,7 +200,7 @@ static bool scan_text(struct scanner *scanner, const struct directive *directive
     return token->length && put_text(scanner, directive, token);
 }
 
-/* The set of %[, and the rest of the format. */
+/* Parses the set of %[ and returns the rest of the format. */
 static const char *read_set(const char *format, bool *set)
 {
     bool is_not = *format == '^';
@@ -217,7 +219,7 @@ static const char *read_set(const char *format, bool *set)
     return *format ? format + 1 : format;
 }
 
-/* From after the percent sign to after the directive. */
+/* Parses the directive that follows a percent sign, and returns the rest of the format. */
 static const char *read_directive(const char *format, struct directive *directive)
 {
     directive->is_skipped = *format == '*';
@@ -249,7 +251,7 @@ static bool scan(struct scanner *scanner, const struct directive *directive)
     return is_there;
 }
 
-/* Whether all of the format was found. */
+/* Returns whether the whole format matched. */
 static bool scan_all(struct scanner *scanner, const char *format)
 {
     while (*format) {
@@ -277,14 +279,14 @@ static bool scan_all(struct scanner *scanner, const char *format)
     return true;
 }
 
-/* How many arguments were written; EOF when the end came before the first. */
+/* Returns the number of arguments assigned, or EOF if the input ended before the first. */
 static int assigned(struct scanner *scanner, const char *format)
 {
     bool is_over = !scan_all(scanner, format) && !scanner->is_too_long && peek(scanner) == EOF;
     return scanner->assigned || !is_over ? scanner->assigned : EOF;
 }
 
-/* One function for each source and kind of texts, with room and without. */
+/* Defines one function for each input source and string width, with and without buffer sizes. */
 #define SCANF(name, is_wide_here, is_bounded_here, declared, from_file, from_text, copied)                       \
     int quorate_##name(declared, ...)                                                                            \
     {                                                                                                            \

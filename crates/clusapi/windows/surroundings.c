@@ -1,4 +1,4 @@
-/* What surrounds a program: variables of its environment, folders, its user, and clocks. */
+/* A program's environment: variables, directories, its user, and clocks. */
 #include "../include/clusapi.h"
 #include "text.h"
 #include <errno.h>
@@ -12,7 +12,7 @@
 
 enum { VARIABLE_NOT_FOUND = 203 };
 
-/* The length without the terminator, or with it when there is no room. */
+/* Returns the length without the terminator, or with it if the buffer is too small. */
 static uint32_t give(const char *text, WCHAR *buffer, uint32_t room)
 {
     size_t bytes = strlen(text), units = quorate_to_utf16(text, bytes, NULL);
@@ -30,7 +30,7 @@ uint32_t GetEnvironmentVariableW(const WCHAR *name, WCHAR *buffer, uint32_t room
     return value ? give(value, buffer, room) : 0;
 }
 
-/* A null value removes it. */
+/* A null value removes the variable. */
 BOOL SetEnvironmentVariableW(const WCHAR *name, const WCHAR *value)
 {
     char *copy = quorate_utf8_copy(name), *text = value ? quorate_utf8_copy(value) : NULL;
@@ -42,7 +42,7 @@ BOOL SetEnvironmentVariableW(const WCHAR *name, const WCHAR *value)
     return is_set;
 }
 
-/* The length has the terminator. */
+/* The returned length includes the terminator. */
 uint32_t ExpandEnvironmentStringsW(const WCHAR *text, WCHAR *buffer, uint32_t room)
 {
     WCHAR *expanded = ResUtilExpandEnvironmentStrings(text);
@@ -55,7 +55,7 @@ uint32_t ExpandEnvironmentStringsW(const WCHAR *text, WCHAR *buffer, uint32_t ro
     return (uint32_t)units;
 }
 
-/* With a slash at its end, as there with a backslash. */
+/* The path ends in a slash, as it ends in a backslash on Windows. */
 uint32_t GetTempPathW(uint32_t room, WCHAR *buffer)
 {
     const char *folder = getenv("TMPDIR");
@@ -87,7 +87,7 @@ BOOL SetCurrentDirectoryW(const WCHAR *path)
     return is_there;
 }
 
-/* The length has the terminator, also when it is written. */
+/* The length includes the terminator, even on success. */
 BOOL GetUserNameW(WCHAR *buffer, uint32_t *length)
 {
     char memory[4096];
@@ -104,7 +104,7 @@ BOOL GetUserNameW(WCHAR *buffer, uint32_t *length)
     return TRUE;
 }
 
-/* In nanoseconds. */
+/* The counter is in nanoseconds. */
 BOOL QueryPerformanceCounter(int64_t *ticks)
 {
     struct timespec now;
@@ -119,7 +119,7 @@ BOOL QueryPerformanceFrequency(int64_t *ticks)
     return TRUE;
 }
 
-/* Those of the C library that take wide names. The mode may end in a character set, which is always UTF-8 here. */
+/* C library functions that take wide file names. The mode may end in a character set; UTF-8 is always used. */
 FILE *quorate_wfopen(const WCHAR *name, const WCHAR *mode)
 {
     char *path = quorate_utf8_copy(name), *how = quorate_utf8_copy(mode);

@@ -1,4 +1,4 @@
-/* What programs for clusters use of the system itself, by its own names, where libclusapi has it not already. */
+/* The Windows system functions that cluster programs use and libclusapi does not provide, under their own names. */
 #include "../include/clusapi.h"
 #include "text.h"
 #include <limits.h>
@@ -28,7 +28,7 @@ void Sleep(uint32_t milliseconds)
     } while (milliseconds == INFINITE);
 }
 
-/* Both count in 100 ns; Windows from 1601 on. */
+/* Both constants are in units of 100 ns; Windows counts from 1601. */
 static const uint64_t SECOND = 10000000, UNIX_EPOCH = 116444736000000000;
 
 static void put_ticks(uint64_t ticks, FILETIME *time)
@@ -74,7 +74,7 @@ BOOL FileTimeToSystemTime(const FILETIME *time, SYSTEMTIME *parts)
     return divide(time, gmtime_r, parts);
 }
 
-/* By the offset of that time, not of today. */
+/* Uses the UTC offset of the given time, not the current one. */
 BOOL FileTimeToLocalFileTime(const FILETIME *time, FILETIME *local)
 {
     uint64_t ticks = (uint64_t)time->dwHighDateTime << 32 | time->dwLowDateTime;
@@ -100,7 +100,7 @@ BOOL SystemTimeToFileTime(const SYSTEMTIME *parts, FILETIME *time)
     };
     struct tm divided = wanted;
     int64_t seconds = timegm(&divided) + (int64_t)(UNIX_EPOCH / SECOND);
-    /* There is no thirtieth of February. */
+    /* Reject dates that do not exist, such as 30 February. */
     if (divided.tm_mday != wanted.tm_mday || divided.tm_mon != wanted.tm_mon || divided.tm_min != wanted.tm_min || parts->wMilliseconds > 999 || seconds < 0) {
         SetLastError(ERROR_INVALID_PARAMETER);
         return FALSE;
@@ -135,7 +135,7 @@ static BOOL is_known(uint32_t page, uint32_t flags)
     return FALSE;
 }
 
-/* Whether a text comes back as it was from the other form. */
+/* Returns whether a string survives a round trip through the other encoding. */
 static BOOL is_whole(const char *text, size_t bytes)
 {
     size_t units = quorate_to_utf16(text, bytes, NULL);
@@ -195,7 +195,7 @@ int WideCharToMultiByte(uint32_t page, uint32_t flags, const WCHAR *text, int un
     return (int)(room ? quorate_to_utf8(text, length, out) : bytes);
 }
 
-/* The name that the machine has as a node: without its domain. On success the length has no terminator, else it has. */
+/* Returns the machine's name as a node, without its domain. The length includes the terminator only on failure. */
 BOOL GetComputerNameW(WCHAR *buffer, uint32_t *length)
 {
     char name[HOST_NAME_MAX + 1] = "";
@@ -211,7 +211,7 @@ BOOL GetComputerNameW(WCHAR *buffer, uint32_t *length)
     return TRUE;
 }
 
-/* The whole name, if the machine knows it. */
+/* Reads the fully qualified name, if the machine knows it. */
 static void read_name(char *name, size_t room)
 {
     struct addrinfo wanted = {.ai_flags = AI_CANONNAME}, *found = NULL;
@@ -224,7 +224,8 @@ static void read_name(char *name, size_t room)
 
 enum { HOST_NAMES = 1 << 0 | 1 << 1 | 1 << 4 | 1 << 5, DOMAINS = 1 << 2 | 1 << 6, FORMATS = 8 };
 
-/* The formats are the same without "physical": a name of the cluster is none of the machine. The length is as of GetComputerName. */
+/* Each format equals its "physical" variant, because a cluster name is not a name of the machine. The length is as in
+ * GetComputerName. */
 BOOL GetComputerNameExW(int format, WCHAR *buffer, uint32_t *length)
 {
     char name[NI_MAXHOST] = "", *from = name;

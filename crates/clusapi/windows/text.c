@@ -1,4 +1,4 @@
-/* The functions of string.h for texts of UTF-16, by their names in ../include/windows/wchar.h. */
+/* The string.h functions for UTF-16 strings, under the names that ../include/windows/wchar.h gives them. */
 #include "text.h"
 #include <errno.h>
 #include <limits.h>
@@ -60,7 +60,7 @@ unit *quorate_wcscpy(unit *to, const unit *from)
     return quorate_wmemcpy(to, from, quorate_wcslen(from) + 1);
 }
 
-/* Fills the rest with zeros, and writes no terminator where there is no room for one, as strncpy. */
+/* Like strncpy, pads with zeros and writes no terminator if none fits. */
 unit *quorate_wcsncpy(unit *to, const unit *from, size_t units)
 {
     size_t length = quorate_wcsnlen(from, units);
@@ -91,7 +91,7 @@ unit *quorate_wcsdup(const unit *text)
     return copy ? quorate_wmemcpy(copy, text, units) : NULL;
 }
 
-/* Letters of ASCII are equal in both cases, as in the locale that programs of Windows start with. */
+/* Only ASCII letters are case-folded, as in the initial locale of Windows programs. */
 static int folded(unit letter, bool folds)
 {
     return folds && letter >= 'A' && letter <= 'Z' ? letter - 'A' + 'a' : letter;
@@ -142,7 +142,7 @@ unit *quorate_wcsrchr(const unit *text, unit wanted)
     return NULL;
 }
 
-/* How many units at the beginning are, or are not, in a set. */
+/* Counts the leading code units that are, or are not, in a set. */
 static size_t span(const unit *text, const unit *set, bool are)
 {
     size_t units = quorate_wcslen(set), length = 0;
@@ -193,7 +193,7 @@ unit *quorate_wcstok(unit *text, const unit *separators, unit **rest)
     return text;
 }
 
-/* The beginning of a text that can be a number, for the functions of libc: as many bytes as units. */
+/* Copies the prefix of a string that may be a number, for libc's parsers: one byte per code unit. */
 static char *ascii(const unit *text)
 {
     size_t length = 0;
@@ -247,7 +247,7 @@ long quorate_wcstol(const unit *text, unit **end, int base)
     return number < 0 ? INT32_MIN : INT32_MAX;
 }
 
-/* A minus is taken, and gives what is missing to 2^32. */
+/* A negative number is accepted and wraps modulo 2^32. */
 unsigned long quorate_wcstoul(const unit *text, unit **end, int base)
 {
     int before = errno;
@@ -258,7 +258,7 @@ unsigned long quorate_wcstoul(const unit *text, unit **end, int base)
     return fits ? (uint32_t)number : UINT32_MAX;
 }
 
-/* The functions that know how much room there is. What does not fit is an error, and leaves an empty text. */
+/* The functions that take a buffer size. A string that does not fit is an error and leaves the buffer empty. */
 int quorate_wcscpy_s(unit *to, size_t room, const unit *from)
 {
     if (!to || !room)
@@ -272,7 +272,7 @@ int quorate_wcscpy_s(unit *to, size_t room, const unit *from)
     return 0;
 }
 
-/* With SIZE_MAX, which programs call _TRUNCATE, as much as there is room for: then the answer is STRUNCATE. */
+/* With SIZE_MAX (_TRUNCATE), copies as much as fits and returns STRUNCATE if it truncates. */
 int quorate_wcsncpy_s(unit *to, size_t room, const unit *from, size_t most)
 {
     const int truncated = 80;
@@ -309,7 +309,7 @@ int quorate_wcsncat_s(unit *to, size_t room, const unit *from, size_t most)
     return code;
 }
 
-/* Letters of ASCII, as where they are compared. */
+/* Converts only ASCII letters, as in comparisons. */
 unit *quorate_wcsupr(unit *text)
 {
     for (unit *at = text; *at; at++)
@@ -324,7 +324,7 @@ unit *quorate_wcslwr(unit *text)
     return text;
 }
 
-/* A number with digits up to 9 and then a to z. */
+/* Formats a number with the digits 0 to 9 and a to z. */
 int quorate_ui64tow_s(unsigned long long number, unit *out, size_t room, int base)
 {
     unit digits[64];
@@ -345,7 +345,7 @@ int quorate_ui64tow_s(unsigned long long number, unit *out, size_t room, int bas
     return 0;
 }
 
-/* With a minus in base 10 alone; elsewhere it has the digits of its `bits`. */
+/* Only base 10 has a minus sign; other bases print the two's complement in `bits` bits. */
 int quorate_i64tow_s(long long number, unit *out, size_t room, int base, int bits)
 {
     if (number < 0 && base == 10 && out && room > 1) {
@@ -356,7 +356,7 @@ int quorate_i64tow_s(long long number, unit *out, size_t room, int base, int bit
     return quorate_ui64tow_s(bits == 32 ? (uint32_t)number : (unsigned long long)number, out, room, base);
 }
 
-/* One character, and how many bytes it takes; U+FFFD and one for what is none. */
+/* Decodes one character and reports its length in bytes; invalid input yields U+FFFD and length 1. */
 static uint32_t decode(const uint8_t *text, size_t bytes, size_t *taken)
 {
     static const uint32_t least[5] = {0, 0, 0x80, 0x800, 0x10000};

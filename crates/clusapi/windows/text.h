@@ -1,4 +1,4 @@
-/* Texts of UTF-16, and their way to UTF-8 and back. */
+/* UTF-16 strings and their conversion to and from UTF-8. */
 #ifndef QUORATE_TEXT_H
 #define QUORATE_TEXT_H
 
@@ -9,12 +9,12 @@ typedef uint16_t unit;
 
 size_t quorate_wcslen(const unit *text);
 
-/* Both give the length of the result, and write it where `out` is not null; neither writes a terminator. Half a pair becomes three bytes, and comes
- * back from them; bytes that are no UTF-8 become U+FFFD. */
+/* Both functions return the length of the result and write it if `out` is not null; neither writes a terminator. An
+ * unpaired surrogate converts to three bytes and back; invalid UTF-8 becomes U+FFFD. */
 size_t quorate_to_utf8(const unit *text, size_t units, char *out);
 size_t quorate_to_utf16(const char *text, size_t bytes, unit *out);
 
-/* In memory of its own, with a terminator; null without memory. */
+/* These return a newly allocated, terminated copy, or null if out of memory. */
 char *quorate_utf8_copy(const unit *text);
 unit *quorate_utf16_copy(const char *text);
 

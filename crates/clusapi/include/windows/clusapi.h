@@ -1,4 +1,4 @@
-/* The interface of clusters, with the property lists that its controls take and give. */
+/* The cluster API, with the property lists that its controls take and return. */
 #ifndef QUORATE_WINDOWS_CLUSAPI_H
 #define QUORATE_WINDOWS_CLUSAPI_H
 
@@ -11,7 +11,7 @@ typedef HANDLE RESOURCE_HANDLE;
 typedef CLUSPROP_SZ CLUSPROP_MULTI_SZ, *PCLUSPROP_MULTI_SZ;
 typedef CLUSPROP_SZ CLUSPROP_PROPERTY_NAME, *PCLUSPROP_PROPERTY_NAME;
 
-/* Parts of control codes, and codes that are made of them: those that a library for a resource type defines for itself. */
+/* The fields of control codes, and macros with which a resource library defines its own codes. */
 #define CLCTL_INTERNAL_MASK (1 << CLCTL_INTERNAL_SHIFT)
 #define CLCTL_USER_MASK (1 << CLCTL_USER_SHIFT)
 #define CLCTL_MODIFY_MASK (1 << CLCTL_MODIFY_SHIFT)
@@ -37,7 +37,7 @@ typedef CLUSPROP_SZ CLUSPROP_PROPERTY_NAME, *PCLUSPROP_PROPERTY_NAME;
 /* Every element of a list begins at a multiple of four bytes. */
 #define ALIGN_CLUSPROP(count) (((count) + 3) & ~3)
 
-/* A value with room for so many units or bytes, to be declared as part of a list. */
+/* Declares a value with space for the given number of code units or bytes, as part of a list. */
 #define QUORATE_CLUSPROP_DECLARE(name, member) \
     struct {                                   \
         CLUSPROP_SYNTAX Syntax;                \

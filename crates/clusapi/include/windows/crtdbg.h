@@ -1,4 +1,5 @@
-/* Assertions and checks of the heap for a debug build: the former are those of assert.h, the latter are for other tools here, as in a release build. */
+/* Debug assertions and heap checks. Assertions map to assert.h; heap checks do nothing, as in a release build, and are
+ * left to other tools. */
 #ifndef QUORATE_CRTDBG_H
 #define QUORATE_CRTDBG_H
 

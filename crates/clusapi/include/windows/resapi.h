@@ -1,4 +1,4 @@
-/* What libraries for resource types are written with. The functions of resutils are declared with those of clusapi. */
+/* The API for writing resource libraries. The resutils functions are declared with those of clusapi. */
 #ifndef QUORATE_WINDOWS_RESAPI_H
 #define QUORATE_WINDOWS_RESAPI_H
 
@@ -7,7 +7,7 @@
 
 typedef PVOID RESID;
 
-/* What such a library exports. */
+/* The names that a resource library exports. */
 #define STARTUP_ROUTINE "Startup"
 #define STARTUP_EX_ROUTINE "StartupEx"
 
@@ -59,14 +59,14 @@ typedef PVOID RESID;
     (table).V4Functions.BeginResourceControlAsUser = (control_as_user);                                                    \
     (table).V4Functions.BeginResourceTypeControlAsUser = (type_control_as_user)
 
-/* A list of texts is read as the bytes that it is. */
+/* A multi-string is read as raw bytes. */
 static inline DWORD ResUtilGetMultiSzValue(HKEY key, LPCWSTR name, LPWSTR *value, LPDWORD size)
 {
     return ResUtilGetBinaryValue(key, name, (LPBYTE *)value, size);
 }
 
 #ifdef __cplusplus
-/* The names by which they are looked for are those of C. */
+/* These functions are looked up by their C names. */
 extern "C" DWORD Startup(LPCWSTR type, DWORD least, DWORD most, PSET_RESOURCE_STATUS_ROUTINE status, PLOG_EVENT_ROUTINE log, PCLRES_FUNCTION_TABLE *table);
 extern "C" DWORD StartupEx(LPCWSTR type, DWORD least, DWORD most, PCLRES_CALLBACK_FUNCTION_TABLE callbacks, PCLRES_FUNCTION_TABLE *table);
 #endif

@@ -1,4 +1,4 @@
-/* Texts that are wide or narrow as a program is compiled: here always wide, as the functions of clusters. */
+/* Generic-text mappings (TCHAR). Strings are always wide here, as in the cluster functions. */
 #ifndef QUORATE_TCHAR_H
 #define QUORATE_TCHAR_H
 

@@ -1,5 +1,6 @@
-/* The C library's functions for wide characters, for those of 16 bits that Windows has: libc expects 32, and gives wrong lengths in silence.
- * What a program calls by libc's name is found in libclusapi-windows.a; what that lacks is refused by the compiler. std::wstring calls them too. */
+/* The C library's wide-character functions for the 16-bit characters of Windows: libc expects 32 bits and silently
+ * returns wrong lengths. Calls by libc's names resolve to libclusapi-windows.a, and the compiler rejects functions that
+ * it lacks. std::wstring calls these functions too. */
 #ifndef QUORATE_WCHAR_H
 #define QUORATE_WCHAR_H
 
@@ -12,7 +13,7 @@
 #pragma GCC system_header
 #include <features.h>
 
-/* The variants that check sizes are libc's own, and the names for C++ are given there: both have to be ours. */
+/* libc defines the size-checking variants and the names for C++; both must be replaced by ours. */
 #pragma push_macro("__USE_FORTIFY_LEVEL")
 #undef __USE_FORTIFY_LEVEL
 #define __USE_FORTIFY_LEVEL 0
@@ -21,7 +22,7 @@
 #undef __asm
 #pragma pop_macro("__USE_FORTIFY_LEVEL")
 
-/* The end of a file has 16 bits too, so that a program finds it in a wchar_t. */
+/* WEOF has 16 bits too, so that it compares equal when stored in a wchar_t. */
 #undef WEOF
 #define WEOF 0xFFFFu
 
@@ -63,7 +64,7 @@ wchar_t *wmemcpy(wchar_t *to, const wchar_t *from, size_t units) QUORATE_OURS(wm
 wchar_t *wmemmove(wchar_t *to, const wchar_t *from, size_t units) QUORATE_OURS(wmemmove);
 wchar_t *wmemset(wchar_t *to, wchar_t unit, size_t units) QUORATE_OURS(wmemset);
 
-/* A long has 32 bits on Windows: what does not fit is its greatest, or its least. */
+/* A long has 32 bits on Windows: out-of-range values are clamped to its maximum or minimum. */
 long wcstol(const wchar_t *text, wchar_t **end, int base) QUORATE_OURS(wcstol);
 unsigned long wcstoul(const wchar_t *text, wchar_t **end, int base) QUORATE_OURS(wcstoul);
 __extension__ long long wcstoll(const wchar_t *text, wchar_t **end, int base) QUORATE_OURS(wcstoll);

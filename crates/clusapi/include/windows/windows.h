@@ -1,5 +1,6 @@
-/* What programs for failover clusters use of the headers of Windows, for Linux. They are compiled with the flags that pkg-config has for
- * clusapi-windows. What is not here cannot be done right here: windows and a registry of the machine, for instance. */
+/* The parts of the Windows headers that failover cluster programs use, for Linux. Compile with the pkg-config flags of
+ * clusapi-windows. Anything missing cannot be implemented correctly on Linux: GUI windows and a machine registry, for
+ * instance. */
 #ifndef QUORATE_WINDOWS_H
 #define QUORATE_WINDOWS_H
 
@@ -27,7 +28,7 @@
 #define _UNICODE
 #endif
 
-/* In this order: each needs those before it. */
+/* The order matters: each header needs the ones before it. */
 #include "quorate/cluster.h"
 #include "quorate/codes.h"
 #include "quorate/annotations.h"

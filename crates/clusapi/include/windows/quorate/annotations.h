@@ -1,8 +1,8 @@
-/* What sources say about parameters for the analysis of another compiler (SAL): nothing here. Included by windows.h. */
+/* Source annotations for Microsoft's static analyzer (SAL); they expand to nothing. Included by windows.h. */
 #ifndef QUORATE_ANNOTATIONS_H
 #define QUORATE_ANNOTATIONS_H
 
-/* Those that stand alone. */
+/* Annotations without arguments. */
 #define _Analysis_noreturn_
 #define _Analysis_suppress_lock_checking_
 #define _Callback_
@@ -128,7 +128,7 @@
 #define __out_z
 #define __reserved
 
-/* Those that say more in parentheses. */
+/* Annotations with arguments. */
 #define _Acquires_exclusive_lock_(...)
 #define _Acquires_lock_(...)
 #define _Acquires_nonreentrant_lock_(...)
@@ -323,7 +323,7 @@
 #define __typefix(...)
 
 #ifndef __cplusplus
-/* The library of C++ has variables of these names. */
+/* The C++ standard library has variables with these names. */
 #define __in
 #define __in_opt
 #define __out

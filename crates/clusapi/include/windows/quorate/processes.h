@@ -1,4 +1,4 @@
-/* Processes, jobs, files and pipes, timers, and what is called when something ends. Included by windows.h. */
+/* Processes, jobs, files, pipes, timers and wait callbacks. Included by windows.h. */
 #ifndef QUORATE_PROCESSES_H
 #define QUORATE_PROCESSES_H
 
@@ -96,7 +96,7 @@ typedef enum _JOBOBJECTINFOCLASS {
 
 typedef struct _OVERLAPPED *LPOVERLAPPED;
 
-/* The last argument: whether it was the time, and not an object. */
+/* The last argument is true if the wait timed out, and false if the object was signalled. */
 typedef VOID (*WAITORTIMERCALLBACK)(PVOID parameter, BOOLEAN is_time);
 typedef WAITORTIMERCALLBACK WAITORTIMERCALLBACKFUNC;
 

@@ -1,4 +1,4 @@
-/* Services: those of systemd on this machine, by the names of their units. Included by windows.h. */
+/* The service API, for this machine's systemd services, by unit name. Included by windows.h. */
 #ifndef QUORATE_SERVICES_H
 #define QUORATE_SERVICES_H
 

@@ -1,6 +1,7 @@
-/* Streams of C++ for wide texts. Those of the library are compiled for characters of 32 bits, so std::wcout, std::wcerr and std::wstringstream with
- * its kin are others here: they take texts of both kinds, keep and print UTF-8, and leave all else to the narrow streams. Wide streams of files, and what
- * converts for them, are refused. Included by windows.h. */
+/* C++ wide streams. The standard library's are compiled for 32-bit characters, so std::wcout, std::wcerr,
+ * std::wstringstream and its relatives are replaced: they accept wide and narrow strings, store and print UTF-8, and
+ * delegate everything else to the narrow streams. Wide file streams and their converters are rejected. Included by
+ * windows.h. */
 #ifndef QUORATE_STREAMS_H
 #define QUORATE_STREAMS_H
 
@@ -32,7 +33,7 @@ public:
     {
         return print(&character, 1);
     }
-    /* endl and flush, of which a wide stream has its own. */
+    /* endl and flush, which have separate versions for wide streams. */
     quorate_wide_stream &operator<<(wostream &(*change)(wostream &))
     {
         if (change == static_cast<wostream &(*)(wostream &)>(endl))
@@ -50,7 +51,7 @@ public:
         narrow.fill(static_cast<char>(fill._M_c));
         return *this;
     }
-    /* Numbers, narrow texts and the like: but no array or pointer that is a wide text. */
+    /* Numbers, narrow strings and the like, but not arrays or pointers that are wide strings. */
     template <typename Value, typename enable_if<!is_convertible<const Value &, const wchar_t *>::value, int>::type = 0>
     quorate_wide_stream &operator<<(const Value &value)
     {
@@ -100,7 +101,7 @@ struct quorate_held_text {
     stringstream held;
 };
 
-/* A text that is written, and read, piece by piece. */
+/* A wide string stream. */
 class quorate_wide_text : private quorate_held_text, public quorate_wide_stream {
 public:
     explicit quorate_wide_text(ios_base::openmode = ios_base::in | ios_base::out) : quorate_wide_stream(held) {}
@@ -168,7 +169,7 @@ public:
     }
 };
 
-/* The character that ends a piece is one of ASCII. */
+/* The delimiter must be an ASCII character. */
 inline quorate_wide_text &getline(quorate_wide_text &from, wstring &line, wchar_t end = L'\n')
 {
     return from.quorate_getline(line, end);

@@ -1,5 +1,5 @@
-/* Functions of the system: GetLastError, SetLastError, LocalAlloc and LocalFree are in libclusapi, the rest is in libclusapi-windows.a. Included by
- * windows.h. */
+/* System functions. GetLastError, SetLastError, LocalAlloc and LocalFree are in libclusapi, the rest in
+ * libclusapi-windows.a. Included by windows.h. */
 #ifndef QUORATE_SYSTEM_H
 #define QUORATE_SYSTEM_H
 
@@ -21,10 +21,10 @@
 #define MB_ERR_INVALID_CHARS 8
 #define WC_ERR_INVALID_CHARS 0x80
 
-/* The longest name of a machine here, so that every one fits. */
+/* The maximum length of a machine name on Linux, so that every name fits. */
 #define MAX_COMPUTERNAME_LENGTH 63
 
-/* What happens to a console. The last two are not told here. */
+/* Console control events. The last two are never delivered. */
 #define CTRL_C_EVENT 0
 #define CTRL_BREAK_EVENT 1
 #define CTRL_CLOSE_EVENT 2
@@ -55,7 +55,7 @@ typedef enum _COMPUTER_NAME_FORMAT {
 extern "C" {
 #endif
 
-/* Functions of the C library that it does not declare for every standard. */
+/* C library functions that are not declared under every language standard. */
 void quorate_wipe(void *memory, size_t size) __asm__("explicit_bzero");
 int quorate_process(void) __asm__("getpid");
 size_t quorate_size(void *memory) __asm__("malloc_usable_size");
@@ -95,13 +95,13 @@ HMODULE GetModuleHandleA(LPCSTR name);
 BOOL FreeLibrary(HMODULE module);
 FARPROC GetProcAddress(HMODULE module, LPCSTR name);
 
-/* SIGINT is Ctrl+C, SIGTERM is Ctrl+Break, and SIGHUP is the end of the console. */
+/* SIGINT is Ctrl+C, SIGTERM is Ctrl+Break, and SIGHUP means that the console was closed. */
 typedef BOOL (*PHANDLER_ROUTINE)(DWORD event);
 BOOL SetConsoleCtrlHandler(PHANDLER_ROUTINE handler, BOOL adds);
 BOOL GenerateConsoleCtrlEvent(DWORD event, DWORD group);
 
 #ifdef __cplusplus
-/* What a library defines that wants to be told when it is loaded and when it goes. It has C's name, whatever its author writes. */
+/* A library defines DllMain to be notified when it is loaded and unloaded. It has C linkage, however it is defined. */
 BOOL DllMain(HINSTANCE library, DWORD reason, LPVOID reserved);
 #endif
 
@@ -194,7 +194,7 @@ static inline BOOL DisableThreadLibraryCalls(HMODULE library)
     return library != NULL;
 }
 
-/* Read by a debugger alone. */
+/* Only a debugger would read this output. */
 static inline void OutputDebugStringW(LPCWSTR text)
 {
     (void)text;

@@ -1,4 +1,4 @@
-/* Functions for texts that only Windows has, and its printf. Included by windows.h. */
+/* Windows-only string functions, and the Windows printf. Included by windows.h. */
 #ifndef QUORATE_WIDE_TEXT_H
 #define QUORATE_WIDE_TEXT_H
 
@@ -58,7 +58,7 @@ errno_t _wcserror_s(wchar_t *out, size_t room, int error) QUORATE_NAMED(wcserror
 errno_t fopen_s(FILE **file, const char *name, const char *mode) QUORATE_NAMED(fopen_s);
 errno_t getenv_s(size_t *size, char *out, size_t room, const char *name) QUORATE_NAMED(getenv_s);
 
-/* In every script, and whatever the locale is. */
+/* These functions work for every script, regardless of the locale. */
 #define LOCALE_SYSTEM_DEFAULT 0x800
 #define LOCALE_USER_DEFAULT 0x400
 #define LOCALE_INVARIANT 0x7F
@@ -139,7 +139,7 @@ static inline HRESULT StringCchPrintfA(LPSTR out, size_t room, LPCSTR format, ..
     return code;
 }
 
-/* Those that are told the room in bytes. */
+/* The variants that take the buffer size in bytes. */
 static inline HRESULT StringCbVPrintfW(LPWSTR out, size_t size, LPCWSTR format, va_list arguments)
 {
     return StringCchVPrintfW(out, size / sizeof(WCHAR), format, arguments);
@@ -196,7 +196,7 @@ static inline HRESULT StringCbLengthW(LPCWSTR text, size_t most, size_t *size)
 #define lstrcpy lstrcpyW
 #define lstrcat lstrcatW
 
-/* Programs choose a mode or a code page so that wide texts are printed right: here they always are, in UTF-8. */
+/* Programs set a mode or a code page so that wide strings print correctly; here they always do, in UTF-8. */
 #define _O_TEXT 0x4000
 #define _O_BINARY 0x8000
 #define _O_WTEXT 0x10000
@@ -210,7 +210,7 @@ static inline int _setmode(int file, int mode)
     return _O_TEXT;
 }
 
-/* Wide texts on a console are UTF-8, as those of wprintf, and in the same order. */
+/* Wide strings are written to the console in UTF-8, like wprintf's output and in order with it. */
 static inline BOOL WriteConsoleW(HANDLE console, LPCVOID text, DWORD units, LPDWORD written, LPVOID reserved)
 {
     FILE *file = console == GetStdHandle(STD_ERROR_HANDLE) ? stderr : stdout;
@@ -246,7 +246,8 @@ static inline LONGLONG _wtoi64(const wchar_t *text)
     return wcstoll(text, NULL, 10);
 }
 
-/* The narrow functions of Windows: %lu is a DWORD, %S a wide text. Macros with arguments, so that attributes keep their names. */
+/* The narrow Windows functions: %lu is a DWORD, %S a wide string. These are function-like macros, so that attributes of
+ * the same names are not replaced. */
 #ifdef __cplusplus
 #include <cinttypes>
 #include <cstdio>
@@ -282,7 +283,7 @@ using ::quorate_swscanf;
 #define vsnprintf(...) quorate_vsnprintf(__VA_ARGS__)
 #define vsprintf(out, ...) quorate_vsnprintf(out, INT_MAX, __VA_ARGS__)
 
-/* Those that read: %lu is a DWORD for them too. */
+/* The scanf family: %lu is a DWORD here too. */
 #define scanf(...) quorate_scanf(__VA_ARGS__)
 #define fscanf(...) quorate_fscanf(__VA_ARGS__)
 #define sscanf(...) quorate_sscanf(__VA_ARGS__)
@@ -290,13 +291,13 @@ using ::quorate_swscanf;
 #define fwscanf(...) quorate_fwscanf(__VA_ARGS__)
 #define swscanf(...) quorate_swscanf(__VA_ARGS__)
 
-/* Those of stdlib.h that convert. */
+/* The conversion functions of stdlib.h. */
 #define mbstowcs(...) quorate_mbstowcs(__VA_ARGS__)
 #define wcstombs(...) quorate_wcstombs(__VA_ARGS__)
 #define mbtowc(...) quorate_mbtowc(__VA_ARGS__)
 #define wctomb(...) quorate_wctomb(__VA_ARGS__)
 
-/* A long of Linux has 64 bits, and these would say "l". */
+/* A long has 64 bits on Linux, so these macros would expand to "l". */
 #undef PRId64
 #undef PRIi64
 #undef PRIu64
@@ -317,7 +318,7 @@ using ::quorate_swscanf;
 #define PRIdMAX "lld"
 
 #ifdef __cplusplus
-/* The entry point has C's name here, however many arguments it takes. */
+/* The entry point has C linkage, however many arguments it takes. */
 extern "C" int wmain(int count, wchar_t **arguments);
 int wmain() __asm__("wmain");
 int wmain(int count, wchar_t **arguments, wchar_t **environment) __asm__("wmain");

@@ -1,4 +1,5 @@
-/* Threads, events, semaphores, waits, locks and numbers that threads share. Events and waits are declared in cluster.h. Included by windows.h. */
+/* Threads, events, semaphores, waits, locks and atomic integers. Events and waits are declared in cluster.h. Included
+ * by windows.h. */
 #ifndef QUORATE_THREADS_H
 #define QUORATE_THREADS_H
 
@@ -10,7 +11,7 @@
 #define WAIT_ABANDONED 0x80
 #define CONDITION_VARIABLE_LOCKMODE_SHARED 1
 
-/* Memory for a lock of the C library. */
+/* Storage for a C library lock. */
 typedef struct CRITICAL_SECTION {
     uint64_t opaque[8];
 } CRITICAL_SECTION, *PCRITICAL_SECTION, *LPCRITICAL_SECTION;
@@ -102,7 +103,7 @@ static inline void InitializeConditionVariable(PCONDITION_VARIABLE variable)
     variable->woken = 0;
 }
 
-/* Those of process.h. A thread that _beginthread starts has no code, and closes its own handle. */
+/* The functions of process.h. A thread started by _beginthread has no exit code and closes its own handle. */
 static inline uintptr_t _beginthreadex(void *security, unsigned stack, unsigned (*routine)(void *), void *parameter, unsigned flags, unsigned *id)
 {
     HANDLE thread = CreateThread((LPSECURITY_ATTRIBUTES)security, stack, routine, parameter, flags, id);
@@ -130,7 +131,7 @@ static inline void _endthread(void)
     ExitThread(0);
 }
 
-/* Those that add give the new number, the others what was there before. */
+/* The functions that add return the new value; the others return the previous one. */
 #define QUORATE_ATOMIC(name, type, function)                        \
     static inline type name(type volatile *number, type value)      \
     {                                                               \

@@ -2,7 +2,7 @@
 #ifndef QUORATE_TYPES_H
 #define QUORATE_TYPES_H
 
-/* How functions are called and exported there, and what is said about their parameters. */
+/* Windows calling conventions, export specifiers and parameter annotations. */
 #define WINAPI
 #define APIENTRY
 #define CALLBACK
@@ -181,7 +181,7 @@ template <typename One, typename Other> constexpr typename std::common_type<One,
 #define QUORATE_JOINED(one, other) QUORATE_JOIN(one, other)
 #define QUORATE_JOIN(one, other) one##other
 
-/* Results that carry a code. */
+/* HRESULT values and macros. */
 #define S_OK ((HRESULT)0)
 #define S_FALSE ((HRESULT)1)
 #define E_NOTIMPL ((HRESULT)0x80004001)
