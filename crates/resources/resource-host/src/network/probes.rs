@@ -1,7 +1,6 @@
 //! Network health probes for applications: a TCP connection, or an HTTP GET that is judged by its status line.
 //!
-//! Only the given address is contacted. Redirects are not followed, and proxy environment variables are ignored. A full
-//! HTTP client would wait for all headers, so a minimal health endpoint that sends only a status line would fail.
+//! Only the given address is contacted. Redirects are not followed, and proxy environment variables are ignored.
 
 use crate::network::probe_port::ProbePort;
 use crate::qmp::QmpConnection;
@@ -83,12 +82,13 @@ async fn get(connection: &mut TcpStream, host: &str, path: &str) -> io::Result<S
 }
 
 /// Parses the code from a status line such as `HTTP/1.1 200 OK`.
+///
+/// More lenient than HTTP libraries on purpose: hand-written health endpoints send lines such as `HTTP/2 200` or no
+/// headers at all, and rejecting those would fail a healthy resource.
 fn parse_status(line: &str) -> Option<u16> {
-    let mut parser = httparse::ParserConfig::default();
-    parser.allow_multiple_spaces_in_response_status_delimiters(true);
-    let mut response = httparse::Response::new(&mut []);
-    parser.parse_response(&mut response, line.as_bytes()).ok()?;
-    response.code.filter(|code| (100..600).contains(code))
+    let mut fields = line.split_ascii_whitespace();
+    fields.next()?.strip_prefix("HTTP/")?;
+    fields.next()?.parse().ok().filter(|code| (100..600).contains(code))
 }
 
 #[cfg(test)]
