@@ -5,6 +5,7 @@ use super::text::printable;
 use super::{Cell, Column, Page, table};
 use crate::shell;
 use crate::view::{ChangeView, ChangedObjectView, ConfigurationView};
+use model::Win32Code;
 use std::fmt::Write;
 
 /// Maximum number of objects listed in a history row or in the restart hints.
@@ -30,6 +31,9 @@ pub(crate) fn changed_objects(objects: &[ChangedObjectView]) -> String {
 /// Renders the outcome of a change and what the user still has to do.
 pub(crate) fn configuration_page(view: &ConfigurationView) -> String {
     let mut text = printable(&view.message).into_owned();
+    if view.code == Win32Code::ERROR_IO_PENDING.number() {
+        text.push_str("; it is still taking effect");
+    }
     text.push('\n');
     for resource in view.to_restart.iter().take(OBJECTS_MAX) {
         let command = shell::quorate(&["resource", "restart", resource]);
@@ -136,5 +140,7 @@ mod tests {
              My Web was created offline; to start it: quorate group online 'My Web'\n\
              2 items that are not in the file were kept; --prune removes them\n"
         );
+        let pending = configuration_page(&view.with_code(Win32Code::ERROR_IO_PENDING));
+        assert!(pending.starts_with("Applied change 3; it is still taking effect\n"), "{pending}");
     }
 }

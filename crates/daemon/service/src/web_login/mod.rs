@@ -28,7 +28,7 @@ pub fn set_listen_address(address: SocketAddr) {
 pub struct Page {
     /// Static files, served without a login. They contain no cluster data.
     pub files: Router,
-    /// Routes that require a login. Each request has a [`WebSession`] extension.
+    /// Routes that require a login. Each request has a `WebSession` extension.
     pub protected: Router,
 }
 
