@@ -29,7 +29,7 @@ const STUCK: &[Scenario] = &[
     ("8-start/group-start-delay", 1, Group, "Web", "Its GroupStartDelay ends in 90 s", "group online Web"),
     ("12-nodes/evict-owner-while-all-are-down", 0, Group, "Web", "Its owner n1 is down", "explain n1"),
     ("12-nodes/resume-starts-what-waits", 1, Group, "Web", "Its owner n1 is paused", "node resume n1"),
-    ("12-stop/cluster-shutdown-starts-nothing", 2, Group, "Web", "The cluster is shutting down", "node list"),
+    ("12-stop/cluster-shutdown-starts-nothing", 2, Group, "Web", "The cluster is shut down", "node list"),
     (
         "8-start/preempts-after-a-failover",
         1,
