@@ -182,8 +182,9 @@ fn is_free(disk: &Disk) -> Result<bool, Stop> {
     let Err(error) = Device::open(disk, Access::Exclusive) else { return Ok(true) };
     match Errno::from_io_error(&error) {
         Some(Errno::BUSY) => Ok(false),
-        // These come from the driver, which the kernel asks only after it has found no holder.
-        Some(Errno::NXIO | Errno::NODEV | Errno::NOMEDIUM | Errno::IO) => Ok(true),
+        // These come from the driver, which the kernel asks only after it has found no holder. A DRBD device
+        // that is Secondary answers EMEDIUMTYPE.
+        Some(Errno::NXIO | Errno::NODEV | Errno::NOMEDIUM | Errno::MEDIUMTYPE | Errno::IO) => Ok(true),
         _ => Err(Stop::failed(format!("{} may still be in use, and cannot be opened to check: {error}", disk.name))),
     }
 }
