@@ -82,6 +82,10 @@ fn quorum_sentence(view: &OverviewView) -> String {
 
 pub(crate) fn problem_sentence(problem: &Problem) -> String {
     let Problem { kind, name, state, cause } = problem;
+    // The name of a health fault is its description, which is a sentence already.
+    if *kind == "health" {
+        return format!("health fault: {name}");
+    }
     let because = cause.as_ref().map_or(String::new(), |cause| format!(": {cause}"));
     format!("{kind} {name} is {state}{because}")
 }
@@ -97,4 +101,15 @@ pub(crate) fn no_quorum_line(time: &str) -> String {
     let today = Timestamp::now().strftime("%Y-%m-%d").to_string() == time.strftime("%Y-%m-%d").to_string();
     let time_format = if today { "%H:%M:%S" } else { "%Y-%m-%d %H:%M:%S" };
     format!("no quorum, last known state as of {} UTC", time.strftime(time_format))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn health_fault_is_shown_as_its_description() {
+        let problem = Problem::of_health("the loss of n2 would stop group App");
+        assert_eq!(problem_sentence(&problem), "health fault: the loss of n2 would stop group App");
+    }
 }
