@@ -21,10 +21,10 @@ fn invalid_and_duplicate_names_are_refused() {
     // SAFETY: names are NUL-terminated.
     unsafe {
         let cluster = cluster();
-        group("Named");
+        group("Taken Name");
         assert!(CreateClusterGroupEx(cluster, w!(""), None).is_invalid());
         assert_eq!(last_error(), ERROR_INVALID_NAME);
-        assert!(CreateClusterGroupEx(cluster, w!("Named"), None).is_invalid());
+        assert!(CreateClusterGroupEx(cluster, w!("Taken Name"), None).is_invalid());
         assert_eq!(last_error(), ERROR_OBJECT_ALREADY_EXISTS);
         assert_eq!(SetClusterName(cluster, w!("")), ERROR_INVALID_NAME.0);
         let create = |name: PCWSTR, interval| {

@@ -112,8 +112,8 @@ fn registry_checkpoints_are_stored() {
 
 #[test]
 fn resource_reports_class_and_dependencies() {
-    let group = group("Told");
-    let target = Target::Resource(resource(group, "Told Application"));
+    let group = group("Reported");
+    let target = Target::Resource(resource(group, "Reported Application"));
     assert_eq!(target.query(CLUSCTL_RESOURCE_GET_CLASS_INFO.number(), &[]), [0; 8]);
     assert_eq!(target.query(CLUSCTL_RESOURCE_GET_REQUIRED_DEPENDENCIES.number(), &[]), [0; 4]);
     assert_eq!(numbers(&target.query(CLUSCTL_RESOURCE_GET_FAILURE_INFO.number(), &[])), [1, 3, 0]);
@@ -121,7 +121,7 @@ fn resource_reports_class_and_dependencies() {
     assert_eq!(target.query(CLUSCTL_RESOURCE_GET_REGISTRY_CHECKPOINTS.number(), &[]), [0; 2]);
     assert_eq!(target.send(CLUSCTL_RESOURCE_RW_MODIFY_NOOP.number(), &[]), 0);
     // SAFETY: names are NUL-terminated.
-    let address = unsafe { CreateClusterResource(group, w!("Told Address"), w!("IP Address"), 0) };
+    let address = unsafe { CreateClusterResource(group, w!("Reported Address"), w!("IP Address"), 0) };
     let class = Target::Resource(address).query(CLUSCTL_RESOURCE_GET_CLASS_INFO.number(), &[]);
     assert_eq!(numbers(&class), [2, 0x8000_0000]);
     let of_type = Target::Type(cluster(), w!("IP Address"));
@@ -132,7 +132,7 @@ fn resource_reports_class_and_dependencies() {
         assert_eq!(AddClusterResourceDependency(application, address), 0);
     }
     let related = 0x0100_1FAD;
-    assert_eq!(texts(&target.query(related, &[])), ["Told Address", "Told Application"]);
+    assert_eq!(texts(&target.query(related, &[])), ["Reported Address", "Reported Application"]);
     // SAFETY: the handle is open.
     assert!([0, ERROR_IO_PENDING.0].contains(&unsafe { DestroyClusterGroup(group) }));
 }

@@ -67,9 +67,9 @@ fn v1_port_reports_changes() {
             | CLUSTER_CHANGE_RESOURCE_STATE.0;
         let port = CreateClusterNotifyPort(NO_PORT, cluster, filter.cast_unsigned(), 7);
         assert!(!port.is_invalid(), "{:?}", last_error());
-        let group = CreateClusterGroup(cluster, w!("Told"));
+        let group = CreateClusterGroup(cluster, w!("Notified"));
         let resource = resource(group, "Told Application");
-        assert_eq!(wait_for(port, CLUSTER_CHANGE_GROUP_ADDED, "Told"), 7);
+        assert_eq!(wait_for(port, CLUSTER_CHANGE_GROUP_ADDED, "Notified"), 7);
         assert_eq!(wait_for(port, CLUSTER_CHANGE_RESOURCE_ADDED, "Told Application"), 7);
         // A second port watches only this resource, under a different key.
         let object = HANDLE(std::ptr::without_provenance_mut(resource.0.cast_unsigned()));
@@ -83,7 +83,7 @@ fn v1_port_reports_changes() {
         assert_eq!(OfflineClusterResource(resource), ERROR_IO_PENDING.0);
         wait_for_resource(resource, ClusterResourceOffline);
         assert_eq!((DeleteClusterResource(resource), DeleteClusterGroup(group)), (0, 0));
-        assert_eq!(wait_for(port, CLUSTER_CHANGE_GROUP_DELETED, "Told"), 7);
+        assert_eq!(wait_for(port, CLUSTER_CHANGE_GROUP_DELETED, "Notified"), 7);
         assert!(CloseClusterResource(resource).is_ok());
         wait_for(own, CLUSTER_CHANGE_HANDLE_CLOSE, "Told Application");
 
@@ -106,7 +106,7 @@ fn port_has_a_waitable_event() {
     // SAFETY: as above.
     unsafe {
         let (root, cluster) = (root(), cluster());
-        let (key, _) = create(root, "Watched");
+        let (key, _) = create(root, "Notifying");
         let port = CreateClusterNotifyPort(NO_PORT, HCLUSTER(-1), 0, 0);
         let object = HANDLE(key.0);
         assert_eq!(RegisterClusterNotify(port, CLUSTER_CHANGE_REGISTRY_VALUE.0.cast_unsigned(), object, 3), 0);
@@ -121,7 +121,7 @@ fn port_has_a_waitable_event() {
         assert!(CloseClusterNotifyPort(port).as_bool());
         assert_eq!(WaitForSingleObject(signal, 0), WAIT_FAILED);
         assert!(CloseCluster(cluster).as_bool());
-        assert_eq!(ClusterRegDeleteKey(root, w!("Watched")), 0);
+        assert_eq!(ClusterRegDeleteKey(root, w!("Notifying")), 0);
     }
 }
 
