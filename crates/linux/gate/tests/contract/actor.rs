@@ -11,7 +11,7 @@ pub const ROLE: &str = "GATE_TEST_ROLE";
 /// Prefix that distinguishes replies from the output of the test harness.
 const REPLY_PREFIX: &str = "@ ";
 /// Timeout for every wait, far longer than anything here should take.
-const TIMEOUT: Duration = Duration::from_secs(20);
+const DEADLINE: Duration = Duration::from_secs(20);
 
 pub struct Actor {
     child: Child,
@@ -95,9 +95,9 @@ impl Actor {
     }
 
     pub fn receive(&mut self) -> String {
-        match self.replies.recv_timeout(TIMEOUT) {
+        match self.replies.recv_timeout(DEADLINE) {
             Ok(reply) => reply,
-            Err(RecvTimeoutError::Timeout) => panic!("no answer within {TIMEOUT:?}"),
+            Err(RecvTimeoutError::Timeout) => panic!("no answer within {DEADLINE:?}"),
             Err(RecvTimeoutError::Disconnected) => panic!("the role ended"),
         }
     }
@@ -141,7 +141,7 @@ pub fn serve(mut handler: impl FnMut(&str, &str) -> String) {
 pub fn wait_until(description: &str, mut condition: impl FnMut() -> bool) {
     let started_at = Instant::now();
     while !condition() {
-        assert!(started_at.elapsed() < TIMEOUT, "not within {TIMEOUT:?}: {description}");
+        assert!(started_at.elapsed() < DEADLINE, "not within {DEADLINE:?}: {description}");
         std::thread::sleep(Duration::from_millis(1));
     }
 }

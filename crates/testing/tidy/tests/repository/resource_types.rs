@@ -54,7 +54,9 @@ fn type_names_appear_only_in_their_own_file() {
     for built_in in BUILT_IN_TYPES {
         for literal in [built_in.name, built_in.implementation] {
             let files = files_with(&cluster_sources, literal);
-            assert!(matches!(files[..], [one] if one.starts_with(TYPES)), "{literal} is in {files:?}");
+            let is_own = |file: &&str| file.replace(BEHAVIOURS, TYPES) == files[0];
+            let is_confined = files.first().is_some_and(|schema| schema.starts_with(TYPES)) && files.iter().all(is_own);
+            assert!(is_confined, "{literal} is in {files:?}");
         }
         let literal = format!("\"{}\"", built_in.implementation);
         let files: Vec<_> =

@@ -46,7 +46,7 @@ fn is_fixed_sleep(line: &str, before: &[&str]) -> bool {
 /// Detects an assertion of an upper bound on elapsed time. The deadline of a wait does not count.
 fn bounds_wall_time(line: &str, _: &[&str]) -> bool {
     let is_measured = ["elapsed() <", "took <", "gap_ms < ", "lost_ms < "].iter().any(|bound| line.contains(bound));
-    line.contains("assert!(") && is_measured && !line.contains("DEADLINE") && !line.contains("PATIENCE")
+    line.contains("assert!(") && is_measured && !line.contains("DEADLINE")
 }
 
 fn skips_manually(line: &str, _: &[&str]) -> bool {

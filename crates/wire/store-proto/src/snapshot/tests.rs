@@ -90,7 +90,7 @@ fn adapter() -> Adapter {
 }
 
 /// Adds every variant of the runtime state of nodes, groups and resources.
-fn add_runtime(runtime: &mut Runtime) {
+fn add_nodes(runtime: &mut Runtime) {
     let node = NodeRuntime {
         state: NodeState::Paused,
         incarnation: Some(Incarnation(u64::MAX)),
@@ -133,6 +133,10 @@ fn add_runtime(runtime: &mut Runtime) {
         }),
     );
     runtime.nodes.insert(NodeId(3), Arc::new(NodeRuntime { hand_over_lease: None, ..node }));
+}
+
+fn add_runtime(runtime: &mut Runtime) {
+    add_nodes(runtime);
     add_groups(runtime);
     for (number, readiness) in (1..).zip([Readiness::No, Readiness::At(ClusterTime(12)), Readiness::Yes]) {
         runtime.group_sets.insert(GroupSetId(id(number)), GroupSetRuntime { readiness });
