@@ -200,7 +200,8 @@ fn is_free(disk: &Disk) -> Result<bool, OperationError> {
     match Errno::from_io_error(&error) {
         Some(Errno::BUSY) => Ok(false),
         // These errors come from the driver, which the kernel calls only after it has found no holder.
-        Some(Errno::NXIO | Errno::NODEV | Errno::NOMEDIUM | Errno::IO) => Ok(true),
+        // A DRBD device that is Secondary returns EMEDIUMTYPE.
+        Some(Errno::NXIO | Errno::NODEV | Errno::NOMEDIUM | Errno::MEDIUMTYPE | Errno::IO) => Ok(true),
         _ => Err(OperationError::failed(format!(
             "{} may still be in use, and cannot be opened to check: {error}",
             disk.name
