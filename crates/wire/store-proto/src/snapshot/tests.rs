@@ -89,7 +89,6 @@ fn adapter() -> Adapter {
     }
 }
 
-/// Adds every variant of the runtime state of nodes, groups and resources.
 fn add_nodes(runtime: &mut Runtime) {
     let node = NodeRuntime {
         state: NodeState::Paused,
@@ -135,6 +134,7 @@ fn add_nodes(runtime: &mut Runtime) {
     runtime.nodes.insert(NodeId(3), Arc::new(NodeRuntime { hand_over_lease: None, ..node }));
 }
 
+/// Adds every variant of the runtime state of nodes, groups and resources.
 fn add_runtime(runtime: &mut Runtime) {
     add_nodes(runtime);
     add_groups(runtime);
