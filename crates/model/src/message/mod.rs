@@ -10,6 +10,7 @@
 
 mod argument;
 mod catalogue;
+mod deprecated;
 mod refused;
 mod table;
 mod table_macro;
