@@ -13,19 +13,19 @@ pub struct Refusal {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExecuteRequest {
-    /// 16 bytes, kept over retries.
+    /// 16 bytes, the same in every retry.
     #[prost(bytes = "bytes", tag = "1")]
     pub request_id: ::prost::bytes::Bytes,
     #[prost(message, optional, tag = "2")]
     pub command: ::core::option::Option<super::super::log::v1::Command>,
-    /// Why it is asked for, for the record of events; empty for no reason. What is too long is cut.
+    /// The reason for the request, recorded in events; empty for none. Truncated if too long.
     #[prost(string, tag = "260")]
     pub reason: ::prost::alloc::string::String,
-    /// How long ago it was first asked for, when it is asked for again.
+    /// In a retry, the time since the first try.
     #[prost(uint64, tag = "400")]
     pub asked_ms_ago: u64,
-    /// Done only if this is still the number of the next event, as a plan named it: nothing has happened since. Else refused with
-    /// ERROR_REVISION_MISMATCH. From functional level 2 on.
+    /// Execute the command only if this is still the next event number, as returned by a plan, so that nothing has
+    /// happened since. Otherwise it is refused with ERROR_REVISION_MISMATCH. Requires functional level 2.
     #[prost(uint64, optional, tag = "760")]
     pub only_at_event: ::core::option::Option<u64>,
 }
@@ -56,16 +56,16 @@ pub struct HandOverRequest {}
 pub struct OpenPageRequest {}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct OpenPageReply {
-    /// With a ticket in it that lets one browser in, once.
+    /// The page's URL, with a ticket that logs in one browser, once.
     #[prost(string, tag = "910")]
     pub url: ::prost::alloc::string::String,
-    /// Absent: it can be opened.
+    /// Absent on success.
     #[prost(message, optional, tag = "911")]
     pub refusal: ::core::option::Option<Refusal>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TryNameServerRequest {
-    /// HOST or HOST:PORT. Empty: the server that is set, with its zone and key.
+    /// HOST or HOST:PORT. Empty: the configured server, with its zone and key.
     #[prost(string, tag = "720")]
     pub address: ::prost::alloc::string::String,
     #[prost(string, tag = "721")]
@@ -77,19 +77,19 @@ pub struct TryNameServerRequest {
     pub key_algorithm: ::prost::alloc::string::String,
     #[prost(bytes = "bytes", tag = "724")]
     pub key_secret: ::prost::bytes::Bytes,
-    /// Nothing is sent: only what cannot be right in itself is refused.
+    /// Only validate the settings; send nothing to the server.
     #[prost(bool, tag = "725")]
     pub without_test: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TryNameServerReply {
-    /// Absent: it works.
+    /// Absent on success.
     #[prost(message, optional, tag = "720")]
     pub refusal: ::core::option::Option<Refusal>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ChangeMembershipRequest {
-    /// 16 bytes, kept over retries.
+    /// 16 bytes, the same in every retry.
     #[prost(bytes = "bytes", tag = "1")]
     pub request_id: ::prost::bytes::Bytes,
     /// As in ExecuteRequest.
@@ -118,10 +118,10 @@ pub struct AddNode {
     /// host:port of its node-to-node service.
     #[prost(string, tag = "2")]
     pub address: ::prost::alloc::string::String,
-    /// Generation of its storage; 0 has the cluster choose one that the node's id never had.
+    /// The node's storage generation; with 0 the cluster chooses one that this node id has never had.
     #[prost(uint32, tag = "3")]
     pub storage: u32,
-    /// Its public keys, as in NewNode. Empty: the node says them itself, when it is there.
+    /// The node's public keys, as in NewNode. Empty: the node reports them itself once it is up.
     #[prost(bytes = "bytes", tag = "500")]
     pub keys: ::prost::bytes::Bytes,
 }
@@ -140,10 +140,10 @@ pub mod change_membership_reply {
         Refusal(super::Refusal),
     }
 }
-/// What a node that was just added needs to start.
+/// The membership data that a newly added node needs to start.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Membership {
-    /// The node added or evicted; 0 when it is not known any more, because an earlier try has evicted it.
+    /// The node added or evicted; 0 if it is no longer known because an earlier try evicted it.
     #[prost(uint32, tag = "1")]
     pub node_id: u32,
     #[prost(string, tag = "2")]
@@ -158,7 +158,7 @@ pub struct Membership {
 pub struct QueryRequest {
     #[prost(enumeration = "Consistency", tag = "1")]
     pub consistency: i32,
-    /// Every query is answered as if this had been done, one after the other, and had come to rest. Nothing changes.
+    /// The query is answered as if these steps had been carried out in order and the cluster had settled. Nothing changes.
     #[prost(message, repeated, tag = "760")]
     pub supposed: ::prost::alloc::vec::Vec<Supposition>,
     #[prost(
@@ -239,17 +239,17 @@ pub mod query_request {
         KeyTree(super::KeyTreeQuery),
         #[prost(message, tag = "761")]
         Explain(super::ExplainQuery),
-        /// What `supposed` would bring about.
+        /// The effects that `supposed` would have.
         #[prost(message, tag = "762")]
         Plan(super::Everything),
-        /// What the loss of each one node would stop.
+        /// For each node, the groups that its loss would stop.
         #[prost(message, tag = "763")]
         Losses(super::Everything),
         #[prost(message, tag = "780")]
         Changes(super::ChangesQuery),
     }
 }
-/// Something that a plan supposes to be done.
+/// A hypothetical step in a plan.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Supposition {
     #[prost(oneof = "supposition::Supposed", tags = "1, 2, 3, 4")]
@@ -262,13 +262,13 @@ pub mod supposition {
         /// A request of an administrator.
         #[prost(message, tag = "1")]
         Command(super::super::super::log::v1::Command),
-        /// This node, by name or id, is taken out of the cluster.
+        /// This node, by name or id, is evicted.
         #[prost(string, tag = "2")]
         Evict(::prost::alloc::string::String),
-        /// These machines fail in the same moment.
+        /// These machines fail simultaneously.
         #[prost(message, tag = "3")]
         Loss(super::LostNodes),
-        /// The service of this node is stopped in order.
+        /// The service of this node is stopped gracefully.
         #[prost(string, tag = "4")]
         Stop(::prost::alloc::string::String),
     }
@@ -279,50 +279,53 @@ pub struct LostNodes {
     #[prost(string, repeated, tag = "1")]
     pub nodes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-/// Why something is as it is.
+/// Asks why an object is in its state.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ExplainQuery {
-    /// A group, resource, node or network, or the cluster. Unspecified: the first of them, in this order, that has the name.
+    /// A group, resource, node or network, or the cluster. Unspecified: the first kind, in this order, with an object of
+    /// that name.
     #[prost(enumeration = "ObjectKind", tag = "1")]
     pub kind: i32,
     /// Name or id; empty for the cluster.
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
-    /// Time of day in milliseconds since 1970 UTC: what the events know of that moment. Absent: now.
+    /// Explain this past moment from the recorded events: wall-clock time in milliseconds since 1970 UTC. Absent: now.
     #[prost(uint64, optional, tag = "3")]
     pub at_ms: ::core::option::Option<u64>,
 }
-/// Changes of the configuration.
+/// Lists configuration changes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ChangesQuery {
-    /// Only those with a higher number.
+    /// Only changes with a higher number.
     #[prost(uint64, tag = "1")]
     pub after: u64,
-    /// The newest so many; 0 for all.
+    /// Return only this many of the newest changes; 0 for all.
     #[prost(uint32, tag = "2")]
     pub limit: u32,
 }
-/// What an enumeration needs of objects, instead of all that is known of them.
+/// Lists objects with only the fields that an enumeration needs, instead of their full views.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ItemsQuery {
-    /// Nodes, resource types, resources, groups, networks, network interfaces, group sets: answered in this order, whatever the order here.
+    /// Nodes, resource types, resources, groups, networks, network interfaces, group sets. The reply uses this order,
+    /// whatever the order in the request.
     #[prost(enumeration = "ObjectKind", repeated, tag = "1")]
     pub kinds: ::prost::alloc::vec::Vec<i32>,
-    /// Only what belongs to this node, by name or id: the groups that it owns, and its network interfaces. Not with other kinds.
+    /// Only the objects of this node, by name or id: the groups that it owns and its network interfaces. Not valid with
+    /// other kinds.
     #[prost(string, optional, tag = "2")]
     pub node: ::core::option::Option<::prost::alloc::string::String>,
-    /// With state, owner, group and what core groups are.
+    /// Include the state, owner, group and core flag.
     #[prost(bool, tag = "3")]
     pub facts: bool,
-    /// Names of common properties that can be written, and of such that can only be read. What objects of the kind do not have is left out.
-    /// Only with one kind.
+    /// Names of the writable common properties to return; `read_only_properties` has the read-only ones. Properties that
+    /// the kind lacks are omitted. Valid only with a single kind.
     #[prost(string, repeated, tag = "4")]
     pub properties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "5")]
     pub read_only_properties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-/// Whether a resource could be made dependent on another (CanResourceBeDependent): answered by `possible` or by the refusal that adding
-/// the dependency would get.
+/// Asks whether a resource could depend on another (CanResourceBeDependent). The reply is `possible`, or the refusal
+/// that adding the dependency would get.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DependencyQuery {
     /// Name or id.
@@ -331,7 +334,7 @@ pub struct DependencyQuery {
     #[prost(string, tag = "2")]
     pub provider: ::prost::alloc::string::String,
 }
-/// What a command would be answered now: `accepted`, or the refusal. Nothing changes.
+/// Asks which reply a command would get now: `accepted` or the refusal. Nothing changes.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CheckQuery {
     #[prost(message, optional, tag = "1")]
@@ -343,12 +346,12 @@ pub struct VoterQuery {
     /// Name or id; absent: the witness.
     #[prost(string, optional, tag = "1")]
     pub node: ::core::option::Option<::prost::alloc::string::String>,
-    /// It would be taken out of the cluster, and not only be down.
+    /// Assume that the voter is evicted, not just down.
     #[prost(bool, tag = "2")]
     pub evicted: bool,
 }
-/// The state of one object, for which programs ask more often than for anything else. On the Unix socket it can be asked for in frames
-/// also, without gRPC (states.rs of this crate): then it is always what the node has applied.
+/// Asks for the state of one object, the most frequent query. On the Unix socket it can also be sent in plain frames,
+/// without gRPC (states.rs in this crate); the reply then always comes from the node's applied state.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct StateQuery {
     /// A node, a group or a resource.
@@ -358,7 +361,7 @@ pub struct StateQuery {
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
 }
-/// What a program is told with a state.
+/// The reply to a StateQuery.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct StateView {
     /// Number of CLUSTER_NODE_STATE, CLUSTER_GROUP_STATE or CLUSTER_RESOURCE_STATE.
@@ -394,14 +397,14 @@ pub struct KeyQuery {
     #[prost(string, tag = "1")]
     pub path: ::prost::alloc::string::String,
 }
-/// A key and all below it, so many levels deep.
+/// Reads a key and its subtree, `depth` levels deep.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct KeyTreeQuery {
     #[prost(string, tag = "1")]
     pub path: ::prost::alloc::string::String,
     #[prost(uint32, tag = "2")]
     pub depth: u32,
-    /// Of the keys directly below it only these, by name; empty for all.
+    /// Include only the direct subkeys with these names; empty for all.
     #[prost(string, repeated, tag = "780")]
     pub only: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -416,7 +419,7 @@ pub struct ValueQuery {
 pub struct EventsQuery {
     #[prost(uint64, tag = "1")]
     pub after_sequence: u64,
-    /// The newest so many; 0 for all.
+    /// Return only this many of the newest events; 0 for all.
     #[prost(uint32, tag = "2")]
     pub limit: u32,
     /// Only events of this object.
@@ -448,11 +451,11 @@ pub struct ReadStep {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct QueryReply {
-    /// The index of the log up to which the answer is true. 0 when a state was asked for with consistency LOCAL and the node holds no lease:
-    /// nothing is promised then of how old the answer is.
+    /// The log index that the reply reflects. 0 if a state was queried with consistency LOCAL and the node holds no lease:
+    /// the reply may then be arbitrarily stale.
     #[prost(uint64, tag = "20")]
     pub applied_index: u64,
-    /// Of an answer in pieces: another one follows. The end of the stream after such a piece is no end of the list.
+    /// In a streamed reply: another piece follows. If the stream ends after such a piece, the list is incomplete.
     #[prost(bool, tag = "382")]
     pub more: bool,
     #[prost(
@@ -519,12 +522,12 @@ pub mod query_reply {
         Changes(super::ChangeViews),
     }
 }
-/// Each kind in the order of names, nodes in that of their numbers; resources by their groups first.
+/// Each kind is sorted by name, except nodes, which are sorted by number. Resources are sorted by group first.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ItemViews {
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<ItemView>,
-    /// The properties that all of them have, as the table spells them and in its order: names of which the items have the values.
+    /// Names of the properties whose values every item carries, with the spelling and order of the property table.
     #[prost(string, repeated, tag = "2")]
     pub properties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "3")]
@@ -534,12 +537,12 @@ pub struct ItemViews {
 pub struct ItemView {
     #[prost(enumeration = "ObjectKind", tag = "1")]
     pub kind: i32,
-    /// As the kind's own view has it; of a resource type its name.
+    /// The id as in the kind's full view; for a resource type, its name.
     #[prost(string, tag = "2")]
     pub id: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
     pub name: ::prost::alloc::string::String,
-    /// Facts. Number of CLUSTER_NODE_STATE, CLUSTER_GROUP_STATE or CLUSTER_RESOURCE_STATE.
+    /// Number of CLUSTER_NODE_STATE, CLUSTER_GROUP_STATE or CLUSTER_RESOURCE_STATE. Set if `facts` was requested.
     #[prost(int32, tag = "4")]
     pub state: i32,
     /// Name of the node that owns the group or resource.
@@ -618,10 +621,10 @@ pub struct NetworkView {
     pub metric: u32,
     #[prost(bool, tag = "305")]
     pub auto_metric: bool,
-    /// 10.0.0.0/24; the one by which the network is known first.
+    /// Subnets such as 10.0.0.0/24; the one that identifies the network comes first.
     #[prost(string, repeated, tag = "306")]
     pub subnets: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Names, in the order of the nodes.
+    /// Interface names, in node order.
     #[prost(string, repeated, tag = "307")]
     pub interfaces: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, tag = "308")]
@@ -636,7 +639,7 @@ pub struct NetworkInterfaceView {
     /// Up, Failed, Unreachable, Unavailable.
     #[prost(string, tag = "302")]
     pub state: ::prost::alloc::string::String,
-    /// Names.
+    /// Names of the node and of the network.
     #[prost(string, tag = "303")]
     pub node: ::prost::alloc::string::String,
     #[prost(string, tag = "304")]
@@ -706,19 +709,20 @@ pub struct ClusterView {
     pub mixed_mode: bool,
     #[prost(bool, tag = "162")]
     pub upgrade_in_progress: bool,
-    /// Where an upgrade would take the functional level; the present one when no node can go higher, 0 when some can and some cannot.
+    /// The functional level that an upgrade would reach: the current one if no node supports a higher one, 0 if only some
+    /// nodes do.
     #[prost(uint32, tag = "163")]
     pub upgrade_target: u32,
     #[prost(message, repeated, tag = "320")]
     pub health_faults: ::prost::alloc::vec::Vec<super::super::log::v1::HealthFault>,
-    /// Absent: there is none.
+    /// Absent if the cluster has no witness.
     #[prost(message, optional, tag = "500")]
     pub witness: ::core::option::Option<WitnessView>,
     /// Name of the node that has a second vote, because the number of voting nodes is even; empty for none.
     #[prost(string, tag = "501")]
     pub second_vote: ::prost::alloc::string::String,
 }
-/// What votes beside the nodes.
+/// The witness: a voter that is not a node.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WitnessView {
     /// GUID and name of its resource.
@@ -726,10 +730,10 @@ pub struct WitnessView {
     pub resource: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
-    /// Where its record lies: a directory, the provider and name of a bucket, or the id of a disk.
+    /// Where the witness record is stored: a directory, the provider and name of a bucket, or the id of a disk.
     #[prost(string, tag = "3")]
     pub place: ::prost::alloc::string::String,
-    /// It has a vote now.
+    /// Whether the witness currently has a vote.
     #[prost(bool, tag = "4")]
     pub votes: bool,
 }
@@ -745,7 +749,7 @@ pub struct NodeView {
     /// 16 hexadecimal digits; empty while Down.
     #[prost(string, tag = "4")]
     pub incarnation: ::prost::alloc::string::String,
-    /// Of its service; 0 while Down.
+    /// Process id of the node's service; 0 while Down.
     #[prost(uint32, tag = "5")]
     pub pid: u32,
     #[prost(string, tag = "6")]
@@ -756,20 +760,20 @@ pub struct NodeView {
     pub is_leader: bool,
     #[prost(bool, tag = "9")]
     pub is_voter: bool,
-    /// What is left of its lease; only for the node that answers.
+    /// Remaining lease time; set only for the node that replies.
     #[prost(uint64, optional, tag = "10")]
     pub lease_remaining_ms: ::core::option::Option<u64>,
-    /// Since its last heartbeat arrived at the node that answers, when that node knows.
+    /// Time since the replying node received this node's last heartbeat, if known.
     #[prost(uint64, optional, tag = "11")]
     pub last_contact_ms: ::core::option::Option<u64>,
-    /// Names.
+    /// Names of the groups that the node owns.
     #[prost(string, repeated, tag = "12")]
     pub groups: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(uint32, tag = "13")]
     pub storage: u32,
     #[prost(bool, tag = "14")]
     pub is_local: bool,
-    /// Functional levels its program can run, such as 1 or 2.1; empty before its first join.
+    /// The range of functional levels that the node's program supports, such as 1 or 2.1; empty before its first join.
     #[prost(string, tag = "160")]
     pub lowest_version: ::prost::alloc::string::String,
     #[prost(string, tag = "161")]
@@ -786,7 +790,7 @@ pub struct NodeView {
     /// Win32 code.
     #[prost(uint32, tag = "143")]
     pub drain_error_code: u32,
-    /// Since when it is paused, as `locked_since` of a group.
+    /// When the node was paused, in the format of GroupView.locked_since.
     #[prost(string, tag = "440")]
     pub paused_since: ::prost::alloc::string::String,
 }
@@ -799,7 +803,7 @@ pub struct GroupView {
     /// Online, Offline, Failed, PartialOnline, Pending, Unknown.
     #[prost(string, tag = "3")]
     pub state: ::prost::alloc::string::String,
-    /// Name of the node.
+    /// Name of the owner node.
     #[prost(string, tag = "4")]
     pub owner: ::prost::alloc::string::String,
     #[prost(uint32, tag = "5")]
@@ -815,7 +819,7 @@ pub struct GroupView {
     /// Names of nodes, in order.
     #[prost(string, repeated, tag = "10")]
     pub preferred_owners: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Names.
+    /// Resource names.
     #[prost(string, repeated, tag = "11")]
     pub resources: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(uint32, tag = "12")]
@@ -827,7 +831,7 @@ pub struct GroupView {
     pub url: ::prost::alloc::string::String,
     #[prost(uint32, tag = "15")]
     pub failover_count: u32,
-    /// Why it is in its state.
+    /// Why the group is in its state.
     #[prost(string, tag = "16")]
     pub reason: ::prost::alloc::string::String,
     #[prost(bool, tag = "17")]
@@ -835,10 +839,10 @@ pub struct GroupView {
     /// Name of the paused node from which it was drained; empty when it was not.
     #[prost(string, tag = "140")]
     pub drained_from: ::prost::alloc::string::String,
-    /// Why what is wanted online of it is not being started, in words; empty when nothing waits.
+    /// Why resources of the group that should be online are not being started, as text; empty if none is waiting.
     #[prost(string, tag = "100")]
     pub waiting: ::prost::alloc::string::String,
-    /// Whether and when it goes back to a node that it prefers, in words; empty when it does not.
+    /// Whether and when the group fails back to a preferred node, as text; empty if it does not.
     #[prost(string, tag = "101")]
     pub failback: ::prost::alloc::string::String,
     /// Names of the groups after which it starts.
@@ -850,34 +854,34 @@ pub struct GroupView {
     /// Name of the group set that it is in; empty when it is in none.
     #[prost(string, tag = "162")]
     pub group_set: ::prost::alloc::string::String,
-    /// Time of day of the latest change of its state, in milliseconds since 1970.
+    /// Wall-clock time of the latest state change, in milliseconds since 1970.
     #[prost(uint64, tag = "370")]
     pub state_changed_ms: u64,
-    /// The latest change of its owner, by the time of day and in cluster time; absent when there was none.
+    /// The latest change of owner, in wall-clock time and in cluster time; absent if there was none.
     #[prost(uint64, optional, tag = "371")]
     pub last_move_ms: ::core::option::Option<u64>,
     #[prost(uint64, optional, tag = "372")]
     pub last_move_cluster_time_ms: ::core::option::Option<u64>,
-    /// How often it may still fail over because a resource fails, and when the oldest failover that counts does so no longer.
+    /// How many more failovers resource failures may cause, and when the oldest counted failover expires.
     #[prost(message, optional, tag = "373")]
     pub failovers_left: ::core::option::Option<AttemptsLeft>,
-    /// A resource of it has failed and will be started again by itself.
+    /// A resource of the group has failed and will be restarted automatically.
     #[prost(bool, tag = "374")]
     pub recovering: bool,
-    /// Since when it is in locked mode: RFC 3339, UTC; empty when it is not, or that is not known.
+    /// When the group entered locked mode: RFC 3339, UTC; empty if it is not locked or the time is unknown.
     #[prost(string, tag = "440")]
     pub locked_since: ::prost::alloc::string::String,
-    /// A resource of it has failed, or is to run and does not.
+    /// A resource of the group has failed, or should be running and is not.
     #[prost(bool, tag = "910")]
     pub unwell: bool,
-    /// A resource of it is in maintenance mode.
+    /// A resource of the group is in maintenance mode.
     #[prost(bool, tag = "911")]
     pub maintenance: bool,
-    /// Of a shared volume: the nodes that do not have it.
+    /// For a shared volume: the nodes on which it is unavailable.
     #[prost(message, repeated, tag = "912")]
     pub without_volume: ::prost::alloc::vec::Vec<MissingNode>,
 }
-/// What is left of a budget of attempts within a period.
+/// The attempts that remain of the number allowed within a period.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AttemptsLeft {
     #[prost(uint32, tag = "1")]
@@ -892,13 +896,13 @@ pub struct GroupSetView {
     pub id: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
-    /// Names, in the order in which they were added.
+    /// Group names, in the order in which they were added.
     #[prost(string, repeated, tag = "3")]
     pub groups: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Names of sets after which its groups start.
     #[prost(string, repeated, tag = "4")]
     pub depends_on: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Names of sets and of groups that were told to start after it.
+    /// Names of the sets and of the groups that are configured to start after this set.
     #[prost(string, repeated, tag = "5")]
     pub dependent_sets: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "6")]
@@ -915,7 +919,7 @@ pub struct GroupSetView {
     pub startup_setting: u32,
     #[prost(bool, tag = "11")]
     pub ready: bool,
-    /// Until StartupDelay is over; absent unless it counts.
+    /// Time until StartupDelay expires; absent unless the delay is running.
     #[prost(uint64, optional, tag = "12")]
     pub ready_in_ms: ::core::option::Option<u64>,
     #[prost(uint64, tag = "13")]
@@ -955,7 +959,7 @@ pub struct ResourceView {
     /// Names of nodes.
     #[prost(string, repeated, tag = "13")]
     pub possible_owners: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// What the type said last.
+    /// The latest status text reported by the resource type.
     #[prost(string, tag = "14")]
     pub status_text: ::prost::alloc::string::String,
     #[prost(uint32, tag = "15")]
@@ -971,13 +975,13 @@ pub struct ResourceView {
     pub status_information: u64,
     #[prost(bool, tag = "240")]
     pub maintenance: bool,
-    /// Time of day of the latest change of its state, in milliseconds since 1970.
+    /// Wall-clock time of the latest state change, in milliseconds since 1970.
     #[prost(uint64, tag = "370")]
     pub state_changed_ms: u64,
     /// Restarts in place.
     #[prost(message, optional, tag = "371")]
     pub restarts_left: ::core::option::Option<AttemptsLeft>,
-    /// Since when it is in maintenance mode, as `locked_since` of a group.
+    /// When the resource entered maintenance mode, in the format of GroupView.locked_since.
     #[prost(string, tag = "440")]
     pub maintenance_since: ::prost::alloc::string::String,
 }
@@ -993,10 +997,10 @@ pub struct ResourceTypeView {
     pub looks_alive_ms: u32,
     #[prost(uint32, tag = "5")]
     pub is_alive_ms: u32,
-    /// Names.
+    /// Node names.
     #[prost(string, repeated, tag = "6")]
     pub possible_owners: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Names.
+    /// Resource names.
     #[prost(string, repeated, tag = "7")]
     pub resources: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(uint32, tag = "8")]
@@ -1008,7 +1012,7 @@ pub struct ResourceTypeView {
     /// CLUS_CHAR\_\*
     #[prost(uint32, tag = "371")]
     pub characteristics: u32,
-    /// The class of which a resource has to have a provider; absent when it needs none.
+    /// A resource of this type must have a provider of this class; absent if it needs none.
     #[prost(uint32, optional, tag = "372")]
     pub required_class: ::core::option::Option<u32>,
 }
@@ -1027,10 +1031,10 @@ pub struct AffinityRuleView {
     pub kind: ::prost::alloc::string::String,
     #[prost(bool, tag = "5")]
     pub enabled: bool,
-    /// Names.
+    /// Group names.
     #[prost(string, repeated, tag = "6")]
     pub groups: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// How its groups run against it; empty when they do not, or it is not enabled.
+    /// How the placement of the groups violates the rule; empty if it does not, or the rule is disabled.
     #[prost(string, tag = "440")]
     pub violation: ::prost::alloc::string::String,
 }
@@ -1038,7 +1042,7 @@ pub struct AffinityRuleView {
 pub struct FaultDomainView {
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
-    /// GUID, 36 characters; of a node its number.
+    /// GUID, 36 characters; for a node, its number.
     #[prost(string, tag = "2")]
     pub id: ::prost::alloc::string::String,
     /// CLUSTER_FAULT_DOMAIN
@@ -1047,7 +1051,7 @@ pub struct FaultDomainView {
     /// Site, Rack, Chassis, Node.
     #[prost(string, tag = "4")]
     pub kind: ::prost::alloc::string::String,
-    /// Name; empty for one that is in no other.
+    /// Name of the parent fault domain; empty at the top level.
     #[prost(string, tag = "5")]
     pub parent: ::prost::alloc::string::String,
     /// Names of the fault domains and nodes that are directly in it.
@@ -1073,7 +1077,7 @@ pub struct PropertyView {
     pub is_default: bool,
     #[prost(bool, tag = "6")]
     pub read_only: bool,
-    /// In words; empty when anything goes.
+    /// The valid values, as text; empty if unrestricted.
     #[prost(string, tag = "7")]
     pub range: ::prost::alloc::string::String,
     #[prost(string, tag = "8")]
@@ -1081,7 +1085,7 @@ pub struct PropertyView {
     #[prost(string, tag = "9")]
     pub unit: ::prost::alloc::string::String,
 }
-/// Each key before those below it, which are in order. Without security descriptors.
+/// Each key precedes its subkeys, which are sorted. Security descriptors are omitted.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct KeyViews {
     #[prost(message, repeated, tag = "1")]
@@ -1099,10 +1103,10 @@ pub struct KeyView {
     /// RFC 3339, UTC.
     #[prost(string, tag = "4")]
     pub last_write: ::prost::alloc::string::String,
-    /// Absent: the key has its parent's.
+    /// The key's own security descriptor; absent if it inherits its parent's.
     #[prost(bytes = "bytes", optional, tag = "5")]
     pub security: ::core::option::Option<::prost::bytes::Bytes>,
-    /// The descriptor that holds for it: its own, its parents', or the default.
+    /// The descriptor in effect for the key: its own, an inherited one, or the default.
     #[prost(bytes = "bytes", tag = "320")]
     pub effective_security: ::prost::bytes::Bytes,
 }
@@ -1141,18 +1145,18 @@ pub struct EventView {
     pub text: ::prost::alloc::string::String,
     #[prost(message, repeated, tag = "9")]
     pub refused: ::prost::alloc::vec::Vec<Candidate>,
-    /// How a group came to be online, oldest first; empty in other events.
+    /// The phases that brought a group online, oldest first; empty in other events.
     #[prost(message, repeated, tag = "10")]
     pub phases: ::prost::alloc::vec::Vec<EventPhase>,
-    /// Why the request was made that led to it at once; empty when none was given.
+    /// The reason given with the request that directly caused the event; empty if none was given.
     #[prost(string, tag = "260")]
     pub reason: ::prost::alloc::string::String,
-    /// Who made that request: the SID of a user, and a node or an address. Empty when there was no request, or that is not known.
+    /// The requester: a user's SID, and a node or an address. Empty if there was no request or the requester is unknown.
     #[prost(string, tag = "440")]
     pub account: ::prost::alloc::string::String,
     #[prost(string, tag = "441")]
     pub machine: ::prost::alloc::string::String,
-    /// What kind of event it is, as the manual lists them; 0 for one that was recorded at functional level 1.
+    /// The kind of event, as numbered in the manual; 0 for an event recorded at functional level 1.
     #[prost(uint32, tag = "760")]
     pub number: u32,
 }
@@ -1164,37 +1168,37 @@ pub struct ExplanationView {
     pub id: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
     pub name: ::prost::alloc::string::String,
-    /// As its own view spells it; empty when it is not known.
+    /// The state, spelled as in the object's own view; empty if unknown.
     #[prost(string, tag = "4")]
     pub state: ::prost::alloc::string::String,
     /// Name of the node that owns the group or resource.
     #[prost(string, tag = "5")]
     pub owner: ::prost::alloc::string::String,
-    /// Of which it speaks: RFC 3339, UTC.
+    /// The moment that is explained: RFC 3339, UTC.
     #[prost(string, tag = "6")]
     pub time: ::prost::alloc::string::String,
     /// One sentence.
     #[prost(string, tag = "7")]
     pub summary: ::prost::alloc::string::String,
-    /// Why it is on its node.
+    /// Why the object is on its node.
     #[prost(message, optional, tag = "8")]
     pub placed: ::core::option::Option<StatementView>,
-    /// Why it is on no other node, one for each.
+    /// Why the object is not on another node: one statement per node.
     #[prost(message, repeated, tag = "9")]
     pub nodes: ::prost::alloc::vec::Vec<StatementView>,
-    /// What keeps the cluster from running as expected, most important first.
+    /// Obstacles to running as expected, most important first.
     #[prost(message, repeated, tag = "10")]
     pub obstacles: ::prost::alloc::vec::Vec<StatementView>,
-    /// What comes next by itself.
+    /// The steps that the cluster will take next on its own.
     #[prost(message, repeated, tag = "11")]
     pub ahead: ::prost::alloc::vec::Vec<StatementView>,
-    /// How it came to this: from the first sign to the last effect.
+    /// The events that led to this state, from the first symptom to the last effect.
     #[prost(message, repeated, tag = "12")]
     pub chain: ::prost::alloc::vec::Vec<EventView>,
     /// Commands to try, the best first.
     #[prost(string, repeated, tag = "13")]
     pub next: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// What cannot be said of that moment, in sentences.
+    /// Sentences that list the facts not recorded for that moment.
     #[prost(string, repeated, tag = "14")]
     pub not_recorded: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Other kinds of objects with this name.
@@ -1208,43 +1212,43 @@ pub struct StatementView {
     /// The rule that decides; may be empty.
     #[prost(string, tag = "2")]
     pub rule: ::prost::alloc::string::String,
-    /// A command that shows more, or helps; may be empty.
+    /// A command that shows details or helps fix the problem; may be empty.
     #[prost(string, tag = "3")]
     pub next: ::prost::alloc::string::String,
     /// Name of the node that it is about.
     #[prost(string, tag = "4")]
     pub node: ::prost::alloc::string::String,
-    /// The node could run it.
+    /// Whether the node could run the object.
     #[prost(bool, tag = "5")]
     pub possible: bool,
-    /// How long until then; absent when that depends on something else.
+    /// Time until this happens; absent if it depends on something else.
     #[prost(uint64, optional, tag = "6")]
     pub in_ms: ::core::option::Option<u64>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PlanView {
-    /// What the last step is answered.
+    /// The reply to the last step.
     #[prost(enumeration = "Accepted", tag = "1")]
     pub accepted: i32,
-    /// What runs otherwise afterwards, or stood still meanwhile, in the order in which it begins.
+    /// The groups that end up changed or are interrupted, in the order in which they are first affected.
     #[prost(message, repeated, tag = "2")]
     pub groups: ::prost::alloc::vec::Vec<PlannedGroupView>,
-    /// What would be recorded.
+    /// The events that would be recorded.
     #[prost(message, repeated, tag = "3")]
     pub events: ::prost::alloc::vec::Vec<EventView>,
     /// For ExecuteRequest.only_at_event.
     #[prost(uint64, tag = "4")]
     pub next_event: u64,
-    /// The same for everything that would happen in the same way.
+    /// Equal for all plans with the same effects.
     #[prost(string, tag = "5")]
     pub fingerprint: ::prost::alloc::string::String,
-    /// Until everything is at rest; absent when it is not known how long a resource takes.
+    /// Time until the cluster settles; absent if the time that a resource takes is unknown.
     #[prost(uint64, optional, tag = "6")]
     pub duration_ms: ::core::option::Option<u64>,
-    /// Everything comes to rest.
+    /// Whether the cluster settles.
     #[prost(bool, tag = "7")]
     pub at_rest: bool,
-    /// The nodes that are left have no majority: everything stops.
+    /// The remaining nodes have no majority, so everything stops.
     #[prost(bool, tag = "8")]
     pub quorum_lost: bool,
 }
@@ -1254,7 +1258,8 @@ pub struct PlannedGroupView {
     pub id: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
-    /// created, deleted, moves, restarts, starts, stops, goes (and does not run), changes
+    /// One of: created, deleted, moves, restarts, starts, stops, goes (changes owner but does not run both before and
+    /// after), changes.
     #[prost(string, tag = "3")]
     pub effect: ::prost::alloc::string::String,
     /// Names of nodes; empty before it is created and after it is deleted.
@@ -1267,16 +1272,16 @@ pub struct PlannedGroupView {
     pub state_before: ::prost::alloc::string::String,
     #[prost(string, tag = "7")]
     pub state_after: ::prost::alloc::string::String,
-    /// After the beginning.
+    /// When the effect begins, relative to the start of the plan.
     #[prost(uint64, tag = "8")]
     pub begins_ms: u64,
-    /// How long it does not run, or takes to start; absent when that has no end, or is not known.
+    /// The group's downtime, or the time that it takes to start; absent if unbounded or unknown.
     #[prost(uint64, optional, tag = "9")]
     pub lasts_ms: ::core::option::Option<u64>,
-    /// Why it does not run afterwards although it is to; may be empty.
+    /// Why the group does not run afterwards although it should; may be empty.
     #[prost(string, tag = "10")]
     pub because: ::prost::alloc::string::String,
-    /// Nodes that cannot take it then, and why.
+    /// The nodes that could not take the group, and why.
     #[prost(message, repeated, tag = "11")]
     pub refused: ::prost::alloc::vec::Vec<Candidate>,
     #[prost(message, repeated, tag = "12")]
@@ -1291,22 +1296,22 @@ pub struct PlannedResourceView {
     pub state_before: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
     pub state_after: ::prost::alloc::string::String,
-    /// It is restarted.
+    /// Whether the resource is restarted.
     #[prost(bool, tag = "4")]
     pub restarts: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct LossViews {
-    /// In the order of their numbers; nodes that are down are left out.
+    /// Sorted by node number; nodes that are down are omitted.
     #[prost(message, repeated, tag = "1")]
     pub losses: ::prost::alloc::vec::Vec<LossView>,
 }
-/// What would become of the groups of a node, and of others for their sake.
+/// The effect of losing a node on its groups, and on other groups as a consequence.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct LossView {
     #[prost(string, tag = "1")]
     pub node: ::prost::alloc::string::String,
-    /// Groups that go on elsewhere.
+    /// Number of groups that continue on other nodes.
     #[prost(uint32, tag = "2")]
     pub moves: u32,
     /// Groups that stop.
@@ -1320,14 +1325,14 @@ pub struct EventPhase {
     /// last_contact, lease_end, requested, decided, committed, started, online
     #[prost(string, tag = "1")]
     pub phase: ::prost::alloc::string::String,
-    /// After the first phase.
+    /// Time since the first phase.
     #[prost(uint32, tag = "2")]
     pub ms: u32,
 }
-/// A node that was not taken, and why.
+/// A node that was rejected, and why.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Candidate {
-    /// Name.
+    /// Node name.
     #[prost(string, tag = "1")]
     pub node: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
@@ -1357,13 +1362,13 @@ pub mod read_result {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ValidateRequest {
-    /// Only the machine of the service that is asked.
+    /// Check only the called service's machine.
     #[prost(bool, tag = "1")]
     pub alone: bool,
-    /// Nothing is tried.
+    /// Only return the machine's facts; run no checks.
     #[prost(bool, tag = "2")]
     pub only_facts: bool,
-    /// What was found within the last minute will do, for frequent calls.
+    /// Accept findings from the last minute, for callers that ask frequently.
     #[prost(bool, tag = "500")]
     pub recent: bool,
 }
@@ -1371,19 +1376,19 @@ pub struct ValidateRequest {
 pub struct ValidateReply {
     #[prost(message, repeated, tag = "1")]
     pub findings: ::prost::alloc::vec::Vec<Finding>,
-    /// Of the service that was asked.
+    /// Facts about the called service's machine.
     #[prost(message, optional, tag = "2")]
     pub machine: ::core::option::Option<MachineFacts>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct MachineFacts {
-    /// Time of day in milliseconds since 1970 UTC.
+    /// Wall-clock time in milliseconds since 1970 UTC.
     #[prost(uint64, tag = "1")]
     pub wall_ms: u64,
-    /// Local time less UTC, in seconds.
+    /// Local time minus UTC, in seconds.
     #[prost(sint32, tag = "2")]
     pub zone_offset_s: i32,
-    /// Of the program.
+    /// Program version.
     #[prost(string, tag = "3")]
     pub version: ::prost::alloc::string::String,
 }
@@ -1392,14 +1397,14 @@ pub struct Finding {
     /// Name of the node; empty for the cluster.
     #[prost(string, tag = "1")]
     pub node: ::prost::alloc::string::String,
-    /// What was looked at, such as `disk sync`; the same word every time.
+    /// Stable name of the check, such as `disk sync`.
     #[prost(string, tag = "2")]
     pub check: ::prost::alloc::string::String,
     #[prost(enumeration = "Severity", tag = "3")]
     pub severity: i32,
     #[prost(string, tag = "4")]
     pub text: ::prost::alloc::string::String,
-    /// A command that shows more, or helps; may be empty.
+    /// A command that shows details or helps fix the problem; may be empty.
     #[prost(string, tag = "5")]
     pub next: ::prost::alloc::string::String,
 }
@@ -1408,7 +1413,7 @@ pub struct ResourceLogRequest {
     /// Name or id.
     #[prost(string, tag = "1")]
     pub resource: ::prost::alloc::string::String,
-    /// The newest so many of all nodes together.
+    /// Number of newest lines to return, over all nodes.
     #[prost(uint32, tag = "2")]
     pub lines: u32,
     #[prost(bool, tag = "3")]
@@ -1416,21 +1421,21 @@ pub struct ResourceLogRequest {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ResourceLogLine {
-    /// Name.
+    /// Node name.
     #[prost(string, tag = "1")]
     pub node: ::prost::alloc::string::String,
     /// RFC 3339, UTC.
     #[prost(string, tag = "2")]
     pub time: ::prost::alloc::string::String,
-    /// stdout, stderr; `host` for what is said about the resource.
+    /// `stdout`, `stderr`, or `host` for the resource host's messages about the resource.
     #[prost(string, tag = "3")]
     pub stream: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]
     pub text: ::prost::alloc::string::String,
-    /// Nothing of this node is there, and `text` says why.
+    /// This node's output is unavailable; `text` has the reason.
     #[prost(bool, tag = "5")]
     pub missing: bool,
-    /// Between nodes: no line, but the end of those that there were.
+    /// Between nodes only: a marker for the end of the existing lines, not a line itself.
     #[prost(bool, tag = "6")]
     pub caught_up: bool,
 }
@@ -1440,13 +1445,13 @@ pub struct DisksRequest {}
 pub struct DisksReply {
     #[prost(message, repeated, tag = "1")]
     pub disks: ::prost::alloc::vec::Vec<Disk>,
-    /// Nodes of which nothing is there, each with the reason.
+    /// The nodes whose disks could not be listed, each with the reason.
     #[prost(message, repeated, tag = "2")]
     pub missing: ::prost::alloc::vec::Vec<MissingNode>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Disk {
-    /// As the disk itself says it, and so the same on every node; empty for one that says nothing.
+    /// The id that the disk reports, and so the same on every node; empty if it reports none.
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
@@ -1458,16 +1463,16 @@ pub struct Disk {
     /// One for each path of each node.
     #[prost(message, repeated, tag = "5")]
     pub paths: ::prost::alloc::vec::Vec<DiskPath>,
-    /// Absent: it was not found out.
+    /// Whether the disk supports reservations; absent if unknown.
     #[prost(bool, optional, tag = "6")]
     pub takes_reservations: ::core::option::Option<bool>,
-    /// The key that has reserved it; 0 for none.
+    /// The key that holds the reservation; 0 for none.
     #[prost(fixed64, tag = "7")]
     pub holder: u64,
     /// Name of the node, or a description of another holder; empty for none.
     #[prost(string, tag = "8")]
     pub reserved_by: ::prost::alloc::string::String,
-    /// Name of the resource that has it; empty for none.
+    /// Name of the resource that uses the disk; empty for none.
     #[prost(string, tag = "9")]
     pub resource: ::prost::alloc::string::String,
 }
@@ -1486,13 +1491,13 @@ pub struct FileSystem {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DiskPath {
-    /// Name.
+    /// Node name.
     #[prost(string, tag = "1")]
     pub node: ::prost::alloc::string::String,
     /// sdb, nvme0n1 ...
     #[prost(string, tag = "2")]
     pub device: ::prost::alloc::string::String,
-    /// Why the cluster cannot have the disk as this node uses it; empty when nothing stands against it.
+    /// Why this node's use of the disk keeps the cluster from using it; empty if there is no obstacle.
     #[prost(string, tag = "3")]
     pub obstacle: ::prost::alloc::string::String,
 }
@@ -1505,10 +1510,10 @@ pub struct VolumesReply {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Volume {
-    /// That of its group.
+    /// Name of the volume's group.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
-    /// Where every node has it.
+    /// The path of the volume on every node.
     #[prost(string, tag = "2")]
     pub folder: ::prost::alloc::string::String,
     /// Name and id of the disk.
@@ -1526,22 +1531,22 @@ pub struct Volume {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct VolumeOnNode {
-    /// Name.
+    /// Node name.
     #[prost(string, tag = "1")]
     pub node: ::prost::alloc::string::String,
     /// CLUSTER_SHARED_VOLUME_STATE: 0 unavailable, 1 paused, 2 active, 3 redirected.
     #[prost(uint32, tag = "2")]
     pub state: u32,
-    /// Why it is unavailable.
+    /// Why the volume is unavailable.
     #[prost(string, tag = "3")]
     pub reason: ::prost::alloc::string::String,
-    /// Programs that have something open there, as `bash (4711)`.
+    /// Programs with open files on the volume, such as `bash (4711)`.
     #[prost(string, tag = "4")]
     pub users: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct MissingNode {
-    /// Name.
+    /// Node name.
     #[prost(string, tag = "1")]
     pub node: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
@@ -1571,7 +1576,7 @@ pub struct Notification {
     pub type_name: ::prost::alloc::string::String,
     #[prost(bytes = "bytes", tag = "7")]
     pub buffer: ::prost::bytes::Bytes,
-    /// The index of the log at which it happened.
+    /// The log index of the change.
     #[prost(uint64, tag = "8")]
     pub index: u64,
 }
@@ -1621,7 +1626,7 @@ pub mod rotate_key_reply {
 pub struct RotatedKey {
     #[prost(uint32, tag = "1")]
     pub generation: u32,
-    /// Names of the nodes that can open it, and of those that are given it when they are there.
+    /// Names of the nodes that can unwrap the key; `missing` has those that receive it when they are back.
     #[prost(string, repeated, tag = "2")]
     pub holders: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "3")]
@@ -1640,13 +1645,13 @@ pub struct WatchBatchesRequest {
     #[prost(string, tag = "1")]
     pub path: ::prost::alloc::string::String,
 }
-/// One batch, whole. Paths are relative to the watched key; values are of the key that the last record named, at first of the
-/// watched one.
+/// One complete batch. Paths are relative to the watched key. Value records apply to the key that was named last,
+/// initially the watched key.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct BatchNotification {
     #[prost(message, repeated, tag = "1")]
     pub records: ::prost::alloc::vec::Vec<BatchRecord>,
-    /// The index of the log at which it was done.
+    /// The log index at which the batch was applied.
     #[prost(uint64, tag = "2")]
     pub index: u64,
 }
@@ -1663,7 +1668,7 @@ pub mod batch_record {
         CreateKey(::prost::alloc::string::String),
         #[prost(string, tag = "2")]
         DeleteKey(::prost::alloc::string::String),
-        /// What the value was that the next record puts an end to.
+        /// The old value that the next record overwrites or deletes.
         #[prost(message, tag = "3")]
         ValueDeleted(super::super::super::log::v1::NamedValue),
         #[prost(message, tag = "4")]
@@ -1695,7 +1700,7 @@ pub struct LocalStatus {
     /// 16 hexadecimal digits.
     #[prost(string, tag = "6")]
     pub incarnation: ::prost::alloc::string::String,
-    /// The applied state calls this incarnation Up or Paused.
+    /// Whether this incarnation is Up or Paused in the applied state.
     #[prost(bool, tag = "7")]
     pub member: bool,
     /// Name of the leader's node; empty when none is known.
@@ -1709,7 +1714,7 @@ pub struct LocalStatus {
     pub commit_index: u64,
     #[prost(uint64, tag = "12")]
     pub last_index: u64,
-    /// Absent: it has none.
+    /// Absent if the node holds no lease.
     #[prost(uint64, optional, tag = "13")]
     pub lease_remaining_ms: ::core::option::Option<u64>,
     #[prost(message, repeated, tag = "14")]
@@ -1719,20 +1724,21 @@ pub struct LocalStatus {
     pub resource_host_pid: u32,
     #[prost(string, repeated, tag = "16")]
     pub listen_addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Sentences.
+    /// Warnings, as full sentences.
     #[prost(string, repeated, tag = "17")]
     pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, tag = "18")]
     pub version: ::prost::alloc::string::String,
     #[prost(uint64, tag = "19")]
     pub uptime_ms: u64,
-    /// How many times this incarnation has become another program.
+    /// Number of hand-overs in this incarnation.
     #[prost(uint32, tag = "200")]
     pub hand_overs: u32,
-    /// The latest one is not over: leases are longer, and no other one can begin.
+    /// The latest hand-over is still in progress: leases are longer, and no other hand-over can begin.
     #[prost(bool, tag = "201")]
     pub handing_over: bool,
-    /// What who asks may do: CLUSAPI_READ_ACCESS 1, CLUSAPI_CHANGE_ACCESS 2. A service that does not say decides by nothing but its socket.
+    /// The caller's rights: CLUSAPI_READ_ACCESS 1, CLUSAPI_CHANGE_ACCESS 2. A service that leaves this unset controls
+    /// access only through its socket.
     #[prost(uint32, tag = "390")]
     pub access: u32,
 }
@@ -1746,40 +1752,40 @@ pub struct PeerStatus {
     pub address: ::prost::alloc::string::String,
     #[prost(bool, tag = "4")]
     pub connected: bool,
-    /// Since its last heartbeat arrived; absent: none did.
+    /// Time since the peer's last heartbeat arrived; absent if none has.
     #[prost(uint64, optional, tag = "5")]
     pub last_contact_ms: ::core::option::Option<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ControlResourceRequest {
-    /// Name or id; empty to ask about a type. Older services refuse that.
+    /// Name or id; empty to address a resource type, which older services refuse.
     #[prost(string, tag = "1")]
     pub resource: ::prost::alloc::string::String,
     #[prost(uint32, tag = "2")]
     pub code: u32,
     #[prost(bytes = "bytes", tag = "3")]
     pub input: ::prost::bytes::Bytes,
-    /// For how many bytes who asks has room.
+    /// Size of the caller's output buffer, in bytes.
     #[prost(uint32, tag = "4")]
     pub room: u32,
-    /// Its name.
+    /// Name of the resource type.
     #[prost(string, tag = "830")]
     pub resource_type: ::prost::alloc::string::String,
-    /// By name or id, which node is to ask about the type; empty for any that may have such resources.
+    /// The node, by name or id, that calls the type's library; empty for any node that may run such resources.
     #[prost(string, tag = "831")]
     pub node: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ControlResourceReply {
-    /// A Win32 code of the library; 1, ERROR_INVALID_FUNCTION: the cluster does what it does by default.
+    /// The library's Win32 code; with 1, ERROR_INVALID_FUNCTION, the cluster applies its default handling.
     #[prost(uint32, tag = "1")]
     pub code: u32,
     #[prost(bytes = "bytes", tag = "2")]
     pub output: ::prost::bytes::Bytes,
-    /// How many bytes the whole output has.
+    /// Size of the complete output, in bytes.
     #[prost(uint32, tag = "3")]
     pub size: u32,
-    /// No library runs resources of this type, so none needs to be asked about it again.
+    /// No library implements this resource type, so the caller need not ask again.
     #[prost(bool, tag = "4")]
     pub built_in: bool,
 }
@@ -1788,7 +1794,7 @@ pub struct ControlResourceReply {
 pub enum Accepted {
     Unspecified = 0,
     Done = 1,
-    /// ERROR_IO_PENDING: accepted, goes on.
+    /// ERROR_IO_PENDING: accepted and still in progress.
     Pending = 2,
     /// ERROR_RESOURCE_PROPERTIES_STORED: stored, effective after the resource restarts.
     Stored = 3,
@@ -1822,7 +1828,7 @@ impl Accepted {
 pub enum Consistency {
     /// The newest state, confirmed by a quorum.
     Linearizable = 0,
-    /// What this node has applied; may be old.
+    /// The state that this node has applied; may be stale.
     Local = 1,
 }
 impl Consistency {
@@ -1903,7 +1909,7 @@ impl ObjectKind {
 pub enum Severity {
     Unspecified = 0,
     Passed = 1,
-    /// It works, and may not for long, or not after a loss.
+    /// Works now, but may fail soon or after a failure.
     Warning = 2,
     Error = 3,
 }
@@ -2011,7 +2017,8 @@ pub mod cluster_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// A command of an administrator. Asked again with the same request id, it is answered again and not applied again.
+        /// Executes an administrator's command. A retry with the same request id gets the reply again and is not applied
+        /// twice.
         pub async fn execute(
             &mut self,
             request: impl tonic::IntoRequest<super::ExecuteRequest>,
@@ -2054,7 +2061,8 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Query"));
             self.inner.unary(req, path, codec).await
         }
-        /// The same in pieces, all of one moment: a list may be longer than one message can be.
+        /// Like Query, but streams the reply in pieces taken from one consistent state: a list may exceed the maximum message
+        /// size.
         pub async fn query_in_pieces(
             &mut self,
             request: impl tonic::IntoRequest<super::QueryRequest>,
@@ -2079,8 +2087,8 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "QueryInPieces"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// Notifications from now on. The answer opens at once; a watcher that is too slow is ended with RESOURCE_EXHAUSTED and has to
-        /// query again.
+        /// Streams notifications from now on. The stream opens immediately; a watcher that is too slow is disconnected with
+        /// RESOURCE_EXHAUSTED and must query again.
         pub async fn watch(
             &mut self,
             request: impl tonic::IntoRequest<super::WatchRequest>,
@@ -2105,7 +2113,7 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Watch"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// Data of a resource, with a key that does not leave the service. Only over its Unix socket.
+        /// Encrypts a resource's data with a key that never leaves the service. Unix socket only.
         pub async fn encrypt(
             &mut self,
             request: impl tonic::IntoRequest<super::CryptRequest>,
@@ -2148,7 +2156,7 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Decrypt"));
             self.inner.unary(req, path, codec).await
         }
-        /// A new generation of the cluster's key. Only over the Unix socket.
+        /// Creates a new generation of the cluster key. Unix socket only.
         pub async fn rotate_key(
             &mut self,
             request: impl tonic::IntoRequest<super::RotateKeyRequest>,
@@ -2170,7 +2178,7 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "RotateKey"));
             self.inner.unary(req, path, codec).await
         }
-        /// The bytes of a file that holds the configuration of one moment.
+        /// Streams a backup file with a consistent copy of the configuration.
         pub async fn backup(
             &mut self,
             request: impl tonic::IntoRequest<super::BackupRequest>,
@@ -2195,7 +2203,7 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Backup"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// Batches of registry commands that touch a key or what is below it, from now on; ends like Watch.
+        /// Streams the batches of registry commands that touch a key or its subtree, from now on. Ends like Watch.
         pub async fn watch_batches(
             &mut self,
             request: impl tonic::IntoRequest<super::WatchBatchesRequest>,
@@ -2220,7 +2228,7 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "WatchBatches"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// Events after a sequence number, and then new ones as they happen.
+        /// Streams the events after a sequence number, then new ones as they happen.
         pub async fn watch_events(
             &mut self,
             request: impl tonic::IntoRequest<super::WatchEventsRequest>,
@@ -2245,8 +2253,8 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "WatchEvents"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// What a resource has printed on the nodes on which it ran: the newest lines in the order of their times, and then new ones as they come.
-        /// Answered without quorum.
+        /// Streams a resource's output from the nodes on which it ran: the newest lines in time order, then new ones as they
+        /// arrive. Works without quorum.
         pub async fn resource_log(
             &mut self,
             request: impl tonic::IntoRequest<super::ResourceLogRequest>,
@@ -2271,7 +2279,7 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "ResourceLog"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// A control code for the library of a resource, on the node that owns it, or for that of a resource type.
+        /// Sends a control code to the library of a resource, on its owner node, or to the library of a resource type.
         pub async fn control_resource(
             &mut self,
             request: impl tonic::IntoRequest<super::ControlResourceRequest>,
@@ -2296,7 +2304,7 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "ControlResource"));
             self.inner.unary(req, path, codec).await
         }
-        /// The disks that the nodes see. Answered without quorum.
+        /// Lists the disks that the nodes see. Works without quorum.
         pub async fn disks(
             &mut self,
             request: impl tonic::IntoRequest<super::DisksRequest>,
@@ -2318,7 +2326,7 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Disks"));
             self.inner.unary(req, path, codec).await
         }
-        /// The shared volumes, and how each node has them. Answered without quorum.
+        /// Lists the shared volumes and their state on each node. Works without quorum.
         pub async fn volumes(
             &mut self,
             request: impl tonic::IntoRequest<super::VolumesRequest>,
@@ -2340,7 +2348,8 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Volumes"));
             self.inner.unary(req, path, codec).await
         }
-        /// What would keep the cluster from its work, or from bearing the next loss. Answered without quorum, and by a machine that is no node.
+        /// Finds problems that would stop the cluster from working or from surviving the next failure. Works without quorum,
+        /// and on a machine that is not a node.
         pub async fn validate(
             &mut self,
             request: impl tonic::IntoRequest<super::ValidateRequest>,
@@ -2362,7 +2371,7 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Validate"));
             self.inner.unary(req, path, codec).await
         }
-        /// What this one service knows; answered without quorum.
+        /// Returns the local status of this service. Works without quorum.
         pub async fn status(
             &mut self,
             request: impl tonic::IntoRequest<super::StatusRequest>,
@@ -2406,8 +2415,8 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "TransferLeader"));
             self.inner.unary(req, path, codec).await
         }
-        /// The service that is asked becomes the program that is installed now, while what its host runs goes on. A refusal is answered; else the
-        /// connection ends, and the next program's Status shows one hand-over more.
+        /// Replaces the called service with the currently installed program, while its resources keep running. Only a refusal
+        /// gets a reply; otherwise the connection closes, and the successor's Status shows one more hand-over.
         pub async fn hand_over(
             &mut self,
             request: impl tonic::IntoRequest<super::HandOverRequest>,
@@ -2429,8 +2438,8 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "HandOver"));
             self.inner.unary(req, path, codec).await
         }
-        /// Makes a name at a name server and removes it again, from the machine of the service that is asked. Nothing of the cluster changes. Only over
-        /// the Unix socket, or in TLS.
+        /// Registers a name at a name server and removes it again, from the called service's machine. Changes nothing in the
+        /// cluster. Unix socket or TLS only.
         pub async fn try_name_server(
             &mut self,
             request: impl tonic::IntoRequest<super::TryNameServerRequest>,
@@ -2455,7 +2464,7 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "TryNameServer"));
             self.inner.unary(req, path, codec).await
         }
-        /// Lets a browser on the machine of the service that is asked see its web page as who asks.
+        /// Lets a browser on the called service's machine open the web page with the caller's identity.
         pub async fn open_page(
             &mut self,
             request: impl tonic::IntoRequest<super::OpenPageRequest>,
@@ -2477,7 +2486,7 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "OpenPage"));
             self.inner.unary(req, path, codec).await
         }
-        /// Adds or evicts a node: the cluster's members and the voters of the log.
+        /// Adds or evicts a node, changing both the cluster's members and the voters of the log.
         pub async fn change_membership(
             &mut self,
             request: impl tonic::IntoRequest<super::ChangeMembershipRequest>,
@@ -2519,7 +2528,8 @@ pub mod cluster_server {
     /// Generated trait containing gRPC methods that should be implemented for use with ClusterServer.
     #[async_trait]
     pub trait Cluster: std::marker::Send + std::marker::Sync + 'static {
-        /// A command of an administrator. Asked again with the same request id, it is answered again and not applied again.
+        /// Executes an administrator's command. A retry with the same request id gets the reply again and is not applied
+        /// twice.
         async fn execute(
             &self,
             request: tonic::Request<super::ExecuteRequest>,
@@ -2534,7 +2544,8 @@ pub mod cluster_server {
             >
             + std::marker::Send
             + 'static;
-        /// The same in pieces, all of one moment: a list may be longer than one message can be.
+        /// Like Query, but streams the reply in pieces taken from one consistent state: a list may exceed the maximum message
+        /// size.
         async fn query_in_pieces(
             &self,
             request: tonic::Request<super::QueryRequest>,
@@ -2548,13 +2559,13 @@ pub mod cluster_server {
             >
             + std::marker::Send
             + 'static;
-        /// Notifications from now on. The answer opens at once; a watcher that is too slow is ended with RESOURCE_EXHAUSTED and has to
-        /// query again.
+        /// Streams notifications from now on. The stream opens immediately; a watcher that is too slow is disconnected with
+        /// RESOURCE_EXHAUSTED and must query again.
         async fn watch(
             &self,
             request: tonic::Request<super::WatchRequest>,
         ) -> std::result::Result<tonic::Response<Self::WatchStream>, tonic::Status>;
-        /// Data of a resource, with a key that does not leave the service. Only over its Unix socket.
+        /// Encrypts a resource's data with a key that never leaves the service. Unix socket only.
         async fn encrypt(
             &self,
             request: tonic::Request<super::CryptRequest>,
@@ -2563,7 +2574,7 @@ pub mod cluster_server {
             &self,
             request: tonic::Request<super::CryptRequest>,
         ) -> std::result::Result<tonic::Response<super::CryptReply>, tonic::Status>;
-        /// A new generation of the cluster's key. Only over the Unix socket.
+        /// Creates a new generation of the cluster key. Unix socket only.
         async fn rotate_key(
             &self,
             request: tonic::Request<super::RotateKeyRequest>,
@@ -2574,7 +2585,7 @@ pub mod cluster_server {
             >
             + std::marker::Send
             + 'static;
-        /// The bytes of a file that holds the configuration of one moment.
+        /// Streams a backup file with a consistent copy of the configuration.
         async fn backup(
             &self,
             request: tonic::Request<super::BackupRequest>,
@@ -2585,7 +2596,7 @@ pub mod cluster_server {
             >
             + std::marker::Send
             + 'static;
-        /// Batches of registry commands that touch a key or what is below it, from now on; ends like Watch.
+        /// Streams the batches of registry commands that touch a key or its subtree, from now on. Ends like Watch.
         async fn watch_batches(
             &self,
             request: tonic::Request<super::WatchBatchesRequest>,
@@ -2599,7 +2610,7 @@ pub mod cluster_server {
             >
             + std::marker::Send
             + 'static;
-        /// Events after a sequence number, and then new ones as they happen.
+        /// Streams the events after a sequence number, then new ones as they happen.
         async fn watch_events(
             &self,
             request: tonic::Request<super::WatchEventsRequest>,
@@ -2613,8 +2624,8 @@ pub mod cluster_server {
             >
             + std::marker::Send
             + 'static;
-        /// What a resource has printed on the nodes on which it ran: the newest lines in the order of their times, and then new ones as they come.
-        /// Answered without quorum.
+        /// Streams a resource's output from the nodes on which it ran: the newest lines in time order, then new ones as they
+        /// arrive. Works without quorum.
         async fn resource_log(
             &self,
             request: tonic::Request<super::ResourceLogRequest>,
@@ -2622,7 +2633,7 @@ pub mod cluster_server {
             tonic::Response<Self::ResourceLogStream>,
             tonic::Status,
         >;
-        /// A control code for the library of a resource, on the node that owns it, or for that of a resource type.
+        /// Sends a control code to the library of a resource, on its owner node, or to the library of a resource type.
         async fn control_resource(
             &self,
             request: tonic::Request<super::ControlResourceRequest>,
@@ -2630,22 +2641,23 @@ pub mod cluster_server {
             tonic::Response<super::ControlResourceReply>,
             tonic::Status,
         >;
-        /// The disks that the nodes see. Answered without quorum.
+        /// Lists the disks that the nodes see. Works without quorum.
         async fn disks(
             &self,
             request: tonic::Request<super::DisksRequest>,
         ) -> std::result::Result<tonic::Response<super::DisksReply>, tonic::Status>;
-        /// The shared volumes, and how each node has them. Answered without quorum.
+        /// Lists the shared volumes and their state on each node. Works without quorum.
         async fn volumes(
             &self,
             request: tonic::Request<super::VolumesRequest>,
         ) -> std::result::Result<tonic::Response<super::VolumesReply>, tonic::Status>;
-        /// What would keep the cluster from its work, or from bearing the next loss. Answered without quorum, and by a machine that is no node.
+        /// Finds problems that would stop the cluster from working or from surviving the next failure. Works without quorum,
+        /// and on a machine that is not a node.
         async fn validate(
             &self,
             request: tonic::Request<super::ValidateRequest>,
         ) -> std::result::Result<tonic::Response<super::ValidateReply>, tonic::Status>;
-        /// What this one service knows; answered without quorum.
+        /// Returns the local status of this service. Works without quorum.
         async fn status(
             &self,
             request: tonic::Request<super::StatusRequest>,
@@ -2655,14 +2667,14 @@ pub mod cluster_server {
             &self,
             request: tonic::Request<super::TransferLeaderRequest>,
         ) -> std::result::Result<tonic::Response<super::ExecuteReply>, tonic::Status>;
-        /// The service that is asked becomes the program that is installed now, while what its host runs goes on. A refusal is answered; else the
-        /// connection ends, and the next program's Status shows one hand-over more.
+        /// Replaces the called service with the currently installed program, while its resources keep running. Only a refusal
+        /// gets a reply; otherwise the connection closes, and the successor's Status shows one more hand-over.
         async fn hand_over(
             &self,
             request: tonic::Request<super::HandOverRequest>,
         ) -> std::result::Result<tonic::Response<super::ExecuteReply>, tonic::Status>;
-        /// Makes a name at a name server and removes it again, from the machine of the service that is asked. Nothing of the cluster changes. Only over
-        /// the Unix socket, or in TLS.
+        /// Registers a name at a name server and removes it again, from the called service's machine. Changes nothing in the
+        /// cluster. Unix socket or TLS only.
         async fn try_name_server(
             &self,
             request: tonic::Request<super::TryNameServerRequest>,
@@ -2670,12 +2682,12 @@ pub mod cluster_server {
             tonic::Response<super::TryNameServerReply>,
             tonic::Status,
         >;
-        /// Lets a browser on the machine of the service that is asked see its web page as who asks.
+        /// Lets a browser on the called service's machine open the web page with the caller's identity.
         async fn open_page(
             &self,
             request: tonic::Request<super::OpenPageRequest>,
         ) -> std::result::Result<tonic::Response<super::OpenPageReply>, tonic::Status>;
-        /// Adds or evicts a node: the cluster's members and the voters of the log.
+        /// Adds or evicts a node, changing both the cluster's members and the voters of the log.
         async fn change_membership(
             &self,
             request: tonic::Request<super::ChangeMembershipRequest>,

@@ -4,7 +4,7 @@ pub struct Entry {
     /// Cluster time in milliseconds.
     #[prost(uint64, tag = "1")]
     pub time_ms: u64,
-    /// Time of day in milliseconds since 1970 UTC.
+    /// Wall-clock time in milliseconds since 1970 UTC.
     #[prost(uint64, tag = "2")]
     pub wall_ms: u64,
     /// 16 bytes; absent for entries that no client asked for.
@@ -12,16 +12,16 @@ pub struct Entry {
     pub request_id: ::core::option::Option<::prost::bytes::Bytes>,
     #[prost(message, optional, tag = "4")]
     pub command: ::core::option::Option<Command>,
-    /// Local time less UTC, in seconds.
+    /// Local time minus UTC, in seconds.
     #[prost(sint32, tag = "100")]
     pub zone_offset_s: i32,
-    /// Why the client asked for it; empty for no reason.
+    /// The client's reason for the request; empty for none.
     #[prost(string, tag = "260")]
     pub reason: ::prost::alloc::string::String,
-    /// How long ago the client asked for it first; 0 when this is the first time. Absent at functional level 1.
+    /// Time since the client's first try; 0 on the first try. Absent at functional level 1.
     #[prost(uint64, tag = "400")]
     pub asked_ms_ago: u64,
-    /// Who asked: the SID of a user, and a node or an address. Absent at functional level 1.
+    /// The requester: a user's SID, and a node or an address. Absent at functional level 1.
     #[prost(string, tag = "440")]
     pub account: ::prost::alloc::string::String,
     #[prost(string, tag = "441")]
@@ -74,30 +74,31 @@ pub mod command {
         Transaction(super::Transaction),
     }
 }
-/// A request of an administrator, done only while nothing has happened since it was planned. From functional level 2 on.
+/// An administrator's request that is applied only if nothing has happened since it was planned. From functional level 2
+/// on.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Planned {
-    /// Number of the next event at that time.
+    /// The next event number at the time of planning.
     #[prost(uint64, tag = "1")]
     pub next_event: u64,
     #[prost(message, optional, boxed, tag = "2")]
     pub command: ::core::option::Option<::prost::alloc::boxed::Box<Command>>,
 }
-/// Changes of the configuration that are done together, or not at all.
+/// Configuration changes that are applied atomically.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Transaction {
     #[prost(message, repeated, tag = "1")]
     pub steps: ::prost::alloc::vec::Vec<Command>,
-    /// The number of the latest change that who asks has seen, 0 for none; absent: whatever there is.
+    /// The number of the latest change that the requester has seen, 0 for none; absent: apply unconditionally.
     #[prost(uint64, optional, tag = "2")]
     pub seen: ::core::option::Option<u64>,
 }
-/// A change of the configuration as it is kept.
+/// A recorded configuration change.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Change {
     #[prost(uint64, tag = "1")]
     pub number: u64,
-    /// Time of day in milliseconds since 1970 UTC.
+    /// Wall-clock time in milliseconds since 1970 UTC.
     #[prost(uint64, tag = "2")]
     pub wall_ms: u64,
     /// 16 bytes
@@ -112,16 +113,16 @@ pub struct Change {
     pub machine: ::prost::alloc::string::String,
     #[prost(message, repeated, tag = "7")]
     pub objects: ::prost::alloc::vec::Vec<ChangedObject>,
-    /// It was too large: the objects are without their values.
+    /// The change was too large, so the objects' values are omitted.
     #[prost(bool, tag = "8")]
     pub is_cut: bool,
-    /// Names of resources that take what is new when they are restarted.
+    /// Names of the resources on which the change takes effect only after a restart.
     #[prost(string, repeated, tag = "9")]
     pub to_restart: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ChangedObject {
-    /// Of its key; empty for the cluster.
+    /// Path of the object's key; empty for the cluster.
     #[prost(string, tag = "1")]
     pub path: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
@@ -140,7 +141,7 @@ pub struct ChangedValue {
     pub scope: i32,
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
-    /// Absent: there was none.
+    /// Absent if the value did not exist.
     #[prost(message, optional, tag = "3")]
     pub before: ::core::option::Option<Value>,
     #[prost(message, optional, tag = "4")]
@@ -148,7 +149,7 @@ pub struct ChangedValue {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Tick {}
-/// The cluster's keys, in the form in which only nodes open them.
+/// The cluster's keys, wrapped so that only nodes can unwrap them.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct VaultCommand {
     #[prost(oneof = "vault_command::Command", tags = "1, 2, 3, 4")]
@@ -194,7 +195,7 @@ pub mod vault_command {
         pub generation: u32,
         #[prost(uint32, tag = "2")]
         pub node: u32,
-        /// The key that it is wrapped for.
+        /// The public key for which the key is wrapped.
         #[prost(bytes = "bytes", tag = "3")]
         pub public: ::prost::bytes::Bytes,
         #[prost(bytes = "bytes", tag = "4")]
@@ -228,7 +229,7 @@ pub struct Form {
     pub available_storage: ::prost::bytes::Bytes,
     #[prost(bytes = "bytes", tag = "6")]
     pub cluster_name_resource: ::prost::bytes::Bytes,
-    /// major \<\< 16 | minor; 0: the first.
+    /// Encoded as `major << 16 | minor`; 0 means the first version.
     #[prost(uint32, tag = "160")]
     pub version: u32,
 }
@@ -243,7 +244,7 @@ pub struct NewNode {
     /// host:port
     #[prost(string, tag = "4")]
     pub address: ::prost::alloc::string::String,
-    /// Only in answers about members: 32 bytes of its X25519 and 32 of its Ed25519 key, both public. Empty while they are not known.
+    /// The node's public keys, 32 bytes of X25519 and 32 of Ed25519. Set only in membership replies; empty while unknown.
     #[prost(bytes = "bytes", tag = "500")]
     pub keys: ::prost::bytes::Bytes,
 }
@@ -310,7 +311,7 @@ pub mod registry_command {
         pub path: ::prost::alloc::string::String,
         #[prost(string, tag = "2")]
         pub name: ::prost::alloc::string::String,
-        /// A value that is not there is ERROR_FILE_NOT_FOUND.
+        /// Fail with ERROR_FILE_NOT_FOUND if the value does not exist.
         #[prost(bool, tag = "320")]
         pub must_exist: bool,
     }
@@ -318,10 +319,10 @@ pub mod registry_command {
     pub struct SetSecurity {
         #[prost(string, tag = "1")]
         pub path: ::prost::alloc::string::String,
-        /// Absent: the key has its parent's descriptor again.
+        /// Absent: the key inherits its parent's descriptor again.
         #[prost(bytes = "bytes", optional, tag = "2")]
         pub descriptor: ::core::option::Option<::prost::bytes::Bytes>,
-        /// SECURITY_INFORMATION: these parts of it are taken; 0 is all.
+        /// SECURITY_INFORMATION: the parts of the descriptor to apply; 0 for all.
         #[prost(uint32, tag = "320")]
         pub parts: u32,
     }
@@ -440,16 +441,16 @@ pub mod cluster_command {
         ClearUpgrade(ClearUpgrade),
         #[prost(message, tag = "320")]
         AddHealthFault(super::HealthFault),
-        /// Its id.
+        /// Id of the health fault.
         #[prost(string, tag = "321")]
         RemoveHealthFault(::prost::alloc::string::String),
         /// The resource that is the witness; empty for none.
         #[prost(string, tag = "500")]
         SetWitness(::prost::alloc::string::String),
-        /// The cluster is over.
+        /// Destroys the cluster.
         #[prost(message, tag = "280")]
         Destroy(Destroy),
-        /// Every active node stops.
+        /// Stops every active node.
         #[prost(message, tag = "391")]
         Shutdown(Shutdown),
     }
@@ -490,7 +491,7 @@ pub struct Rename {
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
 }
-/// A shared volume that a node does not have.
+/// A shared volume that is unavailable on a node.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct MissingVolume {
     /// GUID of its disk.
@@ -509,7 +510,8 @@ pub struct NodeCommand {
 }
 /// Nested message and enum types in `NodeCommand`.
 pub mod node_command {
-    /// A virtual machine whose group moves is paused, and its memory is on the target; or it cannot go there while it runs.
+    /// Reports that a migrating virtual machine is paused and its memory is on the target, or that live migration is not
+    /// possible.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct MemoryCopied {
         #[prost(uint32, tag = "1")]
@@ -521,11 +523,11 @@ pub mod node_command {
         pub resource: ::prost::bytes::Bytes,
         #[prost(uint64, tag = "4")]
         pub attempt: u64,
-        /// Why it cannot; empty when it has.
+        /// Why live migration is not possible; empty on success.
         #[prost(string, tag = "5")]
         pub problem: ::prost::alloc::string::String,
     }
-    /// All shared volumes that this life of the node does not have.
+    /// All shared volumes that are unavailable to this incarnation of the node.
     #[derive(Clone, PartialEq, ::prost::Message)]
     pub struct MissingVolumes {
         #[prost(uint32, tag = "1")]
@@ -535,7 +537,7 @@ pub mod node_command {
         #[prost(message, repeated, tag = "3")]
         pub missing: ::prost::alloc::vec::Vec<super::MissingVolume>,
     }
-    /// What the type of an online resource reports of it.
+    /// The status that a resource type reports for an online resource.
     #[derive(Clone, PartialEq, ::prost::Message)]
     pub struct Described {
         #[prost(uint32, tag = "1")]
@@ -549,14 +551,14 @@ pub mod node_command {
         pub attempt: u64,
         #[prost(string, tag = "5")]
         pub text: ::prost::alloc::string::String,
-        /// Of what is wrong although the resource is online; 0 for nothing.
+        /// The code of a problem that the resource has although it is online; 0 for none.
         #[prost(uint32, tag = "6")]
         pub code: u32,
-        /// Private ones that only the cluster sets.
+        /// Private properties that only the cluster sets.
         #[prost(message, repeated, tag = "7")]
         pub properties: ::prost::alloc::vec::Vec<super::NamedValue>,
     }
-    /// A service of systemd that is a resource ran where the cluster had not started it, and was stopped.
+    /// A systemd service that is a resource was running where the cluster had not started it, and was stopped.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct RanBeside {
         #[prost(uint32, tag = "1")]
@@ -573,7 +575,7 @@ pub mod node_command {
     pub struct SwitchedOff {
         #[prost(uint32, tag = "1")]
         pub node: u32,
-        /// The life that it had when it was begun to be switched off.
+        /// The node's incarnation when the power-off began.
         #[prost(uint64, optional, tag = "2")]
         pub incarnation: ::core::option::Option<u64>,
     }
@@ -638,7 +640,7 @@ pub mod node_command {
         #[prost(uint32, tag = "6")]
         pub highest_version: u32,
     }
-    /// `resume` is written for failback 0.
+    /// For failback 0, the `resume` field is written instead.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Resume {
         #[prost(string, tag = "1")]
@@ -677,15 +679,15 @@ pub mod node_command {
         pub version: ::prost::alloc::string::String,
         #[prost(uint32, tag = "5")]
         pub pid: u32,
-        /// What its program can run, major \<\< 16 | minor; 0: the first.
+        /// The versions that the node's program supports, as `major << 16 | minor`; 0 means the first version.
         #[prost(uint32, tag = "160")]
         pub lowest_version: u32,
         #[prost(uint32, tag = "161")]
         pub highest_version: u32,
-        /// If the cluster starts with this node, nothing of it is brought online.
+        /// If the cluster starts with this node, nothing is brought online.
         #[prost(bool, tag = "100")]
         pub ignore_persistent_state: bool,
-        /// Its previous life ended because it lost its lease. Has an effect from functional level 3 on.
+        /// The node's previous incarnation ended because it lost its lease. Has an effect from functional level 3 on.
         #[prost(bool, tag = "861")]
         pub lost_lease: bool,
     }
@@ -697,7 +699,7 @@ pub mod node_command {
         pub incarnation: u64,
         #[prost(enumeration = "super::DownCause", tag = "3")]
         pub cause: i32,
-        /// How long the leader had not heard it; 0: unknown.
+        /// How long the leader had not heard from the node; 0: unknown.
         #[prost(uint32, tag = "4")]
         pub silent_ms: u32,
     }
@@ -766,7 +768,7 @@ pub mod node_command {
         /// From functional level 2 on.
         #[prost(message, tag = "774")]
         MissingVolumes(MissingVolumes),
-        /// How long a request to the witness takes. From functional level 3 on.
+        /// The latency of a request to the witness. From functional level 3 on.
         #[prost(uint32, tag = "860")]
         WitnessLatencyMs(u32),
     }
@@ -813,7 +815,7 @@ pub mod group_command {
         #[prost(string, repeated, tag = "2")]
         pub nodes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     }
-    /// What the group starts after.
+    /// The providers after which the group starts.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Depend {
         #[prost(string, tag = "1")]
@@ -848,7 +850,7 @@ pub mod group_command {
         /// CLUSAPI_GROUP_ONLINE\_*, CLUSAPI_GROUP_MOVE\_*
         #[prost(uint32, tag = "140")]
         pub flags: u32,
-        /// Of a move, by name of a resource type.
+        /// Parameters of a move, named by resource type.
         #[prost(message, repeated, tag = "141")]
         pub parameters: ::prost::alloc::vec::Vec<super::NamedValue>,
     }
@@ -981,7 +983,8 @@ pub mod group_set_command {
         RemoveRemoteDependency(RemoteDependency),
     }
 }
-/// An object by name or id, and the flags of the call. Where there is a plain field too, calls without flags use that.
+/// An object by name or id, and the flags of the call. Where a plain field also exists, calls without flags use that
+/// field.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Flagged {
     #[prost(string, tag = "1")]
@@ -1180,7 +1183,7 @@ pub mod fault_domain_command {
     pub struct SetParent {
         #[prost(string, tag = "120")]
         pub domain: ::prost::alloc::string::String,
-        /// Absent: in no other one.
+        /// Absent: the fault domain has no parent.
         #[prost(string, optional, tag = "121")]
         pub parent: ::core::option::Option<::prost::alloc::string::String>,
     }
@@ -1264,7 +1267,8 @@ pub struct ResourceReport {
     pub code: u32,
     #[prost(string, tag = "11")]
     pub message: ::prost::alloc::string::String,
-    /// How long before the report was sent: the node knew of the attempt, its host was told to start it. 0: not said.
+    /// How long before the report was sent the node learned of the attempt, and how long before it asked its host to start
+    /// it. 0: not reported.
     #[prost(uint32, tag = "12")]
     pub seen_ms: u32,
     #[prost(uint32, tag = "13")]
@@ -1286,7 +1290,7 @@ pub mod resource_report {
         Online(super::Nothing),
         #[prost(message, tag = "7")]
         Offline(super::Nothing),
-        /// Whether nothing of the attempt is left.
+        /// The attempt has failed; the value is true if nothing of it is left.
         #[prost(bool, tag = "8")]
         Failed(bool),
         #[prost(message, tag = "9")]
@@ -1294,26 +1298,26 @@ pub mod resource_report {
         /// Whether the resource is locked from now on.
         #[prost(bool, tag = "140")]
         Locked(bool),
-        /// In maintenance mode: whether the health checks are good again.
+        /// In maintenance mode: whether the health checks pass again.
         #[prost(bool, tag = "240")]
         Health(bool),
-        /// A file that moves with the resource has changed.
+        /// A checkpoint file of the resource has changed.
         #[prost(message, tag = "740")]
         Saved(super::SavedFile),
-        /// As `offline`, and another node has all that it was: it goes on there.
+        /// Like `offline`, but another node has received the resource's complete state and continues running it.
         #[prost(message, tag = "850")]
         HandedOver(super::Nothing),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedFile {
-    /// Absolute.
+    /// Absolute path.
     #[prost(string, tag = "1")]
     pub path: ::prost::alloc::string::String,
-    /// Absent: it cannot be kept.
+    /// Absent if the file cannot be saved.
     #[prost(message, optional, tag = "2")]
     pub image: ::core::option::Option<FileImage>,
-    /// Why.
+    /// Why the file cannot be saved.
     #[prost(string, tag = "3")]
     pub problem: ::prost::alloc::string::String,
 }
@@ -1324,7 +1328,7 @@ pub struct FileImage {
     /// The permission bits.
     #[prost(uint32, tag = "2")]
     pub mode: u32,
-    /// Names, or numbers where there is no name.
+    /// Owner and group, as names, or as numbers if they have no name.
     #[prost(string, tag = "3")]
     pub owner: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]

@@ -30,7 +30,7 @@ pub mod to_host {
         CutLease(super::CutLease),
         #[prost(message, tag = "730")]
         Control(super::Control),
-        /// An attempt that runs has these private properties now. Nothing is started.
+        /// Updates the private properties of a running attempt. Starts nothing.
         #[prost(message, tag = "420")]
         Change(super::Start),
         #[prost(message, tag = "720")]
@@ -75,7 +75,7 @@ pub struct Hello {
     pub cluster_name: ::prost::alloc::string::String,
     #[prost(uint64, tag = "4")]
     pub incarnation: u64,
-    /// The ed25519 seed with which the last word is signed: 32 bytes.
+    /// The ed25519 seed that signs the release datagram: 32 bytes.
     #[prost(bytes = "bytes", tag = "5")]
     pub release_seed: ::prost::bytes::Bytes,
     #[prost(message, optional, tag = "6")]
@@ -90,15 +90,15 @@ pub struct Hello {
     #[prost(string, tag = "9")]
     pub socket: ::prost::alloc::string::String,
 }
-/// Where the other nodes listen for heartbeats. Replaces what was known.
+/// Where the other nodes listen for heartbeats. Replaces the previous list.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Peers {
     /// ip:port
     #[prost(string, repeated, tag = "1")]
     pub addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-/// Begin an attempt. Refused, with a report, when no lease is held; when the attempt is not newer than the last, only the group and
-/// its epoch count: the last word lists them.
+/// Begins an attempt. Refused, with a report, if no lease is held. If the attempt is not newer than the last, only the
+/// group and its epoch are used: the release datagram lists them.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Start {
     #[prost(bytes = "bytes", tag = "1")]
@@ -115,7 +115,7 @@ pub struct Start {
     pub epoch: u64,
     #[prost(uint64, tag = "7")]
     pub attempt: u64,
-    /// Private ones, each resolved: set on the resource, else on the type, else the default.
+    /// Private properties, each resolved: set on the resource, else on the type, else the default.
     #[prost(message, repeated, tag = "8")]
     pub properties: ::prost::alloc::vec::Vec<Property>,
     /// 0xffffffff: never.
@@ -134,32 +134,32 @@ pub struct Start {
     /// The DllName of a type that is not built in. Older hosts do not know it, and refuse such a type.
     #[prost(string, tag = "730")]
     pub implementation: ::prost::alloc::string::String,
-    /// Of the cluster; 0 is 1.
+    /// The cluster's functional level; 0 means 1.
     #[prost(uint32, tag = "460")]
     pub functional_level: u32,
-    /// What the resource is to see as the names of its machine.
+    /// The machine names that the resource should see.
     #[prost(message, optional, tag = "461")]
     pub network_names: ::core::option::Option<NetworkNames>,
     /// Files that move with the resource.
     #[prost(message, repeated, tag = "740")]
     pub checkpoints: ::prost::alloc::vec::Vec<Checkpoint>,
-    /// What the attempt before it was on another node was received here, and goes on.
+    /// The state of the previous attempt was received from another node, and this attempt continues it.
     #[prost(bool, tag = "850")]
     pub continues: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Checkpoint {
-    /// Absolute.
+    /// Absolute path.
     #[prost(string, tag = "1")]
     pub path: ::prost::alloc::string::String,
-    /// Absent: it was never saved.
+    /// Absent if the file was never saved.
     #[prost(message, optional, tag = "2")]
     pub image: ::core::option::Option<::proto::log::FileImage>,
-    /// This node has saved it last.
+    /// This node was the last to save the file.
     #[prost(bool, tag = "3")]
     pub is_own: bool,
 }
-/// Those of a Network Name.
+/// The names of a Network Name resource.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NetworkNames {
     #[prost(string, tag = "1")]
@@ -176,7 +176,8 @@ pub struct Property {
     #[prost(message, optional, tag = "2")]
     pub value: ::core::option::Option<::proto::log::Value>,
 }
-/// Take it offline in order. Answered by Offline, or by Failed and Gone; an attempt that is over gets its last report again.
+/// Takes the resource offline gracefully. Answered by Offline, or by Failed and Gone; for a finished attempt, the last
+/// report is repeated.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Stop {
     #[prost(bytes = "bytes", tag = "1")]
@@ -187,7 +188,7 @@ pub struct Stop {
     #[prost(bool, tag = "3")]
     pub all_nodes_are_members: bool,
 }
-/// End it at once. Answered by Gone; an attempt that is over gets its last report again.
+/// Ends the attempt immediately. Answered by Gone; for a finished attempt, the last report is repeated.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Terminate {
     #[prost(bytes = "bytes", tag = "1")]
@@ -198,8 +199,8 @@ pub struct Terminate {
     #[prost(bool, tag = "3")]
     pub all_nodes_are_members: bool,
 }
-/// Keep the attempt even when its health checks fail, and tell only that they do; or let them count again. What is over, or was
-/// never started, is left as it is.
+/// Turns maintenance mode on or off. While it is on, failed health checks are only reported and the attempt keeps
+/// running. Has no effect on an attempt that has finished or was never started.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Maintain {
     #[prost(bytes = "bytes", tag = "1")]
@@ -209,42 +210,43 @@ pub struct Maintain {
     #[prost(bool, tag = "3")]
     pub on: bool,
 }
-/// The lease ends then, and not as late as it was told before. A later renewal prolongs it again. Answered by LeaseCut; older hosts do not know
-/// it, and keep the later end.
+/// Shortens the lease to the given time. A later renewal extends it again. Answered by LeaseCut; older hosts do not know
+/// this message and keep the later end.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CutLease {
     #[prost(uint64, tag = "1")]
     pub until_ns: u64,
 }
-/// Whatever the host runs ends then, also if it is killed or frozen.
+/// Confirms that everything the host runs ends at that time, even if the host is killed or frozen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LeaseCut {
     #[prost(uint64, tag = "1")]
     pub until_ns: u64,
 }
-/// Ask the resource's library a control code. Answered by Controlled. Older hosts do not know it; they run no library.
+/// Sends a control code to the resource's library. Answered by Controlled. Older hosts do not know this message; they
+/// run no libraries.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Control {
     /// Empty to ask about the type.
     #[prost(bytes = "bytes", tag = "1")]
     pub resource: ::prost::bytes::Bytes,
-    /// Given by the service; the answer has it too.
+    /// Call id, chosen by the service and echoed in the reply.
     #[prost(uint64, tag = "2")]
     pub call: u64,
     #[prost(uint32, tag = "3")]
     pub code: u32,
     #[prost(bytes = "bytes", tag = "4")]
     pub input: ::prost::bytes::Bytes,
-    /// For how many bytes there is room.
+    /// Size of the output buffer, in bytes.
     #[prost(uint32, tag = "5")]
     pub room: u32,
-    /// How the library is reached when the resource does not run: it is opened, asked and closed. Nothing is started. Of a type, what concerns a
-    /// resource is empty.
+    /// How to reach the library if the resource is not running: it is opened, called and closed, and nothing is started.
+    /// For a type, the resource-specific fields are empty.
     #[prost(message, optional, tag = "830")]
     pub opening: ::core::option::Option<Start>,
 }
-/// Prepare for what another node hands over, which may go on here in this attempt. Nothing of it runs before its Start. Answered by Controlled: with
-/// the code 0 when it can come, and else with the reason as output.
+/// Prepares to receive a resource's state from another node, which this attempt may continue. Nothing runs before its
+/// Start. Answered by Controlled: with code 0 if the host is ready to receive, otherwise with the reason as output.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Receive {
     #[prost(uint64, tag = "1")]
@@ -256,16 +258,17 @@ pub struct Receive {
 pub struct Controlled {
     #[prost(uint64, tag = "1")]
     pub call: u64,
-    /// A Win32 code; 1, ERROR_INVALID_FUNCTION, leaves it to the cluster.
+    /// A Win32 code; with 1, ERROR_INVALID_FUNCTION, the cluster applies its default handling.
     #[prost(uint32, tag = "2")]
     pub code: u32,
     #[prost(bytes = "bytes", tag = "3")]
     pub output: ::prost::bytes::Bytes,
-    /// How many bytes the whole output has.
+    /// Size of the complete output, in bytes.
     #[prost(uint32, tag = "4")]
     pub size: u32,
 }
-/// Where the cluster has its names registered. Replaces what was known. Older hosts do not know it: there a Network Name is only held.
+/// Where the cluster registers its names. Replaces the previous setting. Older hosts do not know this message, and hold
+/// a Network Name without registering it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NameServer {
     /// host:port; empty for none.
@@ -287,7 +290,7 @@ pub struct NameServer {
     #[prost(string, tag = "7")]
     pub problem: ::prost::alloc::string::String,
 }
-/// What the type of an online resource reports of it. Older services do not know it.
+/// The status that a resource type reports for an online resource. Older services do not know this message.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Described {
     #[prost(bytes = "bytes", tag = "1")]
@@ -299,25 +302,25 @@ pub struct Described {
     /// The code of a problem that the resource has although it is online; 0 for none.
     #[prost(uint32, tag = "4")]
     pub code: u32,
-    /// Private ones that only the cluster sets.
+    /// Private properties that only the cluster sets.
     #[prost(message, repeated, tag = "5")]
     pub properties: ::prost::alloc::vec::Vec<Property>,
 }
-/// Take everything offline in order, say Released with the cause Stopped, and exit.
+/// Takes everything offline gracefully, sends Released with the cause Stopped, and exits.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Finish {}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Ready {
     #[prost(uint32, tag = "1")]
     pub pid: u32,
-    /// The version of this protocol that the host speaks; 0 is 1. It stays with its host when the service becomes another program.
+    /// The host's version of this protocol; 0 means 1. The host keeps its version across a hand-over of the service.
     #[prost(uint32, tag = "200")]
     pub protocol: u32,
 }
-/// A line of output. Lines may be left out when there are too many; a line then says how many.
+/// A line of output. If there are too many, lines may be dropped; another line then reports how many.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Log {
-    /// Empty when the host itself speaks.
+    /// Empty for the host's own messages.
     #[prost(bytes = "bytes", tag = "1")]
     pub resource: ::prost::bytes::Bytes,
     #[prost(enumeration = "Stream", tag = "2")]
@@ -331,14 +334,14 @@ pub struct Finished {
     #[prost(message, optional, tag = "1")]
     pub released: ::core::option::Option<ReleasedDatagram>,
 }
-/// After the byte 0x52 ('R') in a datagram. A receiver whose applied state shows the release may answer with the byte 0x72
-/// ('r') and the signature: the host then stops repeating it.
+/// After the byte 0x52 ('R') in a datagram. A receiver whose applied state shows the release may answer with the byte
+/// 0x72 ('r') and the signature: the host then stops repeating it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReleasedDatagram {
     /// An encoded ReleasedBody: exactly these bytes are signed.
     #[prost(bytes = "bytes", tag = "1")]
     pub body: ::prost::bytes::Bytes,
-    /// ed25519, by the key that the incarnation gave when it joined.
+    /// An ed25519 signature, by the key that the incarnation announced when it joined.
     #[prost(bytes = "bytes", tag = "2")]
     pub signature: ::prost::bytes::Bytes,
 }
@@ -358,7 +361,7 @@ pub struct ReleasedBody {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Stream {
-    /// The host's own words.
+    /// Messages from the host itself.
     Host = 0,
     Stdout = 1,
     Stderr = 2,

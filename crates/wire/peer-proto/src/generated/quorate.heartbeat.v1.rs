@@ -7,10 +7,10 @@ pub struct Datagram {
     /// Node id of the sender.
     #[prost(uint32, tag = "2")]
     pub from: u32,
-    /// Travels with any of these, or by itself. Taken only with a proof of the sender.
+    /// Sent along with any of the messages above, or alone. Accepted only from an authenticated sender.
     #[prost(message, optional, tag = "7")]
     pub beat: ::core::option::Option<Beat>,
-    /// It went over this network only; so does the answer.
+    /// The datagram was sent over this network only, and so is the reply.
     #[prost(bool, tag = "8")]
     pub alone: bool,
     #[prost(oneof = "datagram::Message", tags = "3, 4, 5, 6, 9, 10")]
@@ -63,7 +63,8 @@ pub struct Heartbeat {
     pub sent_ns: u64,
     #[prost(uint64, tag = "4")]
     pub term: u64,
-    /// Said after a hand-over: which one is over, from 1, and how long after the sending any lease of this incarnation can still run.
+    /// Sent after a hand-over: the number of the completed hand-over, from 1, and how long after sending any lease of this
+    /// incarnation can still last.
     #[prost(uint32, tag = "5")]
     pub hand_over: u32,
     #[prost(uint64, tag = "6")]
@@ -100,7 +101,7 @@ pub struct Grant {
     #[prost(uint64, tag = "6")]
     pub commit_index: u64,
 }
-/// What a voter brings to the leader, for itself and for nodes that do not vote.
+/// The renewals that a voter relays to the leader, for itself and for non-voting nodes.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Renewals {
     #[prost(message, repeated, tag = "1")]
@@ -113,7 +114,7 @@ pub struct Renewal {
     #[prost(message, optional, tag = "2")]
     pub heartbeat: ::core::option::Option<Heartbeat>,
 }
-/// The answers, which the voter hands on.
+/// The leader's grants, which the voter passes on.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Grants {
     #[prost(message, repeated, tag = "1")]

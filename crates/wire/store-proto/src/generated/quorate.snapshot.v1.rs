@@ -12,7 +12,7 @@ pub mod record {
         Header(super::Header),
         #[prost(message, tag = "2")]
         Key(::proto::hive::Key),
-        /// Of the key before it; a key of many values has several of these.
+        /// Values of the preceding key; a key with many values has several such records.
         #[prost(message, tag = "3")]
         Values(::proto::hive::Values),
         #[prost(message, tag = "4")]
@@ -29,17 +29,17 @@ pub mod record {
         End(super::End),
         #[prost(message, tag = "160")]
         GroupSet(super::GroupSet),
-        /// Behind the answers. From functional level 2 on.
+        /// Follows the answers. From functional level 2 on.
         #[prost(message, tag = "400")]
         Outcomes(super::Outcomes),
-        /// Behind those. From functional level 2 on.
+        /// Follows the outcomes. From functional level 2 on.
         #[prost(message, tag = "780")]
         Change(::proto::log::Change),
     }
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Header {
-    /// Form of the snapshot, 1. A reader refuses another one.
+    /// Format version of the snapshot, 1. A reader refuses any other.
     #[prost(uint32, tag = "1")]
     pub form: u32,
     #[prost(uint64, tag = "2")]
@@ -47,7 +47,7 @@ pub struct Header {
     /// Cluster time in milliseconds.
     #[prost(uint64, tag = "3")]
     pub time_ms: u64,
-    /// Time of day in milliseconds since 1970 UTC.
+    /// Wall-clock time in milliseconds since 1970 UTC.
     #[prost(uint64, tag = "4")]
     pub wall_ms: u64,
     #[prost(uint64, tag = "5")]
@@ -58,13 +58,13 @@ pub struct Header {
     pub lease_earlier: ::core::option::Option<EarlierLease>,
     #[prost(uint64, optional, tag = "160")]
     pub last_eviction_ms: ::core::option::Option<u64>,
-    /// By node id, of evicted nodes.
+    /// The storage generations used by evicted nodes, by node id.
     #[prost(btree_map = "uint32, uint32", tag = "360")]
     pub used_storage: ::prost::alloc::collections::BTreeMap<u32, u32>,
     /// From functional level 2 on.
     #[prost(message, optional, tag = "430")]
     pub comparison: ::core::option::Option<Comparison>,
-    /// The clock of the leader that made the latest entry, and its zone: local time less UTC in seconds.
+    /// The clock of the leader that wrote the latest entry, and its zone: local time minus UTC in seconds.
     #[prost(uint64, tag = "100")]
     pub local_wall_ms: u64,
     #[prost(sint32, tag = "101")]
@@ -74,21 +74,21 @@ pub struct Header {
     /// Cluster time of the next full hour that a failback window waits for.
     #[prost(uint64, optional, tag = "103")]
     pub next_hour_ms: ::core::option::Option<u64>,
-    /// Cluster time. Of the requests that were answered before, some are forgotten.
+    /// Cluster time before which some answered requests have been forgotten.
     #[prost(uint64, tag = "400")]
     pub answers_forgotten_until_ms: u64,
     /// By resource. From functional level 2 on.
     #[prost(message, repeated, tag = "850")]
     pub migrations: ::prost::alloc::vec::Vec<Migration>,
 }
-/// A virtual machine that goes to another node while it runs.
+/// A live migration of a virtual machine.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Migration {
     #[prost(bytes = "bytes", tag = "1")]
     pub resource: ::prost::bytes::Bytes,
     #[prost(uint32, tag = "2")]
     pub to: u32,
-    /// That runs on the source.
+    /// The attempt that runs on the source node.
     #[prost(uint64, tag = "3")]
     pub attempt: u64,
     #[prost(enumeration = "MigrationStage", tag = "4")]
@@ -142,14 +142,14 @@ pub struct Node {
     pub stopping: bool,
     #[prost(bool, tag = "392")]
     pub shut_down: bool,
-    /// Unclean ends of its lives, cluster times in milliseconds, oldest first.
+    /// When incarnations of the node ended uncleanly, in cluster time in milliseconds, oldest first.
     #[prost(uint64, repeated, tag = "143")]
     pub unclean_ms: ::prost::alloc::vec::Vec<u64>,
     #[prost(message, optional, tag = "144")]
     pub quarantine: ::core::option::Option<Quarantine>,
     #[prost(message, optional, tag = "200")]
     pub own_lease: ::core::option::Option<OwnLease>,
-    /// Absent: its life has said nothing of them yet.
+    /// Absent: the incarnation has not reported its adapters yet.
     #[prost(message, optional, tag = "300")]
     pub adapters: ::core::option::Option<Adapters>,
     /// GUIDs of network interfaces of other nodes.
@@ -223,17 +223,17 @@ pub struct Group {
     pub drained_from: ::core::option::Option<u32>,
     #[prost(uint32, optional, tag = "143")]
     pub drain_error: ::core::option::Option<u32>,
-    /// Its owner was chosen for what runs or is to run.
+    /// The owner was chosen for resources that are running or should run.
     #[prost(bool, tag = "120")]
     pub settled: bool,
-    /// Something of it was started since it came to its owner or was last offline.
+    /// A resource was started since the group came to its owner or was last offline.
     #[prost(bool, tag = "100")]
     pub started: bool,
     #[prost(message, optional, tag = "101")]
     pub starting: ::core::option::Option<Starting>,
     #[prost(message, optional, tag = "102")]
     pub failback: ::core::option::Option<Failback>,
-    /// The group for which it makes room, and those that make room for it.
+    /// The group that preempts this one, and the groups that this one preempts.
     #[prost(bytes = "bytes", optional, tag = "103")]
     pub preempted_by: ::core::option::Option<::prost::bytes::Bytes>,
     #[prost(message, optional, tag = "104")]
@@ -243,13 +243,13 @@ pub struct Group {
     /// From functional level 2 on.
     #[prost(message, optional, tag = "410")]
     pub remains: ::core::option::Option<Remains>,
-    /// Time of day of the latest change of its state, in milliseconds since 1970.
+    /// Wall-clock time of the latest state change, in milliseconds since 1970.
     #[prost(uint64, tag = "370")]
     pub state_changed_wall_ms: u64,
     #[prost(message, optional, tag = "371")]
     pub last_move: ::core::option::Option<LastMove>,
 }
-/// What may still run on a node that the group has left.
+/// Leftovers that may still run on a node that the group has left.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Remains {
     #[prost(uint32, tag = "1")]
@@ -261,7 +261,7 @@ pub struct Remains {
     #[prost(bool, tag = "740")]
     pub mounted: bool,
 }
-/// The latest change of a group's owner: in cluster time, and by the time of day.
+/// The latest change of a group's owner, in cluster time and in wall-clock time.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LastMove {
     #[prost(uint64, tag = "1")]
@@ -269,12 +269,12 @@ pub struct LastMove {
     #[prost(uint64, tag = "2")]
     pub wall_ms: u64,
 }
-/// A group that waits for what it depends on.
+/// A group's wait for its providers.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ProviderWait {
     #[prost(uint64, tag = "1")]
     pub since_ms: u64,
-    /// Absent: no time-out, or it is over.
+    /// Absent: there is no timeout, or it has expired.
     #[prost(uint64, optional, tag = "4")]
     pub until_ms: ::core::option::Option<u64>,
     #[prost(bool, tag = "5")]
@@ -298,7 +298,7 @@ pub struct GroupSet {
     pub id: ::prost::bytes::Bytes,
     #[prost(bool, tag = "2")]
     pub ready: bool,
-    /// Enough of its groups are there, and StartupDelay is over then.
+    /// When StartupDelay expires; set once enough of the set's groups are up.
     #[prost(uint64, optional, tag = "3")]
     pub ready_at_ms: ::core::option::Option<u64>,
 }
@@ -325,7 +325,7 @@ pub mod starting {
         Begun(super::Empty),
     }
 }
-/// Room that is being made for a group: where, and the groups of which something is left.
+/// A preemption in progress for a group: the node, and the preempted groups that have not fully stopped.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Preemption {
     #[prost(uint32, tag = "1")]
@@ -349,7 +349,7 @@ pub mod failback {
         AtWindowSince(u64),
     }
 }
-/// What the start of the cluster as a whole waits for, in cluster time.
+/// The deadlines of the cluster's startup, in cluster time.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Startup {
     #[prost(uint64, optional, tag = "1")]
@@ -379,7 +379,8 @@ pub struct QueuedMove {
     #[prost(uint32, tag = "2")]
     pub flags: u32,
 }
-/// A phase of a failover or move, and when it was: in cluster time, or in milliseconds after the first phase of an event.
+/// A phase of a failover or move, and when it was: in cluster time, or in milliseconds after the first phase of an
+/// event.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PhaseTime {
     /// last_contact, lease_end, requested, decided, committed, started, online
@@ -395,13 +396,13 @@ pub struct Moving {
     /// The resource whose failure moves the group; absent for a move on request.
     #[prost(bytes = "bytes", optional, tag = "2")]
     pub failed_resource: ::core::option::Option<::prost::bytes::Bytes>,
-    /// It goes back to a node that it prefers.
+    /// The group is failing back to a preferred node.
     #[prost(bool, tag = "100")]
     pub failback: bool,
     /// CLUSAPI_GROUP_MOVE\_\*
     #[prost(uint32, tag = "140")]
     pub flags: u32,
-    /// Absent or REQUEST: as `failed_resource` says.
+    /// If absent or REQUEST, `failed_resource` determines the cause.
     #[prost(enumeration = "MoveCause", tag = "141")]
     pub cause: i32,
 }
@@ -447,10 +448,11 @@ pub struct Resource {
     pub locked: bool,
     #[prost(bool, tag = "142")]
     pub force_stop: bool,
-    /// Time of day of the latest change of its state, in milliseconds since 1970.
+    /// Wall-clock time of the latest state change, in milliseconds since 1970.
     #[prost(uint64, tag = "370")]
     pub state_changed_wall_ms: u64,
-    /// From functional level 2 on: when its latest start or stop began, in cluster time, and how long the latest of each took.
+    /// From functional level 2 on: when its latest start or stop began, in cluster time, and how long the latest of each
+    /// took.
     #[prost(uint64, tag = "760")]
     pub pending_since_ms: u64,
     #[prost(uint32, optional, tag = "761")]
@@ -510,22 +512,22 @@ pub struct Event {
     /// Replaces the text from functional level 2 on.
     #[prost(message, optional, tag = "420")]
     pub said: ::core::option::Option<Sentence>,
-    /// Who made the request: a user, and a node or an address.
+    /// The requester: a user, and a node or an address.
     #[prost(string, tag = "440")]
     pub account: ::prost::alloc::string::String,
     #[prost(string, tag = "441")]
     pub machine: ::prost::alloc::string::String,
 }
-/// What was said, without its words: those come from the program that reads it.
+/// A message, stored as an id and arguments. The program that reads it supplies the wording.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Sentence {
-    /// In the table of sentences.
+    /// The message's id in the message table.
     #[prost(uint32, tag = "1")]
     pub number: u32,
     #[prost(message, repeated, tag = "2")]
     pub facts: ::prost::alloc::vec::Vec<Fact>,
 }
-/// Without any: nothing to say in this place.
+/// An argument of a message. If no field is set, the argument is empty.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Fact {
     #[prost(oneof = "fact::Fact", tags = "1, 2, 3, 4, 5, 6, 7, 8")]
@@ -609,10 +611,10 @@ pub mod answer {
         Refusal(super::Refusal),
     }
 }
-/// What became of the requests of one period, in the order of their ids.
+/// The outcomes of the requests of one period, sorted by request id.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Outcomes {
-    /// Cluster time when the period began; absent where this goes on with the one before it.
+    /// Cluster time when the period began; absent if this record continues the previous one.
     #[prost(uint64, optional, tag = "1")]
     pub since_ms: ::core::option::Option<u64>,
     /// 16 bytes for each request.
@@ -676,11 +678,11 @@ pub enum MoveCause {
     RequestOrFailure = 0,
     Drained = 140,
     Resumed = 141,
-    /// By `failed_resource`, at the target of a move.
+    /// The group returns because `failed_resource` failed on the target of a move.
     Returning = 142,
     Cancelled = 143,
     Parked = 144,
-    /// Of `failed_resource`.
+    /// The move is caused by `failed_resource` being cut off.
     CutOff = 450,
 }
 impl MoveCause {
