@@ -339,7 +339,6 @@ fn network_properties_are_read_and_written() {
         assert!(has(&network_control(network, CLUSCTL_NETWORK_GET_PRIVATE_PROPERTIES), "Cable", &text_value("red")));
         assert_eq!(network_control(network, CLUSCTL_NETWORK_GET_RO_PRIVATE_PROPERTIES), [0; 4]);
         let names = network_control(network, CLUSCTL_NETWORK_ENUM_PRIVATE_PROPERTIES);
-        // Another test may have added a property of its own.
         assert!(text_in(&names[..names.len() - 2]).split('\0').any(|name| name == "Cable"));
 
         let bytes = read_output(|output, capacity, returned| {
