@@ -28,7 +28,7 @@ pub(crate) fn quorum_page(page: &Page, quorum: &QuorumView) -> String {
         ("Voters up", Cell::new(names(&quorum.voters_up))),
         ("Witness", Cell::new(witness)),
         ("Votes", Cell::new(format!("{}{second}; {} are needed", quorum.votes, quorum.votes_needed))),
-        ("Can lose", Cell::new(losses)),
+        ("Can be lost", Cell::new(losses)),
     ];
     key_values(page, &list)
 }
