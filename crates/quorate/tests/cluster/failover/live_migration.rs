@@ -108,8 +108,7 @@ fn vm_keeps_running_during_move_and_drain() {
     assert_eq!(vm.dev.json(&["group", "move", "Mail", "n2"])["owner"], "n2");
     vm.wait_for_progress();
     vm.dev.json(&["node", "drain", "n2"]);
-    let drained = vm.dev.owner("Mail");
-    assert!(drained.as_deref().is_some_and(|owner| owner != "n2"), "{drained:?}");
+    assert_ne!(vm.wait_until_online()["owner"], "n2");
     vm.wait_for_progress();
     let gaps = gaps_ms(&vm.ticks());
     println!("it stood still for {gaps:?} ms");

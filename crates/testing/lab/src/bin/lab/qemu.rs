@@ -58,10 +58,17 @@ pub fn run(options: &[&str]) -> io::Result<()> {
     }
     let state = State { status: if is_incoming { "inmigrate" } else { "running" }, ..State::default() };
     let machine = Arc::new(Machine { serial, image, state: Mutex::new(state) });
-    for path in values("-qmp", "unix:") {
-        machine.listen(path, |machine, connection| drop(machine.serve_qmp(connection)))?;
+    // Like QEMU, it answers on no socket before all of them exist.
+    let listeners: io::Result<Vec<UnixListener>> = values("-qmp", "unix:").into_iter().map(bind).collect();
+    for listener in listeners? {
+        machine.serve(listener, |machine, connection| drop(machine.serve_qmp(connection)));
     }
     machine.run_guest()
+}
+
+fn bind(path: &str) -> io::Result<UnixListener> {
+    let _ = std::fs::remove_file(path);
+    UnixListener::bind(path)
 }
 
 fn append(path: &Path) -> io::Result<File> {
@@ -87,17 +94,15 @@ impl Machine {
         }
     }
 
-    /// Listens on a Unix socket and serves each connection on its own thread.
-    fn listen(self: &Arc<Self>, path: &str, serve: fn(&Arc<Machine>, &UnixStream)) -> io::Result<()> {
-        let _ = std::fs::remove_file(path);
-        let (listener, machine) = (UnixListener::bind(path)?, Arc::clone(self));
+    /// Serves each connection on its own thread.
+    fn serve(self: &Arc<Self>, listener: UnixListener, serve: fn(&Arc<Machine>, &UnixStream)) {
+        let machine = Arc::clone(self);
         thread::spawn(move || {
             for connection in listener.incoming().flatten() {
                 let machine = Arc::clone(&machine);
                 thread::spawn(move || serve(&machine, &connection));
             }
         });
-        Ok(())
     }
 
     fn serve_qmp(self: &Arc<Self>, mut connection: &UnixStream) -> io::Result<()> {
@@ -133,11 +138,11 @@ impl Machine {
                 let (machine, socket) = (Arc::clone(self), socket.to_owned());
                 thread::spawn(move || machine.migrate(&socket));
             }
-            ("migrate-incoming", _) => self.listen(socket, |machine, connection| {
+            ("migrate-incoming", _) => self.serve(bind(socket)?, |machine, connection| {
                 if machine.receive(connection).is_err() {
                     process::exit(1);
                 }
-            })?,
+            }),
             ("migrate-continue", Some(outgoing)) => outgoing.may_continue = true,
             ("migrate_cancel", Some(outgoing)) => {
                 outgoing.is_cancelled = true;
