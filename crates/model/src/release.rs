@@ -21,6 +21,8 @@ pub struct Released {
 pub const HOST_GRACE_MS: u64 = 10;
 /// Time after lease expiry at which the host itself is killed, if it has not finished the release.
 pub const HOST_KILL_DELAY_MS: u64 = 35;
+/// Time that the guard waits for the host to confirm a freeze, before it treats the host as hung (leases 27).
+pub const FREEZE_CONFIRM_TIMEOUT_MS: u64 = 1_000;
 /// Interval at which the release message is resent. Resending stops after [`RELEASE_RESEND_TIMEOUT_MS`].
 pub const RELEASE_RESEND_INTERVAL_MS: u64 = 50;
 pub const RELEASE_RESEND_TIMEOUT_MS: u64 = 10_000;

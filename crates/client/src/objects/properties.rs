@@ -105,6 +105,7 @@ properties! {
         ENABLED_EVENT_LOGS: Vec<String> = "EnabledEventLogs";
         ENABLE_SHARED_VOLUMES: u32 = "EnableSharedVolumes";
         FIX_QUORUM: u32 = "FixQuorum";
+        FREEZE_TIMEOUT: u32 = "FreezeTimeout";
         GROUP_DEPENDENCY_TIMEOUT: u32 = "GroupDependencyTimeout";
         HANG_RECOVERY_ACTION: u32 = "HangRecoveryAction";
         IGNORE_PERSISTENT_STATE_ON_STARTUP: u32 = "IgnorePersistentStateOnStartup";
@@ -202,6 +203,7 @@ properties! {
         DEADLOCK_TIMEOUT: u32 = "DeadlockTimeout";
         DESCRIPTION: String = "Description";
         EMBEDDED_FAILURE_ACTION: u32 = "EmbeddedFailureAction";
+        FREEZABLE: u32 = "Freezable";
         IS_ALIVE_POLL_INTERVAL: u32 = "IsAlivePollInterval";
         LAST_OPERATION_STATUS_CODE: u64 = "LastOperationStatusCode";
         LOOKS_ALIVE_POLL_INTERVAL: u32 = "LooksAlivePollInterval";

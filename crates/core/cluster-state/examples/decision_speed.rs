@@ -168,7 +168,8 @@ fn measure_node_death(label: &str, cluster: &Cluster) {
     let mut samples: Vec<f64> = Vec::new();
     for _ in 0..RUNS {
         let mut state = cluster.state.clone();
-        let down = MemberCommand::Down { node, incarnation, cause: DownCause::LeaseExpired, silent_ms: 1_450 };
+        let down =
+            MemberCommand::Down { node, incarnation, generation: 0, cause: DownCause::LeaseExpired, silent_ms: 1_450 };
         let time = ClusterTime(cluster.index + 1);
         let entry = Entry {
             time,

@@ -28,8 +28,8 @@ impl Apply<'_> {
                 self.end_forced_quorum();
                 Ok(Reply::Done)
             }
-            MemberCommand::Down { node, incarnation, cause, silent_ms } => {
-                self.node_down(*node, *incarnation, *cause, *silent_ms)
+            MemberCommand::Down { node, incarnation, generation, cause, silent_ms } => {
+                self.node_down(*node, *incarnation, *generation, *cause, *silent_ms)
             }
             MemberCommand::Released { node, incarnation, cause, groups } => {
                 self.node_released(*node, *incarnation, *cause, groups)
@@ -64,6 +64,8 @@ impl Apply<'_> {
             }
             MemberCommand::Evict { node } => self.evict_node(node),
             MemberCommand::WitnessLatency { ms } => self.set_witness_latency(*ms),
+            MemberCommand::Rejoin(rejoin) => self.rejoin_node(rejoin),
+            MemberCommand::Thawed(thawed) => self.record_survived_pause(*thawed),
             MemberCommand::Compare => self.start_comparison(),
             MemberCommand::Digest { node, incarnation, index, digest } => {
                 self.compare_state(*node, *incarnation, *index, digest)

@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 
 struct Entry {
     incarnation: Incarnation,
+    generation: u64,
     /// No grant of this leadership that the incarnation may hold started later than this (leases 4).
     bound: BootTime,
     /// End of the longest lease granted in this leadership, including margin and release time. Reducing L does not move
@@ -25,16 +26,29 @@ struct Entry {
 
 pub(crate) struct Grantor {
     entries: BTreeMap<NodeId, Entry>,
-    /// Per node, the incarnation whose removal was proposed last. It stays in Removing even if it joins again, because
-    /// another copy of the proposal may still be in flight.
-    removed: BTreeMap<NodeId, Incarnation>,
+    /// Per node, the incarnation and generation whose removal was proposed last. It stays in Removing even if it joins
+    /// again, because another copy of the proposal may still be in flight.
+    removed: BTreeMap<NodeId, (Incarnation, u64)>,
+    /// Per node, the end of the release time that its last removal did not wait for.
+    releasing_until: BTreeMap<NodeId, BootTime>,
     /// The inherited bound (leases 5). Unknown while the leader is Fresh.
     inherited: Option<BootTime>,
+    /// Time at which the last round completed.
+    confirmed_at: Option<BootTime>,
+    /// End of the grace period, before which no node is removed (leases 31).
+    grace_until: BootTime,
 }
 
 impl Grantor {
     pub(crate) fn new(members: &Members) -> Grantor {
-        let mut grantor = Grantor { entries: BTreeMap::new(), removed: BTreeMap::new(), inherited: None };
+        let mut grantor = Grantor {
+            entries: BTreeMap::new(),
+            removed: BTreeMap::new(),
+            releasing_until: BTreeMap::new(),
+            inherited: None,
+            confirmed_at: None,
+            grace_until: BootTime(0),
+        };
         grantor.handle_members(BootTime(0), members);
         grantor
     }
@@ -43,17 +57,35 @@ impl Grantor {
     /// which is safe because it errs on the late side. The inherited bound may be so old that the incarnation would be
     /// removed before its first renewal.
     pub(crate) fn handle_members(&mut self, now: BootTime, members: &Members) {
-        self.entries.retain(|node, entry| members.is_active(*node, entry.incarnation));
+        self.entries.retain(|node, entry| {
+            members.is_active(*node, entry.incarnation) && members.generation(*node) == entry.generation
+        });
         for (node, incarnation) in members.active() {
-            let removing = (self.removed.get(&node) == Some(&incarnation)).then_some(now);
-            let entry =
-                Entry { incarnation, bound: now, covered_until: BootTime(0), lease_midpoint: BootTime(0), removing };
+            let generation = members.generation(node);
+            let removing = (self.removed.get(&node) == Some(&(incarnation, generation))).then_some(now);
+            let entry = Entry {
+                incarnation,
+                generation,
+                bound: now,
+                covered_until: BootTime(0),
+                lease_midpoint: BootTime(0),
+                removing,
+            };
             self.entries.entry(node).or_insert(entry);
         }
     }
 
     pub(crate) fn settle(&mut self, inherited: BootTime) {
         self.inherited = Some(inherited);
+    }
+
+    /// Records that a round has completed. After a gap in which no node could renew its lease, a grace period begins.
+    pub(crate) fn record_quorum(&mut self, now: BootTime, members: &Members) {
+        let Some(previous) = self.confirmed_at.or(self.inherited) else { return };
+        self.confirmed_at = Some(now);
+        if members.freeze_timeout_ms() > 0 && now > previous.plus_ms(members.lease_ms()) {
+            self.grace_until = now.plus_ms(members.lease_ms());
+        }
     }
 
     pub(crate) fn is_settled(&self) -> bool {
@@ -99,17 +131,24 @@ impl Grantor {
                 Some(left) if wait == RemovalWait::Full => entry.due_after_hand_over(inherited, members, left),
                 _ => entry.due(*node, inherited, members, wait),
             };
-            (*node, entry.incarnation, due)
+            let due = BootTime(due.0.saturating_sub(members.skipped_release_ms(*node) * 1_000_000));
+            (*node, entry.incarnation, due.max(self.grace_until))
         };
         granting.map(due).collect()
     }
 
     /// Moves the incarnation to Removing: it gets no further grant during this leadership.
-    pub(crate) fn remove(&mut self, now: BootTime, node: NodeId) {
+    pub(crate) fn remove(&mut self, now: BootTime, node: NodeId, members: &Members) {
         if let Some(entry) = self.entries.get_mut(&node) {
             entry.removing = Some(now);
-            self.removed.insert(node, entry.incarnation);
+            self.releasing_until.insert(node, now.plus_ms(members.skipped_release_ms(node)));
+            self.removed.insert(node, (entry.incarnation, entry.generation));
         }
+    }
+
+    /// Returns whether the release time of a node in Removing may not be over yet.
+    pub(crate) fn is_releasing(&self, now: BootTime, node: NodeId) -> bool {
+        self.releasing_until.get(&node).is_some_and(|until| now < *until)
     }
 
     /// Takes the removals whose proposal must be repeated now.

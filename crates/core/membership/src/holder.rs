@@ -1,11 +1,11 @@
-//! The node's own side of the lease: NoLease (or Inherited, if a previous program held one), then Held, then Ended,
-//! which is final (leases, "States").
+//! The node's own side of the lease: NoLease (or Inherited, if a previous program held one), then Held or Expired,
+//! then Ended, which is final (leases, "States").
 //!
 //! Out of scope: who grants. A grant is validated only against what this incarnation itself sent.
 
 use crate::injected_faults::injected;
 use crate::machine::Config;
-use crate::message::{Grant, Heartbeat, LeaseLeft};
+use crate::message::{Grant, Heartbeat, LeaseLeft, PROBE};
 use crate::timing::{
     HEARTBEAT_SPACING_MS, MAX_LEASE_MS, RENEWAL_RETRY_DIVISOR, relay_timeout_ms, renewal_after_grant_ms,
     renewal_delay_ms,
@@ -29,6 +29,11 @@ enum State {
     Held {
         until: BootTime,
         /// Nothing may start until this index is applied (leases 7). Never decreases.
+        index: u64,
+    },
+    /// The lease ended at `since`, and the resources are frozen. A grant may still revive it (leases 27).
+    Expired {
+        since: BootTime,
         index: u64,
     },
     Ended,
@@ -64,6 +69,9 @@ pub(crate) struct Holder {
     is_relayed: bool,
     /// Set once the applied state has shown this incarnation as active.
     seen_active: bool,
+    is_isolated: bool,
+    /// Arrival time of the last grant, even an empty or a late one (leases 30).
+    answered_at: Option<BootTime>,
     /// Test-only fault: the lease is counted from the arrival of the grant.
     #[cfg(feature = "fault-injection")]
     lease_from_receipt: bool,
@@ -91,6 +99,8 @@ impl Holder {
             next_heartbeat: config.started,
             is_relayed: false,
             seen_active: false,
+            is_isolated: false,
+            answered_at: None,
             #[cfg(feature = "fault-injection")]
             lease_from_receipt: config.faults.lease_from_receipt,
             #[cfg(feature = "fault-injection")]
@@ -106,7 +116,20 @@ impl Holder {
 
     /// Returns whether the last heartbeat got a grant, which shows that a leader is responding.
     pub(crate) fn is_last_granted(&self) -> bool {
-        self.granted_number == self.last_number
+        self.granted_number == self.last_number && !self.is_expired() && !self.is_isolated
+    }
+
+    fn is_expired(&self) -> bool {
+        matches!(self.state, State::Expired { .. })
+    }
+
+    pub(crate) fn is_isolated(&self) -> bool {
+        self.is_isolated
+    }
+
+    /// Returns whether heartbeats must not ask for a lease, because no grant could arrive or none would be given.
+    fn must_probe(&self, now: BootTime, delay_ms: u64) -> bool {
+        self.is_isolated || self.is_expired() && self.answered_at.is_none_or(|at| now >= at.plus_ms(delay_ms))
     }
 
     /// Returns whether the last renewal was relayed by a voter.
@@ -117,7 +140,7 @@ impl Holder {
     pub(crate) fn lease(&self) -> Option<(BootTime, u64)> {
         match self.state {
             State::Held { until, index } => Some((until, index)),
-            State::NoLease | State::Inherited { .. } | State::Ended => None,
+            State::NoLease | State::Inherited { .. } | State::Expired { .. } | State::Ended => None,
         }
     }
 
@@ -133,26 +156,39 @@ impl Holder {
         self.state == State::Ended
     }
 
-    /// Returns true exactly once, when the lease expires. Must be called before any other input is handled, so that a
-    /// grant that waited in the socket while this node was stalled cannot revive the incarnation.
-    pub(crate) fn handle_time(&mut self, now: BootTime) -> bool {
+    /// Returns true exactly once, when the incarnation ends for lack of a lease. Must be called before any other input
+    /// is handled, so that a grant that waited in the socket while this node was stalled cannot revive it.
+    pub(crate) fn handle_time(&mut self, now: BootTime, freeze_timeout_ms: u64) -> bool {
+        if let State::Held { until, index } = self.state
+            && now >= until
+        {
+            self.state = State::Expired { since: until, index };
+        }
+        let has_ended = self.deadline(freeze_timeout_ms).is_some_and(|deadline| now >= deadline);
+        if has_ended {
+            self.state = State::Ended;
+        }
+        has_ended
+    }
+
+    /// Returns the time at which the state changes unless a grant arrives.
+    fn deadline(&self, freeze_timeout_ms: u64) -> Option<BootTime> {
         match self.state {
-            State::Held { until, .. } | State::Inherited { until } if now >= until => {
-                self.state = State::Ended;
-                true
-            }
-            _ => false,
+            State::Held { until, .. } | State::Inherited { until } => Some(until),
+            State::Expired { since, .. } => Some(since.plus_ms(freeze_timeout_ms)),
+            State::NoLease | State::Ended => None,
         }
     }
 
-    /// Returns true exactly once, when the applied state no longer shows this incarnation as active after it did
-    /// before.
-    pub(crate) fn handle_active(&mut self, now: BootTime, active: bool) -> bool {
-        if active && !self.seen_active {
+    /// Returns true exactly once, when the applied state no longer shows this incarnation as active or isolated
+    /// after it did before.
+    pub(crate) fn handle_active(&mut self, now: BootTime, active: bool, is_isolated: bool) -> bool {
+        let was_isolated = std::mem::replace(&mut self.is_isolated, is_isolated);
+        if active && !self.seen_active || is_isolated != was_isolated {
             self.seen_active = true;
             self.send_soon(now);
         }
-        let removed = self.seen_active && !active && !self.has_ended();
+        let removed = self.seen_active && !active && !is_isolated && !self.has_ended();
         if removed {
             self.state = State::Ended;
         }
@@ -184,6 +220,11 @@ impl Holder {
         if self.has_ended() || now < self.next_heartbeat {
             return None;
         }
+        if self.must_probe(now, delay_ms) {
+            self.is_relayed = false;
+            self.next_heartbeat = now.plus_ms(self.interval_ms(delay_ms));
+            return Some(Heartbeat { incarnation: self.incarnation, number: PROBE, sent: now, term, left: None });
+        }
         self.last_number = self.last_number.saturating_add(1);
         if self.sent.len() == SENT_HISTORY_MAX {
             self.sent.pop_front();
@@ -205,7 +246,9 @@ impl Holder {
         match self.state {
             // A relayed renewal waits to be batched with the others.
             State::Held { .. } if self.is_relayed => relay_timeout_ms(renewal_delay_ms(delay_ms, self.granted_ms)),
-            State::Held { .. } => renewal_delay_ms(delay_ms, self.granted_ms) / RENEWAL_RETRY_DIVISOR,
+            State::Held { .. } | State::Expired { .. } => {
+                renewal_delay_ms(delay_ms, self.granted_ms) / RENEWAL_RETRY_DIVISOR
+            }
             State::NoLease | State::Inherited { .. } | State::Ended => delay_ms,
         }
     }
@@ -213,6 +256,13 @@ impl Holder {
     /// Applies a grant. Returns the new lease if it changed.
     pub(crate) fn handle_grant(&mut self, now: BootTime, grant: &Grant, delay_ms: u64) -> Option<(BootTime, u64)> {
         if self.has_ended() || grant.incarnation != self.incarnation {
+            return None;
+        }
+        if self.must_probe(now, delay_ms) && !self.is_isolated {
+            self.send_soon(now.plus_ms(1));
+        }
+        self.answered_at = Some(now);
+        if grant.number == PROBE {
             return None;
         }
         let is_unsent = injected!(self.accept_unsent_up_to.is_some_and(|last| grant.number <= last));
@@ -239,7 +289,9 @@ impl Holder {
             self.schedule_next_renewal(now, sent, delay_ms);
         }
         let (until, index) = match self.state {
-            State::Held { until, index } => (until.max(granted_until), index.max(grant.commit_index)),
+            State::Held { until, index } | State::Expired { since: until, index } => {
+                (until.max(granted_until), index.max(grant.commit_index))
+            }
             State::NoLease | State::Inherited { .. } | State::Ended => (granted_until, grant.commit_index),
         };
         let next = State::Held { until, index };
@@ -286,11 +338,8 @@ impl Holder {
         };
     }
 
-    pub(crate) fn next_wake(&self) -> Option<BootTime> {
-        match self.state {
-            State::NoLease => Some(self.next_heartbeat),
-            State::Held { until, .. } | State::Inherited { until } => Some(self.next_heartbeat.min(until)),
-            State::Ended => None,
-        }
+    pub(crate) fn next_wake(&self, freeze_timeout_ms: u64) -> Option<BootTime> {
+        let heartbeat = (!self.has_ended()).then_some(self.next_heartbeat);
+        heartbeat.into_iter().chain(self.deadline(freeze_timeout_ms)).min()
     }
 }

@@ -50,4 +50,6 @@ pub struct InjectedFaults {
     pub forget_distance: bool,
     /// A voter grants the renewals that it should relay to the leader (violates leases 26).
     pub grant_relayed_renewals: bool,
+    /// Removes nodes right after a pause, before they could renew (violates leases 31).
+    pub skip_grace_period: bool,
 }

@@ -77,6 +77,16 @@ pub struct MembersView {
     pub own_leases: Vec<OwnLease>,
     /// Set if there are so many members that voters relay the renewals to the leader (leases 26).
     pub uses_relays: bool,
+    /// F: how long an incarnation outlives its lease (leases 27).
+    pub freeze_timeout_ms: u64,
+    /// This node's isolated incarnation, if it has one (leases 32).
+    pub isolated: Option<Incarnation>,
+    /// Removed incarnations whose release message is still wanted (leases 28).
+    pub removed: Vec<(NodeId, Incarnation)>,
+    /// The generation of each node; 0 if it is not listed (leases 33).
+    pub generations: Vec<(NodeId, u64)>,
+    /// The members that own only addresses, and so need no release time (leases 6).
+    pub address_only: Vec<NodeId>,
 }
 
 /// L and L* of one member's active incarnation. Values below the cluster's have no effect.

@@ -53,7 +53,7 @@ impl LeaderContext<'_> {
 /// An action that the leader requests. Messages to the node itself are handled in memory.
 pub(crate) enum Action {
     Send(NodeId, Message, PathPolicy),
-    ProposeDown { node: NodeId, incarnation: Incarnation, restarted: bool },
+    ProposeDown { node: NodeId, incarnation: Incarnation, restarted: bool, early: bool },
     ProposeReleased(Released),
 }
 
@@ -116,8 +116,14 @@ impl Leadership {
         if let Some(ack) = context.view.extra.and_then(|extra| extra.ack) {
             self.rounds.handle_extra_ack(context.me, ack);
         }
+        let before = (self.rounds.completed(), self.grantor.is_settled());
         self.rounds.count(&voters);
         self.settle(context, &voters);
+        if (self.rounds.completed(), self.grantor.is_settled()) != before
+            && !injected!(context.faults.skip_grace_period)
+        {
+            self.grantor.record_quorum(now, context.members);
+        }
         self.grant(now, context, renewals, &mut actions);
         self.remove(now, context, renewals, &mut actions);
         actions.extend(releases.take_due(now, context.members).into_iter().map(Action::ProposeReleased));
@@ -205,7 +211,7 @@ impl Leadership {
             // A node with a pending renewal is not silent.
             let has_renewal = self.pending_renewal(now, node, context, renewals).is_some();
             if !has_renewal && self.rounds.completed_started_at().is_some_and(|started_at| started_at > due) {
-                self.grantor.remove(now, node);
+                self.grantor.remove(now, node, context.members);
                 removed.push((node, incarnation));
             }
         }
@@ -213,6 +219,7 @@ impl Leadership {
             node,
             incarnation,
             restarted: renewals.is_superseded(node, incarnation),
+            early: self.grantor.is_releasing(now, node),
         }));
     }
 
@@ -238,8 +245,8 @@ impl Leadership {
         self.grantor.due(context.members, renewals, wait)
     }
 
-    /// If a renewal, a due removal or the inherited bound is waiting for a round that has not started, returns how long
-    /// after the previous round it should start.
+    /// Returns how long after the previous round the next one should start, if one is needed: for a renewal, a due
+    /// removal, the inherited bound, or to detect pauses (leases 31).
     fn next_round_spacing_ms(&self, now: BootTime, context: &LeaderContext<'_>, renewals: &Renewals) -> Option<u64> {
         // There may be more voters now than when the first round was acknowledged.
         let bound_is_missing = !self.grantor.is_settled() && self.rounds.inherited_bound(&context.voters()).is_none();
@@ -262,7 +269,10 @@ impl Leadership {
                 false => ROUND_SPACING_MS,
             }
         };
-        renewals.unanswered().filter_map(awaits_round).map(spacing).min()
+        // Without regular rounds, a leader that nobody asks for a lease would take its own idleness for a pause.
+        let idle_spacing_ms =
+            (context.members.freeze_timeout_ms() > 0).then(|| (context.members.lease_ms() / 2).max(ROUND_SPACING_MS));
+        renewals.unanswered().filter_map(awaits_round).map(spacing).chain(idle_spacing_ms).min()
     }
 
     fn send_round(&mut self, now: BootTime, step: RoundStep, view: &ConsensusView, actions: &mut Vec<Action>) {

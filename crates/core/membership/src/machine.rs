@@ -8,7 +8,7 @@ use crate::injected_faults::injected;
 use crate::input::{ConsensusView, Input, MembersView};
 use crate::leadership::{Action, LeaderContext, Leadership};
 use crate::members::Members;
-use crate::message::{Grant, Heartbeat, Message, Round, RoundAck};
+use crate::message::{Grant, Heartbeat, Message, PROBE, Round, RoundAck};
 use crate::output::{Output, PathPolicy};
 use crate::relay::{Relay, relay_for};
 use crate::released::PendingReleases;
@@ -121,7 +121,7 @@ impl Machine {
     pub fn handle(&mut self, now: BootTime, input: Input, outputs: &mut Vec<Output>) {
         self.now = self.now.max(now);
         // Check this first, so that nothing that waited in a socket is used after the lease has ended.
-        if self.holder.handle_time(self.now) {
+        if self.holder.handle_time(self.now, self.members.freeze_timeout_ms()) {
             outputs.push(Output::LeaseEnded);
         }
         // More messages may have arrived with this one, and one round or relayed datagram should serve them all (leases
@@ -166,7 +166,7 @@ impl Machine {
         let leading = self.leadership.as_ref().and_then(|leadership| {
             leadership.next_wake(self.now, &self.leader_context(), &self.renewals, &self.releases)
         });
-        let wakes = [self.holder.next_wake(), self.relay.next_wake(), leading];
+        let wakes = [self.holder.next_wake(self.members.freeze_timeout_ms()), self.relay.next_wake(), leading];
         let next = wakes.into_iter().flatten().min().unwrap_or(BootTime(u64::MAX));
         if self.is_batching { next.max(self.now.plus_ns(1)) } else { next }
     }
@@ -240,9 +240,13 @@ impl Machine {
     }
 
     fn handle_members(&mut self, view: MembersView, outputs: &mut Vec<Output>) {
+        let is_isolated = view.isolated == Some(self.holder.incarnation());
         self.members = Members::new(view);
         let active = self.members.is_active(self.me, self.holder.incarnation());
-        if self.holder.handle_active(self.now, active) {
+        // The view may have a shorter FreezeTimeout.
+        if self.holder.handle_active(self.now, active, is_isolated)
+            || self.holder.handle_time(self.now, self.members.freeze_timeout_ms())
+        {
             outputs.push(Output::LeaseEnded);
         }
         if let Some(leadership) = &mut self.leadership {
@@ -264,7 +268,7 @@ impl Machine {
             self.contacts.insert(from, self.now);
         }
         match message {
-            Message::Heartbeat(heartbeat) if self.is_peer(from) => self.handle_heartbeat(from, heartbeat),
+            Message::Heartbeat(heartbeat) if self.is_peer(from) => self.handle_heartbeat(from, heartbeat, outputs),
             Message::Heartbeat(_) => {}
             Message::Round(round) => {
                 if round.term > self.highest_round_term {
@@ -306,10 +310,19 @@ impl Machine {
             self.granted_by = Some(from);
             outputs.push(Output::Lease { until, index });
         }
+        if self.holder.is_isolated() {
+            outputs.push(Output::ProbeAnswered);
+        }
     }
 
-    fn handle_heartbeat(&mut self, from: NodeId, heartbeat: Heartbeat) {
-        self.remember_renewal(from, heartbeat, None);
+    fn handle_heartbeat(&mut self, from: NodeId, heartbeat: Heartbeat, outputs: &mut Vec<Output>) {
+        let Heartbeat { incarnation, number, sent, .. } = heartbeat;
+        if number != PROBE {
+            self.remember_renewal(from, heartbeat, None);
+        } else if self.view.leading {
+            let empty = Grant { term: self.view.term, incarnation, number, sent, lease_ms: 0, commit_index: 0 };
+            self.send(from, Message::Grant(empty), PathPolicy::SameAsRequest, outputs);
+        }
     }
 
     fn remember_renewal(&mut self, node: NodeId, heartbeat: Heartbeat, relay: Option<NodeId>) {
@@ -380,7 +393,7 @@ impl Machine {
         let Some(heartbeat) = self.holder.take_heartbeat(self.now, term, delay_ms, over, relay.is_some()) else {
             return;
         };
-        self.handle_heartbeat(self.me, heartbeat);
+        self.handle_heartbeat(self.me, heartbeat, outputs);
         if let Some(relay) = relay {
             return self.renew_via_relay(relay, heartbeat, outputs);
         }
@@ -450,8 +463,9 @@ impl Machine {
             for action in actions {
                 match action {
                     Action::Send(to, message, over) => self.send(to, message, over, outputs),
-                    Action::ProposeDown { node, incarnation, restarted } => {
-                        outputs.push(Output::ProposeDown { term, node, incarnation, restarted });
+                    Action::ProposeDown { node, incarnation, restarted, early } => {
+                        let generation = self.members.generation(node);
+                        outputs.push(Output::ProposeDown { term, node, incarnation, generation, restarted, early });
                     }
                     Action::ProposeReleased(released) => outputs.push(Output::ProposeReleased(released)),
                 }

@@ -1,10 +1,11 @@
 //! The members and lease lengths from the applied state, clamped to valid ranges and indexed for the machine's lookups.
 
 use crate::input::{MembersView, OwnLease};
-use crate::timing::{DEFAULT_DELAY_MS, MAX_DELAY_MS, MAX_LEASE_MS, MIN_DELAY_MS};
+use crate::timing::{DEFAULT_DELAY_MS, MAX_DELAY_MS, MAX_LEASE_MS, MIN_DELAY_MS, release_ms};
 use model::{Incarnation, NodeId};
 use std::collections::BTreeMap;
 
+#[derive(Default)]
 pub(crate) struct Members {
     active: BTreeMap<NodeId, Option<Incarnation>>,
     delay_ms: u64,
@@ -17,15 +18,16 @@ pub(crate) struct Members {
     /// For each of those members, the number of its last hand-over, if that has completed.
     handed_over: BTreeMap<NodeId, u32>,
     uses_relays: bool,
+    freeze_timeout_ms: u64,
+    removed: Vec<(NodeId, Incarnation)>,
+    generations: BTreeMap<NodeId, u64>,
+    address_only: Vec<NodeId>,
 }
 
 impl Members {
     /// Returns the value to use before the applied state is known: there are no members, and nothing can be granted.
     pub(crate) fn unknown() -> Members {
-        let (active, distant) = (BTreeMap::new(), BTreeMap::new());
-        let (own, handed_over) = (BTreeMap::new(), BTreeMap::new());
-        let (delay_ms, uses_relays) = (DEFAULT_DELAY_MS, false);
-        Members { active, delay_ms, lease_ms: 0, longest_lease_ms: 0, distant, own, handed_over, uses_relays }
+        Members { delay_ms: DEFAULT_DELAY_MS, ..Members::default() }
     }
 
     pub(crate) fn new(view: MembersView) -> Members {
@@ -50,6 +52,10 @@ impl Members {
             own: view.own_leases.into_iter().map(own).collect(),
             handed_over,
             uses_relays: view.uses_relays,
+            freeze_timeout_ms: view.freeze_timeout_ms,
+            removed: view.removed,
+            address_only: view.address_only,
+            generations: view.generations.into_iter().collect(),
         }
     }
 
@@ -64,6 +70,24 @@ impl Members {
 
     pub(crate) fn is_active(&self, node: NodeId, incarnation: Incarnation) -> bool {
         self.active.get(&node) == Some(&Some(incarnation))
+    }
+
+    /// Returns whether a release message of this incarnation would change the state.
+    pub(crate) fn awaits_release(&self, node: NodeId, incarnation: Incarnation) -> bool {
+        self.is_active(node, incarnation) || self.removed.contains(&(node, incarnation))
+    }
+
+    pub(crate) fn generation(&self, node: NodeId) -> u64 {
+        self.generations.get(&node).copied().unwrap_or(0)
+    }
+
+    /// Returns the release time if the node's removal need not wait for it, else 0.
+    pub(crate) fn skipped_release_ms(&self, node: NodeId) -> u64 {
+        if self.address_only.contains(&node) { release_ms(self.lease_ms) } else { 0 }
+    }
+
+    pub(crate) fn freeze_timeout_ms(&self) -> u64 {
+        self.freeze_timeout_ms
     }
 
     /// Returns all members, active or Down, in order.

@@ -5,6 +5,9 @@ use model::{BootTime, Incarnation, NodeId, Released};
 /// Maximum number of renewals or grants in one datagram.
 pub const RELAY_BATCH_MAX: usize = 12;
 
+/// Number of a heartbeat that asks for no lease, and of the empty grant that answers it (leases 30).
+pub const PROBE: u64 = 0;
+
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Message {
     Heartbeat(Heartbeat),
@@ -23,7 +26,7 @@ pub enum Message {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Heartbeat {
     pub incarnation: Incarnation,
-    /// Sequence number within this incarnation, starting at 1.
+    /// Sequence number within this incarnation, starting at 1; or [`PROBE`].
     pub number: u64,
     /// The sender's boot clock, read before sending.
     pub sent: BootTime,

@@ -31,9 +31,11 @@ pub enum Output {
     CutLease {
         until: BootTime,
     },
-    /// This incarnation has ended (state Ended), because its lease expired or the applied state no longer shows it as
-    /// active. The shell stops everything and restarts. Emitted once.
+    /// This incarnation has ended (state Ended), because its lease expired too long ago or the applied state has
+    /// removed it. The shell stops everything and restarts. Emitted once.
     LeaseEnded,
+    /// This node is isolated, and a leader has answered its probe, so it would get a lease if it rejoined (leases 33).
+    ProbeAnswered,
     /// Propose `NodeDown` (leases 6), but only as the leader of `term`. In a later term, even one led by the same node,
     /// another leader may have granted a lease in between, and the wait would prove nothing. Repeated until the applied
     /// state shows the removal.
@@ -41,8 +43,11 @@ pub enum Output {
         term: u64,
         node: NodeId,
         incarnation: Incarnation,
+        generation: u64,
         /// Set if heartbeats are arriving from a newer incarnation of the same node.
         restarted: bool,
+        /// Set until the release time has passed. Only the gates of the node are known to be closed.
+        early: bool,
     },
     /// Propose `Released` (leases 9), as the leader of any term, because it stays true. Repeated until the applied
     /// state shows it.

@@ -44,20 +44,20 @@ impl PendingReleases {
         {
             self.entries.remove(oldest);
         }
-        let seen_active = members.is_active(released.node, released.incarnation);
+        let seen_active = members.awaits_release(released.node, released.incarnation);
         self.entries.insert(key, PendingRelease { released, received_at: now, seen_active, proposed_at: None });
     }
 
     pub(crate) fn handle_members(&mut self, now: BootTime, members: &Members) {
         for ((node, incarnation), entry) in &mut self.entries {
-            entry.seen_active |= members.is_active(*node, *incarnation);
+            entry.seen_active |= members.awaits_release(*node, *incarnation);
         }
         self.forget_old(now, members);
     }
 
     fn forget_old(&mut self, now: BootTime, members: &Members) {
         self.entries.retain(|(node, incarnation), entry| {
-            members.is_active(*node, *incarnation)
+            members.awaits_release(*node, *incarnation)
                 || !entry.seen_active && entry.received_at.plus_ms(RETENTION_MS) > now
         });
     }
@@ -77,7 +77,7 @@ impl PendingReleases {
     pub(crate) fn take_due(&mut self, now: BootTime, members: &Members) -> Vec<Released> {
         let mut due = Vec::new();
         for ((node, incarnation), entry) in &mut self.entries {
-            if members.is_active(*node, *incarnation) && PendingReleases::due(entry) <= now {
+            if members.awaits_release(*node, *incarnation) && PendingReleases::due(entry) <= now {
                 entry.proposed_at = Some(now);
                 due.push(entry.released.clone());
             }
@@ -86,7 +86,7 @@ impl PendingReleases {
     }
 
     pub(crate) fn next_wake(&self, members: &Members) -> Option<BootTime> {
-        let active = self.entries.iter().filter(|((node, incarnation), _)| members.is_active(*node, *incarnation));
+        let active = self.entries.iter().filter(|((node, incarnation), _)| members.awaits_release(*node, *incarnation));
         active.map(|(_, entry)| PendingReleases::due(entry)).min()
     }
 }

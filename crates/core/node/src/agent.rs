@@ -61,6 +61,14 @@ struct KnownAttempt {
     reports: Vec<ResourceReport>,
 }
 
+impl KnownAttempt {
+    fn may_be_frozen(&self) -> bool {
+        // Releases up to level 2 do not mark an attempt as gone after a live migration, and hand it over like that.
+        let inherited_stop = self.group.is_none() && self.last_demand == Some(Demand::Stop);
+        !self.gone && !inherited_stop
+    }
+}
+
 impl Agent {
     pub(crate) fn new(me: NodeId, incarnation: Incarnation) -> Agent {
         Agent {
@@ -186,6 +194,18 @@ impl Agent {
             }
             HostEvent::Report(report) => self.queue_report(report),
             HostEvent::Died => self.handle_host_died(),
+            HostEvent::Aborted(attempts) => {
+                for (resource, attempt) in attempts {
+                    if self.attempts.get(&resource).is_some_and(|known| known.attempt == attempt) {
+                        self.synthesize_report(
+                            resource,
+                            ReportStatus::Aborted,
+                            "it was killed when the node's lease expired",
+                        );
+                    }
+                }
+            }
+            HostEvent::Frozen | HostEvent::Thawed { .. } => {}
         }
     }
 
@@ -212,7 +232,7 @@ impl Agent {
             HostCommand::Start(spec) => Reverse(state.start_priority(spec.group)),
             HostCommand::Stop { .. } | HostCommand::Terminate { .. } => Reverse(u32::MAX),
             // These must follow the start of their attempt.
-            HostCommand::Maintain { .. } | HostCommand::ChangeGroup { .. } => Reverse(0),
+            HostCommand::Maintain { .. } | HostCommand::ChangeGroup { .. } | HostCommand::Freeze(_) => Reverse(0),
         });
     }
 
@@ -227,12 +247,24 @@ impl Agent {
 
     /// Starting requires a valid lease, the index of its grant applied, and a ready host (leases 7).
     fn may_start(&self, state: &State, now: BootTime) -> bool {
-        !self.stopping
-            && !self.paused
-            && self.host_ready
-            && self.lease.is_some_and(|(until, index)| {
-                now < until && (state.index() >= index || injected!(self.faults.start_before_grant_index))
-            })
+        !self.stopping && !self.paused && self.host_ready && self.usable_lease(state, now).is_some()
+    }
+
+    /// Returns the end of the lease, if it holds and the index of its grant is applied.
+    pub(crate) fn usable_lease(&self, state: &State, now: BootTime) -> Option<BootTime> {
+        let (until, index) = self.lease?;
+        let is_applied = state.index() >= index || injected!(self.faults.start_before_grant_index);
+        (now < until && is_applied).then_some(until)
+    }
+
+    /// Returns the attempts that the host may still have, although the state has taken them from this node.
+    pub(crate) fn lost_attempts(&self, state: &State) -> Vec<(ResourceId, Attempt)> {
+        let is_assigned = |&(resource, attempt): &(ResourceId, Attempt)| {
+            state.assignment_for(resource).is_some_and(|(node, wanted)| node == self.me && wanted.attempt == attempt)
+        };
+        let present =
+            self.attempts.iter().filter(|(_, known)| !known.gone && !injected!(self.faults.thaw_lost_attempts));
+        present.map(|(resource, known)| (*resource, known.attempt)).filter(|attempt| !is_assigned(attempt)).collect()
     }
 
     fn reconcile_resource(
@@ -249,6 +281,9 @@ impl Agent {
         let known = self.attempts.get(&resource).map(|known| known.attempt);
         if known.is_some_and(|attempt| attempt > wanted.attempt) {
             return; // Defensive: the state never goes back to an older attempt.
+        }
+        if self.attempts.get(&resource).is_some_and(|known| known.attempt < wanted.attempt && known.may_be_frozen()) {
+            return; // A lost attempt is still frozen. Forgetting it would let it thaw (leases 29).
         }
         match (known == Some(wanted.attempt), wanted.demand) {
             (false, Demand::Run) => self.start(state, now, &wanted, commands),
@@ -353,8 +388,14 @@ impl Agent {
             return;
         }
         known.sequence = report.sequence;
-        known.gone =
-            matches!(report.status, ReportStatus::Offline | ReportStatus::Gone | ReportStatus::Failed { gone: true });
+        known.gone = matches!(
+            report.status,
+            ReportStatus::Offline
+                | ReportStatus::HandedOver
+                | ReportStatus::Gone
+                | ReportStatus::Aborted
+                | ReportStatus::Failed { gone: true }
+        );
         self.unconfirmed.insert(report.resource);
         self.unsent.insert(report.resource);
         known.reports.push(report);

@@ -1,7 +1,7 @@
 //! Commands and events between the agent and the resource host of its node.
 
 use cluster_state::command::{LogCommand, MemberCommand, ResourceReport};
-use model::{Attempt, Epoch, GroupId, Released, ResourceId};
+use model::{Attempt, BootTime, Epoch, GroupId, Released, ResourceId};
 use resource_schema::Start;
 
 #[derive(Clone, PartialEq, Debug)]
@@ -28,6 +28,23 @@ pub enum HostCommand {
         group: GroupId,
         epoch: Epoch,
     },
+    Freeze(FreezeCommand),
+}
+
+/// Commands with which a host survives the expiry of its lease (leases 27 to 29).
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum FreezeCommand {
+    SetTimeout {
+        ms: u64,
+    },
+    /// Acknowledges [`HostEvent::Frozen`], which shows that the service does not hang.
+    StayFrozen,
+    /// Kills and terminates attempts without thawing them.
+    Abort(Vec<(ResourceId, Attempt)>),
+    /// Thaws everything, under a lease that ends at `until`.
+    Thaw {
+        until: BootTime,
+    },
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -37,6 +54,13 @@ pub enum HostEvent {
     Report(ResourceReport),
     /// The host died while the service is running. Its guard has killed everything that it ran.
     Died,
+    /// The host's lease has expired. It runs nothing until it is told to thaw.
+    Frozen,
+    /// Nothing is left of these attempts.
+    Aborted(Vec<(ResourceId, Attempt)>),
+    Thawed {
+        frozen_ms: u64,
+    },
 }
 
 /// Converts a host's release message into a log command.

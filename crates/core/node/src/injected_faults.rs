@@ -28,6 +28,10 @@ pub struct InjectedFaults {
     pub start_before_grant_index: bool,
     /// A node stays in quarantine although no other node is up (violates policies 13.9).
     pub keep_quarantine: bool,
+    /// The agent orders a thaw although it has no lease (violates leases 27).
+    pub thaw_without_lease: bool,
+    /// The agent overlooks the attempts that its node lost while it was isolated (violates leases 29, 33).
+    pub thaw_lost_attempts: bool,
     pub witness: InjectedWitnessFault,
     /// Faults to inject into the state machine.
     pub policies: cluster_state::InjectedFaults,

@@ -60,8 +60,10 @@ pub enum Input {
         until: BootTime,
         index: u64,
     },
-    /// The lease has expired, which ends this incarnation.
+    /// The lease expired too long ago, which ends this incarnation.
     LeaseEnded,
+    /// This node is isolated, and exchanges datagrams with a leader again (leases 33).
+    ProbeAnswered,
     /// The lease machine, as leader of `term`, requests the removal of a silent incarnation (leases 6).
     ProposeDown {
         /// Time since the node was last seen.
@@ -69,7 +71,9 @@ pub enum Input {
         term: u64,
         node: NodeId,
         incarnation: Incarnation,
+        generation: u64,
         restarted: bool,
+        early: bool,
     },
     /// A host's release message, with a verified signature (leases 9).
     ProposeReleased(Released),

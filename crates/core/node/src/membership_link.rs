@@ -53,6 +53,7 @@ impl MembershipLink {
             lease_ms,
             longest_lease_ms,
         });
+        let nodes = || state.config().nodes.keys().copied();
         let view = MembersView {
             members,
             own_leases: own_leases.collect(),
@@ -62,6 +63,14 @@ impl MembershipLink {
             longest_lease_ms: facts.longest_lease_ms,
             // Programs of functional level 1 do not support relayed renewals.
             uses_relays: state.config().nodes.len() > VOTERS_MAX && state.version() >= Version::SECOND,
+            freeze_timeout_ms: state.config().cluster.freeze_timeout_ms,
+            isolated: state.isolated_incarnation(me),
+            removed: nodes().filter_map(|node| Some((node, state.removed_incarnation(node)?.incarnation))).collect(),
+            address_only: nodes().filter(|node| state.owns_only_addresses(*node)).collect(),
+            generations: nodes()
+                .map(|node| (node, state.generation(node)))
+                .filter(|(_, generation)| *generation > 0)
+                .collect(),
         };
         (view != self.members).then(|| {
             self.members = view.clone();

@@ -1,5 +1,6 @@
 //! [`Node`], the state machine at the core of a node: it handles inputs and produces effects.
 
+mod freeze;
 mod proposals;
 
 use crate::agent::Agent;
@@ -27,6 +28,7 @@ use cluster_state::dedup::DedupLimits;
 use cluster_state::{State, UnsupportedLevel};
 use consensus::io::{EntryKind, LogEntry, Ready, Role, Snapshot, Status, Stored, Voters};
 use consensus::{Consensus, ConsensusError};
+use freeze::FreezeTracker;
 use model::{BootTime, Incarnation, NodeId, Request, ResourceId, VersionRange, VoterId};
 use store_proto::DecodeError;
 
@@ -96,6 +98,7 @@ pub struct Node {
     applied_term: u64,
     pub(crate) agent: Agent,
     pub(crate) hand_overs: HandOverTracker,
+    freeze: FreezeTracker,
     clock: ClusterClock,
     requests: PendingRequests,
     reads: PendingReads,
@@ -157,6 +160,7 @@ impl Node {
             applied_term,
             agent,
             hand_overs,
+            freeze: FreezeTracker::default(),
             clock: ClusterClock::default(),
             requests: PendingRequests::default(),
             reads: PendingReads::default(),
@@ -257,18 +261,23 @@ impl Node {
             Input::Proposal(command) => self.proposals.push(command),
             Input::Read { ticket } => self.reads.queue(ticket),
             Input::LinkDown(node) => self.handle_link_down(node),
-            Input::Host(event) => self.agent.handle_host(event),
+            Input::Host(event) => {
+                self.track_freeze(now.boot, &event);
+                self.agent.handle_host(event);
+            }
+            Input::ProbeAnswered => self.propose_rejoin(),
             Input::Lease { until, index } => self.agent.set_lease(until, index),
             Input::LeaseEnded => self.ended = Some(EndCause::LeaseEnded),
-            Input::ProposeDown { silent_ms, term, node, incarnation, restarted } => {
+            Input::ProposeDown { silent_ms, term, node, incarnation, generation, restarted, early } => {
                 // Drop removals that were decided in an earlier term.
                 if self.is_leader() && self.status.term == term {
-                    let cause = if restarted { DownCause::Restarted } else { DownCause::LeaseExpired };
-                    self.propose(
-                        now,
-                        None,
-                        LogCommand::Member(MemberCommand::Down { node, incarnation, cause, silent_ms }),
-                    );
+                    let cause = match (early, restarted) {
+                        (true, _) => DownCause::GatesClosed,
+                        (false, true) => DownCause::Restarted,
+                        (false, false) => DownCause::LeaseExpired,
+                    };
+                    let down = MemberCommand::Down { node, incarnation, generation, cause, silent_ms };
+                    self.propose(now, None, down.into());
                 }
             }
             Input::ProposeReleased(released) => self.proposals.push(released_command(released)),
@@ -288,12 +297,7 @@ impl Node {
                     self.consensus.report_snapshot(peer, arrived);
                 }
             }
-            Input::Stopping => {
-                // A successor would not know about the shutdown and would keep running.
-                self.cancel_hand_over();
-                self.agent.stop();
-                self.transfer_leadership(now.boot);
-            }
+            Input::Stopping => self.handle_stopping(now.boot),
             Input::HandOver { lease_ms } => self.start_hand_over(now.boot, lease_ms),
             Input::HandOverFailed => self.cancel_hand_over(),
             Input::Witness { witness, response } => {
@@ -329,6 +333,7 @@ impl Node {
             self.reads.release(self.state.index(), &mut self.responses);
         }
         self.observe_membership(now, &mut effects);
+        self.advance_freeze(now.boot, &mut effects);
         self.start_snapshot_if_due(&mut effects);
         effects.responses.append(&mut self.responses);
         if let Some(loss) = self.stale_log_guard.loss().or(self.consensus.loss()) {
@@ -367,6 +372,13 @@ impl Node {
             let leader = self.consensus.status().leader.map(|leader| leader.node);
             self.responses.push((ticket, ClientResponse::NotLeader(leader)));
         }
+    }
+
+    fn handle_stopping(&mut self, now: BootTime) {
+        // A successor would not know about the shutdown and would keep running.
+        self.cancel_hand_over();
+        self.agent.stop();
+        self.transfer_leadership(now);
     }
 
     fn handle_link_down(&mut self, node: NodeId) {
@@ -487,7 +499,7 @@ impl Node {
             return;
         }
         let active = self.state.active_incarnation(self.me.node);
-        if active == Some(self.incarnation) {
+        if active == Some(self.incarnation) || self.is_isolated() {
             self.was_member = true; // The join may have arrived in a snapshot.
             if self.state.has_diverged(self.me.node) {
                 self.ended = Some(EndCause::StateDiffers);

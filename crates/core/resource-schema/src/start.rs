@@ -41,6 +41,10 @@ pub struct Start {
     pub checkpoints: Vec<Checkpoint>,
     /// The attempt resumes a workload that another node has handed over by live migration.
     pub continues: bool,
+    /// The attempt may be frozen instead of killed when the lease expires (leases 28).
+    pub freezable: bool,
+    /// The group was online on another node a moment ago, so its clients are waiting.
+    pub is_takeover: bool,
 }
 
 impl Start {

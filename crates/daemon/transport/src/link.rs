@@ -23,7 +23,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use tls::TlsMode;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status, Streaming};
 
@@ -53,6 +53,7 @@ pub(crate) struct Link {
     tls_required: AtomicBool,
     /// True once a connection attempt has failed.
     has_attempted: AtomicBool,
+    reconnect: Notify,
 }
 
 /// The role of a link in failure detection: a control link reports whether the peer is reachable.
@@ -88,6 +89,7 @@ impl Link {
             connection,
             tls_required,
             has_attempted,
+            reconnect: Notify::new(),
         }
     }
 
@@ -163,8 +165,22 @@ impl Link {
         self.mark_down();
     }
 
+    /// Opens a new connection now. The old one, if any, stays in use until then.
+    pub(crate) fn reconnect(&self) {
+        self.reconnect.notify_one();
+    }
+
     /// Keeps the link connected until the task is aborted.
     pub(crate) async fn run(self: Arc<Link>) {
+        loop {
+            tokio::select! {
+                () = self.stay_connected() => {}
+                () = self.reconnect.notified() => {}
+            }
+        }
+    }
+
+    async fn stay_connected(&self) {
         let notify = |event| {
             if let Some(reachability) = self.reachability() {
                 reachability.notify(event);

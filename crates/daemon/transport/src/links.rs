@@ -107,6 +107,13 @@ impl Links {
         self.ack_timeout.send_if_modified(|known| std::mem::replace(known, ack_timeout) != ack_timeout);
     }
 
+    /// Replaces the connections to a node that is known to be reachable again, without waiting for any backoff.
+    pub fn reconnect(&self, node: NodeId) {
+        if let Some(routes) = self.peers.read().unwrap_or_else(PoisonError::into_inner).get(&node) {
+            routes.reconnect();
+        }
+    }
+
     /// Returns the unreachable addresses of nodes that are reachable at another address.
     pub fn unreachable_addresses(&self) -> BTreeMap<NodeId, Vec<String>> {
         let peers = self.peers.read().unwrap_or_else(PoisonError::into_inner);

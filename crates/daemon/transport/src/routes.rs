@@ -103,6 +103,10 @@ impl Routes {
         first.link.queue.push(message);
     }
 
+    pub(crate) fn reconnect(&self) {
+        self.routes.iter().flat_map(|route| [&route.link, &route.bulk]).for_each(|link| link.reconnect());
+    }
+
     /// Returns the bulk link and the control link of the best route.
     pub(crate) fn connections(&self) -> [&Arc<Link>; 2] {
         let best = self.best();

@@ -17,8 +17,9 @@ use std::time::{Duration, Instant};
 
 /// Time from the first probe until the address is considered free.
 pub const PROBE_TIMEOUT: Duration = Duration::from_millis(30);
+/// The same for an address that the cluster itself served a moment ago, and whose clients are waiting.
+pub const TAKEOVER_PROBE_TIMEOUT: Duration = Duration::from_millis(3);
 const PROBE_COUNT: u32 = 3;
-const PROBE_INTERVAL: Duration = Duration::from_millis(8);
 /// Timeout for one read or write on the socket: the shortest possible.
 const SOCKET_TIMEOUT: Duration = Duration::from_millis(1);
 
@@ -39,16 +40,16 @@ impl Probe {
     }
 
     /// Returns the MAC address of another machine that has the address or is also probing for it, or `None` if there is
-    /// none within [`PROBE_TIMEOUT`].
-    pub fn who_has(&mut self) -> io::Result<Option<[u8; 6]>> {
+    /// none within `timeout`. The probes are sent in the first half of that time.
+    pub fn who_has(&mut self, timeout: Duration) -> io::Result<Option<[u8; 6]>> {
         let frame = frame::probe(self.mac, self.address);
         let started_at = Instant::now();
         for attempt in 0..PROBE_COUNT {
             send(self.socket.0.as_mut(), &frame)?;
             let until = if attempt + 1 == PROBE_COUNT {
-                started_at + PROBE_TIMEOUT
+                started_at + timeout
             } else {
-                started_at + PROBE_INTERVAL * (attempt + 1)
+                started_at + timeout / (PROBE_COUNT + 1) * (attempt + 1)
             };
             if let Some(other) = self.listen(until)? {
                 return Ok(Some(other));
@@ -58,7 +59,7 @@ impl Probe {
     }
 
     fn listen(&mut self, until: Instant) -> io::Result<Option<[u8; 6]>> {
-        while Instant::now() < until {
+        loop {
             match self.socket.1.next() {
                 Ok(frame) => match frame::decode(frame) {
                     Some((other, AddressClaim::Has(claimed) | AddressClaim::Probes(claimed)))
@@ -71,8 +72,11 @@ impl Probe {
                 Err(error) if matches!(error.kind(), io::ErrorKind::TimedOut | io::ErrorKind::Interrupted) => {}
                 Err(error) => return Err(error),
             }
+            // Checked last, so that a thread that was delayed past the deadline still reads a waiting reply.
+            if Instant::now() >= until {
+                return Ok(None);
+            }
         }
-        Ok(None)
     }
 }
 

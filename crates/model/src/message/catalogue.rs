@@ -396,6 +396,24 @@ events! {
     861 "Leases again have the length that the cluster's properties specify."
         "The witness responds faster than before, or no longer votes."
         "Nothing.";
+    863 "A node has survived a pause. Its resources were frozen meanwhile, and kept their processes."
+        "The network or the machines paused for longer than a lease, or the machine was too busy to renew it."
+        "Nothing, unless it happens often: then check the network, the hypervisor and `quorate validate`.";
+    864 "A node is down, but some of its groups wait for it. The others start on other nodes."
+        "It did not respond before its lease expired, and it owns groups with a ResiliencyPeriod."
+        "Check the machine and its network. If it is off, `quorate node confirm-off NODE` ends the wait.";
+    865 "A group serves no clients while it waits for its isolated owner."
+        "It has a ResiliencyPeriod."
+        "Nothing, or end the wait with `quorate group move GROUP`.";
+    866 "An isolated node is a member again."
+        "It returned before the ResiliencyPeriod of its last group ended."
+        "Nothing.";
+    867 "A group continues on its owner without a failover."
+        "The owner returned within the group's ResiliencyPeriod."
+        "Nothing.";
+    868 "A resource is restarted after a pause. This does not count as a failure."
+        "A resource of its group needs `terminate` or has Freezable=0, or the node cannot use cgroups."
+        "Nothing. `quorate validate` shows whether the node can use cgroups.";
 }
 
 #[cfg(test)]

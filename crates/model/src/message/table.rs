@@ -202,7 +202,7 @@ message_table! {
     188 AsItWasAskedToBe {} ", as requested";
     189 WhichItPrefers {} "which it prefers";
     // Resources and their failures.
-    190 MessageKind { what } "{what}.";
+    190 Sentence { what } "{what}.";
     191 InTime { time } "in {time}";
     192 ResourceIsRestarted { what when number threshold period } "{what}. It is restarted there {when}: restart {number} of {threshold} within {period}.";
     193 ResourceFailsOver { what why group target } "{what}. {why:+}, so group \"{group}\" fails over to {target}.";
@@ -630,4 +630,12 @@ message_table! {
     860 LeasesFollowWitness { lease_ms latency_ms } "Leases now last {lease_ms} ms, because a request to the witness takes up to {latency_ms} ms.";
     861 LeasesAreAsSetAgain { lease_ms } "Leases last {lease_ms} ms again, as set by the cluster's properties.";
     862 TokenIsRevoked {} "The token no longer has the right to change this cluster";
+    863 NodeSurvivedPause { node time } "{node} was without a lease for {time} and has one again; its frozen resources continue.";
+    864 NodeIsIsolated { node } "{node} is isolated: it stopped responding and its lease expired.";
+    865 GroupWaitsForOwner { group node time } "Group \"{group}\" is frozen on {node}, and waits up to {time} for that node to return.";
+    866 NodeHasRejoined { node state } "{node} is no longer isolated, and is {state}.";
+    867 GroupStaysWithOwner { group node } "Group \"{group}\" continues on {node}, which returned in time.";
+    868 ResourceWasAborted { resource node } "Resource \"{resource}\" was killed when the lease of {node} expired, because its group could not be frozen; it starts again.";
+    869 FrozenOnIsolatedOwner { node } "it is frozen until its isolated owner {node} returns";
+    870 NodeHasReleased { node } "{node} reported that nothing runs there any more";
 }

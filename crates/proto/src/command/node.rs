@@ -38,6 +38,8 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<NodeCommand, Decod
         },
         Wire::Add(_)
         | Wire::Join(_)
+        | Wire::Rejoin(_)
+        | Wire::Thawed(_)
         | Wire::Down(_)
         | Wire::Released(_)
         | Wire::HandOver(_)

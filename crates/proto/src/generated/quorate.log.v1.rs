@@ -504,12 +504,39 @@ pub struct MissingVolume {
 pub struct NodeCommand {
     #[prost(
         oneof = "node_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774, 860"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774, 860, 861, 862"
     )]
     pub command: ::core::option::Option<node_command::Command>,
 }
 /// Nested message and enum types in `NodeCommand`.
 pub mod node_command {
+    /// An isolated incarnation has cleaned up the groups that it lost, and becomes a member again.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Rejoin {
+        #[prost(uint32, tag = "1")]
+        pub node: u32,
+        #[prost(uint64, tag = "2")]
+        pub incarnation: u64,
+        #[prost(uint64, tag = "3")]
+        pub generation: u64,
+        #[prost(string, tag = "4")]
+        pub version: ::prost::alloc::string::String,
+        #[prost(uint32, tag = "5")]
+        pub pid: u32,
+    }
+    /// A node has a lease again, and has thawed its resources.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Thawed {
+        #[prost(uint32, tag = "1")]
+        pub node: u32,
+        #[prost(uint64, tag = "2")]
+        pub incarnation: u64,
+        /// Counts the pauses that the node has survived, from 1.
+        #[prost(uint64, tag = "3")]
+        pub number: u64,
+        #[prost(uint64, tag = "4")]
+        pub frozen_ms: u64,
+    }
     /// Reports that a migrating virtual machine is paused and its memory is on the target, or that live migration is not
     /// possible.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -702,6 +729,9 @@ pub mod node_command {
         /// How long the leader had not heard from the node; 0: unknown.
         #[prost(uint32, tag = "4")]
         pub silent_ms: u32,
+        /// The generation of the node that the leader waited out. From functional level 3 on.
+        #[prost(uint64, tag = "860")]
+        pub generation: u64,
     }
     #[derive(Clone, PartialEq, ::prost::Message)]
     pub struct Released {
@@ -771,6 +801,11 @@ pub mod node_command {
         /// The latency of a request to the witness. From functional level 3 on.
         #[prost(uint32, tag = "860")]
         WitnessLatencyMs(u32),
+        /// From functional level 3 on.
+        #[prost(message, tag = "861")]
+        Rejoin(Rejoin),
+        #[prost(message, tag = "862")]
+        Thawed(Thawed),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1275,7 +1310,7 @@ pub struct ResourceReport {
     pub started_ms: u32,
     #[prost(
         oneof = "resource_report::Status",
-        tags = "5, 6, 7, 8, 9, 140, 240, 740, 850"
+        tags = "5, 6, 7, 8, 9, 140, 240, 740, 850, 860"
     )]
     pub status: ::core::option::Option<resource_report::Status>,
 }
@@ -1307,6 +1342,9 @@ pub mod resource_report {
         /// Like `offline`, but another node has received the resource's complete state and continues running it.
         #[prost(message, tag = "850")]
         HandedOver(super::Nothing),
+        /// The host killed the attempt because the lease expired, and nothing of it is left. From functional level 3 on.
+        #[prost(message, tag = "860")]
+        Aborted(super::Nothing),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1400,6 +1438,8 @@ pub enum DownCause {
     Unspecified = 0,
     LeaseExpired = 1,
     Restarted = 2,
+    /// From functional level 3 on.
+    GatesClosed = 3,
 }
 impl DownCause {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -1411,6 +1451,7 @@ impl DownCause {
             Self::Unspecified => "DOWN_CAUSE_UNSPECIFIED",
             Self::LeaseExpired => "DOWN_CAUSE_LEASE_EXPIRED",
             Self::Restarted => "DOWN_CAUSE_RESTARTED",
+            Self::GatesClosed => "DOWN_CAUSE_GATES_CLOSED",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -1419,6 +1460,7 @@ impl DownCause {
             "DOWN_CAUSE_UNSPECIFIED" => Some(Self::Unspecified),
             "DOWN_CAUSE_LEASE_EXPIRED" => Some(Self::LeaseExpired),
             "DOWN_CAUSE_RESTARTED" => Some(Self::Restarted),
+            "DOWN_CAUSE_GATES_CLOSED" => Some(Self::GatesClosed),
             _ => None,
         }
     }

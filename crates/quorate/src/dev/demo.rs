@@ -3,9 +3,9 @@
 use super::directory::DevCluster;
 use crate::exit_status::Failure;
 use crate::shell::shell_word;
-use client::{Client, Command, GroupView, Object, PropertyScope, Reply};
+use client::{Client, Command, GroupView, Object, PropertyScope};
 use model::GroupState;
-use model::{GroupId, NodeId, Refusal, ResourceId, Value, Win32Code};
+use model::{GroupId, NodeId, Refusal, ResourceId, Value, Version, Win32Code};
 use proto::command::types::{GroupCommand, ResourceCommand};
 use std::path::Path;
 use std::time::Duration;
@@ -62,7 +62,7 @@ async fn create_group(client: &Client, cluster: &DevCluster) -> Result<(), Refus
     Ok(())
 }
 
-async fn create_resource(client: &Client, cluster: &DevCluster) -> Result<Reply, Refusal> {
+async fn create_resource(client: &Client, cluster: &DevCluster) -> Result<(), Refusal> {
     let id = ResourceId(cluster.demo.resource.parse().map_err(|_| invalid_id(&cluster.demo.resource))?);
     let create = ResourceCommand::Create {
         id,
@@ -71,7 +71,13 @@ async fn create_resource(client: &Client, cluster: &DevCluster) -> Result<Reply,
         type_name: RESOURCE_TYPE.to_owned(),
         separate_monitor: false,
     };
-    client.execute(&Command::Resource(create)).await
+    client.execute(&Command::Resource(create)).await?;
+    if client.cluster().await?.functional_level >= Version::THIRD.level.into() {
+        // All nodes share this machine, so a frozen server would keep its port from the next owner.
+        let resource = Object::Resource(&cluster.demo.resource);
+        client.set_property(resource, PropertyScope::Common, "Freezable", Some(Value::Dword(0))).await?;
+    }
+    Ok(())
 }
 
 /// Updates the command line, because the binary may have moved since the last start.

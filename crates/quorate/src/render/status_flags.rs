@@ -1,8 +1,10 @@
 //! Describes the bits of the StatusInformation property.
 
+pub(crate) const NODE_ISOLATED: u64 = 0x1;
+
 /// CLUSTER_NODE_STATUS.
 const NODE: &[(u64, &str)] = &[
-    (0x1, "isolated"),
+    (NODE_ISOLATED, "isolated"),
     (0x2, "quarantined"),
     (0x4, "drain in progress"),
     (0x8, "drained"),

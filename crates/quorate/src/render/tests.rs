@@ -260,6 +260,13 @@ fn states_are_coloured_only_on_request() {
 }
 
 #[test]
+fn isolated_node_is_listed_as_such() {
+    let mut isolated = node(1, "n1", "Down");
+    isolated.status_information = 1;
+    assert!(node_list(&PAGE, &[isolated]).contains("Isolated"));
+}
+
+#[test]
 fn a_narrow_page_is_not_exceeded() {
     let page = Page { columns: Some(40), colour: false };
     for line in group_list(&page, &[group(&long("name "), "Online", "n1", "reason")]).lines() {

@@ -11,12 +11,16 @@ use crate::args::workloads::role::{Role, RoleKind};
 use crate::exit_status::Failure;
 use resource_schema::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK};
 
+/// ResiliencyPeriod of the roles that take longer to recover from a failover than a typical pause lasts.
+const RESILIENCY_PERIOD_S: u32 = 10;
+
 /// A group and its resources.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct RolePlan {
     pub(crate) group: String,
     /// CLUSGROUP_TYPE.
     pub(crate) group_type: u32,
+    pub(crate) resiliency_period_s: Option<u32>,
     pub(crate) resources: Vec<PlannedResource>,
 }
 
@@ -32,7 +36,12 @@ pub(crate) struct PlannedResource {
 /// Returns the objects of a role, in creation order.
 pub(crate) fn plan(kind: &RoleKind) -> Result<RolePlan, Failure> {
     let role = role_of(kind);
-    let mut plan = RolePlan { group: role.name.clone(), group_type: group_type(kind), resources: Vec::new() };
+    let mut plan = RolePlan {
+        group: role.name.clone(),
+        group_type: group_type(kind),
+        resiliency_period_s: resiliency_period_s(kind),
+        resources: Vec::new(),
+    };
     let disk = role.disk.as_ref().zip(role.mount.as_ref()).map(|(id, mount)| {
         let properties = vec![assignment(DISK_ID, id), assignment(MOUNT_POINTS, mount)];
         plan.add(PlannedResource::new(format!("{}-disk", role.name), PHYSICAL_DISK, properties))
@@ -64,6 +73,14 @@ fn group_type(kind: &RoleKind) -> u32 {
         RoleKind::Script(_) => 109,
         RoleKind::VirtualMachine(_) => 111,
         RoleKind::Container(_) => model::group_type::UNKNOWN,
+    }
+}
+
+fn resiliency_period_s(kind: &RoleKind) -> Option<u32> {
+    match kind {
+        RoleKind::Database(database) if database.role.disk.is_some() => Some(RESILIENCY_PERIOD_S),
+        RoleKind::VirtualMachine(_) => Some(RESILIENCY_PERIOD_S),
+        _ => None,
     }
 }
 

@@ -279,6 +279,9 @@ fn forced_quorum_recovers_from_lost_majority() {
     // The old node has a majority of the old votes but still runs nothing: it is notified before it can lead.
     assert_exit_without_joining(&mut services, &[tie_breaker]);
     let lost = format!("n{tie_breaker}");
+    wait_until("its lease has been waited out", DEADLINE, || {
+        (services.json(left, &["node", "show", &lost])["state"] == "Down").then_some(())
+    });
     services.json(left, &["node", "evict", &lost]);
     assert_eq!(services.json(left, &["node", "list"]).as_array().unwrap().len(), 1);
 }

@@ -92,7 +92,7 @@ pub fn clean_up(state_dir: &Path) -> Result<Vec<i32>, CleanupError> {
     remove_addresses(&state_dir)?;
     for service in &services {
         // The cgroup is recreated when something starts in it.
-        let _ = Cgroup::at(service.group.clone()).remove();
+        let _ = service.cgroup().remove();
         service.delete_record(&state_dir)?;
     }
     match fs::remove_file(journal) {

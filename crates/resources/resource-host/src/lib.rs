@@ -1,5 +1,5 @@
-//! The resource host: a separate process that runs a node's resources for one incarnation of its service. It releases
-//! them on its own when the service dies or the lease expires (docs/decisions/0002-leases.md, points 7 to 9).
+//! The resource host: a separate process that runs a node's resources for one incarnation of its service. On its own,
+//! it freezes them when the lease expires and releases them when the service dies (leases 7 to 9, 27 to 29).
 //!
 //! The crate provides six internal subcommands of the `quorate` binary. Only the last two need root.
 //!

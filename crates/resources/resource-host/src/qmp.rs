@@ -74,11 +74,14 @@ mod tests {
         };
         let client = async {
             let limit = Duration::from_secs(20);
-            let response = NetworkProbes.qmp_command(&socket, &["a", "b"], limit).await;
+            let response = NetworkProbes::under_lease().qmp_command(&socket, &["a", "b"], limit).await;
             assert_eq!(response.unwrap(), "{\"return\": {}}");
-            let refused = NetworkProbes.qmp_command(&socket, &["a", "bad"], limit).await.unwrap_err().to_string();
+            let refused =
+                NetworkProbes::under_lease().qmp_command(&socket, &["a", "bad"], limit).await.unwrap_err().to_string();
             assert!(refused.contains("bad was refused"), "{refused}");
-            assert!(NetworkProbes.qmp_command(&directory.path().join("no"), &["a"], limit).await.is_err());
+            assert!(
+                NetworkProbes::under_lease().qmp_command(&directory.path().join("no"), &["a"], limit).await.is_err()
+            );
         };
         tokio::select! { () = client => {}, () = server => unreachable!() }
     }

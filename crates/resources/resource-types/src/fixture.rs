@@ -24,5 +24,7 @@ pub(crate) fn start(type_name: &str, properties: &[(&str, Value)]) -> Start {
         network_names: None,
         checkpoints: Vec::new(),
         continues: false,
+        freezable: false,
+        is_takeover: false,
     }
 }

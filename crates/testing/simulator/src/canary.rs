@@ -67,6 +67,10 @@ pub enum Canary {
     OneThreadForAllWitnesses,
     IgnoreOtherCluster,
     IgnoreOlderHost,
+    ThawWithoutLease,
+    ThawLostAttempts,
+    GrantToIsolatedNode,
+    SkipGracePeriod,
 }
 
 /// All canaries, each with the rule that it breaks. `tests/simulation/rule_coverage.rs` lists the tests for the
@@ -131,6 +135,10 @@ pub const CANARIES: &[(Canary, &str)] = &[
         "an older resource host refuses a witness without saying what to restart (decisions 0017)",
     ),
     (Canary::AcceptStaleFencingReport, "a machine that was powered off and on again counts as off (leases 23)"),
+    (Canary::ThawWithoutLease, "frozen applications thaw although the node has no lease (leases 27)"),
+    (Canary::ThawLostAttempts, "a node rejoins and thaws groups that have moved meanwhile (leases 29, 33)"),
+    (Canary::GrantToIsolatedNode, "an isolated node gets a lease without rejoining (leases 32)"),
+    (Canary::SkipGracePeriod, "a leader removes nodes right after a pause (leases 31)"),
     (Canary::OneNodeDiverges, "one node's state diverges, and the cluster detects it (policies 23)"),
 ];
 
@@ -152,6 +160,7 @@ impl Canary {
             | Canary::AcknowledgeLowerTerms
             | Canary::ForgetRenewals
             | Canary::AcceptUnsignedRelease
+            | Canary::GrantToIsolatedNode
             | Canary::ForgetDistance => "lease_end_before_removal",
             Canary::LeaseFromReceipt | Canary::AcceptPredecessorsGrant | Canary::GrantRelayedRenewals => {
                 "lease_from_sending"
@@ -190,7 +199,8 @@ impl Canary {
             Canary::ForgetQueue => "queues",
             Canary::IgnoreStartOrder => "group_dependencies",
             Canary::GrantToLaggingNode => "restarted_in_time",
-            Canary::StayOnOneNetwork => "healthy_nodes_stay",
+            Canary::ThawWithoutLease | Canary::ThawLostAttempts => "thaw_only_as_owner",
+            Canary::SkipGracePeriod | Canary::StayOnOneNetwork => "healthy_nodes_stay",
             Canary::RetryAsNew => "acknowledged_writes",
             Canary::OneNodeDiverges => "states_are_compared",
         })
@@ -212,6 +222,7 @@ impl Canary {
             forget_long_lease: self == Canary::ForgetLongLease,
             ignore_voter_changes: self == Canary::IgnoreVoterChanges,
             grant_relayed_renewals: self == Canary::GrantRelayedRenewals,
+            skip_grace_period: self == Canary::SkipGracePeriod,
         }
     }
 
@@ -228,6 +239,11 @@ impl Canary {
         );
         profile.children |= self == Canary::ForgetChildren;
         profile.late_retries |= self == Canary::RetryAsNew;
+        match self {
+            Canary::ForgetLostLease => profile.freeze_timeout_s = 0,
+            Canary::SkipGracePeriod => profile.add(Rare::Pauses),
+            _ => {}
+        }
         self.adjust_witness(profile);
         self.adjust_faults(profile);
     }
@@ -321,7 +337,14 @@ impl Canary {
         policies.forget_failovers |= self == Canary::OneNodeDiverges && node == NodeId(2);
         let start_before_grant_index = self == Canary::StartBeforeGrantIndex;
         let keep_quarantine = self == Canary::QuarantineLastNode;
-        node::InjectedFaults { start_before_grant_index, keep_quarantine, witness: self.witness_fault(), policies }
+        node::InjectedFaults {
+            start_before_grant_index,
+            keep_quarantine,
+            thaw_without_lease: self == Canary::ThawWithoutLease,
+            thaw_lost_attempts: self == Canary::ThawLostAttempts,
+            witness: self.witness_fault(),
+            policies,
+        }
     }
 
     fn witness_fault(self) -> InjectedWitnessFault {

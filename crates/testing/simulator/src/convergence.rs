@@ -120,6 +120,9 @@ impl World {
             if service.stopping || service.host_finished {
                 return Some(format!("the service of node {node} is about to end: its host has let go"));
             }
+            if self.computers[node].hosts.values().any(|host| host.freeze.is_frozen()) {
+                return Some(format!("node {node} is frozen"));
+            }
             if service.node.state().index() != state.index() {
                 let index = service.node.state().index();
                 return Some(format!("node {node} has applied {index} of {}", state.index()));
@@ -136,8 +139,8 @@ impl World {
         })
     }
 
-    /// Checks that a healthy node keeps its lease: no service exits by itself in a run without faults, or after
-    /// convergence.
+    /// Checks that a healthy node keeps its lease: no service exits by itself in a run that has no faults or only
+    /// pauses, or after convergence.
     pub(crate) fn check_exit_is_justified(&mut self, node: NodeId, reason: &str) {
         let requested = self.service(node).is_some_and(|service| service.stopping);
         let with_cluster = self.now < self.convergence.shutdown_grace_until;

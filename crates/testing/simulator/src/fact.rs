@@ -1,5 +1,6 @@
 //! Inputs of the invariants. Facts are the ground truth of the simulation, not the view of any node.
 
+use crate::event::HostNumber;
 use crate::faults::lasting::LastingFault;
 use crate::machine::computer::Computer;
 use crate::network::Network;
@@ -29,6 +30,11 @@ pub(crate) enum Fact<'a> {
         grant: Option<(BootTime, u64)>,
         boot: BootTime,
     },
+    /// A host thawed its applications.
+    Thawed {
+        node: NodeId,
+        host: HostNumber,
+    },
     /// A lease was granted or extended.
     Leased {
         node: NodeId,
@@ -52,6 +58,7 @@ pub(crate) enum Fact<'a> {
         term: u64,
         node: NodeId,
         incarnation: Incarnation,
+        generation: u64,
     },
     /// A node applied the entry at `index`. `bytes` is the entry as stored in its log.
     EntryApplied {

@@ -82,6 +82,10 @@ pub(crate) struct Profile {
     pub forged_releases: bool,
     /// The nodes are in two sites, with longer leases between them.
     pub sites: bool,
+    /// The FreezeTimeout that the administrator sets.
+    pub freeze_timeout_s: u64,
+    /// The network or all machines pause. There is no other fault, and no incarnation may end.
+    pub only_pauses: bool,
 }
 
 /// Scenarios that occur only in some runs.
@@ -123,11 +127,14 @@ pub enum Rare {
     FalseWords,
     /// The nodes are in two sites, with longer leases between them.
     Sites,
+    /// The network or all machines pause. There is no other fault, and no incarnation may end.
+    Pauses,
     /// Only harmless faults occur: no lease may expire.
     Quiet,
 }
 
 const SLOWEST_WITNESS_MS: u64 = 1_000;
+const DEFAULT_FREEZE_TIMEOUT_S: u64 = 30;
 
 /// Probability of each scenario, in percent.
 const RARE_PERCENT: &[(Rare, u64)] = &[
@@ -175,6 +182,7 @@ impl Profile {
         profile.quarantine_after_one_crash = profile.witness_failover && scenario_random.chance(30);
         profile.busy_witness = profile.witness_failover && scenario_random.chance(30);
         profile.cloned_node = profile.witness_failover && scenario_random.chance(30);
+        profile.freeze_timeout_s = scenario_random.weighted(&[(1, 0), (1, 2), (4, DEFAULT_FREEZE_TIMEOUT_S)]);
         // Scenarios that run only on request.
         for rare in conditions.always.iter().filter(|rare| RARE_PERCENT.iter().all(|(drawn, _)| drawn != *rare)) {
             profile.add(*rare);
@@ -200,6 +208,12 @@ impl Profile {
                 (self.faults, self.loss_percent, self.late_percent) = (false, 0, 0);
                 (self.hung_disks, self.cut_links, self.stalled_loops) = (false, false, false);
                 (self.lost_disks, self.forced_quorum, self.witness_failover) = (false, false, false);
+            }
+            Rare::Pauses => {
+                self.use_steady_witness();
+                // With a witness or a second vote, one node could continue alone and rightly remove the other.
+                (self.nodes, self.witness, self.grows) = (3, false, false);
+                (self.only_pauses, self.freeze_timeout_s) = (true, DEFAULT_FREEZE_TIMEOUT_S);
             }
             Rare::SlowWitness => self.witness_latency_ms = SLOWEST_WITNESS_MS,
             Rare::WitnessFailover => {
@@ -294,6 +308,8 @@ impl Profile {
             stalled_loops: false,
             forged_releases: false,
             sites: false,
+            freeze_timeout_s: DEFAULT_FREEZE_TIMEOUT_S,
+            only_pauses: false,
         }
     }
 }

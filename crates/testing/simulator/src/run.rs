@@ -106,6 +106,9 @@ impl Counts {
         self.starts += other.starts;
         self.moves += other.moves;
         self.removals += other.removals;
+        self.thaws += other.thaws;
+        self.aborts += other.aborts;
+        self.rejoins += other.rejoins;
         self.answers += other.answers;
         self.reads += other.reads;
         self.rest_ms = self.rest_ms.max(other.rest_ms);

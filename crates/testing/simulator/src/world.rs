@@ -51,6 +51,11 @@ pub struct Counts {
     pub starts: u64,
     pub moves: u64,
     pub removals: u64,
+    pub thaws: u64,
+    /// Times that a host killed attempts that must not thaw.
+    pub aborts: u64,
+    /// Isolated nodes that became members again.
+    pub rejoins: u64,
     pub answers: u64,
     pub reads: u64,
     /// Time from the end of the fault phase until convergence.

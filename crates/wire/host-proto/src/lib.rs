@@ -11,7 +11,9 @@ pub use generated::quorate::host::v1 as host;
 /// `proto/library.proto`: between a resource host and the process of a resource library.
 pub use generated::quorate::library::v1 as library;
 
+mod attempts;
 pub mod handover;
 mod start;
 
+pub use attempts::{attempts_from_wire, attempts_to_wire};
 pub use start::{start_from_wire, start_to_wire};

@@ -35,6 +35,8 @@ pub fn start_to_wire(start: &Start) -> wire::Start {
         }),
         checkpoints: start.checkpoints.iter().map(checkpoint_to_wire).collect(),
         continues: start.continues,
+        freezable: start.freezable,
+        is_takeover: start.is_takeover,
     }
 }
 
@@ -74,6 +76,8 @@ pub fn start_from_wire(start: wire::Start) -> Result<Start, DecodeError> {
         }),
         checkpoints: start.checkpoints.into_iter().map(checkpoint_from_wire).collect(),
         continues: start.continues,
+        freezable: start.freezable,
+        is_takeover: start.is_takeover,
     })
 }
 
@@ -120,6 +124,8 @@ mod tests {
                 },
             ],
             continues: true,
+            freezable: true,
+            is_takeover: true,
         };
         let wire = start_to_wire(&start);
         assert_eq!(start_from_wire(wire.clone()), Ok(start));

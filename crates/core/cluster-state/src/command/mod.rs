@@ -88,7 +88,9 @@ impl LogCommand {
                 | MemberCommand::MissingVolumes { .. },
             ) => Version::SECOND,
             LogCommand::Planned { .. } => Version::SECOND,
-            LogCommand::Member(MemberCommand::WitnessLatency { .. }) => Version::THIRD,
+            LogCommand::Member(
+                MemberCommand::WitnessLatency { .. } | MemberCommand::Rejoin(_) | MemberCommand::Thawed(_),
+            ) => Version::THIRD,
             _ => Version::FIRST,
         }
     }
@@ -144,6 +146,8 @@ pub enum MemberCommand {
     Down {
         node: NodeId,
         incarnation: Incarnation,
+        /// The node's generation when the leader decided (leases 33).
+        generation: u64,
         cause: DownCause,
         /// Time since the leader last saw the node; 0 if unknown. For display only.
         silent_ms: u32,
@@ -237,6 +241,8 @@ pub enum MemberCommand {
     WitnessLatency {
         ms: u32,
     },
+    Rejoin(Rejoin),
+    Thawed(Thawed),
     /// Makes every node checksum its state as of this entry (policies 23).
     Compare,
     /// A node's checksums in response to `Compare`.
@@ -249,10 +255,33 @@ pub enum MemberCommand {
     },
 }
 
+/// An isolated incarnation has cleaned up every group that it lost up to `generation`, and asks to be a member again
+/// (leases 33). Requires functional level 3.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Rejoin {
+    pub node: NodeId,
+    pub incarnation: Incarnation,
+    pub generation: u64,
+    pub version: String,
+    pub pid: u32,
+}
+
+/// A node has a lease again, and has thawed its resources (leases 29). Requires functional level 3.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Thawed {
+    pub node: NodeId,
+    pub incarnation: Incarnation,
+    /// Counts the pauses that the node has survived, so that a repeated report has no effect.
+    pub number: u64,
+    pub frozen_ms: u64,
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DownCause {
     /// No renewal was granted for so long that the lease has certainly expired.
     LeaseExpired,
     /// The node has reappeared under a new incarnation, and the lease of the old one has certainly expired.
     Restarted,
+    /// The lease has certainly expired, but the release time may not be over. That is enough for addresses only.
+    GatesClosed,
 }

@@ -64,6 +64,9 @@ pub enum ReportStatus {
     },
     /// The leftovers of a failed or terminated attempt are gone.
     Gone,
+    /// The host killed the attempt because the lease expired, and nothing of it is left (leases 28). Requires
+    /// functional level 3.
+    Aborted,
     /// The resource type has locked or unlocked the resource (policies 10, locked mode).
     Locked {
         locked: bool,

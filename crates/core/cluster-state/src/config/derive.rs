@@ -101,7 +101,9 @@ impl Config {
             Ok(u64::from(delay_ms) * u64::from(threshold))
         };
         let version = reader.version()?;
-        // Before level 3 this value is user data and may have any type.
+        // Before level 3 these values are user data and may have any type.
+        let freeze_timeout_s =
+            reader.dword("FreezeTimeout").ok().flatten().unwrap_or_else(|| default_number(table, "FreezeTimeout"));
         let latency_ms = reader.dword(keys::WITNESS_LATENCY).ok().flatten().filter(|_| version >= Version::THIRD);
         let witness_latency_ms = latency_ms.unwrap_or(0);
         self.cluster = Arc::new(ClusterConfig {
@@ -140,6 +142,8 @@ impl Config {
             witness: witness.map(|resource| WitnessConfig { resource, place: witness_location_count }),
             witness_location_count,
             witness_latency_ms,
+            freeze_timeout_ms: if version >= Version::THIRD { u64::from(freeze_timeout_s) * 1_000 } else { 0 },
+            resiliency_default_period_s: reader.number(table, "ResiliencyDefaultPeriod")?,
             forced_quorum: reader.flag(table, keys::FIX_QUORUM)?,
             destroyed: reader.dword(keys::DESTROYED)?.unwrap_or(0) != 0,
             access: reader.access_list()?.map(Arc::new),
@@ -216,6 +220,7 @@ impl Config {
             failover_threshold: None,
             failover_period_hours: 0,
             priority: 0,
+            resiliency_period_s: None,
             failback_allowed: false,
             locked_from_moving: false,
             default_owner: None,
@@ -276,6 +281,8 @@ impl Config {
             is_alive_ms: own_interval("IsAlivePollInterval", of_type.is_alive_ms)?,
             in_maintenance: reader.dword(keys::MAINTENANCE_MODE)?.unwrap_or(0) != 0,
             core: reader.dword(keys::FLAGS)?.unwrap_or(0) & keys::FLAG_CORE != 0,
+            // Before level 3 this value is user data and may have any type.
+            freezable: reader.dword("Freezable").ok().flatten() != Some(0),
             // Placeholders, overwritten from the numeric properties below.
             persistent_online: None,
             restart_action: 0,

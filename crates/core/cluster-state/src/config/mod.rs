@@ -116,6 +116,9 @@ pub struct ClusterConfig {
     pub witness_location_count: u16,
     /// Latency of one witness request as measured by the leader; 0 if leases need not allow for it.
     pub witness_latency_ms: u32,
+    /// FreezeTimeout; 0 below functional level 3 (leases 27).
+    pub freeze_timeout_ms: u64,
+    pub resiliency_default_period_s: u32,
     /// FixQuorum: the cluster runs without a majority of its votes.
     pub forced_quorum: bool,
     /// The cluster was destroyed (policies 19.14).
@@ -183,6 +186,8 @@ pub struct GroupConfig {
     pub failover_period_hours: u32,
     /// Priority; 0 = never started automatically.
     pub priority: u32,
+    /// ResiliencyPeriod; `None` for the cluster's default.
+    pub resiliency_period_s: Option<u32>,
     /// Requests to move the group are refused (policies 10, locked mode).
     pub locked_from_moving: bool,
     /// AutoFailbackType 1: the group may fail back to its preferred nodes (policies 7).
@@ -260,6 +265,7 @@ pub struct ResourceConfig {
     pub looks_alive_ms: u32,
     pub is_alive_ms: u32,
     pub separate_monitor: bool,
+    pub freezable: bool,
     /// Maintenance mode: until it is cleared, health checks are ignored and a resource that stops by itself is not
     /// recovered.
     pub in_maintenance: bool,

@@ -48,6 +48,7 @@ const GROUP_PROPERTIES: NumericProperties<GroupConfig> = &[
     ("LockedFromMoving", Now, WithDefault(|group, number| group.locked_from_moving = number != 0)),
     ("PersistentState", Now, WithDefault(|group, number| group.persistent_online = number != 0)),
     ("Priority", IfInProgress, WithDefault(|group, number| group.priority = number)),
+    ("ResiliencyPeriod", Now, WithDefault(|group, number| group.resiliency_period_s = limit::from_number(number))),
 ];
 
 const RESOURCE_PROPERTIES: NumericProperties<ResourceConfig> = &[

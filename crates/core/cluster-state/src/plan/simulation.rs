@@ -123,7 +123,8 @@ impl Simulation {
         let (cause, silent_ms) = (DownCause::LeaseExpired, u32::try_from(noticed_ms).unwrap_or(u32::MAX));
         for node in nodes {
             if let Some(incarnation) = self.state.active_incarnation(*node) {
-                self.apply(MemberCommand::Down { node: *node, incarnation, cause, silent_ms });
+                let generation = self.state.generation(*node);
+                self.apply(MemberCommand::Down { node: *node, incarnation, generation, cause, silent_ms });
             }
         }
     }
@@ -259,6 +260,7 @@ fn may_start_something(timer: Timer) -> bool {
         | Timer::PreferredWait
         | Timer::StartLevel
         | Timer::StartDelay(_)
+        | Timer::Resiliency(_)
         | Timer::LeftoverWait(_) => true,
         Timer::Pending(_) | Timer::LeaseLength | Timer::HandOverLease(_) | Timer::Quarantine(_) | Timer::LocalHour => {
             false

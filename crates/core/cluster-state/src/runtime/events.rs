@@ -29,7 +29,7 @@ pub(super) fn counted(number: usize, of: CountUnit) -> MessageArg {
     MessageArg::Count(number as u64, of)
 }
 
-/// Why nothing of a node's incarnation can be running any more, told of the node and of its groups.
+/// Why nothing of a node's incarnation can be running any more, worded for the node and for its groups.
 pub(crate) struct IncarnationEnd {
     pub level: Level,
     pub rule: &'static str,
@@ -41,7 +41,7 @@ pub(crate) struct IncarnationEnd {
 
 pub(super) fn describe_down(node: &NamedObject, cause: DownCause) -> IncarnationEnd {
     let (node_message, group_reason) = match cause {
-        DownCause::LeaseExpired => (message!(ItWasSilent), message!(NodeWasSilent { node })),
+        DownCause::LeaseExpired | DownCause::GatesClosed => (message!(ItWasSilent), message!(NodeWasSilent { node })),
         DownCause::Restarted => (message!(ItsServiceStartedAnew), message!(ServiceStartedAnew { node })),
     };
     IncarnationEnd {

@@ -51,6 +51,7 @@ use model::{
 };
 pub use nodes::drain::{Drain, DrainStatus};
 pub use nodes::hand_over::{HAND_OVER_MS_MAX, HandOverLease};
+pub use nodes::isolation::RemovedIncarnation;
 pub use nodes::quarantine::Quarantine;
 pub use placement::preemption::Preemption;
 pub(crate) use placement::roster::{Roster, build_roster};
@@ -127,6 +128,8 @@ pub enum Timer {
     LocalHour,
     /// The time allowed for `terminate` on the group's previous node expires (policies 22.1).
     LeftoverWait(GroupId),
+    /// The ResiliencyPeriod of a group on this isolated node expires (policies 13.4).
+    Resiliency(NodeId),
 }
 
 /// The longest current lease length L, and the previous one while such a lease may still be valid (0002 leases, words).
@@ -181,6 +184,12 @@ pub struct NodeRuntime {
     pub missing_volumes: BTreeMap<ResourceId, String>,
     /// Set while the node may not join (policies 13).
     pub quarantine: Option<Quarantine>,
+    /// The incarnation that was removed for its silence, until it is known to be gone or the node joins (leases 28, 32).
+    pub removed: Option<RemovedIncarnation>,
+    /// Increases when the node is isolated, and each time it loses a group while isolated (leases 33).
+    pub generation: u64,
+    /// Number of times that the node has thawed its resources (policies 13.12).
+    pub survived_pauses: u64,
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -409,6 +418,7 @@ impl Runtime {
             if let Some(until) = node.quarantine.and_then(Quarantine::due) {
                 self.timers.insert((until, Timer::Quarantine(id)));
             }
+            self.timers.extend(node.resiliency_due().map(|at| (at, Timer::Resiliency(id))));
         }
         for (&id, resource) in &self.resources {
             if let Some(at) = resource.pending_until {

@@ -112,10 +112,13 @@ impl Apply<'_> {
         let slot = self.state.runtime.nodes.get_mut(&id);
         let node = Arc::make_mut(slot.unwrap_or_else(|| panic!("node {id} has no runtime part")));
         let (state, active, due) = (node.state, node.incarnation.is_some(), node.quarantine.and_then(Quarantine::due));
+        let resiliency_due = node.resiliency_due();
         change(node);
+        let resiliency_due_now = node.resiliency_due();
         let (state_now, active_now) = (node.state, node.incarnation.is_some());
         let due_now = node.quarantine.and_then(Quarantine::due);
         self.move_timer(Timer::Quarantine(id), due, due_now);
+        self.move_timer(Timer::Resiliency(id), resiliency_due, resiliency_due_now);
         self.refresh_roster();
         if state_now != state {
             self.notify_node_state(id);

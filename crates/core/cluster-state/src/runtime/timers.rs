@@ -30,6 +30,7 @@ impl Apply<'_> {
                 Timer::PreferredWait => self.preferred_wait_expired(),
                 Timer::StartLevel => self.level_wait_expired(),
                 Timer::StartDelay(group) => self.start_delay_expired(group),
+                Timer::Resiliency(node) => self.resiliency_period_expired(node),
                 Timer::LocalHour => self.handle_full_hour(),
                 Timer::LeftoverWait(group) => self.leftover_wait_expired(group),
             }

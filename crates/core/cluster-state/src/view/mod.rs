@@ -76,10 +76,10 @@ impl State {
         leases.filter(|(_, lease_ms)| *lease_ms > near_ms).collect()
     }
 
-    /// Returns the key that verifies `Released` from this incarnation; `None` if it is not the active one.
+    /// Returns the key that verifies `Released` from this incarnation; `None` if no such message is expected.
     pub fn release_key(&self, node: NodeId, incarnation: Incarnation) -> Option<&Bytes> {
-        let node = self.runtime.nodes.get(&node)?;
-        (node.incarnation == Some(incarnation)).then_some(&node.release_key)
+        let (unreleased, key) = self.runtime.nodes.get(&node)?.unreleased()?;
+        (unreleased == incarnation).then_some(key)
     }
 
     /// Returns the node's work: every resource that may be running on it.
@@ -147,6 +147,8 @@ impl State {
             network_names: None,
             checkpoints: Vec::new(),
             continues: false,
+            freezable: false,
+            is_takeover: false,
         };
         start.is_library_type().then_some(start)
     }
@@ -184,6 +186,8 @@ impl State {
             network_names: self.network_names_for(resource),
             checkpoints: self.checkpoints_of(resource, owner),
             continues: self.resumes_migration(resource, assignment.attempt, owner),
+            freezable: self.is_freezable(resource),
+            is_takeover: self.is_takeover(resource),
         }
     }
 
@@ -260,7 +264,7 @@ impl State {
     /// not exist.
     pub fn group_state(&self, group: GroupId) -> GroupState {
         let Some(config) = self.config.groups.get(&group) else { return GroupState::Unknown };
-        if self.is_being_copied(group) {
+        if self.is_being_copied(group) || self.waits_for_owner_until(group).is_some() {
             return GroupState::Pending;
         }
         let state =
@@ -315,7 +319,7 @@ impl State {
 
 impl ResourceRuntime {
     /// Returns what the node must do with the attempt while it may be running.
-    fn demand(&self) -> Demand {
+    pub(crate) fn demand(&self) -> Demand {
         match self.state {
             _ if self.terminating => Demand::Terminate,
             ResourceState::Online | ResourceState::OnlinePending => Demand::Run,

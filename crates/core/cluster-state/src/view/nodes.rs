@@ -44,10 +44,12 @@ impl State {
         self.config.nodes.values().map(|node| (node.id, node.address.clone())).collect()
     }
 
-    /// Returns the keys that verify the release messages of the active incarnations.
+    /// Returns the keys that verify the release messages that are still expected.
     pub fn release_keys(&self) -> BTreeMap<(NodeId, Incarnation), Bytes> {
         let nodes = self.runtime.nodes.iter();
-        nodes.filter_map(|(id, node)| Some(((*id, node.incarnation?), node.release_key.clone()))).collect()
+        nodes
+            .filter_map(|(id, node)| node.unreleased().map(|(incarnation, key)| ((*id, incarnation), key.clone())))
+            .collect()
     }
 
     /// Returns the group's start priority; higher starts first. This is its Priority (policies 8.17), unless a move

@@ -41,7 +41,7 @@ impl State {
         };
         let key = self.hive.key(&path);
         let table: Vec<&'static Property> = match scope {
-            PropertyScope::Common => property::table(kind).iter().collect(),
+            PropertyScope::Common => self.common_rows(&object).collect(),
             PropertyScope::Private => self.private_rows(&object).collect(),
         };
         let mut listed: Vec<PropertyView> =

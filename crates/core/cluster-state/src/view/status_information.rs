@@ -8,6 +8,7 @@ use model::{GroupId, NodeId, ResourceId};
 
 /// CLUSTER_NODE_STATUS.
 pub mod node_status {
+    pub const ISOLATED: u32 = 0x1;
     pub const QUARANTINED: u32 = 0x2;
     pub const DRAIN_IN_PROGRESS: u32 = 0x4;
     pub const DRAIN_COMPLETED: u32 = 0x8;
@@ -32,6 +33,7 @@ impl State {
     pub fn node_status_information(&self, node: NodeId) -> u32 {
         let Some(node) = self.runtime.nodes.get(&node) else { return 0 };
         let bits = [
+            (node.isolated().is_some(), node_status::ISOLATED),
             (node.quarantine.is_some(), node_status::QUARANTINED),
             (has_drain(node, DrainStatus::InProgress), node_status::DRAIN_IN_PROGRESS),
             (has_drain(node, DrainStatus::Completed), node_status::DRAIN_COMPLETED),

@@ -28,7 +28,8 @@ pub(crate) fn check(before: &State, entry: &Entry, outcome: &Outcome, after: &St
     events_are_in_the_catalogue(before, after);
 }
 
-/// R0: a group's owner changes only while none of its resources can be running, or when the owner's incarnation ends.
+/// R0: a group's owner changes only while none of its resources can be running, when the owner's incarnation ends,
+/// or while it is isolated.
 fn owners_change_only_by_r0(before: &State, command: &LogCommand, after: &State) {
     let ended: Option<NodeId> = match command {
         LogCommand::Member(
@@ -56,7 +57,7 @@ fn owners_change_only_by_r0(before: &State, command: &LogCommand, after: &State)
                     .is_none_or(|resource| !resource.may_be_running || resource.epoch == new.epoch)
             });
         assert!(
-            !ran || ended == Some(old.owner) || cleared_by_report,
+            !ran || ended == Some(old.owner) || before.isolated_incarnation(old.owner).is_some() || cleared_by_report,
             "R0: \"{}\" went from node {} to node {} while it may have been running, by {command:?}",
             group.name,
             old.owner,
@@ -158,7 +159,8 @@ fn only_active_owners_run_anything(after: &State) {
     for node in after.config().nodes.keys() {
         let wanted = after.assignments(*node);
         assert!(
-            wanted.is_empty() || after.active_incarnation(*node).is_some(),
+            wanted.iter().all(|wanted| after.waits_for_owner_until(wanted.group).is_some())
+                || after.active_incarnation(*node).is_some(),
             "node {node} is Down and runs {wanted:?}"
         );
         for wanted in wanted {
@@ -255,7 +257,8 @@ fn next_due_matches_object_timers(after: &State) {
     let lease = runtime.lease.earlier.map(|earlier| earlier.until);
     let cluster_timers = [lease, runtime.startup.preferred_until, runtime.startup.level_until, runtime.next_hour];
     let runtimes = after.config().nodes.keys().filter_map(|id| after.node_runtime(*id));
-    let node_timers = runtimes.filter_map(|node| node.hand_over_lease).map(|own| own.until);
+    let node_timers =
+        runtimes.flat_map(|node| [node.hand_over_lease.map(|own| own.until), node.resiliency_due()]).flatten();
     let nodes = after.config().nodes.keys().filter_map(|node| after.quarantine_of(*node));
     let quarantine = nodes.filter_map(Quarantine::due);
     let leftover_timers = groups().filter_map(|group| group.leftover_wait.and_then(|leftovers| leftovers.until));

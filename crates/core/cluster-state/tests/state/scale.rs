@@ -57,7 +57,10 @@ fn node_death_moves_1_000_groups_in_one_entry() {
     assert_eq!(state.assignments(NodeId(1)).len(), 1_001);
     let started_at = Instant::now();
     let (node, incarnation, cause) = (NodeId(1), Incarnation(1), DownCause::LeaseExpired);
-    let outcome = apply(&mut state, LogCommand::Member(MemberCommand::Down { node, incarnation, cause, silent_ms: 0 }));
+    let outcome = apply(
+        &mut state,
+        LogCommand::Member(MemberCommand::Down { node, incarnation, generation: 0, cause, silent_ms: 0 }),
+    );
     let elapsed = started_at.elapsed();
     println!("1000 groups moved in {elapsed:?}");
     assert_eq!(outcome.touched.len(), 1_001);
@@ -108,7 +111,10 @@ fn large_anti_affinity_class_adds_little_cost() {
             let mut state = state.clone();
             let (node, incarnation, cause) = (NodeId(1), Incarnation(1), DownCause::LeaseExpired);
             let started_at = Instant::now();
-            apply(&mut state, LogCommand::Member(MemberCommand::Down { node, incarnation, cause, silent_ms: 0 }));
+            apply(
+                &mut state,
+                LogCommand::Member(MemberCommand::Down { node, incarnation, generation: 0, cause, silent_ms: 0 }),
+            );
             best = best.min(started_at.elapsed());
             assert!(state.assignments(NodeId(1)).is_empty());
         }

@@ -108,15 +108,19 @@ fn members() -> impl Strategy<Value = MembersView> {
     let own = prop::collection::vec(own, 0..3);
     let distant = prop::collection::vec((node(), number()), 0..3);
     let members = prop::collection::vec(prop_oneof![4 => member, 1 => me], 0..6);
-    (members, lengths, distant, own, any::<bool>()).prop_map(
-        |(members, (delay_ms, lease_ms, longest_lease_ms), distant, own_leases, uses_relays)| MembersView {
-            members,
-            delay_ms,
-            lease_ms,
-            distant,
-            longest_lease_ms,
-            own_leases,
-            uses_relays,
+    (members, lengths, distant, own, any::<bool>(), prop_oneof![Just(0), number()]).prop_map(
+        |(members, (delay_ms, lease_ms, longest_lease_ms), distant, own_leases, uses_relays, freeze_timeout_ms)| {
+            MembersView {
+                members,
+                delay_ms,
+                lease_ms,
+                distant,
+                longest_lease_ms,
+                own_leases,
+                uses_relays,
+                freeze_timeout_ms,
+                ..MembersView::default()
+            }
         },
     )
 }

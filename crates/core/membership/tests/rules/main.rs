@@ -6,5 +6,6 @@ mod fixture;
 mod grants;
 mod hand_over;
 mod lease;
+mod pauses;
 mod relay;
 mod removal;

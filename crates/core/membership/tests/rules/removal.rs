@@ -9,7 +9,7 @@ use membership::timing::{margin_ms, release_ms};
 use model::{Incarnation, NodeId};
 
 /// Advances time in steps of 10 ms, while node 2 renews and acknowledges all rounds.
-fn run_with_node_2(fixture: &mut Fixture, ms: u64) {
+pub fn run_with_node_2(fixture: &mut Fixture, ms: u64) {
     for step in 0..ms / 10 {
         if step % 20 == 0 {
             fixture.heartbeat(2, fixture.now.0);
@@ -37,6 +37,29 @@ fn silent_node_is_removed_after_lease_margin_and_release_time() {
     let due = L + margin_ms(L) + release_ms(L);
     // A round starts with the first renewal after the due time.
     assert!((due..due + 80).contains(&waited), "{waited} ms");
+}
+
+#[test]
+fn removal_of_address_only_node_is_marked_early_until_release_time_has_passed() {
+    let mut fixture = Fixture::new();
+    fixture.members.address_only = vec![node(3)];
+    fixture.send_members();
+    fixture.settle();
+    fixture.advance(20);
+    fixture.heartbeat(3, 1);
+    fixture.ack_latest(2);
+    let bound = fixture.now;
+    for (expected, due) in [(true, L + margin_ms(L)), (false, L + margin_ms(L) + release_ms(L))] {
+        let is_expected = |output: &Output| matches!(output, Output::ProposeDown { early, .. } if *early == expected);
+        while !fixture.outputs.iter().any(is_expected) {
+            run_with_node_2(&mut fixture, 10);
+        }
+        let waited = fixture.now.since_ns(bound) / 1_000_000;
+        assert!((due..due + 80).contains(&waited), "{waited} ms");
+        // The node turns out to own more than addresses.
+        fixture.members.address_only.clear();
+        fixture.send_members();
+    }
 }
 
 #[test]

@@ -157,7 +157,7 @@ impl Applied {
             distant: self.active.keys().filter(is_far).map(|node| (*node, factor * lease_ms)).collect(),
             longest_lease_ms: factor * ended.chain([lease_ms]).max().expect("there is one"),
             own_leases: self.own_leases(time),
-            uses_relays: false,
+            ..MembersView::default()
         }
     }
 

@@ -13,6 +13,7 @@ use membership::InjectedFaults;
 use world::{Counts, Misuse, Options, World};
 
 const NO_FAULTS: InjectedFaults = InjectedFaults {
+    skip_grace_period: false,
     acknowledge_lower_terms: false,
     grant_without_round: false,
     grant_while_removing: false,

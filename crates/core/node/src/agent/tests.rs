@@ -139,6 +139,7 @@ fn is_for_test_resource(command: &HostCommand) -> bool {
         | HostCommand::Terminate { resource, .. }
         | HostCommand::Maintain { resource, .. }
         | HostCommand::ChangeGroup { resource, .. } => *resource,
+        HostCommand::Freeze(_) => return false,
     };
     resource == RESOURCE
 }
@@ -287,6 +288,7 @@ fn agent_ignores_work_of_another_incarnation() {
     let mut fixture = Fixture::ready();
     let (node, incarnation) = (ME, INCARNATION);
     fixture.apply(LogCommand::Member(MemberCommand::Down {
+        generation: 0,
         node,
         incarnation,
         cause: DownCause::LeaseExpired,
@@ -356,10 +358,36 @@ fn maintenance_mode_is_sent_once_per_attempt_and_change() {
     assert_eq!(fixture.offline(), [HostCommand::Stop { resource: RESOURCE, attempt: Attempt(1) }]);
     assert_eq!(fixture.apply(set(false)), []);
     assert_eq!(fixture.apply(set(true)), []);
+    fixture.host_reports(1, 2, ReportStatus::Offline);
     fixture.report(RESOURCE, 2, ReportStatus::Offline);
     let commands = fixture.online();
     assert_eq!(started_attempts(&commands), [2]);
     assert_eq!(commands[1..], [maintain(2, true)], "a new attempt is told again");
+}
+
+#[test]
+fn resource_starts_again_after_every_kind_of_end() {
+    use ReportStatus::{Aborted, Gone, HandedOver, Offline};
+    for status in [Offline, HandedOver, Gone, Aborted] {
+        let mut fixture = Fixture::ready();
+        fixture.online();
+        fixture.offline();
+        fixture.host_reports(1, 1, status);
+        fixture.report(RESOURCE, 1, status);
+        assert_eq!(fixture.agent.lost_attempts(&fixture.state), [], "{status:?}");
+        assert_eq!(started_attempts(&fixture.online()), [2], "{status:?}");
+    }
+}
+
+#[test]
+fn migrated_attempt_of_older_release_blocks_no_start() {
+    let mut fixture = Fixture::ready();
+    fixture.online();
+    fixture.offline();
+    fixture.report(RESOURCE, 1, ReportStatus::HandedOver);
+    fixture.agent = Agent::from_inherited(ME, INCARNATION, fixture.agent.exported());
+    fixture.agent.set_lease(fixture.now.plus_ms(1_000), 0);
+    assert_eq!(started_attempts(&fixture.online()), [2]);
 }
 
 /// A host's release message is only valid if it lists every group that the host runs.

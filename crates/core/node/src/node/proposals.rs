@@ -5,7 +5,7 @@ use crate::effects::Effects;
 use crate::injected_faults::injected;
 use crate::input::Now;
 use crate::quorum::dynamic_quorum::VoterStep;
-use cluster_state::command::{Command, Entry, LogCommand, MemberCommand, NodeCommand};
+use cluster_state::command::{Command, Entry, LogCommand, MemberCommand, NodeCommand, Rejoin};
 #[cfg(feature = "fault-injection")]
 use consensus::InjectedWitnessFault;
 use model::{Request, Version};
@@ -45,6 +45,7 @@ impl Node {
             self.drive_leader(now);
         }
         self.drive_hand_over(now);
+        self.report_pause(now.boot);
         let active = self.state.active_incarnation(self.me.node);
         // A quarantined node waits until the state lifts the quarantine (policies 13).
         let is_blocked = self.state.quarantine_of(self.me.node).is_some() || self.is_catching_up();
@@ -114,7 +115,12 @@ impl Node {
     pub(super) fn flush_proposals(&mut self, now: Now, effects: &mut Effects) {
         for command in std::mem::take(&mut self.proposals) {
             // Drop the join of a lagging node. It retries, and is admitted once it has caught up (leases 19).
-            let is_premature = matches!(&command, LogCommand::Member(MemberCommand::Join { node, .. }) if !self.lag.has_caught_up(*node));
+            let is_premature = match &command {
+                LogCommand::Member(MemberCommand::Join { node, .. } | MemberCommand::Rejoin(Rejoin { node, .. })) => {
+                    !self.lag.has_caught_up(*node)
+                }
+                _ => false,
+            };
             if !is_premature {
                 self.propose_or_forward(now, command, effects);
             }

@@ -145,7 +145,7 @@ impl Node {
                     HandOverStep::Waiting(HandOverBlocker::Lease)
                 } else if self.is_leader() && self.best_next_leader().is_some() {
                     HandOverStep::Waiting(HandOverBlocker::Leader)
-                } else if !self.agent.host_ready() {
+                } else if !self.agent.host_ready() || self.is_frozen() {
                     HandOverStep::Waiting(HandOverBlocker::Host)
                 } else if !self.agent.is_confirmed() {
                     HandOverStep::Waiting(HandOverBlocker::Reports)

@@ -56,6 +56,8 @@ mod tests {
                 network_names: None,
                 checkpoints: Vec::new(),
                 continues: false,
+                freezable: false,
+                is_takeover: false,
             };
             adapt(&mut start);
             start.type_name

@@ -19,8 +19,10 @@ pub fn topics_of(event: &Event) -> &'static [Topic] {
         MessageKind::NodeIsDownBecause { .. } | MessageKind::NodeIsDownReleased { .. } if is_serious => {
             &[Topic::NodeDown]
         }
-        MessageKind::NodeIsQuarantined { .. } => &[Topic::NodeDown],
-        MessageKind::NodeJoined { .. } | MessageKind::ClusterStarts { .. } => &[Topic::NodeUp],
+        MessageKind::NodeIsQuarantined { .. } | MessageKind::NodeIsIsolated { .. } => &[Topic::NodeDown],
+        MessageKind::NodeJoined { .. } | MessageKind::NodeHasRejoined { .. } | MessageKind::ClusterStarts { .. } => {
+            &[Topic::NodeUp]
+        }
         MessageKind::ResourceIsRestarted { .. }
         | MessageKind::ResourceFailsOver { .. }
         | MessageKind::ResourceStaysFailed { .. }
@@ -113,7 +115,7 @@ mod tests {
         apply_ok(&mut state, Command::Node(NodeCommand::Pause { node: "n1".into() }));
         assert_eq!(reported(&alert(&["failover", "node-down", "warning"], &[]), &state, before), Vec::<String>::new());
         let (node, incarnation, cause) = (NodeId(3), Incarnation(3), DownCause::LeaseExpired);
-        apply_ok(&mut state, MemberCommand::Down { node, incarnation, cause, silent_ms: 0 });
+        apply_ok(&mut state, MemberCommand::Down { node, incarnation, generation: 0, cause, silent_ms: 0 });
         let failovers = reported(&alert(&["failover"], &[]), &state, before);
         assert!(matches!(&failovers[..], [only] if only.contains("\"Web\" moved from n3 to n2")), "{failovers:?}");
         assert_eq!(reported(&alert(&["node-down"], &[]), &state, before).len(), 1);

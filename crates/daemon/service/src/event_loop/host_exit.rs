@@ -19,7 +19,7 @@ impl EventLoop {
     }
 
     pub(crate) fn resend_release(&mut self, now: Now) {
-        let member = self.node.is_member();
+        let member = self.node.is_member() || self.node.is_isolated();
         let Some((released, sent_at)) = &mut self.loop_state.health.release else { return };
         if member && now.boot >= sent_at.plus_ms(RELEASE_RESEND_INTERVAL_MS) {
             *sent_at = now.boot;

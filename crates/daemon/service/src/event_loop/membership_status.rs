@@ -95,6 +95,8 @@ impl EventLoop {
             "it has not received the cluster's state yet"
         } else if !state.has_node(me) {
             "the cluster does not know it; it was evicted, or not added yet"
+        } else if self.node.is_isolated() {
+            "it is isolated, and rejoins when its heartbeats reach the leader"
         } else if state.quarantine_of(me).is_some() {
             "it is quarantined, because its service failed repeatedly; quorate node clear-quarantine ends the quarantine"
         } else if state.active_incarnation(me).is_some() {

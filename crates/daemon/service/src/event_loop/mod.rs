@@ -217,6 +217,7 @@ impl EventLoop {
             Event::ResourceChanged(start) => self.host.send_change(&start),
             Event::NameServer(server) => self.host.set_name_server(server),
             Event::HostExited => self.handle_host_exited(now),
+            Event::PeerReturned(node) => self.peers.reconnect(node),
             Event::CutLease(until) => self.host.cut_lease(until),
             Event::Control(call) => self.host.control(call),
             Event::Receive(call) => self.host.prepare_receive(call),

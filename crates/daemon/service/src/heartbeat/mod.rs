@@ -22,7 +22,7 @@ use authentication::{Authenticator, Envelope};
 use bytes::Bytes;
 use consensus::Beat;
 use membership::input::{ConsensusView, Input, MembersView};
-use membership::message::Message;
+use membership::message::{Message, PROBE};
 use membership::output::{Output, PathPolicy};
 use membership::{Config, Machine};
 use model::{BootTime, Guid, Incarnation, NodeId};
@@ -44,6 +44,9 @@ use std::time::Duration;
 
 /// Maximum datagram size; a `Released` with the groups of a full node needs this much.
 const DATAGRAM_BYTES_MAX: usize = 65_507;
+
+/// Silence after which TCP has backed off so far that a new connection is faster than its next retransmission.
+const PAUSE_MS_MIN: u64 = 700;
 
 /// Updates from the event loop to the thread. Both sides hold the lock only briefly.
 #[derive(Default)]
@@ -438,7 +441,8 @@ impl HeartbeatThread {
         if !is_authentic || self.dedup.is_duplicate(from, source, bytes) {
             return;
         }
-        if message.is_some() {
+        if let Some(message) = &message {
+            self.detect_end_of_pause(from, message);
             self.record_contact(from);
         }
         if let Some(Message::Renewals(renewals)) = &message {
@@ -459,6 +463,16 @@ impl HeartbeatThread {
         }
         if let Some(message) = message {
             self.handle(Input::Received { from, message });
+        }
+    }
+
+    /// Reports the first message from a node after a silence that has cost either side its lease.
+    fn detect_end_of_pause(&self, from: NodeId, message: &Message) {
+        let (now, contacts) = (boot_time(), &self.shared.contacts);
+        let is_probe = matches!(message, Message::Heartbeat(heartbeat) if heartbeat.number == PROBE);
+        let has_expired = (BootTime(1)..now).contains(&contacts.lease_until());
+        if (is_probe || has_expired) && contacts.last_seen(from).is_some_and(|at| now > at.plus_ms(PAUSE_MS_MIN)) {
+            self.events.send(Event::PeerReturned(from));
         }
     }
 
@@ -508,12 +522,21 @@ impl HeartbeatThread {
             }
             Output::CutLease { until } => self.events.send(Event::CutLease(until)),
             Output::LeaseEnded => self.events.input(node::Input::LeaseEnded),
-            Output::ProposeDown { term, node, incarnation, restarted } => {
+            Output::ProposeDown { term, node, incarnation, generation, restarted, early } => {
                 let seen = self.shared.contacts.last_seen(node);
                 let silent_ms = seen.map_or(0, |seen| boot_time().since_ns(seen) / 1_000_000);
                 let silent_ms = u32::try_from(silent_ms).unwrap_or(u32::MAX);
-                self.events.input(node::Input::ProposeDown { silent_ms, term, node, incarnation, restarted });
+                self.events.input(node::Input::ProposeDown {
+                    silent_ms,
+                    term,
+                    node,
+                    incarnation,
+                    generation,
+                    restarted,
+                    early,
+                });
             }
+            Output::ProbeAnswered => self.events.input(node::Input::ProbeAnswered),
             Output::Unresponsive(voters) => self.events.input(node::Input::Unresponsive(voters)),
             Output::ProposeReleased(released) => self.events.input(node::Input::ProposeReleased(released)),
         }

@@ -14,9 +14,9 @@ use cluster_state::State;
 use controls::HostControls;
 use descriptions::DescriptionSender;
 use host_proto::host as wire;
-use host_proto::start_to_wire;
+use host_proto::{attempts_from_wire, attempts_to_wire, start_to_wire};
 use model::{BootTime, Incarnation, NodeId, ResourceId, Win32Code};
-use node::{HostCommand, HostEvent, Input};
+use node::{FreezeCommand, HostCommand, HostEvent, Input};
 use resource_host::launch::{Launched, LeaseSender, launch};
 use resource_host::released;
 use resource_host::wire::{FrameReader, encode_frame};
@@ -345,6 +345,10 @@ impl Host {
             HostCommand::Maintain { resource, attempt, on } => {
                 ToHost::Maintain(wire::Maintain { resource: id_to_wire(resource), attempt: attempt.0, on })
             }
+            HostCommand::Freeze(FreezeCommand::SetTimeout { ms }) => ToHost::FreezeTimeoutMs(ms),
+            HostCommand::Freeze(FreezeCommand::StayFrozen) => ToHost::StayFrozen(proto::log::Nothing {}),
+            HostCommand::Freeze(FreezeCommand::Abort(attempts)) => ToHost::Abort(attempts_to_wire(attempts)),
+            HostCommand::Freeze(FreezeCommand::Thaw { until }) => ToHost::ThawUntilNs(until.0),
             // Hosts of every version understand this form: the attempt is known, so nothing is started.
             HostCommand::ChangeGroup { resource, attempt, group, epoch } => ToHost::Start(wire::Start {
                 resource: id_to_wire(resource),
@@ -517,6 +521,18 @@ fn handle_message(message: FromHost, context: &ReaderContext) {
             Ok(report) => events.input(Input::Host(HostEvent::Report(report))),
             Err(error) => tracing::error!(%error, "a report of the resource host cannot be read"),
         },
+        FromHost::Frozen(_) => {
+            tracing::warn!("the lease of this node has expired; its resources are frozen until it gets another");
+            events.input(Input::Host(HostEvent::Frozen));
+        }
+        FromHost::Aborted(list) => match attempts_from_wire(list) {
+            Ok(attempts) => events.input(Input::Host(HostEvent::Aborted(attempts))),
+            Err(error) => tracing::error!(%error, "a report of the resource host cannot be read"),
+        },
+        FromHost::ThawedAfterMs(frozen_ms) => {
+            tracing::info!(frozen_ms, "this node has a lease again; its resources are thawed");
+            events.input(Input::Host(HostEvent::Thawed { frozen_ms }));
+        }
         FromHost::Log(line) => log(&line, &context.logs),
         FromHost::LeaseCut(cut) => events.send(Event::LeaseCut(BootTime(cut.until_ns))),
         FromHost::Controlled(response) => context.controls.complete(response),

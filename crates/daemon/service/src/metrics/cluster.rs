@@ -20,6 +20,11 @@ pub fn write(text: &mut TextEncoder, published: &PublishedState, scope: MetricsS
             samples.add(&[&node.name, current.name()], 1);
         }
     });
+    text.add(&of::PAUSES, |samples| {
+        for node in state.config().nodes.values() {
+            samples.add(&[&node.name], state.survived_pauses(node.id));
+        }
+    });
     text.add(&of::NETWORK_STATE, |samples| {
         for network in state.config().networks.values() {
             samples.add(&[&network.name, state.network_state(network.id).name()], 1);

@@ -133,7 +133,7 @@ mod tests {
     fn failover_is_counted() {
         let mut state = with_group();
         let (node, incarnation, cause) = (NodeId(2), Incarnation(2), DownCause::LeaseExpired);
-        apply_ok(&mut state, MemberCommand::Down { node, incarnation, cause, silent_ms: 1_450 });
+        apply_ok(&mut state, MemberCommand::Down { node, incarnation, generation: 0, cause, silent_ms: 1_450 });
         let mut counters = EventCounters::new();
         state.events_after(0, usize::MAX).iter().for_each(|event| counters.record(event));
         let mut text = TextEncoder::default();

@@ -61,6 +61,7 @@ metrics! {
     VOTES_PRESENT Gauge "quorate_votes_present" [] "Votes of nodes that are up, and of the witness";
     VOTES_NEEDED Gauge "quorate_votes_needed" [] "Votes needed for quorum";
     NODE_STATE Gauge "quorate_node_state" ["node" "state"] "1 for the present state of each node: Up, Down, Paused, Joining";
+    PAUSES Counter "quorate_pauses_survived_total" ["node"] "Times that a node's lease expired and it continued with its frozen resources";
     NETWORK_STATE Gauge "quorate_network_state" ["network" "state"] "1 for the present state of each network: Up, Down, Partitioned, Unavailable";
     GROUP_STATE Gauge "quorate_group_state" ["group" "owner" "state" "wanted"]
         "1 for the present state of each group: Online, Offline, Failed, PartialOnline, Pending; wanted is online or offline";

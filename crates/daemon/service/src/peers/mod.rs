@@ -227,6 +227,10 @@ impl Peers {
         });
     }
 
+    pub(crate) fn reconnect(&self, node: NodeId) {
+        self.forwarder.links.reconnect(node);
+    }
+
     /// Sets how long a link may be silent before it switches networks, if it has another one.
     pub(crate) fn update_ack_timeout(&self, lease_ms: u64) {
         let half_lease = Duration::from_millis(lease_ms / 2).max(LINK_TIMEOUT_MIN);

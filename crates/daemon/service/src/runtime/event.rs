@@ -55,6 +55,8 @@ pub enum Event {
     NameServer(host_proto::host::NameServer),
     /// The resource host's process exited.
     HostExited,
+    /// Datagrams from this node arrive again after a pause.
+    PeerReturned(NodeId),
     /// After a hand-over: tells the resource host to shorten its lease to this deadline.
     CutLease(BootTime),
     /// The resource host confirmed the shortened lease.

@@ -169,6 +169,8 @@ fn allowed_origin(command: &LogCommand) -> AllowedOrigin {
             | MemberCommand::MemoryCopied { node, .. }
             | MemberCommand::Digest { node, .. },
         ) => AllowedOrigin::Node(*node),
+        LogCommand::Member(MemberCommand::Rejoin(rejoin)) => AllowedOrigin::Node(rejoin.node),
+        LogCommand::Member(MemberCommand::Thawed(thawed)) => AllowedOrigin::Node(thawed.node),
         LogCommand::Vault(VaultCommand::NodeKeys { node, .. }) => AllowedOrigin::KeyOwner(*node),
         LogCommand::Member(
             MemberCommand::Down { .. }
@@ -214,7 +216,8 @@ mod tests {
         let (resource, attempt, problem) = (ResourceId(Guid([0; 16])), Attempt(1), String::new());
         let copied = MemberCommand::MemoryCopied { node, incarnation, resource, attempt, problem };
         assert_eq!(allowed_origin(&copied.into()), AllowedOrigin::Node(node));
-        let down = MemberCommand::Down { node, incarnation, cause: DownCause::LeaseExpired, silent_ms: 0 };
+        let down =
+            MemberCommand::Down { node, incarnation, generation: 0, cause: DownCause::LeaseExpired, silent_ms: 0 };
         assert_eq!(allowed_origin(&down.into()), AllowedOrigin::Leader);
         assert_eq!(allowed_origin(&LogCommand::Tick), AllowedOrigin::Leader);
         assert_eq!(

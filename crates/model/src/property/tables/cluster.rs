@@ -111,6 +111,14 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
     list("EnabledEventLogs", "logs that diagnostics collect"),
     dword("EnableSharedVolumes", 1, SWITCH, "shared volumes are enabled").read_only(),
     dword("FixQuorum", 0, SWITCH, "the cluster runs under forced quorum").read_only(),
+    dword(
+        "FreezeTimeout",
+        30,
+        Within(0, 3600),
+        "how long a node without a lease keeps its resources frozen before it kills them; 0 to kill at once",
+    )
+    .unit("s")
+    .since(3),
     dword("GroupDependencyTimeout", 600, Any, "how long a group waits for the groups that it depends on").unit("s"),
     dword(
         "HangRecoveryAction",
@@ -173,13 +181,12 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "timeout for a node's reply to an update; a node that does not reply is removed",
     )
     .unit("min"),
-    dword("ResiliencyDefaultPeriod", 240, Any, "how long the virtual machines of an isolated node keep running there")
-        .unit("s"),
+    dword("ResiliencyDefaultPeriod", 240, Any, "ResiliencyPeriod of the groups for which that is 0xFFFFFFFF").unit("s"),
     dword(
         "ResiliencyLevel",
         1,
         Listed(&[(1, "isolate on a special heartbeat"), (2, "always isolate")]),
-        "when an unresponsive node is isolated instead of removed",
+        "has no effect: ResiliencyPeriod decides whether a node is isolated",
     ),
     dword("ResourceDllDeadlockPeriod", 1800, Within(180, ALL_BITS), "period of deadlock detection; obsolete").unit("s"),
     dword("RootMemoryReserved", ALL_BITS, Within(64, ALL_BITS), "memory reserved for the host; not supported")

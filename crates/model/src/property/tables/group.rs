@@ -54,7 +54,13 @@ pub(in crate::property) const GROUP: &[Property] = &[
         Within(0, 4999),
         "groups of higher priority start first: 0 no automatic start, 1000 low, 2000 medium, 3000 high",
     ),
-    dword("ResiliencyPeriod", 0, Any, "how long the group keeps running on an isolated node").unit("s"),
+    dword(
+        "ResiliencyPeriod",
+        0,
+        Any,
+        "how long the group waits, frozen, for an unresponsive owner; at most FreezeTimeout",
+    )
+    .unit("s"),
     qword("StatusInformation", 0, "bits of CLUSGRP_STATUS").read_only(),
     dword("UpdateDomain", 0, Any, "update domain index in an availability set"),
 ];

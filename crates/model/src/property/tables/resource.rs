@@ -14,6 +14,8 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
         Listed(&[(0, "nothing"), (1, "log"), (2, "recover")]),
         "what the cluster does after a failure inside the resource",
     ),
+    dword("Freezable", 1, SWITCH, "the resource may be frozen instead of killed when its node's lease expires")
+        .since(3),
     dword(
         "IsAlivePollInterval",
         ALL_BITS,

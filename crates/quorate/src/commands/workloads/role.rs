@@ -11,9 +11,9 @@ use crate::render;
 use crate::role::{PlannedResource, RolePlan, plan, role_of};
 use crate::view::RolePlanView;
 use crate::wait::{self, GroupGoal};
-use client::{Command, NewDisk, ObjectKind, Reply, ResourceView, find_disk};
+use client::{Command, NewDisk, Object, ObjectKind, PropertyScope, Reply, ResourceView, find_disk};
 use model::property::{self, Access, Property};
-use model::{GroupId, Guid, NodeId, Win32Code, fold, near_name, shell_word};
+use model::{GroupId, Guid, NodeId, Value, Win32Code, fold, near_name, shell_word};
 use proto::command::types::GroupCommand;
 use resource_schema::{BuiltInType, DISK_ID, PHYSICAL_DISK};
 
@@ -149,6 +149,11 @@ async fn create_resources(
     spare: Option<SpareDisk>,
 ) -> Result<(), Failure> {
     let client = &session.client;
+    if let Some(seconds) = plan.resiliency_period_s {
+        client
+            .set_property(Object::Group(group), PropertyScope::Common, "ResiliencyPeriod", Some(Value::Dword(seconds)))
+            .await?;
+    }
     let mut ids = Vec::new();
     for resource in &plan.resources {
         if let Some(spare) = spare.as_ref().filter(|_| resource.type_name == PHYSICAL_DISK) {

@@ -4,6 +4,7 @@ use super::super::{Cell, Column, Page};
 use super::event::short_time;
 use crate::render::table;
 use crate::render::text::printable;
+use crate::render::topology::node::node_state;
 use crate::view::{FindingView, Held, NodeView, OverviewView, Problem};
 use jiff::Timestamp;
 use model::NodeState;
@@ -18,7 +19,7 @@ pub(crate) fn overview_page(page: &Page, view: &OverviewView) -> String {
     // In a large cluster, nodes that are Up are only counted.
     let (shown, omitted): (Vec<_>, Vec<_>) =
         view.nodes.iter().partition(|node| view.nodes.len() <= LINES_MAX || node.state != NodeState::Up.name());
-    let row = |node: &&NodeView| vec![Cell::new(&node.name), Cell::state(&node.state), Cell::number(node.groups.len())];
+    let row = |node: &&NodeView| vec![Cell::new(&node.name), node_state(node), Cell::number(node.groups.len())];
     text.push_str(&table(page, &columns, &shown.iter().map(row).collect::<Vec<_>>()));
     if !omitted.is_empty() {
         text.push_str(&format!("{} other nodes are Up\n", omitted.len()));

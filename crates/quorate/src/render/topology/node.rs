@@ -20,7 +20,7 @@ pub(crate) fn node_list(page: &Page, nodes: &[NodeView]) -> String {
             vec![
                 Cell::new(&node.name),
                 Cell::number(node.id),
-                Cell::state(&node.state),
+                node_state(node),
                 Cell::new(node.pid.map_or("-".to_owned(), |pid| pid.to_string())),
                 Cell::new(role(node)),
                 Cell::number(node.groups.len()),
@@ -29,6 +29,12 @@ pub(crate) fn node_list(page: &Page, nodes: &[NodeView]) -> String {
         })
         .collect();
     table(page, &columns, &rows)
+}
+
+/// Returns the node's state for a table, which has no room for its status flags.
+pub(crate) fn node_state(node: &NodeView) -> Cell {
+    let is_isolated = u64::from(node.status_information) & status_flags::NODE_ISOLATED != 0;
+    Cell::state(if is_isolated { "Isolated" } else { &node.state })
 }
 
 fn role(node: &NodeView) -> &'static str {

@@ -278,7 +278,13 @@ fn malformed_rpcs_are_rejected() {
         let request = |command| ExecuteRequest { request_id: vec![9; 16].into(), command, ..Default::default() };
         assert_eq!(refusal_code(rpc.execute(request(None)).await.unwrap().into_inner()), 87);
         assert_eq!(refusal_code(rpc.execute(request(Some(Default::default()))).await.unwrap().into_inner()), 13);
-        let down = node_command::Command::Down(node_command::Down { node: 2, incarnation: 1, cause: 1, silent_ms: 0 });
+        let down = node_command::Command::Down(node_command::Down {
+            node: 2,
+            incarnation: 1,
+            cause: 1,
+            silent_ms: 0,
+            generation: 0,
+        });
         let internal_command = proto::log::command::Command::Node(proto::log::NodeCommand { command: Some(down) });
         let internal_command = proto::log::Command { command: Some(internal_command) };
         assert_eq!(refusal_code(rpc.execute(request(Some(internal_command))).await.unwrap().into_inner()), 5);

@@ -1,46 +1,41 @@
-//! The host's main loop: handles the service's messages, starts and stops attempts, and decides when to release (leases
-//! 8).
+//! The host's main loop: handles the service's messages, and decides when to freeze or release (leases 8, 27).
 //!
 //! Everything except the keeper runs on one thread. The kernel's parent-death signal is tied to the thread that created
 //! the process, and a single thread needs no locks.
 
+mod abort;
+mod attempts;
 pub(crate) mod decode;
+mod freeze;
 pub(crate) mod migration;
 pub(crate) mod release;
 
 use crate::lease::keeper::Keeper;
 use crate::lease::{Lease, Renewals};
-use crate::monitor::context_factory::{AttemptContext, ContextFactory};
-use crate::monitor::controls::ControlSender;
-use crate::monitor::property_updates::PropertyUpdates;
-use crate::network::addresses::{HostAddresses, gate_name};
-use crate::process::cgroup::Cgroup;
-use crate::process::children::Children;
-use crate::storage::checkpoints::Checkpoints;
-
-use crate::libraries::{self, AttemptLibrary, LibraryHosts};
+use crate::libraries::{self, LibraryHosts};
+use crate::monitor::StopCommand;
 use crate::monitor::check_schedule::InFlightCounter;
-use crate::monitor::maintenance::Maintenance;
-use crate::monitor::reporter::{AttemptReporter, Status};
-use crate::monitor::{Completion, Monitor, StopCommand};
+use crate::monitor::context_factory::ContextFactory;
+use crate::monitor::terminations::Terminations;
+use crate::network::addresses::{HostAddresses, gate_name};
 use crate::network::dns_names::HostNames;
 use crate::outbox::Outbox;
-use crate::process::attempt::{Spawner, no_lease};
+use crate::process::attempt::Spawner;
+use crate::process::cgroup::Cgroup;
+use crate::process::children::Children;
 use crate::process::shared_programs::SharedPrograms;
-use crate::services::HostServices;
-use migration::IncomingMigration;
-
-use crate::monitor::terminations::Terminations;
 use crate::realtime;
+use crate::services::HostServices;
 use crate::wire::{FrameReader, WireError};
+use attempts::AttemptRecord;
+use freeze::Freeze;
 use host_proto::host::{Control, Controlled, Hello, LeaseCut, Peers, Ready, ToHost, from_host, to_host};
-use host_proto::start_from_wire;
-use model::{Attempt, BootTime, Epoch, GroupId, ReleaseCause, ResourceId, Win32Code};
+use host_proto::{attempts_from_wire, start_from_wire};
+use migration::IncomingMigration;
+use model::{Attempt, BootTime, Epoch, GroupId, ReleaseCause, ResourceId};
 use proto::DecodeError;
-use resource_schema::Start;
-use resource_types::{Failure, NodeIdentity};
+use resource_types::NodeIdentity;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::fs::File;
@@ -54,7 +49,6 @@ use std::time::Duration;
 use tokio::net::UnixStream;
 use tokio::net::unix::OwnedReadHalf;
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::mpsc;
 use tokio::task::{JoinHandle, JoinSet, LocalSet, spawn_local};
 
 /// Timeout for sending the remaining messages to the service before exiting.
@@ -150,26 +144,6 @@ fn raise_file_limit() -> Option<u64> {
     limit.current
 }
 
-/// The host's record of the latest attempt of a resource.
-struct AttemptRecord {
-    /// Position in this host's start order. A dependent starts after its dependencies.
-    start_sequence: u64,
-    group: GroupId,
-    epoch: Epoch,
-    attempt: Attempt,
-    commands: mpsc::UnboundedSender<StopCommand>,
-    reporter: Rc<AttemptReporter>,
-    completion: Rc<Completion>,
-    maintenance: Rc<Maintenance>,
-    all_nodes_are_members: Rc<Cell<bool>>,
-    library: Rc<AttemptLibrary>,
-    property_updates: Rc<PropertyUpdates>,
-    controls: ControlSender,
-    checkpoints: Rc<Checkpoints>,
-    /// A newer attempt that was refused because this one had not finished.
-    refused: Option<Attempt>,
-}
-
 pub(crate) struct Host {
     pub(crate) context_factory: ContextFactory,
     libraries: Rc<LibraryHosts>,
@@ -188,6 +162,7 @@ pub(crate) struct Host {
     preparing: Option<JoinHandle<()>>,
     /// Task that takes everything offline gracefully.
     finishing: Option<JoinHandle<()>>,
+    freeze: Freeze,
 }
 
 /// A protocol violation by the service.
@@ -216,6 +191,12 @@ enum ServeError {
 impl From<io::Error> for ServeError {
     fn from(error: io::Error) -> ServeError {
         ServeError::Io(error)
+    }
+}
+
+impl From<DecodeError> for ServeError {
+    fn from(error: DecodeError) -> ServeError {
+        ServeError::Protocol(ProtocolError::Message(error))
     }
 }
 
@@ -255,6 +236,7 @@ impl Host {
             migrations: BTreeMap::new(),
             preparing: None,
             finishing: None,
+            freeze: Freeze::new()?,
         };
         host.handle_peers(hello.peers.unwrap_or_default());
         host.prepare();
@@ -302,15 +284,21 @@ impl Host {
         loop {
             tokio::select! {
                 biased;
-                ended = lease.expired() => {
+                ended = lease.expired(), if !self.freeze.is_frozen() => {
                     ended?;
-                    return Ok(ReleaseCause::LeaseEnded);
+                    if !self.try_freeze() {
+                        return Ok(ReleaseCause::LeaseEnded);
+                    }
                 }
                 message = reader.next::<ToHost>() => match message {
-                    Ok(Some(message)) => self.handle(message).map_err(ServeError::Protocol)?,
+                    Ok(Some(message)) => self.handle(message).await?,
                     Ok(None) => return Ok(ReleaseCause::ServiceDied),
                     Err(error) => return Err(ServeError::Protocol(ProtocolError::Wire(error))),
                 },
+                reason = self.freeze.failed() => {
+                    self.outbox.log_host(&format!("everything is released, because {}", reason?));
+                    return Ok(ReleaseCause::LeaseEnded);
+                }
                 prepared = join(&mut self.preparing) => {
                     prepared?;
                     self.preparing = None;
@@ -328,25 +316,29 @@ impl Host {
                 }
                 Some(ended) = self.monitors.join_next() => {
                     // A panic is a broken invariant: the host dies, and its guard kills everything that it ran.
-                    ended.expect("a monitor does not panic");
+                    assert!(!ended.is_err_and(|error| error.is_panic()), "a monitor does not panic");
                 }
+            }
+            // Frozen resources cannot stop gracefully.
+            if self.finishing.is_some() && self.freeze.is_frozen() {
+                return Ok(ReleaseCause::Stopped);
             }
         }
     }
 
-    fn handle(&mut self, message: ToHost) -> Result<(), ProtocolError> {
+    async fn handle(&mut self, message: ToHost) -> Result<(), ServeError> {
         match message.message {
-            Some(to_host::Message::Hello(_)) => return Err(ProtocolError::SecondHello),
+            Some(to_host::Message::Hello(_)) => return Err(ServeError::Protocol(ProtocolError::SecondHello)),
             Some(to_host::Message::Peers(peers)) => self.handle_peers(peers),
             Some(to_host::Message::Start(start)) => {
-                self.handle_start(start_from_wire(start).map_err(ProtocolError::Message)?);
+                self.handle_start(start_from_wire(start)?);
             }
             Some(to_host::Message::Stop(stop)) => {
-                let resource = decode::resource_id(&stop.resource).map_err(ProtocolError::Message)?;
+                let resource = decode::resource_id(&stop.resource)?;
                 self.handle_command(resource, Attempt(stop.attempt), StopCommand::Stop, stop.all_nodes_are_members);
             }
             Some(to_host::Message::Terminate(terminate)) => {
-                let resource = decode::resource_id(&terminate.resource).map_err(ProtocolError::Message)?;
+                let resource = decode::resource_id(&terminate.resource)?;
                 self.handle_command(
                     resource,
                     Attempt(terminate.attempt),
@@ -355,21 +347,25 @@ impl Host {
                 );
             }
             Some(to_host::Message::Maintain(maintain)) => {
-                let resource = decode::resource_id(&maintain.resource).map_err(ProtocolError::Message)?;
+                let resource = decode::resource_id(&maintain.resource)?;
                 self.handle_maintain(resource, Attempt(maintain.attempt), maintain.on);
             }
-            Some(to_host::Message::Control(control)) => self.handle_control(control).map_err(ProtocolError::Message)?,
+            Some(to_host::Message::Control(control)) => self.handle_control(control)?,
             Some(to_host::Message::Change(start)) => {
-                let start = start_from_wire(start).map_err(ProtocolError::Message)?;
+                let start = start_from_wire(start)?;
                 if let Some(record) = self.records.get(&start.resource).filter(|known| known.attempt == start.attempt) {
                     record.checkpoints.set_files(&start.checkpoints);
                     record.property_updates.publish(start.properties);
                 }
             }
-            Some(to_host::Message::Receive(request)) => self.handle_receive(request).map_err(ProtocolError::Message)?,
+            Some(to_host::Message::Receive(request)) => self.handle_receive(request)?,
             Some(to_host::Message::NameServer(server)) => self.context_factory.addresses.names.set_server(server),
             Some(to_host::Message::CutLease(cut)) => self.cut_lease(BootTime(cut.until_ns)),
             Some(to_host::Message::Finish(_)) => self.handle_finish(),
+            Some(to_host::Message::FreezeTimeoutMs(ms)) => self.set_freeze_timeout(ms),
+            Some(to_host::Message::StayFrozen(_)) => self.freeze.acknowledge(),
+            Some(to_host::Message::Abort(list)) => self.abort(attempts_from_wire(list)?),
+            Some(to_host::Message::ThawUntilNs(until)) => self.thaw(BootTime(until)).await?,
             // Ignore a message from a newer version.
             None => {}
         }
@@ -420,147 +416,6 @@ impl Host {
                 Err(_) => self.outbox.log_host(&format!("the peer address `{address}` is not ip:port")),
             }
         }
-    }
-
-    fn handle_start(&mut self, start: Start) {
-        let latest = self.groups.entry(start.group).or_insert(start.epoch);
-        *latest = start.epoch.max(*latest);
-        if let Some(record) = self.records.get_mut(&start.resource) {
-            if start.attempt <= record.attempt {
-                if start.attempt == record.attempt {
-                    record.group = start.group;
-                    self.terminations.change_group(start.resource, start.group);
-                }
-                if start.attempt == record.attempt && record.completion.is_done() {
-                    record.reporter.repeat_last();
-                }
-                return;
-            }
-            if !record.completion.is_done() {
-                if record.refused < Some(start.attempt) {
-                    record.refused = Some(start.attempt);
-                    let message = format!("attempt {} has not finished", record.attempt.0);
-                    let failure = Failure::new(Win32Code::ERROR_INVALID_STATE, message);
-                    AttemptReporter::new(Rc::clone(&self.outbox), &start).report_failed(&failure, true);
-                }
-                return;
-            }
-            if record.refused >= Some(start.attempt) {
-                return;
-            }
-        }
-        self.start_attempt(start);
-    }
-
-    fn start_attempt(&mut self, mut start: Start) {
-        let reporter = Rc::new(AttemptReporter::new(Rc::clone(&self.outbox), &start));
-        let (sender, commands) = mpsc::unbounded_channel();
-        let completion = Rc::new(Completion::default());
-        let library = Rc::new(AttemptLibrary::new(Rc::clone(&self.libraries)));
-        let (maintenance, all_nodes_are_members, property_updates) =
-            (Rc::default(), Rc::default(), Rc::<PropertyUpdates>::default());
-        let (controls, control_requests) = ControlSender::for_type(&start.type_name);
-        let checkpoints = Rc::new(Checkpoints::new(&std::mem::take(&mut start.checkpoints)));
-        self.start_count += 1;
-        let record = AttemptRecord {
-            start_sequence: self.start_count,
-            group: start.group,
-            epoch: start.epoch,
-            attempt: start.attempt,
-            commands: sender,
-            reporter: Rc::clone(&reporter),
-            completion: Rc::clone(&completion),
-            maintenance: Rc::clone(&maintenance),
-            all_nodes_are_members: Rc::clone(&all_nodes_are_members),
-            library: Rc::clone(&library),
-            property_updates: Rc::clone(&property_updates),
-            controls,
-            checkpoints: Rc::clone(&checkpoints),
-            refused: None,
-        };
-        self.records.insert(start.resource, record);
-        if !self.context_factory.spawner.lease.is_held() || self.finishing.is_some() {
-            reporter.report_failed(&no_lease(), true);
-            completion.set();
-            return;
-        }
-        let processes = self.processes_of(&start);
-        let migration = self.migrations.remove(&start.resource);
-        let AttemptContext { context, processes, addresses, services } =
-            self.context_factory.build(start, processes, &reporter, all_nodes_are_members);
-        let (terminations, start_sequence) = (Rc::clone(&self.terminations), self.start_count);
-        let monitor = Monitor {
-            context,
-            processes,
-            addresses,
-            services,
-            library,
-            reporter,
-            commands,
-            maintenance,
-            property_updates,
-            control_requests,
-            checkpoints,
-            terminations,
-            start_sequence,
-            completion,
-            migration,
-        };
-        self.monitors.spawn_local(monitor.run());
-    }
-
-    /// Sets or clears maintenance mode. Takes effect with the next health check result.
-    fn handle_maintain(&mut self, resource: ResourceId, attempt: Attempt, on: bool) {
-        if let Some(record) = self.records.get(&resource).filter(|record| record.attempt == attempt) {
-            record.maintenance.set(on);
-        }
-    }
-
-    fn handle_command(
-        &mut self,
-        resource: ResourceId,
-        attempt: Attempt,
-        command: StopCommand,
-        all_nodes_are_members: bool,
-    ) {
-        match self.records.get(&resource) {
-            Some(record) if record.attempt == attempt && record.completion.is_done() => record.reporter.repeat_last(),
-            Some(record) if record.attempt == attempt => {
-                record.all_nodes_are_members.set(all_nodes_are_members);
-                // The attempt may finish before it reads this. Its final report is then already on its way.
-                let _ = record.commands.send(command);
-            }
-            // The attempt never started here or finished long ago, so nothing of it is left.
-            other => {
-                let epoch = other.map_or(Epoch(0), |record| record.epoch);
-                AttemptReporter::for_attempt(Rc::clone(&self.outbox), resource, epoch, attempt).report(Status::Gone);
-            }
-        }
-    }
-
-    /// Stops all resources: groups in parallel, and each group's resources in reverse start order.
-    fn handle_finish(&mut self) {
-        if self.finishing.is_some() {
-            return;
-        }
-        let mut groups: BTreeMap<GroupId, Vec<_>> = BTreeMap::new();
-        for record in self.records.values() {
-            let stop = (record.start_sequence, record.commands.clone(), Rc::clone(&record.completion));
-            groups.entry(record.group).or_default().push(stop);
-        }
-        self.finishing = Some(spawn_local(async move {
-            let mut stopping = JoinSet::new();
-            for mut members in groups.into_values() {
-                members.sort_by_key(|(start_sequence, ..)| std::cmp::Reverse(*start_sequence));
-                stopping.spawn_local(async move {
-                    for (_, commands, completion) in members {
-                        let _ = commands.send(StopCommand::Stop);
-                        completion.wait().await;
-                    }
-                });
-            }
-            stopping.join_all().await;
-        }));
     }
 }
 

@@ -30,6 +30,7 @@ pub(crate) async fn release(mut host: Host, cause: ReleaseCause, reader: &mut Se
     children.notify_guard_releasing();
     // The monitors are dropped before they can run again.
     host.monitors.abort_all();
+    host.freeze.cancel_aborts();
     host.stop_preparing();
     // The gates close first. None of these steps waits for another.
     tokio::join!(addresses.remove_all(), services.stop_all(), volumes::abandon(&node.state_dir), children.kill_all());

@@ -1,11 +1,12 @@
-//! `quorate resource-guard`: a second process that kills everything when the host cannot (leases 8).
+//! `quorate resource-guard`: a second process that stops everything when the host cannot (leases 8, 27).
 //!
 //! The host writes lines to the guard's standard input that say what is running and when the lease expires. The guard
-//! acts in two cases:
+//! acts in three cases:
 //!
 //! - The pipe closes without `done`, so the host was killed. The guard kills everything that the host ran, until
 //!   nothing is left.
-//! - The lease expires and the host does not send `done`, so it is frozen. The guard kills what the host ran, then the
+//! - The lease expires. The guard freezes what the host runs, until there is a lease again.
+//! - FreezeTimeout passes, or the host hangs and does not confirm the freeze. The guard kills what the host ran, then the
 //!   host itself.
 //!
 //! The guard never starts anything and never sends Released.
@@ -16,12 +17,13 @@ use crate::lease::supersedes;
 use crate::lease::watchdog::{FEED_PERIOD, Watchdog, may_run};
 use crate::process::cgroup::Cgroup;
 use crate::process::children::SUBREAPER_EXIT_TIMEOUT;
+use crate::process::freezer::Freezer;
 use crate::process::procfs::{self, ProcessStat};
 use crate::process::sweep::{EnvMarker, kill_exact};
 use crate::services::held_service::{HeldService, QUIET_PERIOD};
 use ip_address::journal;
 use model::BootTime;
-use model::release::{HOST_GRACE_MS, HOST_KILL_DELAY_MS};
+use model::release::{FREEZE_CONFIRM_TIMEOUT_MS, HOST_GRACE_MS, HOST_KILL_DELAY_MS};
 use resource_types::context::environment::{INCARNATION, NODE_DIR};
 use rustix::io::ioctl_fionread;
 use rustix::process::{PidfdFlags, Signal, getpid, getppid, pidfd_open, pidfd_send_signal};
@@ -61,6 +63,11 @@ pub(crate) enum GuardMessage {
     /// The service has no processes left.
     ServiceGone(HeldService),
     Lease(BootTime),
+    FreezeTimeout {
+        ms: u64,
+    },
+    /// The host is responsive, and has frozen everything after the lease that ended at this time.
+    Frozen(BootTime),
     /// The host is responsive and is releasing everything itself.
     Releasing,
     /// Everything that ran under the lease is gone. New processes only terminate the rest, and may outlive the lease.
@@ -78,6 +85,8 @@ impl GuardMessage {
             GuardMessage::Service(service) => format!("service {}\n", service.encode()),
             GuardMessage::ServiceGone(service) => format!("service-gone {}\n", service.encode()),
             GuardMessage::Lease(until) => format!("lease {}\n", until.0),
+            GuardMessage::FreezeTimeout { ms } => format!("freeze-timeout {ms}\n"),
+            GuardMessage::Frozen(until) => format!("frozen {}\n", until.0),
             GuardMessage::Releasing => "letting-go\n".to_owned(),
             GuardMessage::Terminating => "terminating\n".to_owned(),
             GuardMessage::Done => "done\n".to_owned(),
@@ -96,6 +105,8 @@ impl GuardMessage {
             "service" => HeldService::decode(rest).map(GuardMessage::Service),
             "service-gone" => HeldService::decode(rest).map(GuardMessage::ServiceGone),
             "lease" => Some(GuardMessage::Lease(BootTime(rest.parse().ok()?))),
+            "freeze-timeout" => Some(GuardMessage::FreezeTimeout { ms: rest.parse().ok()? }),
+            "frozen" => Some(GuardMessage::Frozen(BootTime(rest.parse().ok()?))),
             "letting-go" => Some(GuardMessage::Releasing),
             "terminating" => Some(GuardMessage::Terminating),
             "done" => Some(GuardMessage::Done),
@@ -124,6 +135,13 @@ struct Guard {
     node_dir: PathBuf,
     incarnation: String,
     lease: Option<BootTime>,
+    freeze_timeout_ms: u64,
+    /// Time at which this guard froze everything after the current lease.
+    frozen_at: Option<BootTime>,
+    /// The cgroups may be frozen, by this guard or by the one that it replaces.
+    needs_thaw: bool,
+    /// Expiry of the last lease after which the host confirmed its own freeze.
+    confirmed_freeze: Option<BootTime>,
     /// Set once the host has started to release. It may then outlive the lease to send its release message.
     releasing: bool,
     terminating: bool,
@@ -143,6 +161,10 @@ impl Guard {
             node_dir: std::env::var_os(NODE_DIR).unwrap_or_default().into(),
             incarnation: std::env::var(INCARNATION).unwrap_or_default(),
             lease: None,
+            freeze_timeout_ms: 0,
+            frozen_at: None,
+            needs_thaw: true,
+            confirmed_freeze: None,
             releasing: false,
             terminating: false,
             timer: watch(create_boot_timer()?)?,
@@ -188,7 +210,7 @@ impl Guard {
     }
 
     fn feed_watchdog(&mut self) {
-        let may_run = may_run(boot_now(), self.lease, self.terminating);
+        let may_run = may_run(boot_now(), self.kill_deadline(), self.terminating);
         self.watchdog.iter_mut().filter(|_| may_run).for_each(Watchdog::feed);
     }
 
@@ -207,13 +229,16 @@ impl Guard {
             }
             Some(GuardMessage::ServiceGone(service)) => {
                 self.services.remove(&service);
+                if self.needs_thaw {
+                    // The cgroup is empty, and must not freeze the next start of the service.
+                    let _ = service.cgroup().set_frozen(false);
+                }
             }
             // Two threads of the host send renewals, so they can arrive out of order.
             Some(GuardMessage::Lease(until)) if self.lease.is_some_and(|known| !supersedes(until, known)) => {}
-            Some(GuardMessage::Lease(until)) => {
-                self.lease = Some(until);
-                set_boot_timer(self.timer.get_ref(), until.plus_ms(HOST_GRACE_MS))?;
-            }
+            Some(GuardMessage::Lease(until)) => self.handle_lease(until)?,
+            Some(GuardMessage::FreezeTimeout { ms }) => self.freeze_timeout_ms = ms,
+            Some(GuardMessage::Frozen(until)) => self.confirmed_freeze = Some(until),
             Some(GuardMessage::Releasing) => self.releasing = true,
             Some(GuardMessage::Terminating) => self.terminating = true,
             Some(GuardMessage::Done) => return Ok(true),
@@ -223,11 +248,61 @@ impl Guard {
         Ok(false)
     }
 
+    fn handle_lease(&mut self, until: BootTime) -> io::Result<()> {
+        (self.lease, self.frozen_at) = (Some(until), None);
+        if self.needs_thaw && boot_now() < until {
+            // After an error, the next renewal retries.
+            self.needs_thaw = self.freezer().set_roots_frozen(false).is_err();
+        }
+        set_boot_timer(self.timer.get_ref(), until.plus_ms(HOST_GRACE_MS))
+    }
+
+    fn freezer(&self) -> Freezer {
+        Freezer::new(self.cgroup.as_ref(), &self.services)
+    }
+
+    fn is_subreaper(&self, process: &ProcessStat) -> bool {
+        self.subreapers.get(&process.pid) == Some(&process.start_time)
+    }
+
+    fn is_freeze_confirmed(&self) -> bool {
+        self.lease.zip(self.confirmed_freeze).is_some_and(|(until, confirmed)| !supersedes(until, confirmed))
+    }
+
+    /// Returns the time from which nothing may be left. The host's time to confirm a freeze counts from when this guard
+    /// ran, because the whole machine may have been paused.
+    fn kill_deadline(&self) -> Option<BootTime> {
+        let limit = self.lease?.plus_ms(if self.releasing { 0 } else { self.freeze_timeout_ms });
+        let unconfirmed_since = self.frozen_at.filter(|_| !self.is_freeze_confirmed());
+        Some(unconfirmed_since.map_or(limit, |since| limit.min(since.plus_ms(FREEZE_CONFIRM_TIMEOUT_MS))))
+    }
+
+    /// Freezes everything. Returns false if it has to be called again after the host's unread lines: one of them may be
+    /// the confirmation, after which `terminate` runs outside the cgroups.
+    fn freeze(&mut self) -> io::Result<bool> {
+        let freezer = self.freezer();
+        self.needs_thaw = true;
+        freezer.set_roots_frozen(true)?;
+        Ok(self.is_freeze_confirmed()
+            || freezer.kill_escaped(|process| self.is_subreaper(process), || !has_unread_lines())?)
+    }
+
     /// Handles the expiry of the lease. The host's processes are killed even if it has announced the release, because
     /// it may have frozen since (leases C6).
     fn handle_timer(&mut self) -> io::Result<()> {
-        let Some(until) = self.lease.filter(|_| !self.terminating) else { return Ok(()) };
         let now = boot_now();
+        if self.terminating || self.lease.is_none_or(|until| now < until.plus_ms(HOST_GRACE_MS)) {
+            return Ok(());
+        }
+        if self.frozen_at.is_none() && self.kill_deadline() > self.lease {
+            match self.freeze() {
+                Ok(true) => self.frozen_at = Some(boot_now()),
+                Ok(false) => return set_boot_timer(self.timer.get_ref(), now),
+                // Whatever cannot be frozen is killed.
+                Err(_) => self.freeze_timeout_ms = 0,
+            }
+        }
+        let Some(until) = self.kill_deadline() else { return Ok(()) };
         let host_deadline = until.plus_ms(HOST_KILL_DELAY_MS);
         if now >= host_deadline && !self.releasing {
             self.kill_host();
@@ -239,6 +314,8 @@ impl Guard {
             } else if now < host_deadline {
                 set_boot_timer(self.timer.get_ref(), host_deadline)?;
             }
+        } else {
+            set_boot_timer(self.timer.get_ref(), until.plus_ms(HOST_GRACE_MS))?;
         }
         Ok(())
     }
@@ -293,9 +370,8 @@ impl Guard {
         let processes: Vec<ProcessStat> =
             procfs::all_pids().unwrap_or_default().into_iter().filter_map(procfs::stat).collect();
         let alive = |process: &&ProcessStat| !process.exited;
-        let is_subreaper = |process: &ProcessStat| self.subreapers.get(&process.pid) == Some(&process.start_time);
         let subreapers: Vec<ProcessStat> =
-            processes.iter().filter(alive).filter(|process| is_subreaper(process)).copied().collect();
+            processes.iter().filter(alive).filter(|process| self.is_subreaper(process)).copied().collect();
         for process in procfs::descendants(&subreapers, &processes).iter().filter(alive) {
             kill_exact(process.pid, process.start_time);
         }
@@ -311,7 +387,7 @@ impl Guard {
         }
         let marker = EnvMarker { node_dir: &self.node_dir, incarnation: Some(&self.incarnation) };
         let spared = [self.host.as_ref().map(|(pid, _)| *pid), Some(getpid().as_raw_pid())];
-        for process in processes.iter().filter(alive).filter(|process| !is_subreaper(process)) {
+        for process in processes.iter().filter(alive).filter(|process| !self.is_subreaper(process)) {
             if !spared.contains(&Some(process.pid)) && !self.incarnation.is_empty() && marker.matches(process.pid) {
                 found = true;
                 marker.kill(process.pid);
@@ -340,6 +416,8 @@ mod tests {
             GuardMessage::Service(service.clone()),
             GuardMessage::ServiceGone(service),
             GuardMessage::Lease(BootTime(5)),
+            GuardMessage::FreezeTimeout { ms: 30_000 },
+            GuardMessage::Frozen(BootTime(5)),
             GuardMessage::Releasing,
             GuardMessage::Terminating,
             GuardMessage::Done,

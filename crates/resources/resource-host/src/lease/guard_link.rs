@@ -21,7 +21,7 @@ pub(crate) struct GuardLink {
     child: Child,
     pidfd: Rc<AsyncFd<OwnedFd>>,
     pipe: OwnedFd,
-    /// Messages that did not fit into the pipe. They only unregister things that are gone, so a delay is harmless.
+    /// Messages that did not fit into the pipe. Their delay cannot let anything run without a lease.
     queued: VecDeque<GuardMessage>,
 }
 

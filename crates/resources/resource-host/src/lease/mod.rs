@@ -14,12 +14,16 @@ use model::BootTime;
 use rustix::event::{EventfdFlags, eventfd};
 use rustix::io::Errno;
 use std::cell::Cell;
+use std::future::poll_fn;
 use std::io;
 use std::os::fd::OwnedFd;
+use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::task::Poll;
 use std::time::Duration;
 use tokio::io::unix::AsyncFd;
+use tokio::sync::watch::{Receiver, Sender};
 
 /// Mask for the low bits of an expiry, which count how often the lease was cut short. An expiry with an older count is
 /// stale, however late it arrives from another thread. The counter moves the expiry by less than a microsecond.
@@ -110,7 +114,7 @@ impl Renewals {
         }
     }
 
-    /// Applies a renewal if it extends the lease. An expired lease is never revived.
+    /// Applies a renewal if it extends the lease. Only [`Renewals::revive`] extends an expired one.
     fn renew(&self, renewal: [u8; 8], cuts: u64) {
         let until = u64::from_le_bytes(renewal) & !CUT_COUNT_MASK | cuts;
         let extends = |known| {
@@ -135,6 +139,15 @@ impl Renewals {
         Ok(())
     }
 
+    /// Replaces an expired lease with one that the service has checked against the cluster's state (leases 29).
+    fn revive(&self, until: BootTime) {
+        let extends =
+            |known: u64| Some(until.0 & !CUT_COUNT_MASK | known & CUT_COUNT_MASK).filter(|until| *until > known);
+        if self.until.fetch_update(Ordering::AcqRel, Ordering::Acquire, extends).is_ok() {
+            self.wake_threads();
+        }
+    }
+
     fn wake_threads(&self) {
         for wakeup in &self.wakeup_fd {
             // If the eventfd is full, it is already readable.
@@ -144,12 +157,14 @@ impl Renewals {
 }
 
 /// The lease as seen by the main thread. Nothing may start unless the boot clock is before `until`. There is no lease
-/// before the first renewal, and never again once it has expired or been given up.
+/// before the first renewal, from its expiry until the host thaws, and once it has been given up.
 pub(crate) struct Lease {
     renewals: Arc<Renewals>,
     wakeup: AsyncFd<OwnedFd>,
     /// If set, nothing may start any more, regardless of the clock.
     given_up: Cell<bool>,
+    /// True from the moment at which any task notices the expiry until [`Lease::resume`].
+    expiry: Sender<bool>,
     timer: AsyncFd<OwnedFd>,
 }
 
@@ -157,7 +172,13 @@ impl Lease {
     /// Must be called inside the runtime.
     pub(crate) fn new(renewals: Arc<Renewals>) -> io::Result<Lease> {
         let wakeup = watch(renewals.wakeup_fd(LeaseThread::Main).try_clone()?)?;
-        Ok(Lease { renewals, wakeup, given_up: Cell::new(false), timer: watch(create_boot_timer()?)? })
+        Ok(Lease {
+            renewals,
+            wakeup,
+            given_up: Cell::new(false),
+            expiry: Sender::new(false),
+            timer: watch(create_boot_timer()?)?,
+        })
     }
 
     pub(crate) fn until(&self) -> Option<BootTime> {
@@ -172,7 +193,7 @@ impl Lease {
         if self.until().is_none() {
             self.renewals.wait_for_readers();
         }
-        !self.given_up.get() && self.until().is_some_and(|until| boot_now() < until)
+        !self.given_up.get() && !*self.expiry.borrow() && self.until().is_some_and(|until| boot_now() < until)
     }
 
     /// Shortens the lease to an earlier expiry (leases 17).
@@ -186,12 +207,55 @@ impl Lease {
 
     /// Waits until a lease that was held has expired.
     pub(crate) async fn expired(&self) -> io::Result<()> {
-        loop {
-            if self.until().is_some_and(|until| boot_now() >= until) && !self.is_held() {
-                return Ok(());
+        let mut expiry = self.watch_expiry();
+        while !self.has_expired() {
+            tokio::select! {
+                // The timer is armed for `until`. If it fired for an earlier expiry, the renewal has rearmed it.
+                ready = self.timer.readable() => ready?.clear_ready(),
+                _ = expiry.changed() => {}
             }
-            // The timer is armed for `until`. If it fired for an earlier expiry, the renewal has rearmed it.
-            self.timer.readable().await?.clear_ready();
+        }
+        Ok(())
+    }
+
+    pub(crate) fn has_expired(&self) -> bool {
+        let is_known = *self.expiry.borrow();
+        if !is_known && self.until().is_some_and(|until| boot_now() >= until) && !self.is_held() {
+            self.expiry.send_replace(true);
+        }
+        *self.expiry.borrow()
+    }
+
+    /// Returns a receiver whose value is true while the lease is expired.
+    pub(crate) fn watch_expiry(&self) -> Receiver<bool> {
+        self.expiry.subscribe()
+    }
+
+    /// Gives gates and guard a new expiry. Tasks stay suspended until [`Lease::resume`].
+    pub(crate) fn revive(&self, until: BootTime) {
+        self.renewals.revive(until);
+    }
+
+    pub(crate) fn resume(&self) {
+        self.expiry.send_replace(false);
+    }
+
+    /// Runs `work`, but does not poll it while the lease is expired. So it neither acts without a lease, nor takes
+    /// frozen processes for failed ones.
+    pub(crate) async fn suspend_while_expired<T>(&self, work: impl Future<Output = T>) -> T {
+        let mut work = pin!(work);
+        loop {
+            let step =
+                poll_fn(
+                    |context| {
+                        if self.has_expired() { Poll::Ready(None) } else { work.as_mut().poll(context).map(Some) }
+                    },
+                );
+            if let Some(output) = step.await {
+                return output;
+            }
+            // This cannot fail: `self` owns the sender.
+            drop(self.watch_expiry().wait_for(|has_expired| !has_expired).await);
         }
     }
 

@@ -1,5 +1,5 @@
 //! Optional hardware watchdog (`/dev/watchdog`). The guard feeds it as long as this node's resources may run. The
-//! machine resets if user space hangs, or if something cannot be killed after the lease has expired.
+//! machine resets if user space hangs, or if something cannot be killed when it has to be.
 
 use model::BootTime;
 use std::fs::File;
@@ -10,7 +10,7 @@ use std::time::Duration;
 pub const VARIABLE: &str = "QUORATE_WATCHDOG";
 /// Interval for feeding the watchdog. By default, drivers wait at least 10 s before they reset.
 pub(crate) const FEED_PERIOD: Duration = Duration::from_secs(1);
-/// Time after the lease expires by which all its processes must be gone.
+/// Time after the kill deadline by which all processes must be gone.
 const AFTER_LEASE_MS: u64 = 1_000;
 /// Disarms the watchdog if it is the last write before closing (the kernel's watchdog API).
 const MAGIC_CLOSE: &[u8] = b"V";
@@ -36,10 +36,10 @@ impl Watchdog {
     }
 }
 
-/// Returns whether the watchdog may be fed: before the first lease, under a lease, and while only `terminate` calls are
-/// running.
-pub(crate) fn may_run(now: BootTime, lease: Option<BootTime>, terminating: bool) -> bool {
-    terminating || lease.is_none_or(|until| now < until.plus_ms(AFTER_LEASE_MS))
+/// Returns whether the watchdog may be fed: before the first lease, until the processes have to be gone, and while only
+/// `terminate` calls are running.
+pub(crate) fn may_run(now: BootTime, kill_deadline: Option<BootTime>, terminating: bool) -> bool {
+    terminating || kill_deadline.is_none_or(|until| now < until.plus_ms(AFTER_LEASE_MS))
 }
 
 #[cfg(test)]

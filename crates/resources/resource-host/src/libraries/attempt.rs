@@ -194,6 +194,15 @@ impl AttemptLibrary {
         }
         self.hosts.release(host, closed_cleanly).await;
     }
+
+    /// Kills the library's process without calling it, because it may be frozen.
+    pub(crate) async fn kill(&self) {
+        self.channel.take();
+        if let Some(host) = self.host.take() {
+            host.processes.kill_all().await;
+            self.hosts.release(host, true).await;
+        }
+    }
 }
 
 fn is_pending(status: &Status) -> bool {

@@ -34,13 +34,13 @@ impl ContextFactory {
         reporter: &Rc<AttemptReporter>,
         all_nodes_are_members: Rc<Cell<bool>>,
     ) -> AttemptContext {
-        let addresses = Rc::new(AttemptAddresses::new(Rc::clone(&self.addresses), start.resource));
+        let addresses = Rc::new(AttemptAddresses::new(Rc::clone(&self.addresses), start.resource, start.is_takeover));
         let services = Rc::new(AttemptServices::new(Rc::clone(&self.services)));
         let capabilities = Capabilities {
             processes: Rc::clone(&processes) as _,
             addresses: Rc::clone(&addresses) as _,
             services: Rc::clone(&services) as _,
-            probes: Rc::new(NetworkProbes),
+            probes: Rc::new(NetworkProbes { lease_expiry: self.spawner.lease.watch_expiry() }),
             disks: Rc::new(AttemptDisks::new(Rc::clone(&self.spawner.lease), all_nodes_are_members)),
             names: Rc::clone(&self.addresses.names) as _,
         };

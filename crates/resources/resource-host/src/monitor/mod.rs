@@ -14,7 +14,7 @@ use crate::host::migration::IncomingMigration;
 use crate::libraries::{AttemptLibrary, LibraryResource};
 use crate::network::addresses::AttemptAddresses;
 use crate::process::attempt::AttemptProcesses;
-use crate::services::AttemptServices;
+use crate::services::{AttemptServices, StopMode};
 use crate::storage::checkpoints::{Checkpoints, RestoreError};
 use crate::storage::volume_flush::flush_shared_volumes;
 use check_schedule::{ReadDelay, next_check};
@@ -31,6 +31,7 @@ use std::rc::Rc;
 use std::time::Duration;
 use terminations::{RETRY_DELAY_MAX, RETRY_DELAY_MIN, Terminations};
 use tokio::sync::{Notify, mpsc};
+use tokio::task::yield_now;
 use tokio::time::{Instant, sleep_until, timeout};
 
 /// If the cleanup after a failure finishes within this time, the failure and the cleanup are sent as one report instead
@@ -349,9 +350,17 @@ impl Monitor {
         let read_delay =
             |due| ReadDelay::since(due).capped_by(duration(interval)).capped_by(duration(start.deadlock_timeout_ms));
         self.processes.set_read_delay(due.map(read_delay));
-        let result = self.call(resource_type, entry).await;
-        self.processes.set_read_delay(None);
-        result
+        loop {
+            let expiry = self.processes.lease().watch_expiry();
+            let result = self.call(resource_type, entry).await;
+            self.processes.set_read_delay(None);
+            // A check that failed across a freeze says nothing about the resource, and is repeated.
+            let has_failed = matches!(result, Err(CallError::Failed(_) | CallError::TimedOut(_)));
+            if !has_failed || !(self.processes.lease().has_expired() || expiry.has_changed().unwrap_or(false)) {
+                return result;
+            }
+            yield_now().await;
+        }
     }
 
     /// Applies new properties. If the type cannot apply them while online, it keeps the old ones until the next start.
@@ -539,7 +548,7 @@ impl Monitor {
     async fn clean_up(&self) {
         self.library.cleanup(self.context.start.call_timeout()).await;
         self.addresses.remove_all().await;
-        self.services.stop_all().await;
+        self.services.stop_all(StopMode::Graceful).await;
         let reason = "one of its processes cannot be killed, as when a disk or a mount hangs; no node starts the resource until that process has exited";
         log_if_slow(&self.context, UNKILLABLE_WARNING_DELAY, reason, self.processes.kill_all()).await;
     }

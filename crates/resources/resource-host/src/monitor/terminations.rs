@@ -131,6 +131,13 @@ impl Terminations {
         calls.join_all().await.into_iter().flatten().collect()
     }
 
+    /// Calls `terminate` for one resource, if it has a record. Returns whether nothing of it is left.
+    pub(crate) async fn terminate_if_recorded(&self, resource: ResourceId) -> bool {
+        let Some(TerminationRecord { start, .. }) = self.records.borrow().get(&resource).cloned() else { return true };
+        let limit = start.release_timeout();
+        self.terminate(start, limit).await
+    }
+
     /// Terminates one resource. Returns whether that succeeded.
     async fn terminate(&self, mut start: Start, limit: Duration) -> bool {
         // An OCF agent receives this timeout, and uses it to decide when to switch from a graceful stop to killing.

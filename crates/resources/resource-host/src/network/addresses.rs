@@ -11,7 +11,7 @@ use crate::process::attempt::no_lease;
 use gate::GateName;
 use ip_address::announce::{self, Announcer};
 use ip_address::kernel::host_prefix;
-use ip_address::probe::Probe;
+use ip_address::probe::{PROBE_TIMEOUT, Probe, TAKEOVER_PROBE_TIMEOUT};
 use ip_address::watch::{Change, Watch};
 use ip_address::{ClientAddress, Interface, Interfaces, Subnet, journal};
 use model::{ResourceId, Win32Code};
@@ -47,7 +47,7 @@ pub(crate) fn gate_name(state_dir: &Path) -> GateName {
 /// All client addresses of this host.
 pub(crate) struct HostAddresses {
     keeper: Keeper,
-    lease: Rc<Lease>,
+    pub(crate) lease: Rc<Lease>,
     /// Notified whenever an address is added or removed.
     pub(crate) names: Rc<HostNames>,
     state_dir: PathBuf,
@@ -136,14 +136,17 @@ impl HostAddresses {
 pub(crate) struct AttemptAddresses {
     host: Rc<HostAddresses>,
     resource: ResourceId,
+    /// Duration of the duplicate address check.
+    probe_timeout: Duration,
     /// Addresses that this attempt has started to add. The value is set once the interface is known; from then on the
     /// address may be configured.
     claimed: RefCell<BTreeMap<IpAddr, Option<ClientAddress>>>,
 }
 
 impl AttemptAddresses {
-    pub(crate) fn new(host: Rc<HostAddresses>, resource: ResourceId) -> AttemptAddresses {
-        AttemptAddresses { host, resource, claimed: RefCell::default() }
+    pub(crate) fn new(host: Rc<HostAddresses>, resource: ResourceId, is_takeover: bool) -> AttemptAddresses {
+        let probe_timeout = if is_takeover { TAKEOVER_PROBE_TIMEOUT } else { PROBE_TIMEOUT };
+        AttemptAddresses { host, resource, probe_timeout, claimed: RefCell::default() }
     }
 
     /// Removes all addresses of the attempt, retrying until none is left.
@@ -179,9 +182,9 @@ impl AttemptAddresses {
         let changes =
             self.host.changes().map_err(|error| kernel_failure("the interfaces cannot be watched", &error))?;
         let held = self.host.held();
-        let state_dir = self.host.state_dir.clone();
+        let (state_dir, timeout) = (self.host.state_dir.clone(), self.probe_timeout);
         let (interface, address) =
-            with_probe(move |probe_slot| prepare(&request, &held, &state_dir, probe_slot)).await?;
+            with_probe(move |probe_slot| prepare(&request, &held, &state_dir, timeout, probe_slot)).await?;
         self.claimed.borrow_mut().insert(address.ip(), Some(address));
         let form = self.host.keeper.add_address(address).await.map_err(|error| add_failure(&address, &error))?;
         let announcing = self.host.announce(&interface, address.ip());
@@ -219,7 +222,7 @@ async fn with_probe<T: Send + 'static>(
 
 /// Fails if another machine on the network uses the address.
 pub(crate) async fn check_not_in_use(interface: Interface, ip: IpAddr) -> Result<(), Failure> {
-    with_probe(move |probe_slot| probe_for_duplicate(&interface, ip, probe_slot)).await
+    with_probe(move |probe_slot| probe_for_duplicate(&interface, ip, PROBE_TIMEOUT, probe_slot)).await
 }
 
 /// Selects the interface, checks for duplicates and records the address in the journal. Blocks while probing the
@@ -228,6 +231,7 @@ fn prepare(
     request: &AddressSpec,
     held: &[IpAddr],
     state_dir: &Path,
+    probe_timeout: Duration,
     probe_slot: &mut Option<Probe>,
 ) -> Result<(Interface, ClientAddress), Failure> {
     let ip = request.address;
@@ -240,16 +244,21 @@ fn prepare(
         let message = format!("the interface {} is down or has no carrier", interface.name);
         return Err(Failure::new(Win32Code::ERROR_NETWORK_NOT_AVAILABLE, message));
     }
-    probe_for_duplicate(interface, ip, probe_slot)?;
+    probe_for_duplicate(interface, ip, probe_timeout, probe_slot)?;
     let address = ClientAddress { interface: interface.index, subnet: Subnet { address: ip, prefix }, needs_route };
     journal::record(state_dir, &address).map_err(|error| kernel_failure("the address cannot be recorded", &error))?;
     Ok((interface.clone(), address))
 }
 
 /// Probes for a duplicate address. The probe is skipped on an interface without a hardware address.
-fn probe_for_duplicate(interface: &Interface, ip: IpAddr, probe_slot: &mut Option<Probe>) -> Result<(), Failure> {
+fn probe_for_duplicate(
+    interface: &Interface,
+    ip: IpAddr,
+    timeout: Duration,
+    probe_slot: &mut Option<Probe>,
+) -> Result<(), Failure> {
     let found = Probe::open(interface, ip).and_then(|probe| match probe {
-        Some(probe) => probe_slot.insert(probe).who_has(),
+        Some(probe) => probe_slot.insert(probe).who_has(timeout),
         None => Ok(None),
     });
     match found.map_err(|error| kernel_failure("the duplicate address check failed", &error))? {

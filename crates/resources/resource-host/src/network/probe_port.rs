@@ -1,7 +1,7 @@
 //! A TCP port for the health probes of load balancers. Accepting the connection is the response.
 //!
 //! The kernel completes connections even for a stopped process. The backlog is therefore minimal, so that repeated
-//! probes of a frozen owner get no response.
+//! probes of a frozen owner get no response. The port is closed while the lease is expired.
 
 use resource_types::{Call, ProbeResponder};
 use std::cell::{Cell, RefCell};
@@ -10,7 +10,7 @@ use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::rc::Rc;
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpSocket};
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 use tokio::task::{JoinHandle, spawn_local};
 use tokio::time::{sleep, timeout};
 
@@ -31,12 +31,12 @@ struct Shared {
 }
 
 impl ProbePort {
-    pub(crate) fn open(port: u16) -> ProbePort {
+    pub(crate) fn open(port: u16, lease_expiry: watch::Receiver<bool>) -> ProbePort {
         let shared = Rc::<Shared>::default();
         let listener = shared.listen(port);
         let serving = spawn_local({
             let shared = Rc::clone(&shared);
-            async move { shared.serve(port, listener).await }
+            async move { shared.serve_under_lease(port, listener, lease_expiry).await }
         });
         ProbePort { shared, serving }
     }
@@ -56,6 +56,27 @@ impl Shared {
         }
     }
 
+    async fn serve_under_lease(&self, port: u16, mut listener: Option<TcpListener>, mut expiry: watch::Receiver<bool>) {
+        loop {
+            tokio::select! {
+                biased;
+                Ok(_) = expiry.wait_for(|has_expired| *has_expired) => {}
+                () = self.serve(port, listener) => {}
+            }
+            // The probes that are refused from now on must not count as missed.
+            self.count_probe();
+            if expiry.wait_for(|has_expired| !has_expired).await.is_err() {
+                return;
+            }
+            listener = self.listen(port);
+        }
+    }
+
+    fn count_probe(&self) {
+        self.accepted.update(|accepted| accepted + 1);
+        self.probed.notify_one();
+    }
+
     async fn serve(&self, port: u16, mut listener: Option<TcpListener>) {
         loop {
             let Some(listening) = &listener else {
@@ -64,10 +85,7 @@ impl Shared {
                 continue;
             };
             match listening.accept().await {
-                Ok(_) => {
-                    self.accepted.set(self.accepted.get() + 1);
-                    self.probed.notify_one();
-                }
+                Ok(_) => self.count_probe(),
                 // The client has already disconnected, or there are too many open files.
                 Err(_) => sleep(RETRY_INTERVAL).await,
             }
@@ -123,12 +141,13 @@ mod tests {
     use tokio::task::LocalSet;
 
     #[tokio::test(flavor = "current_thread")]
-    async fn port_is_bound_once_free_and_closed_on_drop() {
+    async fn port_is_bound_once_free_and_closed_without_lease_or_on_drop() {
         LocalSet::new()
             .run_until(async {
                 let other = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
                 let port = other.local_addr().unwrap().port();
-                let mut probe_port = ProbePort::open(port);
+                let lease_expiry = watch::Sender::new(false);
+                let mut probe_port = ProbePort::open(port, lease_expiry.subscribe());
                 assert!(probe_port.problem().is_some(), "another program has it");
                 drop(other);
                 let connect = || TcpStream::connect(("127.0.0.1", port));
@@ -140,6 +159,12 @@ mod tests {
                 let (answered, ()) = tokio::join!(probe_port.wait_for_probe(Duration::from_secs(60)), probe);
                 assert!(answered && probe_port.problem().is_none());
                 assert!(!probe_port.wait_for_probe(Duration::from_millis(1)).await);
+                for has_expired in [true, false] {
+                    lease_expiry.send_replace(has_expired);
+                    while connect().await.is_ok() == has_expired {
+                        tokio::task::yield_now().await;
+                    }
+                }
                 drop(probe_port);
                 while connect().await.is_ok() {
                     tokio::task::yield_now().await;

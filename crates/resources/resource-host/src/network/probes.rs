@@ -10,16 +10,26 @@ use std::path::Path;
 use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
+use tokio::sync::watch;
 use tokio::time::timeout;
 
 /// Maximum length of an HTTP status line.
 const STATUS_LINE_BYTES_MAX: u64 = 1024;
 
-pub(crate) struct NetworkProbes;
+pub(crate) struct NetworkProbes {
+    pub(crate) lease_expiry: watch::Receiver<bool>,
+}
+
+#[cfg(test)]
+impl NetworkProbes {
+    pub(crate) fn under_lease() -> NetworkProbes {
+        NetworkProbes { lease_expiry: watch::channel(false).1 }
+    }
+}
 
 impl Probes for NetworkProbes {
     fn listen(&self, port: u16) -> Box<dyn ProbeResponder> {
-        Box::new(ProbePort::open(port))
+        Box::new(ProbePort::open(port, self.lease_expiry.clone()))
     }
 
     fn probe<'a>(&'a self, target: &'a ProbeTarget, limit: Duration) -> Call<'a, Result<(), ProbeError>> {
@@ -107,7 +117,8 @@ mod tests {
             std::future::pending::<()>().await;
         };
         let target = ProbeTarget { host: "127.0.0.1".into(), port, path: path.map(str::to_owned) };
-        let probing = NetworkProbes.probe(&target, Duration::from_millis(limit_ms));
+        let probes = NetworkProbes::under_lease();
+        let probing = probes.probe(&target, Duration::from_millis(limit_ms));
         tokio::select! { response = probing => response, () = serving => unreachable!() }
     }
 
@@ -140,7 +151,8 @@ mod tests {
     async fn closed_port_fails_the_probe() {
         let port = TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap().port();
         let target = ProbeTarget { host: "127.0.0.1".into(), port, path: None };
-        let refused = NetworkProbes.probe(&target, Duration::from_secs(20)).await.unwrap_err().to_string();
+        let refused =
+            NetworkProbes::under_lease().probe(&target, Duration::from_secs(20)).await.unwrap_err().to_string();
         assert!(refused.contains("cannot be reached"), "{refused}");
     }
 }

@@ -8,7 +8,7 @@ use resource_types::{Call, Context, Failure, ServedAddress, Stream};
 use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
-use tokio::sync::broadcast;
+use tokio::sync::{broadcast, watch};
 use tokio::task::{JoinHandle, spawn_local};
 use tokio::time::Instant;
 
@@ -27,6 +27,7 @@ pub(crate) struct ActiveAddress {
     /// Set if the address was found missing and must be restored.
     missing: Cell<bool>,
     restored_at: Vec<Instant>,
+    lease_expiry: watch::Receiver<bool>,
 }
 
 impl ActiveAddress {
@@ -39,7 +40,8 @@ impl ActiveAddress {
         description: String,
     ) -> ActiveAddress {
         let (missing, restored_at) = (Cell::new(false), Vec::new());
-        ActiveAddress { address, interface, changes, announcing, description, host, missing, restored_at }
+        let lease_expiry = host.lease.watch_expiry();
+        ActiveAddress { address, interface, changes, announcing, description, host, missing, restored_at, lease_expiry }
     }
 
     /// Handles an interface change. Fails if the address can no longer be served here.
@@ -90,7 +92,11 @@ impl ActiveAddress {
         self.missing.set(false);
         self.restored_at.push(Instant::now());
         context.log(Stream::Host, &format!("another program removed {ip} from {interface}; it has been restored"));
-        let announcing = self.host.announce(&self.interface, ip);
+        self.announce()
+    }
+
+    fn announce(&mut self) -> Result<(), Failure> {
+        let announcing = self.host.announce(&self.interface, self.address.ip());
         let announcing = announcing.map_err(|error| kernel_failure("the address cannot be announced", &error))?;
         std::mem::replace(&mut self.announcing, announcing).abort();
         Ok(())
@@ -107,7 +113,15 @@ impl ServedAddress for ActiveAddress {
                 {
                     return failure;
                 }
-                let change = match self.changes.recv().await {
+                let received = tokio::select! {
+                    received = self.changes.recv() => received,
+                    // This is not polled while the lease is expired, so the node has just thawed.
+                    Ok(()) = self.lease_expiry.changed() => match self.announce() {
+                        Ok(()) => continue,
+                        Err(failure) => return failure,
+                    },
+                };
+                let change = match received {
                     Ok(change) => change,
                     Err(broadcast::error::RecvError::Lagged(_)) => Change::Overflow,
                     // The interface watch has failed. The periodic health checks continue.

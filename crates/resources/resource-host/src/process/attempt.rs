@@ -97,6 +97,10 @@ impl AttemptProcesses {
         Ok(())
     }
 
+    pub(crate) fn lease(&self) -> &Lease {
+        &self.spawner.lease
+    }
+
     pub(crate) fn require_lease(&self) -> Result<(), Failure> {
         if self.policy == SpawnPolicy::Always || self.spawner.lease.is_held() { Ok(()) } else { Err(no_lease()) }
     }

@@ -5,6 +5,8 @@
 
 use model::{Incarnation, ResourceId};
 use rustix::fs::{Access, access};
+use rustix::io::Errno;
+use rustix::process::{Pid, Signal, kill_process};
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -39,13 +41,47 @@ impl Cgroup {
     }
 
     pub(crate) fn create_for_resource(&self, resource: ResourceId) -> io::Result<Cgroup> {
-        let path = self.0.join(resource.to_string());
+        self.create_child(&resource.to_string())
+    }
+
+    pub(crate) fn create_child(&self, name: &str) -> io::Result<Cgroup> {
+        let path = self.0.join(name);
         create_directory(&path)?;
         Ok(Cgroup(path))
     }
 
     pub(crate) fn path(&self) -> &Path {
         &self.0
+    }
+
+    pub(crate) fn children(&self) -> Vec<Cgroup> {
+        subdirectories(&self.0).into_iter().map(Cgroup).collect()
+    }
+
+    /// Returns the processes of this cgroup, without those of its descendants. One in another PID namespace is 0.
+    pub(crate) fn processes(&self) -> io::Result<Vec<i32>> {
+        match fs::read_to_string(self.0.join("cgroup.procs")) {
+            Ok(text) => Ok(text.lines().filter_map(|line| line.parse().ok()).collect()),
+            Err(_) if !self.0.exists() => Ok(Vec::new()),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Moves a process into this cgroup, unless it has exited.
+    pub(crate) fn adopt(&self, pid: Pid) -> io::Result<()> {
+        match fs::write(self.0.join("cgroup.procs"), pid.as_raw_pid().to_string()) {
+            Err(error) if Errno::from_io_error(&error) == Some(Errno::SRCH) => Ok(()),
+            other => other,
+        }
+    }
+
+    /// Freezes or thaws the cgroup. A process runs only if neither its cgroup nor any ancestor is frozen. Fails on
+    /// kernels before 5.2.
+    pub(crate) fn set_frozen(&self, frozen: bool) -> io::Result<()> {
+        match fs::write(self.0.join("cgroup.freeze"), if frozen { "1" } else { "0" }) {
+            Err(_) if !self.0.exists() => Ok(()),
+            other => other,
+        }
     }
 
     /// Sends SIGKILL to every process in the cgroup. They are gone once [`Cgroup::populated`] returns `false`.
@@ -55,8 +91,16 @@ impl Cgroup {
             Err(_) if !self.0.exists() => Ok(()),
             // Kernels before 5.14 lack this file and refuse to create it (EACCES). Kill the processes one by one; the
             // caller repeats until the cgroup is empty.
-            Err(_) => kill_each(&self.0),
+            Err(_) => self.kill_each(),
         }
+    }
+
+    fn kill_each(&self) -> io::Result<()> {
+        for pid in self.processes()?.into_iter().filter_map(Pid::from_raw) {
+            // The process may already be gone, which is fine.
+            let _ = kill_process(pid, Signal::KILL);
+        }
+        self.children().iter().try_for_each(Cgroup::kill_each)
     }
 
     /// Returns whether the cgroup contains a live process.
@@ -96,16 +140,6 @@ fn create_directory(path: &Path) -> io::Result<()> {
 fn subdirectories(path: &Path) -> Vec<PathBuf> {
     let Ok(entries) = fs::read_dir(path) else { return Vec::new() };
     entries.flatten().filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir())).map(|e| e.path()).collect()
-}
-
-fn kill_each(path: &Path) -> io::Result<()> {
-    for line in fs::read_to_string(path.join("cgroup.procs"))?.lines() {
-        if let Some(pid) = line.parse().ok().and_then(rustix::process::Pid::from_raw) {
-            // The process may already be gone, which is fine.
-            let _ = rustix::process::kill_process(pid, rustix::process::Signal::KILL);
-        }
-    }
-    subdirectories(path).iter().try_for_each(|child| kill_each(child))
 }
 
 /// Returns the directory of this process's cgroup.

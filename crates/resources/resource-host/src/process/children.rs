@@ -11,6 +11,7 @@ use crate::async_fd::LazyAsyncFd;
 use crate::lease::guard::GuardMessage;
 use crate::lease::guard_link::GuardLink;
 use crate::process::cgroup::Cgroup;
+use crate::process::freezer::Freezer;
 use crate::process::inherited_env;
 use crate::process::job::{self, JobEvent};
 use crate::process::procfs;
@@ -61,6 +62,9 @@ pub(crate) struct Children {
     services: RefCell<BTreeSet<HeldService>>,
     guard: RefCell<GuardLink>,
     guard_knows_lease: Cell<bool>,
+    /// The guard's copy of FreezeTimeout, and the expiry of the last lease whose freeze was confirmed to it.
+    freeze_timeout_ms: Cell<u64>,
+    confirmed_freeze: Cell<Option<BootTime>>,
     state_dir: PathBuf,
     incarnation: Incarnation,
     /// The cgroup of this incarnation, if there is one.
@@ -86,6 +90,8 @@ impl Children {
             services: RefCell::default(),
             guard: RefCell::new(GuardLink::start(state_dir, incarnation)?),
             guard_knows_lease: Cell::new(false),
+            freeze_timeout_ms: Cell::new(0),
+            confirmed_freeze: Cell::new(None),
             state_dir: state_dir.to_owned(),
             incarnation,
             cgroup,
@@ -300,6 +306,29 @@ impl Children {
             || cgroup.is_some_and(Cgroup::populated)
     }
 
+    pub(crate) fn set_freeze_timeout(&self, ms: u64) {
+        self.freeze_timeout_ms.set(ms);
+        self.guard.borrow_mut().send_or_queue(GuardMessage::FreezeTimeout { ms });
+    }
+
+    /// Freezes all processes after the lease that ended at `until`, and kills those that cannot be frozen.
+    pub(crate) fn freeze(&self, until: BootTime) -> io::Result<()> {
+        let freezer = self.freezer();
+        freezer.freeze_children()?;
+        freezer.kill_escaped(|process| self.subreapers.borrow().contains_key(&process.pid), || true)?;
+        self.confirmed_freeze.set(Some(until));
+        self.guard.borrow_mut().send_or_queue(GuardMessage::Frozen(until));
+        Ok(())
+    }
+
+    pub(crate) fn thaw(&self) -> io::Result<()> {
+        self.freezer().thaw_children()
+    }
+
+    fn freezer(&self) -> Freezer {
+        Freezer::new(self.cgroup.as_ref(), &self.services.borrow())
+    }
+
     /// Removes the incarnation's cgroup. Call it only when nothing will be started any more.
     pub(crate) fn remove_cgroup(&self) {
         if let Some(cgroup) = &self.cgroup {
@@ -352,6 +381,10 @@ impl Children {
 
     fn send_state_to_guard(&self) -> io::Result<()> {
         let mut guard = self.guard.borrow_mut();
+        guard.send(&GuardMessage::FreezeTimeout { ms: self.freeze_timeout_ms.get() })?;
+        if let Some(until) = self.confirmed_freeze.get() {
+            guard.send(&GuardMessage::Frozen(until))?;
+        }
         if let Some(cgroup) = &self.cgroup {
             guard.send(&GuardMessage::Cgroup(cgroup.path().to_owned()))?;
         }

@@ -1,4 +1,4 @@
-//! Starts, tracks and kills the processes of resources. No process of an attempt outlives the attempt or the lease.
+//! Starts, tracks and kills the processes of resources. None outlives its attempt, or runs without a lease.
 //!
 //! Start reading at `attempt`, then `children` and `subreaper`.
 
@@ -6,6 +6,7 @@ pub(crate) mod attempt;
 pub(crate) mod cgroup;
 pub(crate) mod children;
 pub(crate) mod exec;
+pub(crate) mod freezer;
 pub(crate) mod identity;
 pub(crate) mod inherited_env;
 pub(crate) mod job;

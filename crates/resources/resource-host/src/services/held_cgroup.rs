@@ -1,7 +1,6 @@
 //! A cgroup in which another program, such as a container engine, starts processes for an attempt. Like a systemd
 //! service, it is killed without involving that program: by the host, by its guard or by a later incarnation.
 
-use crate::process::cgroup::Cgroup;
 use crate::services::held_service::{HeldService, QUIET_PERIOD};
 use resource_types::{HeldCgroup, NodeIdentity};
 use std::cell::Cell;
@@ -41,7 +40,7 @@ impl ServiceCgroup {
             sleep(KILL_INTERVAL).await;
         }
         // The engine may have removed the cgroup already, or be about to.
-        let _ = Cgroup::at(self.held.group.clone()).remove();
+        let _ = self.held.cgroup().remove();
     }
 }
 

@@ -97,16 +97,23 @@ impl HeldService {
 
     /// Revokes the permit and kills the service's processes. Returns whether there were any.
     pub(crate) fn kill(&self) -> bool {
-        let is_running = self.revoke_permit() && self.is_populated();
-        if is_running {
-            // The next round retries.
-            let _ = Cgroup::at(self.group.clone()).kill();
+        if !self.revoke_permit() {
+            return false;
+        }
+        let is_running = self.is_populated();
+        // The cgroup may be used again, so it must not stay frozen. After an error, the next round retries.
+        if !is_running || self.cgroup().kill().is_ok() {
+            let _ = self.cgroup().set_frozen(false);
         }
         is_running
     }
 
+    pub(crate) fn cgroup(&self) -> Cgroup {
+        Cgroup::at(self.group.clone())
+    }
+
     pub(crate) fn is_populated(&self) -> bool {
-        Cgroup::at(self.group.clone()).populated()
+        self.cgroup().populated()
     }
 }
 

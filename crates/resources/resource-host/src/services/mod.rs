@@ -50,7 +50,7 @@ pub(crate) struct HostServices {
 
 /// How urgently the remaining processes of a service are killed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum StopMode {
+pub(crate) enum StopMode {
     /// Let the service's own cleanup run first.
     Graceful,
     /// Kill immediately, because the lease has expired or is no longer being renewed.
@@ -208,7 +208,7 @@ impl AttemptServices {
     }
 
     /// Stops the attempt's service and cgroup, and waits until they are empty and can no longer be started.
-    pub(crate) async fn stop_all(&self) {
+    pub(crate) async fn stop_all(&self, mode: StopMode) {
         let group = self.group.borrow().clone();
         if let Some(group) = group {
             self.host.stop_cgroup(&group).await;
@@ -218,7 +218,7 @@ impl AttemptServices {
         let Some(name) = self.service_name.borrow().clone() else { return };
         let held = self.host.claimed.borrow().get(&name).cloned().flatten();
         if let Some(held) = held {
-            self.host.stop_service(&name, &held, StopMode::Graceful).await;
+            self.host.stop_service(&name, &held, mode).await;
         }
         self.host.claimed.borrow_mut().remove(&name);
         *self.service_name.borrow_mut() = None;

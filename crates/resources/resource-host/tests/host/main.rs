@@ -6,6 +6,7 @@ mod checkpoints;
 mod containers;
 mod dns_names;
 mod file_limit;
+mod freeze;
 mod health_checks;
 mod hung_mount;
 mod leftovers;

@@ -69,7 +69,7 @@ async fn service_death_sends_released_to_the_peers() {
     }
 }
 
-fn group_bytes(number: u8) -> bytes::Bytes {
+pub fn group_bytes(number: u8) -> bytes::Bytes {
     bytes::Bytes::copy_from_slice(&crate::support::group(number).0.0)
 }
 

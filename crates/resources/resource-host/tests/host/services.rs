@@ -39,7 +39,7 @@ fn pids(node: &Node) -> [i32; 2] {
 }
 
 /// Sets up a node on which the service is online.
-async fn online() -> Option<(Node, FakeSystemd, Host)> {
+pub async fn online() -> Option<(Node, FakeSystemd, Host)> {
     let node = Node::new();
     let systemd = systemd(&node)?;
     let mut host = Host::start_with_systemd(&node, &systemd.address).await;

@@ -257,6 +257,8 @@ pub fn start(number: u8, attempt: u64, type_name: &str, properties: &[(&str, Val
         network_names: None,
         checkpoints: Vec::new(),
         continues: false,
+        freezable: true,
+        is_takeover: false,
     }
 }
 
@@ -316,6 +318,8 @@ pub struct Host {
     /// Descriptions that online resources have sent.
     pub described: Vec<Described>,
     pub ready: bool,
+    pub is_frozen: bool,
+    pub aborted: Vec<Bytes>,
 }
 
 impl Host {
@@ -381,6 +385,8 @@ impl Host {
             controlled: Vec::new(),
             described: Vec::new(),
             ready: false,
+            is_frozen: false,
+            aborted: Vec::new(),
         }
     }
 
@@ -467,6 +473,9 @@ impl Host {
             from_host::Message::Finished(finished) => self.finished = Some(finished),
             from_host::Message::Controlled(response) => self.controlled.push(response),
             from_host::Message::Described(described) => self.described.push(described),
+            from_host::Message::Frozen(_) => self.is_frozen = true,
+            from_host::Message::ThawedAfterMs(_) => self.is_frozen = false,
+            from_host::Message::Aborted(list) => self.aborted.extend(list.attempts.into_iter().map(|id| id.resource)),
             from_host::Message::LeaseCut(cut) => self.cut = Some(BootTime(cut.until_ns)),
         }
     }
@@ -567,6 +576,7 @@ pub fn status(report: &ResourceReport) -> &'static str {
         Status::Progress(_) => "progress",
         Status::Online(_) => "online",
         Status::Offline(_) => "offline",
+        Status::Aborted(_) => "aborted",
         Status::HandedOver(_) => "handed over",
         Status::Failed(true) => "failed, gone",
         Status::Failed(false) => "failed",

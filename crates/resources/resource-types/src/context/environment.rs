@@ -99,6 +99,8 @@ mod tests {
             }),
             checkpoints: Vec::new(),
             continues: false,
+            freezable: false,
+            is_takeover: false,
         };
         let node = NodeIdentity {
             id: NodeId(2),

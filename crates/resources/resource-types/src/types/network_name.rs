@@ -300,6 +300,8 @@ mod tests {
             network_names: None,
             checkpoints: Vec::new(),
             continues: false,
+            freezable: false,
+            is_takeover: false,
         }
     }
 

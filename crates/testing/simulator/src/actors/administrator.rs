@@ -147,6 +147,10 @@ impl World {
             self.clients[client].plan = plan;
             return first.unwrap_or_else(|| self.write_counter(client));
         }
+        if self.oracle.state().config().cluster.freeze_timeout_ms != self.profile.freeze_timeout_s * 1_000 {
+            let changes = vec![dword("FreezeTimeout", self.profile.freeze_timeout_s)];
+            return Command::Cluster(ClusterCommand::SetProperties { scope: PropertyScope::Common, changes });
+        }
         let operation = self.random.weighted(OPERATION_WEIGHTS);
         match operation {
             Operation::Write => self.write_counter(client),
@@ -200,6 +204,10 @@ impl World {
             plan.push_back(Command::Resource(ResourceCommand::AddDependency { resource, provider }));
         }
         plan.push_back(Command::Group(GroupCommand::Online { group: group.clone(), node: None, flags: 0 }));
+        if self.random.chance(50) {
+            let (scope, changes) = (PropertyScope::Common, vec![dword("ResiliencyPeriod", self.random.between(1, 6))]);
+            plan.push_back(Command::Group(GroupCommand::SetProperties { group: group.clone(), scope, changes }));
+        }
         self.clients[client].plan = plan;
         let id = GroupId(self.random.guid());
         Command::Group(GroupCommand::Create { id, name: group, group_type: 9999, owner })
@@ -238,6 +246,7 @@ impl World {
             dword("RestartPeriod", self.random.between(1_000, 20_000)),
             dword("RestartThreshold", self.random.between(0, 3)),
             dword("RetryPeriodOnFailure", self.random.between(20_000, 40_000)),
+            dword("Freezable", u64::from(self.random.chance(90))),
         ];
         let scope = PropertyScope::Common;
         let set = ResourceCommand::SetProperties { resource: name.into(), scope, changes };

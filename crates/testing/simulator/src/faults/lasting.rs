@@ -25,6 +25,8 @@ pub(crate) enum LastingFault {
     /// The whole machine freezes, and later resumes as if no time had passed.
     Frozen,
     PowerOff,
+    /// The whole network or all machines pause.
+    Pause,
 }
 
 impl World {
@@ -45,6 +47,7 @@ impl World {
             (all, LastingFault::CutDatagrams),
             (all, LastingFault::Frozen),
             (all, LastingFault::PowerOff),
+            (self.profile.only_pauses, LastingFault::Pause),
         ];
         kinds.into_iter().filter_map(|(on, kind)| on.then_some(kind)).collect()
     }
@@ -58,7 +61,8 @@ impl World {
         }
         let kinds = self.lasting_kinds();
         let (kind, node) = (self.random.pick(&kinds), self.pick_victim());
-        let length = self.random.between(6_000, 30_000) * MS;
+        let (shortest_ms, longest_ms) = if kind == LastingFault::Pause { (500, 20_000) } else { (6_000, 30_000) };
+        let length = self.random.between(shortest_ms, longest_ms) * MS;
         self.counts.faults += 1;
         self.log(format!("lasting fault: {kind:?} at node {node} for {} ms", length / MS));
         let until = self.now + length;
@@ -73,14 +77,32 @@ impl World {
             LastingFault::CutDatagrams => self.cut_channel(Channel::Datagrams, node, until),
             LastingFault::Frozen => self.freeze(node, until),
             LastingFault::PowerOff => self.lose_power_for(node, length),
+            LastingFault::Pause => self.pause_cluster(until),
             LastingFault::StalledLoop => {
                 self.computer(node).loop_stalled_until = until;
                 self.schedule(until, Event::Thaw { node });
             }
         }
         self.lasting_until = until + PAUSE_MS * MS;
-        let gap = self.random.between(PAUSE_MS, GAP_MS_MAX) * MS;
+        // Two pauses without a lease between them could add up to more than FreezeTimeout.
+        let shortest_gap_ms = if kind == LastingFault::Pause { GAP_MS_MAX / 2 } else { PAUSE_MS };
+        let gap = self.random.between(shortest_gap_ms, GAP_MS_MAX) * MS;
         self.schedule(until + gap, Event::LastingFault);
+    }
+
+    /// Pauses either the whole network or all machines.
+    pub(crate) fn pause_cluster(&mut self, until: u64) {
+        let is_network = self.random.chance(50);
+        for node in Vec::from_iter(self.computers.keys().copied()) {
+            // Switches and hypervisors do not resume all nodes at the same instant.
+            let until = until + self.random.between(0, 100) * MS;
+            if is_network {
+                self.cut_channel(Channel::Datagrams, node, until);
+                self.cut_channel(Channel::Links, node, until);
+            } else {
+                self.freeze(node, until);
+            }
+        }
     }
 
     fn cut_channel(&mut self, channel: Channel, node: NodeId, until: u64) {

@@ -34,6 +34,7 @@ impl World {
     }
 
     fn incarnation_known_to(&self, leader: NodeId, node: NodeId) -> Option<Incarnation> {
-        self.computers[&leader].service.as_ref()?.node.state().active_incarnation(node)
+        let state = self.computers[&leader].service.as_ref()?.node.state();
+        state.active_incarnation(node).or(state.isolated_incarnation(node))
     }
 }

@@ -21,6 +21,7 @@ enum Fault {
     StallService,
     StallHost,
     StallComputer,
+    PauseCluster,
     Isolate,
     Split,
     CutOneLink,
@@ -40,6 +41,7 @@ const FAULT_WEIGHTS: &[(u64, Fault)] = &[
     (9, Fault::StallService),
     (4, Fault::StallHost),
     (8, Fault::StallComputer),
+    (3, Fault::PauseCluster),
     (10, Fault::Isolate),
     (5, Fault::Split),
     (6, Fault::CutOneLink),
@@ -113,6 +115,10 @@ impl World {
             Fault::StallComputer => {
                 let until = self.now + self.stall_time();
                 self.freeze(node, until);
+            }
+            Fault::PauseCluster => {
+                let until = self.now + self.stall_time();
+                self.pause_cluster(until);
             }
             Fault::Isolate => self.cut_sides(&[node]),
             Fault::Split => self.split(),

@@ -27,14 +27,17 @@ impl Invariant for LeaseEndBeforeRemoval {
             }
             // A leader that stalled while a later one was elected can no longer commit its proposals.
             Fact::RemovalProposed { term, .. } if *term < self.latest_term => Ok(()),
+            // Nor does the removal of an earlier generation have any effect (leases 33).
+            Fact::RemovalProposed { node, generation, .. } if *generation < scene.state.generation(*node) => Ok(()),
             Fact::RemovalProposed { by, node, incarnation, .. } => {
                 let context = format!("{} proposes the removal of", name_of(*by));
                 check_no_lease(scene, *node, *incarnation, &context)?;
                 check_nothing_runs(scene, *node, *incarnation, &context)
             }
-            Fact::TookEffect { entry, before, .. } => match &entry.command {
+            Fact::TookEffect { entry, before, after, .. } => match &entry.command {
                 LogCommand::Member(MemberCommand::Down { node, incarnation, .. })
-                    if before.active_incarnation(*node) == Some(*incarnation) =>
+                    if before.active_incarnation(*node) == Some(*incarnation)
+                        && after.active_incarnation(*node).is_none() =>
                 {
                     self.removed.insert(*incarnation);
                     check_no_lease(scene, *node, *incarnation, "the removal takes effect of")?;
@@ -44,6 +47,12 @@ impl Invariant for LeaseEndBeforeRemoval {
                     if before.active_incarnation(*node) == Some(*incarnation) =>
                 {
                     check_nothing_runs(scene, *node, *incarnation, "a last word takes effect of")
+                }
+                LogCommand::Member(MemberCommand::Rejoin(rejoin))
+                    if after.active_incarnation(rejoin.node) == Some(rejoin.incarnation) =>
+                {
+                    self.removed.remove(&rejoin.incarnation);
+                    Ok(())
                 }
                 // A late duplicate of a join readmits the incarnation under a later leader. It holds no lease and runs
                 // nothing.

@@ -23,6 +23,7 @@ mod persistent_state;
 mod queues;
 mod recovery_wait;
 mod restarted_in_time;
+mod thaw_only_as_owner;
 mod thresholds;
 mod witness_advances;
 mod witness_failover;
@@ -72,6 +73,7 @@ impl Invariants {
             Box::new(lease_end_before_removal::LeaseEndBeforeRemoval::default()),
             Box::new(lease_from_sending::LeaseFromSending::default()),
             Box::new(owner_by_release::OwnerByRelease),
+            Box::new(thaw_only_as_owner::ThawOnlyAsOwner),
             Box::new(dependents::Dependents),
             Box::new(anti_affinity::AntiAffinity::default()),
             Box::new(persistent_state::PersistentState::default()),

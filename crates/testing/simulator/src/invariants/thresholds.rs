@@ -7,7 +7,7 @@
 use super::{Invariant, InvariantError};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
-use cluster_state::command::{Command, GroupCommand, LogCommand, MemberCommand, ResourceCommand};
+use cluster_state::command::{Command, GroupCommand, LogCommand, MemberCommand, ReportStatus, ResourceCommand};
 use cluster_state::runtime::resources::recovery;
 use cluster_state::runtime::{MoveCause, Recovery};
 use model::{ClusterTime, GroupId, ResourceId, ResourceState};
@@ -36,7 +36,7 @@ impl Invariant for Thresholds {
             )
         );
         self.count_failovers(*index, requested, before, after)?;
-        self.count_restarts(*index, requested, before, after)
+        self.count_restarts(*index, &entry.command, requested, before, after)
     }
 }
 
@@ -44,6 +44,7 @@ impl Thresholds {
     fn count_restarts(
         &mut self,
         index: u64,
+        command: &LogCommand,
         requested: bool,
         before: &State,
         after: &State,
@@ -58,7 +59,7 @@ impl Thresholds {
             if matches!(old.recovery, Recovery::RetryAt(_)) && new.recovery == Recovery::Free {
                 self.restarts.remove(&id);
             }
-            if !restarts_in_place(before, after, config.group, id) {
+            if !restarts_in_place(before, after, config.group, id) || reports_abort(command, id) {
                 continue;
             }
             let period_ms = u64::from(config.restart_period_ms);
@@ -119,6 +120,12 @@ impl Thresholds {
         self.failovers.retain(|id, _| after.config().groups.contains_key(id));
         Ok(())
     }
+}
+
+/// A restart after an abort counts towards no limit (policies 13.13).
+fn reports_abort(command: &LogCommand, id: ResourceId) -> bool {
+    let LogCommand::Reports(batch) = command else { return false };
+    batch.reports.iter().any(|report| report.resource == id && report.status == ReportStatus::Aborted)
 }
 
 fn owner_changed(before: &State, after: &State, group: GroupId) -> bool {

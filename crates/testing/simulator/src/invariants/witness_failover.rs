@@ -83,9 +83,11 @@ impl Failover {
 
     fn check(&mut self, scene: &Scene<'_>) -> Result<(), InvariantError> {
         let (kind, waited_ms) = (self.kind, (scene.now - self.since) / MS);
-        if let Some((node, _)) =
-            self.survivor.filter(|(node, service_id)| scene.computers[node].service_id() != *service_id)
-        {
+        let has_lost_lease = |(node, service_id): &(NodeId, ServiceId)| {
+            let computer = &scene.computers[node];
+            computer.service_id() != *service_id || computer.hosts.values().any(|host| host.freeze.is_frozen())
+        };
+        if let Some((node, _)) = self.survivor.filter(has_lost_lease) {
             return Err(InvariantError(format!(
                 "{} has lost its lease {waited_ms} ms after {kind:?} of the other",
                 name_of(node)
@@ -124,6 +126,7 @@ fn is_settled(scene: &Scene<'_>) -> bool {
                 let is_member = scene.state.active_incarnation(computer.node) == Some(service.incarnation);
                 let has_caught_up = || service.node.state().quarantine_of(computer.node).is_some();
                 (is_member || scene.state.quarantine_of(computer.node).is_some() && has_caught_up())
+                    && !service.node.is_frozen()
                     && voters.len() == 3
                     && voters.iter().any(is_free)
             })

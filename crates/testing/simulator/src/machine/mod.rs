@@ -4,4 +4,5 @@ pub(crate) mod application;
 pub(crate) mod clock;
 pub(crate) mod computer;
 pub(crate) mod disk;
+pub(crate) mod freeze;
 pub(crate) mod resource_host;

@@ -5,11 +5,14 @@
 use crate::actors::administrator::SHORTEST_LEASE_MS;
 use crate::event::{Datagram, Event, HostEvent, HostNumber, ServiceEvent, ServiceId};
 use crate::machine::clock::{MS, US};
+use crate::machine::freeze::Freeze;
 use crate::world::World;
 use cluster_state::command::{ReportAges, ReportStatus, ResourceReport};
 use membership::output::PathPolicy;
 use membership::timing::release_ms;
-use model::release::{HOST_GRACE_MS, HOST_KILL_DELAY_MS, RELEASE_RESEND_INTERVAL_MS, RELEASE_RESEND_TIMEOUT_MS};
+use model::release::{
+    FREEZE_CONFIRM_TIMEOUT_MS, HOST_GRACE_MS, HOST_KILL_DELAY_MS, RELEASE_RESEND_INTERVAL_MS, RELEASE_RESEND_TIMEOUT_MS,
+};
 use model::{Attempt, BootTime, Epoch, GroupId, Incarnation, NodeId, ReleaseCause, Released, ResourceId};
 use node::{HostCommand, Input};
 use std::collections::BTreeMap;
@@ -19,6 +22,7 @@ pub(crate) struct Host {
     /// The service to which the host is connected.
     pub service_id: ServiceId,
     pub phase: Phase,
+    pub freeze: Freeze,
     /// Expiry of the host's copy of the lease. It starts nothing before its first lease.
     pub until: Option<BootTime>,
     /// Renewals that the host has not read yet.
@@ -33,7 +37,7 @@ pub(crate) struct Host {
     starts: u64,
     repeat_until: u64,
     service_busy_until: u64,
-    /// The machine was frozen past the expiry of the lease. Its applications count as frozen until they are killed
+    /// The machine was frozen past the expiry of the lease. Its applications count as frozen until the host acts
     /// (leases C6).
     pub thawed_late: bool,
     /// Earliest time at which the host could know that its lease had expired: when its machine resumed, or its lease
@@ -59,6 +63,7 @@ pub(crate) struct AttemptRecord {
     pub epoch: Epoch,
     pub attempt: Attempt,
     pub order: u64,
+    pub freezable: bool,
     pub process: Option<Process>,
     sequence: u64,
     last: Option<ReportStatus>,
@@ -66,7 +71,7 @@ pub(crate) struct AttemptRecord {
 
 impl AttemptRecord {
     pub(crate) fn new(group: GroupId, epoch: Epoch, attempt: Attempt, order: u64) -> AttemptRecord {
-        AttemptRecord { group, epoch, attempt, order, process: None, sequence: 0, last: None }
+        AttemptRecord { group, epoch, attempt, order, freezable: true, process: None, sequence: 0, last: None }
     }
 }
 
@@ -96,6 +101,7 @@ impl Host {
             incarnation,
             service_id,
             phase: Phase::Serving,
+            freeze: Freeze::default(),
             until: None,
             pipe: Vec::new(),
             stalled_until: 0,
@@ -120,9 +126,24 @@ impl Host {
         self.records.iter().filter(|(_, record)| record.process.is_some())
     }
 
-    /// Returns all running applications, including those that the host has lost track of.
+    /// Returns all applications that are not frozen, including those that the host has lost track of.
     pub(crate) fn alive(&self) -> impl Iterator<Item = (&ResourceId, &AttemptRecord)> {
-        self.running().chain(self.forgotten.iter().map(|(id, record)| (id, record)))
+        self.running()
+            .chain(self.forgotten.iter().map(|(id, record)| (id, record)))
+            .filter(|_| !self.freeze.is_frozen())
+    }
+
+    /// Returns the time at which the host has to freeze or, if it has done so, to release.
+    fn next_deadline(&self) -> Option<BootTime> {
+        Some(self.until?.plus_ms(if self.freeze.by_host { self.freeze.timeout_ms } else { 0 }))
+    }
+
+    /// Returns the time from which the guard of this stalled host kills instead of freezing.
+    fn kill_deadline(&self) -> Option<BootTime> {
+        let limit =
+            self.until?.plus_ms(if matches!(self.phase, Phase::Releasing(_)) { 0 } else { self.freeze.timeout_ms });
+        let unconfirmed_since = self.freeze.by_guard_at.filter(|_| !self.freeze.by_host);
+        Some(unconfirmed_since.map_or(limit, |since| limit.min(since.plus_ms(FREEZE_CONFIRM_TIMEOUT_MS))))
     }
 
     /// Reads renewals from the pipe. They never revive an expired lease or shorten a valid one.
@@ -182,9 +203,9 @@ impl World {
         }
     }
 
-    fn schedule_lease_timer(&mut self, node: NodeId, host: HostNumber) {
+    pub(crate) fn schedule_lease_timer(&mut self, node: NodeId, host: HostNumber) {
         let computer = &self.computers[&node];
-        let Some(until) = computer.hosts.get(&host).and_then(|host| host.until) else { return };
+        let Some(until) = computer.hosts.get(&host).and_then(Host::next_deadline) else { return };
         let at = computer.clock.real(until).max(self.now + 1);
         self.schedule(at, Event::Host { node, host, what: HostEvent::LeaseTimer });
     }
@@ -203,13 +224,20 @@ impl World {
         if host.read_renewals(boot) {
             self.schedule_lease_timer(node, number);
         }
+        if !matches!(what, HostEvent::Guard { .. } | HostEvent::GuardDone) {
+            self.enforce_lease(node, number);
+        }
+        let Some(host) = self.host(node, number) else { return };
+        let is_for_monitor = match &what {
+            HostEvent::Command(command) => !matches!(command, HostCommand::Freeze(_) | HostCommand::ChangeGroup { .. }),
+            other => matches!(other, HostEvent::Process { .. }),
+        };
         match what {
-            HostEvent::Ready => {
-                self.send_to_service(node, number, ServiceEvent::Input(Input::Host(node::HostEvent::Ready)))
-            }
+            _ if is_for_monitor && host.freeze.by_host => host.freeze.suspended.push(what),
+            HostEvent::Finish if host.freeze.by_host => self.start_release(node, number, ReleaseCause::Stopped),
+            HostEvent::Ready => self.notify_agent(node, number, node::HostEvent::Ready),
             HostEvent::Command(command) => self.handle_command(node, number, command),
             HostEvent::CutLease(until) => {
-                let Some(host) = self.host(node, number) else { return };
                 if host.until.is_some_and(|known| until < known && boot < known) {
                     host.until = Some(until);
                     host.expiry_knowable_at = boot;
@@ -219,12 +247,7 @@ impl World {
             }
             HostEvent::Finish => self.finish_host(node, number),
             HostEvent::ServiceGone => self.start_release(node, number, ReleaseCause::ServiceDied),
-            HostEvent::LeaseTimer => {
-                let ended = self.host(node, number).is_some_and(|host| host.until.is_some_and(|until| until <= boot));
-                if ended && !self.canary.host_ignores_lease() {
-                    self.start_release(node, number, ReleaseCause::LeaseEnded);
-                }
-            }
+            HostEvent::LeaseTimer => {}
             HostEvent::Process { resource, attempt, generation, step } => {
                 self.handle_process(node, number, resource, attempt, generation, step);
             }
@@ -253,6 +276,7 @@ impl World {
             }
             HostCommand::Stop { resource, attempt } => self.stop_process(node, number, resource, attempt, false),
             HostCommand::Terminate { resource, attempt } => self.stop_process(node, number, resource, attempt, true),
+            HostCommand::Freeze(command) => self.handle_freeze_command(node, number, command),
             // Simulated processes have no health checks.
             HostCommand::Maintain { .. } => {}
             HostCommand::ChangeGroup { group, epoch, .. } => {
@@ -273,7 +297,10 @@ impl World {
         let process =
             may_start.then_some(Process { stage: ProcessStage::Starting, ended: None, hangs: false, generation: 0 });
         let (group, epoch, order) = (spec.group, spec.epoch, host.starts);
-        host.records.insert(resource, AttemptRecord { process, ..AttemptRecord::new(group, epoch, attempt, order) });
+        host.records.insert(
+            resource,
+            AttemptRecord { process, freezable: spec.freezable, ..AttemptRecord::new(group, epoch, attempt, order) },
+        );
         if !may_start {
             return self.report(node, number, resource, ReportStatus::Failed { gone: true });
         }
@@ -331,11 +358,11 @@ impl World {
         let message = String::new();
         let ages = ReportAges::default();
         let report = ResourceReport { resource, epoch, attempt, sequence, status, code: 0, message, ages, file: None };
-        self.send_to_service(node, number, ServiceEvent::Input(Input::Host(node::HostEvent::Report(report))));
+        self.notify_agent(node, number, node::HostEvent::Report(report));
     }
 
     /// Sends an event to the host's service, in order. It is lost if the service is gone.
-    fn send_to_service(&mut self, node: NodeId, number: HostNumber, what: ServiceEvent) {
+    pub(crate) fn send_to_service(&mut self, node: NodeId, number: HostNumber, what: ServiceEvent) {
         let at = self.now + self.random.between(10 * US, 200 * US);
         let Some(host) = self.host(node, number) else { return };
         host.service_busy_until = at.max(host.service_busy_until + 1);
@@ -481,11 +508,17 @@ impl World {
         let (now, boot) = (self.now, self.computers[&node].boot(self.now));
         let Some(host) = self.host(node, number) else { return };
         let timeout_ms = if kill_host { HOST_KILL_DELAY_MS } else { HOST_GRACE_MS };
-        let due = host.until.map(|until| until.plus_ms(timeout_ms));
         // The guard also acts on a host that stalls while it is releasing.
         let is_done = matches!(host.phase, Phase::Finished(_) | Phase::Dead);
-        if now >= host.stalled_until || is_done || due.is_none() {
+        if now >= host.stalled_until || is_done || host.until.is_none() {
             return;
+        }
+        let mut due = host.until.map(|until| until.plus_ms(HOST_GRACE_MS));
+        if due <= Some(boot) {
+            if host.kill_deadline() > host.until {
+                host.freeze.by_guard_at.get_or_insert(boot);
+            }
+            due = host.kill_deadline().map(|deadline| deadline.plus_ms(timeout_ms));
         }
         if let Some(due) = due.filter(|due| boot < *due) {
             let later = self.computers[&node].clock.real(due).max(now + 1);
@@ -500,6 +533,8 @@ impl World {
         self.log(format!("node {node}: the guard ends what host {number} runs"));
         if let Some(host) = self.host(node, number) {
             host.kill_all();
+            // The real host would find them dead after a thaw. This one releases.
+            host.freeze.timeout_ms = 0;
         }
     }
 }

@@ -27,6 +27,12 @@ impl World {
         };
         if let Some(mut members) = members {
             members.uses_relays = self.profile.beats;
+            if self.canary == Canary::GrantToIsolatedNode {
+                for member in &mut members.members {
+                    member.active = member.active.or(self.oracle.state().isolated_incarnation(member.node));
+                }
+                members.isolated = None;
+            }
             if let Some(service) = self.service(node) {
                 service.hand_over.members = members.clone();
                 service.tick_ms = node::timing::tick_ms(members.lease_ms);
@@ -146,14 +152,15 @@ impl World {
                 self.log(format!("node {node}: {incarnation} has ended"));
                 self.send_to_event_loop(node, Input::LeaseEnded);
             }
-            Output::ProposeDown { term, node: silent, incarnation, restarted } => {
+            Output::ProposeDown { term, node: silent, incarnation, generation, restarted, early } => {
                 self.log(format!("node {node} proposes the removal of node {silent} {incarnation} (term {term})"));
-                self.observe(&Fact::RemovalProposed { by: node, term, node: silent, incarnation });
+                self.observe(&Fact::RemovalProposed { by: node, term, node: silent, incarnation, generation });
                 self.send_to_event_loop(
                     node,
-                    Input::ProposeDown { silent_ms: 0, term, node: silent, incarnation, restarted },
+                    Input::ProposeDown { silent_ms: 0, term, node: silent, incarnation, generation, restarted, early },
                 );
             }
+            Output::ProbeAnswered => self.send_to_event_loop(node, Input::ProbeAnswered),
             Output::Unresponsive(voters) => self.send_to_event_loop(node, Input::Unresponsive(voters)),
             Output::ProposeReleased(released) => self.send_to_event_loop(node, Input::ProposeReleased(released)),
         }

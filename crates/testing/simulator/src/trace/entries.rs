@@ -22,6 +22,10 @@ impl World {
         {
             self.counts.removals += 1;
         }
+        if let LogCommand::Member(MemberCommand::Rejoin(rejoin)) = &entry.command {
+            self.counts.rejoins +=
+                u64::from(before.active_incarnation(rejoin.node) != after.active_incarnation(rejoin.node));
+        }
         let events = after.events_after(before.to_image().next_event - 1, 20);
         if events.is_empty() {
             return;

@@ -310,3 +310,23 @@ fn successor_forgetting_attempts_is_caught() {
 fn second_service_process_is_caught() {
     assert_caught_within(HAND_OVER_CHAOS_MS, Canary::SecondProcess);
 }
+
+#[test]
+fn thaw_without_lease_is_caught() {
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::ThawWithoutLease);
+}
+
+#[test]
+fn thaw_of_a_moved_group_is_caught() {
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::ThawLostAttempts);
+}
+
+#[test]
+fn grant_to_isolated_node_is_caught() {
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::GrantToIsolatedNode);
+}
+
+#[test]
+fn removal_right_after_a_pause_is_caught() {
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::SkipGracePeriod);
+}

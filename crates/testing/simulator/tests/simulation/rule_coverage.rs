@@ -34,6 +34,8 @@ const COVERED_BY_TESTS: &[(&str, u32, &str, &str)] = &[
         "next_incarnation_kills_a_leftover_service",
     ),
     ("leases", 25, "crates/linux/block-device/src/reservation/tests.rs", "paused_claimant_never_blocks_next_owner"),
+    ("leases", 28, "crates/resources/resource-host/tests/host/freeze.rs", "group_that_needs_terminate_is_aborted"),
+    ("leases", 30, "crates/core/membership/tests/rules/pauses.rs", "expired_node_renews_only_after_an_answer"),
     ("witness", 4, "crates/core/consensus/src/witness/proxy/tests.rs", "returned_vote_records_acknowledged_log_end"),
     ("witness", 4, "crates/core/node/src/quorum/witness_leases.rs", "vote_is_returned_when_no_lease_depends_on_it"),
     (
@@ -47,7 +49,7 @@ const COVERED_BY_TESTS: &[(&str, u32, &str, &str)] = &[
 ];
 
 const PAGES: [(&str, &str, usize); 2] =
-    [("leases", "docs/decisions/0002-leases.md", 26), ("witness", "docs/decisions/0015-witness.md", 12)];
+    [("leases", "docs/decisions/0002-leases.md", 33), ("witness", "docs/decisions/0015-witness.md", 12)];
 
 fn read(path: &str) -> String {
     let root: PathBuf = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");

@@ -48,6 +48,7 @@ fn check_seeds(seeds: u64) {
     // A set of seeds in which nothing happens would prove nothing.
     assert!(counts.faults > 10 * seeds && counts.starts > 10 * seeds, "{counts:?}");
     assert!(counts.refused_starts > seeds / 60, "{counts:?}");
+    assert!(counts.thaws > seeds / 2 && counts.aborts > 0 && counts.rejoins > 0, "{counts:?}");
     assert!(counts.hand_overs > seeds / 4, "{counts:?}");
     assert!(counts.removals > seeds && counts.moves > 2 * seeds && counts.reads > 2 * seeds, "{counts:?}");
 }
@@ -64,6 +65,12 @@ fn loss_of_redundant_components_is_harmless() {
 fn one_node_and_witness_survive_the_other_node() {
     let counts = run(QUIET_SEEDS, 2 * simulator::run::CHAOS_MS, &[Rare::WitnessFailover]);
     assert!(counts.removals > QUIET_SEEDS, "{counts:?}");
+}
+
+#[test]
+fn pauses_end_no_incarnation() {
+    let counts = run(QUIET_SEEDS, simulator::run::CHAOS_MS, &[Rare::Pauses]);
+    assert!(counts.thaws > 3 * QUIET_SEEDS && counts.removals == 0, "{counts:?}");
 }
 
 #[test]

@@ -4,7 +4,7 @@
 pub struct ToHost {
     #[prost(
         oneof = "to_host::Message",
-        tags = "1, 2, 3, 4, 5, 6, 240, 410, 730, 420, 720, 850"
+        tags = "1, 2, 3, 4, 5, 6, 240, 410, 730, 420, 720, 850, 860, 861, 862, 863"
     )]
     pub message: ::core::option::Option<to_host::Message>,
 }
@@ -37,12 +37,28 @@ pub mod to_host {
         NameServer(super::NameServer),
         #[prost(message, tag = "850")]
         Receive(super::Receive),
+        /// Older hosts do not know the following messages, and release everything when the lease expires.
+        /// How long resources stay frozen after the lease has expired. With 0, the initial value, the host releases at once.
+        #[prost(uint64, tag = "860")]
+        FreezeTimeoutMs(u64),
+        /// Acknowledges `frozen`, which shows that the service does not hang.
+        #[prost(message, tag = "861")]
+        StayFrozen(::proto::log::Nothing),
+        /// Kills and terminates attempts without thawing them. Answered by `aborted`.
+        #[prost(message, tag = "862")]
+        Abort(super::Attempts),
+        /// Thaws everything, under a lease that ends at this time. Answered by `thawed_after_ms`, unless that has passed.
+        #[prost(uint64, tag = "863")]
+        ThawUntilNs(u64),
     }
 }
 /// Host to service. The first message is Ready.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct FromHost {
-    #[prost(oneof = "from_host::Message", tags = "1, 2, 3, 4, 410, 730, 720")]
+    #[prost(
+        oneof = "from_host::Message",
+        tags = "1, 2, 3, 4, 410, 730, 720, 860, 861, 862"
+    )]
     pub message: ::core::option::Option<from_host::Message>,
 }
 /// Nested message and enum types in `FromHost`.
@@ -63,7 +79,27 @@ pub mod from_host {
         Controlled(super::Controlled),
         #[prost(message, tag = "720")]
         Described(super::Described),
+        /// The lease has expired, and renewals have no effect until the service orders a thaw.
+        #[prost(message, tag = "860")]
+        Frozen(::proto::log::Nothing),
+        /// Nothing is left of these attempts. No other report follows for them.
+        #[prost(message, tag = "861")]
+        Aborted(super::Attempts),
+        #[prost(uint64, tag = "862")]
+        ThawedAfterMs(u64),
     }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Attempts {
+    #[prost(message, repeated, tag = "1")]
+    pub attempts: ::prost::alloc::vec::Vec<AttemptId>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AttemptId {
+    #[prost(bytes = "bytes", tag = "1")]
+    pub resource: ::prost::bytes::Bytes,
+    #[prost(uint64, tag = "2")]
+    pub attempt: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Hello {
@@ -146,6 +182,12 @@ pub struct Start {
     /// The state of the previous attempt was received from another node, and this attempt continues it.
     #[prost(bool, tag = "850")]
     pub continues: bool,
+    /// The attempt may be frozen instead of killed when the lease expires.
+    #[prost(bool, tag = "860")]
+    pub freezable: bool,
+    /// The group was online on another node a moment ago.
+    #[prost(bool, tag = "861")]
+    pub is_takeover: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Checkpoint {

@@ -2,14 +2,15 @@
 
 use super::adapters::{adapters_from_wire, adapters_to_wire};
 use super::version_from_wire;
-use cluster_state::command::{Description, Digest, DownCause, LogCommand, MemberCommand, NewNode};
+use cluster_state::command::{Description, Digest, DownCause, LogCommand, MemberCommand, NewNode, Rejoin, Thawed};
 use model::{Attempt, Epoch, GroupId, Incarnation, NetInterfaceId, NodeId, ReleaseCause, ResourceId, VersionRange};
 use proto::command::{value_from_wire, value_to_wire};
 use proto::error::{decode_all, decode_guid, encode_guid, required};
 use proto::{DecodeError, log as wire};
 use wire::node_command::{
     Adapters, Command as Wire, Compare, Described, Digest as WireDigest, Down, HandOver, HandedOver, Join,
-    MemoryCopied, MissingVolumes, RanBeside, Released, Stopping, SwitchedOff, Unreached,
+    MemoryCopied, MissingVolumes, RanBeside, Rejoin as WireRejoin, Released, Stopping, SwitchedOff,
+    Thawed as WireThawed, Unreached,
 };
 
 pub fn new_node_to_wire(node: &NewNode) -> wire::NewNode {
@@ -44,9 +45,9 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
             ignore_persistent_state: *ignore_persistent_state,
             lost_lease: *lost_lease,
         }),
-        MemberCommand::Down { node, incarnation, cause, silent_ms } => {
-            let cause = down_cause_to_wire(*cause) as i32;
-            Wire::Down(Down { node: node.0, incarnation: incarnation.0, cause, silent_ms: *silent_ms })
+        &MemberCommand::Down { node, incarnation, generation, cause, silent_ms } => {
+            let cause = down_cause_to_wire(cause) as i32;
+            Wire::Down(Down { node: node.0, incarnation: incarnation.0, generation, cause, silent_ms })
         }
         MemberCommand::Released { node, incarnation, cause, groups } => {
             Wire::Released(released_to_wire(*node, *incarnation, *cause, groups))
@@ -75,20 +76,24 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
         MemberCommand::HandedOver { node, incarnation, number, version, versions } => {
             Wire::HandedOver(handed_over_to_wire(*node, *incarnation, *number, version, *versions))
         }
-        MemberCommand::Stopping { node, incarnation } => {
-            Wire::Stopping(Stopping { node: node.0, incarnation: incarnation.0 })
-        }
+        MemberCommand::Stopping { node, incarnation } => Wire::Stopping(stopping_to_wire(*node, *incarnation)),
         MemberCommand::MemoryCopied { node, incarnation, resource, attempt, problem } => {
             Wire::MemoryCopied(memory_copied_to_wire(*node, *incarnation, *resource, *attempt, problem))
         }
         MemberCommand::Evict { node } => Wire::Evict(node.clone()),
         MemberCommand::WitnessLatency { ms } => Wire::WitnessLatencyMs(*ms),
+        MemberCommand::Rejoin(rejoin) => Wire::Rejoin(rejoin_to_wire(rejoin)),
+        MemberCommand::Thawed(thawed) => Wire::Thawed(thawed_to_wire(*thawed)),
         MemberCommand::Compare => Wire::Compare(Compare {}),
         MemberCommand::Digest { node, incarnation, index, digest } => {
             Wire::Digest(digest_to_wire(*node, *incarnation, *index, digest))
         }
     };
     wire::NodeCommand { command: Some(command) }
+}
+
+fn stopping_to_wire(node: NodeId, incarnation: Incarnation) -> Stopping {
+    Stopping { node: node.0, incarnation: incarnation.0 }
 }
 
 fn unreached_to_wire(node: NodeId, incarnation: Incarnation, interfaces: &[NetInterfaceId]) -> Unreached {
@@ -128,20 +133,9 @@ fn released_to_wire(
 pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, DecodeError> {
     Ok(LogCommand::Member(match required(command.command, "node.command")? {
         Wire::Add(node) => MemberCommand::Add(new_node_from_wire(node)?),
-        Wire::Join(join) => MemberCommand::Join {
-            node: NodeId(join.node),
-            incarnation: Incarnation(join.incarnation),
-            release_key: join.release_key,
-            version: join.version,
-            pid: join.pid,
-            versions: VersionRange {
-                lowest: version_from_wire(join.lowest_version),
-                highest: version_from_wire(join.highest_version),
-            },
-            ignore_persistent_state: join.ignore_persistent_state,
-            lost_lease: join.lost_lease,
-        },
-        Wire::Down(Down { node, incarnation, cause, silent_ms }) => MemberCommand::Down {
+        Wire::Join(join) => join_from_wire(join),
+        Wire::Down(Down { node, incarnation, generation, cause, silent_ms }) => MemberCommand::Down {
+            generation,
             silent_ms,
             node: NodeId(node),
             incarnation: Incarnation(incarnation),
@@ -190,10 +184,45 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, Decode
         Wire::MissingVolumes(report) => missing_volumes_from_wire(report)?,
         Wire::Evict(node) => MemberCommand::Evict { node },
         Wire::WitnessLatencyMs(ms) => MemberCommand::WitnessLatency { ms },
+        Wire::Rejoin(rejoin) => MemberCommand::Rejoin(rejoin_from_wire(rejoin)),
+        Wire::Thawed(thawed) => MemberCommand::Thawed(thawed_from_wire(thawed)),
         Wire::Compare(Compare {}) => MemberCommand::Compare,
         Wire::Digest(report) => digest_from_wire(report),
         request => return client_command_from_wire(request),
     }))
+}
+
+fn join_from_wire(join: Join) -> MemberCommand {
+    MemberCommand::Join {
+        node: NodeId(join.node),
+        incarnation: Incarnation(join.incarnation),
+        release_key: join.release_key,
+        version: join.version,
+        pid: join.pid,
+        versions: VersionRange {
+            lowest: version_from_wire(join.lowest_version),
+            highest: version_from_wire(join.highest_version),
+        },
+        ignore_persistent_state: join.ignore_persistent_state,
+        lost_lease: join.lost_lease,
+    }
+}
+
+fn rejoin_to_wire(rejoin: &Rejoin) -> WireRejoin {
+    let Rejoin { node, incarnation, generation, version, pid } = rejoin.clone();
+    WireRejoin { node: node.0, incarnation: incarnation.0, generation, version, pid }
+}
+
+fn rejoin_from_wire(WireRejoin { node, incarnation, generation, version, pid }: WireRejoin) -> Rejoin {
+    Rejoin { node: NodeId(node), incarnation: Incarnation(incarnation), generation, version, pid }
+}
+
+fn thawed_to_wire(Thawed { node, incarnation, number, frozen_ms }: Thawed) -> WireThawed {
+    WireThawed { node: node.0, incarnation: incarnation.0, number, frozen_ms }
+}
+
+fn thawed_from_wire(WireThawed { node, incarnation, number, frozen_ms }: WireThawed) -> Thawed {
+    Thawed { node: NodeId(node), incarnation: Incarnation(incarnation), number, frozen_ms }
 }
 
 pub(crate) fn missing_to_wire<'a>(
@@ -300,12 +329,14 @@ fn down_cause_to_wire(cause: DownCause) -> wire::DownCause {
     match cause {
         DownCause::LeaseExpired => wire::DownCause::LeaseExpired,
         DownCause::Restarted => wire::DownCause::Restarted,
+        DownCause::GatesClosed => wire::DownCause::GatesClosed,
     }
 }
 
 fn down_cause_from_wire(cause: i32) -> Result<DownCause, DecodeError> {
     match wire::DownCause::try_from(cause) {
         Ok(wire::DownCause::LeaseExpired) => Ok(DownCause::LeaseExpired),
+        Ok(wire::DownCause::GatesClosed) => Ok(DownCause::GatesClosed),
         Ok(wire::DownCause::Restarted) => Ok(DownCause::Restarted),
         Ok(wire::DownCause::Unspecified) | Err(_) => Err(DecodeError::Missing("down.cause")),
     }

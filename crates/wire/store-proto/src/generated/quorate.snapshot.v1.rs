@@ -157,6 +157,32 @@ pub struct Node {
     pub unreached: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
     #[prost(message, repeated, tag = "774")]
     pub missing_volumes: ::prost::alloc::vec::Vec<::proto::log::MissingVolume>,
+    /// From functional level 3 on.
+    #[prost(message, optional, tag = "860")]
+    pub removed: ::core::option::Option<RemovedIncarnation>,
+    #[prost(uint64, tag = "861")]
+    pub generation: u64,
+    #[prost(uint64, tag = "862")]
+    pub survived_pauses: u64,
+}
+/// An incarnation that was removed for its silence, and may still have frozen resources.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RemovedIncarnation {
+    #[prost(uint64, tag = "1")]
+    pub incarnation: u64,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub release_key: ::prost::bytes::Bytes,
+    #[prost(message, repeated, tag = "3")]
+    pub waiting: ::prost::alloc::vec::Vec<WaitingGroup>,
+}
+/// A group that waits for its isolated owner.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WaitingGroup {
+    /// GUID.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub group: ::prost::bytes::Bytes,
+    #[prost(uint64, tag = "2")]
+    pub until_ms: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Adapters {

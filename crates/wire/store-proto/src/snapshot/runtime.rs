@@ -6,7 +6,8 @@ use super::message::{message_from_wire, message_to_wire};
 use super::{cluster_start, moves, wire};
 use crate::command::{adapters_from_wire, adapters_to_wire, missing_from_wire, missing_to_wire};
 use cluster_state::runtime::{
-    Durations, GroupRuntime, HandOverLease, Hold, LastMove, LeftoverWait, NodeRuntime, Recovery, ResourceRuntime,
+    Durations, GroupRuntime, HandOverLease, Hold, LastMove, LeftoverWait, NodeRuntime, Recovery, RemovedIncarnation,
+    ResourceRuntime,
 };
 use model::{
     Attempt, ClusterTime, Epoch, GroupId, GroupState, Incarnation, NetInterfaceId, NodeId, NodeState, ResourceId,
@@ -39,6 +40,9 @@ pub(super) fn node_to_wire(id: NodeId, node: &NodeRuntime) -> wire::Node {
         adapters: node.adapters.as_deref().map(|adapters| wire::Adapters { adapters: adapters_to_wire(adapters) }),
         unreached: node.unreachable_interfaces.iter().map(|interface| encode_guid(interface.0)).collect(),
         missing_volumes: missing_to_wire(node.missing_volumes.iter()),
+        removed: node.removed.as_ref().map(removed_to_wire),
+        generation: node.generation,
+        survived_pauses: node.survived_pauses,
     }
 }
 
@@ -69,8 +73,34 @@ pub(super) fn node_from_wire(node: wire::Node) -> Result<(NodeId, NodeRuntime), 
         .into_iter()
         .collect(),
         missing_volumes: missing_from_wire(node.missing_volumes)?.into_iter().collect(),
+        removed: node.removed.map(removed_from_wire).transpose()?,
+        generation: node.generation,
+        survived_pauses: node.survived_pauses,
     };
     Ok((NodeId(node.id), runtime))
+}
+
+fn removed_to_wire(removed: &RemovedIncarnation) -> wire::RemovedIncarnation {
+    let waiting = removed
+        .waiting
+        .iter()
+        .map(|(group, until)| wire::WaitingGroup { group: encode_guid(group.0), until_ms: until.0 });
+    wire::RemovedIncarnation {
+        incarnation: removed.incarnation.0,
+        release_key: removed.release_key.clone(),
+        waiting: waiting.collect(),
+    }
+}
+
+fn removed_from_wire(removed: wire::RemovedIncarnation) -> Result<RemovedIncarnation, DecodeError> {
+    let waiting = decode_all(removed.waiting, |wait| {
+        Ok((GroupId(decode_guid(&wait.group, "waiting.group")?), ClusterTime(wait.until_ms)))
+    })?;
+    Ok(RemovedIncarnation {
+        incarnation: Incarnation(removed.incarnation),
+        release_key: removed.release_key,
+        waiting: waiting.into_iter().collect(),
+    })
 }
 
 pub(super) fn group_to_wire(id: GroupId, group: &GroupRuntime) -> wire::Group {

@@ -111,6 +111,13 @@ fn add_nodes(runtime: &mut Runtime) {
         avoid_placement: true,
         stopping: true,
         shut_down: true,
+        removed: Some(cluster_state::runtime::RemovedIncarnation {
+            incarnation: Incarnation(8),
+            release_key: vec![3; 32].into(),
+            waiting: [(GroupId(Guid([4; 16])), ClusterTime(12_000))].into(),
+        }),
+        generation: 2,
+        survived_pauses: 5,
         unclean_exits: [ClusterTime(1), ClusterTime(2)].into_iter().collect(),
         quarantine: Some(Quarantine::Until(ClusterTime(3))),
         adapters: Some(vec![adapter()]),

@@ -15,7 +15,8 @@ use model::{Refused, ResourceId, ResourceState, Value, Version, Win32Code, messa
 use resource_schema::ocf::{AgentName, RELOADABLE, can_reload};
 
 /// Common resource properties that the host reads when an attempt starts. A change takes effect at the next start.
-const READ_AT_START: &[&str] = &["LooksAlivePollInterval", "IsAlivePollInterval", "DeadlockTimeout", "SeparateMonitor"];
+const READ_AT_START: &[&str] =
+    &["LooksAlivePollInterval", "IsAlivePollInterval", "DeadlockTimeout", "SeparateMonitor", "Freezable"];
 
 impl Apply<'_> {
     pub(crate) fn set_properties(
@@ -64,9 +65,8 @@ impl State {
 
     fn check_common(&self, object: &Object, name: &str, value: Option<&Value>) -> Result<String, Refused> {
         let next = || self.suggest_properties(object, PropertyScope::Common);
-        let table = property::table(object.kind());
-        let Some(row) = property::find(table, name) else {
-            let near = near_name(name, table.iter().map(|row| row.name));
+        let Some(row) = self.common_row(object, name) else {
+            let near = near_name(name, self.common_rows(object).map(|row| row.name));
             let suggestion = near.map(|near| message!(DidYouMeanProperty { near }));
             let message = message!(NoSuchProperty { kind: object.kind(), name: shorten(name), suggestion });
             return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message).next(next()));
@@ -111,6 +111,17 @@ impl State {
             // A user-defined property may have any type.
             None => Ok(name.into()),
         }
+    }
+
+    /// Returns the object's common properties at the cluster's functional level. Older releases do not know later ones.
+    pub(crate) fn common_rows(&self, object: &Object) -> impl Iterator<Item = &'static Property> + use<> {
+        let level = u32::from(self.version().level);
+        property::table(object.kind()).iter().filter(move |row| row.level <= level)
+    }
+
+    /// Looks up one of [`State::common_rows`] by name, ignoring case.
+    pub(crate) fn common_row(&self, object: &Object, name: &str) -> Option<&'static Property> {
+        property::find(property::table(object.kind()), name).filter(|row| row.level <= self.version().level.into())
     }
 
     /// Returns the private properties that the object's type defines at the cluster's functional level. Later ones

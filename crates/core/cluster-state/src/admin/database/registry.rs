@@ -22,7 +22,7 @@ use api::keys::{self, Object, PathKind};
 use bytes::Bytes;
 use model::Message;
 use model::security::{self, Descriptor};
-use model::{Refused, Value, Version, Win32Code, fold, message, property};
+use model::{Refused, Value, Version, Win32Code, fold, message};
 
 impl Apply<'_> {
     pub(crate) fn apply_registry(&mut self, command: &RegistryCommand) -> Result<Reply, Refused> {
@@ -188,7 +188,7 @@ impl State {
                 let message = message!(ValueIsNotChangedDirectly { value: shorten(name), key });
                 return Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, message).next(command));
             }
-            if property::find(property::table(object.kind()), name).is_none() {
+            if self.common_row(&object, name).is_none() {
                 return Ok(ValueKind::Data);
             }
         }

@@ -167,7 +167,12 @@ pub(super) fn is_state(text: &Message) -> bool {
 }
 
 fn is_node_down(sentence: &MessageKind) -> bool {
-    matches!(sentence, MessageKind::NodeIsDownBecause { .. } | MessageKind::NodeIsDownReleased { .. })
+    matches!(
+        sentence,
+        MessageKind::NodeIsDownBecause { .. }
+            | MessageKind::NodeIsDownReleased { .. }
+            | MessageKind::NodeIsIsolated { .. }
+    )
 }
 
 fn is_drain(sentence: &MessageKind) -> bool {
@@ -177,7 +182,7 @@ fn is_drain(sentence: &MessageKind) -> bool {
 fn is_failure(sentence: &MessageKind) -> bool {
     matches!(
         sentence,
-        MessageKind::MessageKind { .. }
+        MessageKind::Sentence { .. }
             | MessageKind::ResourceIsRestarted { .. }
             | MessageKind::ResourceFailsOver { .. }
             | MessageKind::ResourceStaysFailed { .. }
@@ -205,6 +210,7 @@ fn causes(event: &Event) -> Vec<Cause> {
             causes_of_reason(event, because, Some((from, to)))
         }
         MessageKind::GroupStaysOffline { because, .. } => causes_of_reason(event, because, None),
+        MessageKind::GroupWaitsForOwner { node, .. } => event_about(Node, node, is_node_down),
         MessageKind::GroupGoesWith { with, .. } => vec![Cause::Group(with.to_string())],
         MessageKind::GroupMakesRoom { group, .. } => event_about(Group, group, |sentence| {
             matches!(sentence, MessageKind::GroupStaysOffline { .. } | MessageKind::GroupWentAndWaits { .. })

@@ -195,8 +195,23 @@ impl State {
         }
         if matches!(self.group_state(id), GroupState::Online | GroupState::PartialOnline) {
             upcoming.push(self.failover_budget_statement(config));
+            upcoming.extend(self.resiliency_statement(config));
         }
         upcoming
+    }
+
+    /// Describes the effect of the group's ResiliencyPeriod, if it has one.
+    fn resiliency_statement(&self, config: &GroupConfig) -> Option<Statement> {
+        if config.resiliency_period_s == Some(0) {
+            return None;
+        }
+        let can_be_isolated = self.can_be_isolated(self.group(config.id).owner);
+        let text = match self.resiliency_ms(config.id) / 1_000 {
+            0 => "Its ResiliencyPeriod has no effect, because it cannot be frozen or has to stay with a group that does not wait.".to_owned(),
+            _ if !can_be_isolated => "Its ResiliencyPeriod has no effect while the cluster has shared volumes, or no other node is up.".to_owned(),
+            seconds => format!("If its owner stops responding, it waits {seconds} s for that node before it fails over."),
+        };
+        Some(Statement::new(text).with_rule("policies 13.4"))
     }
 
     /// Describes the timeout that ends a wait, if there is one.
@@ -210,6 +225,7 @@ impl State {
                 let until = self.runtime.startup.level_until?;
                 at(until, "It starts even if groups of higher priority are still starting.", "policies 8.16")
             }
+            WaitReason::OwnerIsolated { until, .. } => at(*until, "It fails over.", "policies 13.4"),
             WaitReason::StartDelay(until) => at(*until, "It starts.", "policies 8.12"),
             WaitReason::Leftovers(LeftoverWait { until: Some(until), .. }) => at(*until, "It starts.", "policies 22.1"),
             WaitReason::Provider(_) => {

@@ -40,7 +40,10 @@ impl State {
             let text = "It is quarantined and may not join, because its service failed repeatedly.";
             found.push(Statement::new(text).with_rule("policies 13.5").next(node_command("clear-quarantine", &name)));
         }
-        if runtime.incarnation.is_none() {
+        if runtime.isolated().is_some() {
+            let text = "It is isolated: it does not respond, and groups that are frozen there wait for it to return.";
+            found.push(Statement::new(text).with_rule("policies 13.4").next(node_command("show", &name)));
+        } else if runtime.incarnation.is_none() {
             found.push(self.down_statement(id));
         }
         if runtime.shut_down {

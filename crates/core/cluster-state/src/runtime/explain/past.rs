@@ -130,11 +130,14 @@ fn past_status(before: &[&Event], kind: ObjectKind) -> PastStatus {
             MessageKind::GroupIsFailed { owner, .. } => (Some("Failed"), Some(owner)),
             MessageKind::GroupIsOffline { .. } => (Some("Offline"), None),
             MessageKind::GroupMoved { to, .. } | MessageKind::GroupWentAndWaits { to, .. } => (None, Some(to)),
-            MessageKind::NodeIsDownBecause { .. } | MessageKind::NodeIsDownReleased { .. } => (Some("Down"), None),
+            MessageKind::NodeIsDownBecause { .. }
+            | MessageKind::NodeIsDownReleased { .. }
+            | MessageKind::NodeIsIsolated { .. } => (Some("Down"), None),
             MessageKind::NodeWasPaused { .. } | MessageKind::NodeIsDrained { .. } => (Some("Paused"), None),
-            MessageKind::NodeWasResumed { .. } | MessageKind::NodeJoined { .. } | MessageKind::ClusterStarts { .. } => {
-                (Some("Up"), None)
-            }
+            MessageKind::NodeWasResumed { .. }
+            | MessageKind::NodeJoined { .. }
+            | MessageKind::NodeHasRejoined { .. }
+            | MessageKind::ClusterStarts { .. } => (Some("Up"), None),
             _ => continue,
         };
         match state {

@@ -2,7 +2,11 @@
 
 use crate::apply::Apply;
 use crate::command::ReportAges;
+use crate::state::State;
 use model::{ClusterTime, GroupId, ResourceId};
+
+/// A start counts as a takeover for this long after the first phase of a failover or move.
+const TAKEOVER_MS: u64 = 3_000;
 
 /// The phases of a failover or move, in chronological order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -55,6 +59,16 @@ impl Apply<'_> {
     /// Starts timing a failover after the owner's incarnation has ended. `silent_ms` is the time since the leader last
     /// saw the owner; 0 if the owner reported its own end.
     pub(crate) fn start_failover_timing(&mut self, group: GroupId, silent_ms: u32) {
+        let has_waited = self.state.group(group).phase_times.last().is_some_and(|(phase, _)| *phase == Phase::LeaseEnd);
+        if !has_waited {
+            self.start_wait_timing(group, silent_ms);
+        }
+        let now = self.state.time;
+        self.change_group(group, |group| group.phase_times.push((Phase::Decided, now)));
+    }
+
+    /// Records the phases before the decision, which comes later for a group that waits for its isolated owner.
+    pub(crate) fn start_wait_timing(&mut self, group: GroupId, silent_ms: u32) {
         let (now, lease_ms) = (self.state.time, self.state.runtime.lease.current_ms);
         let mut phases = Vec::new();
         if silent_ms > 0 {
@@ -62,7 +76,6 @@ impl Apply<'_> {
             phases.push((Phase::LastContact, last_contact));
             phases.push((Phase::LeaseEnd, last_contact.plus_ms(lease_ms)));
         }
-        phases.push((Phase::Decided, now));
         self.change_group(group, |group| group.phase_times = phases);
     }
 
@@ -101,5 +114,17 @@ impl Apply<'_> {
         phases.push((Phase::Online, now));
         let after = |at: ClusterTime| u32::try_from(at.since_ms(started_at)).unwrap_or(u32::MAX);
         phases.into_iter().map(|(phase, at)| (phase, after(at))).collect()
+    }
+}
+
+impl State {
+    /// Returns whether a resource that has been online before is starting in a failover or move that has just begun.
+    pub(crate) fn is_takeover(&self, resource: ResourceId) -> bool {
+        let group = self.group(self.config.resource(resource).group);
+        let is_recent = |at: &ClusterTime| self.time.since_ms(*at) < TAKEOVER_MS;
+        let has_just_begun = group.phase_times.first().is_some_and(|(_, at)| is_recent(at));
+        // A resource that has caused the failover may not have been online for a long time.
+        let has_failed = group.failovers.last().is_some_and(is_recent);
+        has_just_begun && !has_failed && self.resource(resource).durations.start_ms.is_some()
     }
 }

@@ -11,7 +11,7 @@
 use crate::apply::Apply;
 use crate::next_command::node_command;
 use crate::outcome::{Level, Reply};
-use crate::runtime::events::{duration, name_of_group, name_of_node};
+use crate::runtime::events::{describe_power_off, duration, name_of_group, name_of_node};
 use crate::runtime::nodes::lifecycle::no_such_node;
 use crate::state::State;
 use model::Message;
@@ -65,7 +65,21 @@ impl Apply<'_> {
     /// Ends all waits for leftovers on the node. A join implies this, because the resource host first cleans up after
     /// earlier incarnations (leases 21).
     pub(crate) fn clear_leftovers_on(&mut self, node: NodeId, why: Message) {
-        for group in self.state.groups_with_leftovers_on(node) {
+        self.clear_leftovers(self.state.groups_with_leftovers_on(node), why);
+    }
+
+    /// Ends the waits of the groups that a host has released after the removal of its node (leases 28). One failed
+    /// `terminate` keeps all of them waiting, because the host may not know the resource's current group.
+    pub(crate) fn clear_released_leftovers(&mut self, node: NodeId, released: &[(GroupId, Epoch)]) {
+        if released.iter().all(|(_, epoch)| *epoch != NOT_RELEASED) {
+            let mut groups = self.state.groups_with_leftovers_on(node);
+            groups.retain(|group| released.iter().any(|(listed, _)| listed == group));
+            self.clear_leftovers(groups, message!(NodeHasReleased { node: name_of_node(self.state, node) }));
+        }
+    }
+
+    fn clear_leftovers(&mut self, groups: Vec<GroupId>, why: Message) {
+        for group in groups {
             self.change_group(group, |group| group.leftover_wait = None);
             let text = message!(GroupMayStart { group: name_of_group(self.state, group), why });
             self.record_group(Level::Information, group, "policies 22", text, Vec::new());
@@ -99,6 +113,7 @@ impl Apply<'_> {
             let message = message!(MachineIsNotOff { node: name, state: runtime.state });
             return Err(Refused::new(Win32Code::ERROR_CLUSTER_NODE_UP, message).next(node_command("show", &name)));
         }
+        self.forget_removed(node, &describe_power_off(&name));
         self.clear_leftovers_on(node, message!(AdministratorSaysOff { node: name }));
         Ok(Reply::Done)
     }
@@ -142,6 +157,13 @@ impl State {
             return 0;
         }
         leftover.terminate_limit_ms(self.explicit_private(resource, TERMINATE_TIMEOUT), config.deadlock_timeout_ms)
+    }
+
+    /// Returns whether the resource may be frozen when its node's lease expires: it has not opted out, and no other node
+    /// would wait for its `terminate` (leases 28).
+    pub(crate) fn is_freezable(&self, resource: ResourceId) -> bool {
+        let is_harmless = || self.leftover(resource) == Leftover::Fenced || self.terminate_limit_ms(resource) == 0;
+        self.config.resource(resource).freezable && is_harmless()
     }
 
     fn leftover(&self, resource: ResourceId) -> Leftover {

@@ -27,6 +27,7 @@ mod status {
     pub const PHYSICAL_RESOURCES_LACKING: u64 = 0x8;
     pub const WAITING_TO_START: u64 = 0x10;
     pub const OFFLINE_DUE_TO_ANTIAFFINITY_CONFLICT: u64 = 0x40;
+    pub const UNMONITORED: u64 = 0x100;
     pub const WAITING_FOR_DEPENDENCIES: u64 = 0x1000;
 }
 
@@ -41,6 +42,8 @@ pub enum WaitReason {
     StartDelay(ClusterTime),
     /// The owner is down and no other node can accept the group (policies 9.15).
     OwnerDown(NodeId),
+    /// The group is frozen on its isolated owner (policies 13.4). Never returned as a start obstacle.
+    OwnerIsolated { node: NodeId, until: ClusterTime },
     /// Nothing goes online on a paused node (policies 12.3).
     OwnerPaused(NodeId),
     /// Nothing goes online in a cluster that is shut down (policies 12.35).
@@ -78,6 +81,7 @@ impl WaitReason {
             | WaitReason::ShutDown
             | WaitReason::Parked
             | WaitReason::Held(_) => 0,
+            WaitReason::OwnerIsolated { .. } => status::UNMONITORED,
             WaitReason::Preempted(_) => status::PREEMPTED,
             WaitReason::NoCapacity | WaitReason::Preempting(_) => status::PHYSICAL_RESOURCES_LACKING,
             WaitReason::Provider(_) => status::WAITING_FOR_DEPENDENCIES,
@@ -91,6 +95,7 @@ impl WaitReason {
             WaitReason::ForTurn => "policies 8.11",
             WaitReason::StartDelay(_) => "policies 8.12",
             WaitReason::OwnerDown(_) => "policies 9.15",
+            WaitReason::OwnerIsolated { .. } => "policies 13.4",
             WaitReason::OwnerPaused(_) => "policies 12.3",
             WaitReason::ShutDown => "policies 12.35",
             WaitReason::Preempted(_) => "policies 8.15",
@@ -164,6 +169,9 @@ impl State {
         if self.group(group).moving.is_some() || self.config.group(group).deleting {
             return None;
         }
+        if let Some(until) = self.waits_for_owner_until(group) {
+            return Some(WaitReason::OwnerIsolated { node: self.group(group).owner, until });
+        }
         let mut held = None;
         let mut missing = false;
         for member in self.members_of(self.config.group(group)).filter(|member| member.desired_online) {
@@ -207,6 +215,9 @@ impl State {
             WaitReason::ForTurn => message!(HigherPriorityStartsFirst),
             WaitReason::StartDelay(until) => message!(GroupStartDelayGoesOn { time: left(until) }),
             WaitReason::OwnerDown(node) => message!(ItsOwnerIsDown { node: name_of_node(self, *node) }),
+            WaitReason::OwnerIsolated { node, .. } => {
+                message!(FrozenOnIsolatedOwner { node: name_of_node(self, *node) })
+            }
             WaitReason::OwnerPaused(node) => message!(ItsOwnerIsPaused { node: name_of_node(self, *node) }),
             WaitReason::ShutDown => message!(TheClusterIsShutDown),
             WaitReason::Preempted(by) => message!(MadeRoomForGroup { group: name_of_group(self, *by) }),

@@ -1,6 +1,6 @@
 //! Node lifecycle: join, failure, release, power fencing, pause and eviction (leases 6, 9, 10).
 
-use super::super::{GroupRuntime, NodeRuntime, StartKind, StartOptions};
+use super::super::{GroupRuntime, NodeRuntime, RemovedIncarnation, StartKind, StartOptions};
 use crate::apply::Apply;
 use crate::command::{Adapter, DownCause};
 use crate::next_command::node_command;
@@ -10,7 +10,8 @@ use crate::state::State;
 use bytes::Bytes;
 use imbl::Vector;
 use model::{
-    Epoch, GroupId, Incarnation, NOT_RELEASED, NodeId, NodeState, Refused, ReleaseCause, Version, Win32Code, message,
+    Epoch, GroupId, Incarnation, Message, NOT_RELEASED, NodeId, NodeState, Refused, ReleaseCause, Version, Win32Code,
+    message,
 };
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,6 +35,9 @@ impl NodeRuntime {
             unreachable_interfaces: BTreeSet::new(),
             missing_volumes: BTreeMap::new(),
             quarantine: None,
+            removed: None,
+            generation: 0,
+            survived_pauses: 0,
         }
     }
 
@@ -44,6 +48,8 @@ impl NodeRuntime {
             avoid_placement: self.avoid_placement,
             unclean_exits: std::mem::take(&mut self.unclean_exits),
             quarantine: self.quarantine,
+            generation: self.generation,
+            survived_pauses: self.survived_pauses,
             ..NodeRuntime::down()
         };
     }
@@ -72,19 +78,17 @@ impl Apply<'_> {
             None => self.state.check_not_quarantined(node)?,
         }
         self.state.check_not_shutting_down()?;
-        let forming = self.state.runtime.nodes.values().all(|node| node.incarnation.is_none());
-        let paused = self.state.config.node(node).paused;
-        self.change_node(node, |runtime| {
-            runtime.state = if paused { NodeState::Paused } else { NodeState::Up };
-            runtime.incarnation = Some(incarnation);
-            runtime.release_key = release_key.clone();
-            runtime.version = version.into();
-            runtime.pid = pid;
-        });
-        self.forget_comparison(node);
         let name = name_of_node(self.state, node);
-        self.clear_leftovers_on(node, message!(NodeHasJoinedAgain { node: name }));
-        let state = if paused { message!(PausedAsBefore) } else { message!(Up) };
+        if let Some(isolated) = self.state.isolated_incarnation(node) {
+            // A late copy of the isolated incarnation's own join means nothing. A new incarnation repeats its join,
+            // which is then subject to any quarantine that begins here.
+            if isolated != incarnation {
+                self.end_isolation(node, &describe_down(&name, DownCause::Restarted));
+            }
+            return Ok(Reply::Done);
+        }
+        let forming = self.state.runtime.nodes.values().all(|node| node.incarnation.is_none());
+        let state = self.add_member(node, incarnation, release_key, version, pid);
         let text = match forming {
             true => message!(ClusterStarts { node: name, state }),
             false => message!(NodeJoined { node: name, state }),
@@ -97,6 +101,29 @@ impl Apply<'_> {
             self.fail_back_to_joined(node);
         }
         Ok(Reply::Done)
+    }
+
+    /// Makes the incarnation active, and returns a description of the node's new state.
+    pub(super) fn add_member(
+        &mut self,
+        node: NodeId,
+        incarnation: Incarnation,
+        release_key: &Bytes,
+        version: &str,
+        pid: u32,
+    ) -> Message {
+        let paused = self.state.config.node(node).paused;
+        self.change_node(node, |runtime| {
+            runtime.state = if paused { NodeState::Paused } else { NodeState::Up };
+            runtime.incarnation = Some(incarnation);
+            runtime.release_key = release_key.clone();
+            runtime.version = version.into();
+            runtime.pid = pid;
+            runtime.removed = None;
+        });
+        self.forget_comparison(node);
+        self.clear_leftovers_on(node, message!(NodeHasJoinedAgain { node: name_of_node(self.state, node) }));
+        if paused { message!(PausedAsBefore) } else { message!(Up) }
     }
 
     /// Rechecks the groups that a newly available node affects: its own, parked ones that may fit on it (policies
@@ -112,19 +139,35 @@ impl Apply<'_> {
         self.dirty.extend(self.state.groups_failing_back_to(node));
     }
 
-    /// Ends an incarnation whose lease the leader has waited out (leases 6). Ignored unless it is the active
-    /// incarnation.
+    /// Ends or isolates an incarnation whose lease the leader has waited out (leases 6, 32). Ignored unless it is the
+    /// active incarnation, in the same generation.
     pub(crate) fn node_down(
         &mut self,
         node: NodeId,
         incarnation: Incarnation,
+        generation: u64,
         cause: DownCause,
         silent_ms: u32,
     ) -> Result<Reply, Refused> {
-        if self.state.is_active(node, incarnation) {
-            let end = describe_down(&name_of_node(self.state, node), cause);
-            self.end_incarnation(node, end, silent_ms, None);
-            self.count_unclean_exit(node);
+        if !self.state.is_active(node, incarnation) || self.state.generation(node) != generation {
+            return Ok(Reply::Done);
+        }
+        let waiting = match cause {
+            DownCause::GatesClosed if !self.state.owns_only_addresses(node) => return Ok(Reply::Done),
+            DownCause::LeaseExpired | DownCause::GatesClosed => self.state.resiliency_deadlines(node),
+            DownCause::Restarted => BTreeMap::new(),
+        };
+        let release_key = self.state.runtime.nodes[&node].release_key.clone();
+        let removed = RemovedIncarnation { incarnation, release_key, waiting };
+        if !removed.waiting.is_empty() {
+            self.isolate_node(node, removed, silent_ms);
+            return Ok(Reply::Done);
+        }
+        let end = describe_down(&name_of_node(self.state, node), cause);
+        self.end_incarnation(node, end, silent_ms, None);
+        self.count_unclean_exit(node);
+        if self.state.version() >= Version::THIRD {
+            self.change_node(node, |runtime| runtime.removed = Some(removed));
         }
         Ok(Reply::Done)
     }
@@ -145,6 +188,9 @@ impl Apply<'_> {
             if cause != ReleaseCause::Stopped {
                 self.count_unclean_exit(node);
             }
+        } else if self.state.was_removed(node, incarnation) {
+            self.forget_removed(node, &describe_release(&name_of_node(self.state, node), cause));
+            self.clear_released_leftovers(node, groups);
         }
         Ok(Reply::Done)
     }
@@ -157,20 +203,31 @@ impl Apply<'_> {
         incarnation: Option<Incarnation>,
     ) -> Result<Reply, Refused> {
         let Some(runtime) = self.state.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
-        if runtime.incarnation != incarnation || self.state.config.cluster.version < Version::SECOND {
+        let is_latest = match incarnation {
+            Some(fenced) => runtime.unreleased().is_some_and(|(latest, _)| latest == fenced),
+            None => runtime.incarnation.is_none() && runtime.isolated().is_none(),
+        };
+        if !is_latest || self.state.config.cluster.version < Version::SECOND {
             return Ok(Reply::Done);
         }
-        if incarnation.is_some() {
-            let end = describe_power_off(&name_of_node(self.state, node));
+        let end = describe_power_off(&name_of_node(self.state, node));
+        if runtime.incarnation.is_some() {
             self.end_incarnation(node, end, 0, Some(&[]));
             self.count_unclean_exit(node);
         } else {
+            self.forget_removed(node, &end);
             self.clear_leftovers_on(node, message!(MachineIsOff { node: name_of_node(self.state, node) }));
         }
         Ok(Reply::Done)
     }
 
-    /// Marks the node Down and fails its groups over. No process of the incarnation may be left (R0). `released` is the
+    /// Forgets a removed incarnation of which nothing is left, so that no group waits for it.
+    pub(crate) fn forget_removed(&mut self, node: NodeId, end: &IncarnationEnd) {
+        self.end_isolation(node, end);
+        self.change_node(node, |runtime| runtime.removed = None);
+    }
+
+    /// Marks the node Down and fails its groups over. No process of the incarnation may run again (R0). `released` is the
     /// group list from its host's release message, if any.
     fn end_incarnation(
         &mut self,
@@ -179,6 +236,13 @@ impl Apply<'_> {
         silent_ms: u32,
         released: Option<&[(GroupId, Epoch)]>,
     ) {
+        self.remove_member(node);
+        self.record_node(end.level, node, end.rule, end.node_message.clone(), Vec::new());
+        self.fail_over_groups(self.state.groups_owned_by(node), &end, silent_ms, released);
+    }
+
+    /// Marks the node Down. Without any member the cluster has stopped, and no group waits for its owner any more.
+    pub(super) fn remove_member(&mut self, node: NodeId) {
         self.set_hand_over_lease(node, None);
         let links = self.state.link_states();
         self.change_node(node, NodeRuntime::reset_incarnation);
@@ -186,12 +250,24 @@ impl Apply<'_> {
         self.drains.insert(node);
         if self.state.runtime.nodes.values().all(|node| node.incarnation.is_none()) {
             self.abandon_start();
+            for other in Vec::from_iter(self.state.runtime.nodes.keys().copied()) {
+                self.end_isolation(other, &self.state.describe_silence(other));
+            }
         }
-        self.record_node(end.level, node, end.rule, end.node_message.clone(), Vec::new());
-        for group in self.state.by_priority(self.state.groups_owned_by(node)) {
+    }
+
+    /// Takes groups from an owner that is no longer a member.
+    pub(super) fn fail_over_groups(
+        &mut self,
+        groups: Vec<GroupId>,
+        end: &IncarnationEnd,
+        silent_ms: u32,
+        released: Option<&[(GroupId, Epoch)]>,
+    ) {
+        for group in self.state.by_priority(groups) {
             let leftovers = self.state.leftover_wait_for(group, released);
             self.start_failover_timing(group, silent_ms);
-            self.leave_dead_owner(group, &end);
+            self.leave_dead_owner(group, end);
             if let Some(leftovers) = leftovers {
                 self.wait_for_leftovers(group, leftovers);
             }
@@ -238,6 +314,7 @@ impl Apply<'_> {
             );
         }
         self.state.check_node_has_no_leftovers(node)?;
+        self.end_isolation(node, &self.state.describe_silence(node));
         for group in self.state.groups_owned_by(node) {
             self.leave_evicted_owner(group);
         }
@@ -269,6 +346,10 @@ impl Apply<'_> {
 impl State {
     fn is_active(&self, node: NodeId, incarnation: Incarnation) -> bool {
         self.runtime.nodes.get(&node).is_some_and(|node| node.incarnation == Some(incarnation))
+    }
+
+    fn was_removed(&self, node: NodeId, incarnation: Incarnation) -> bool {
+        self.removed_incarnation(node).is_some_and(|removed| removed.incarnation == incarnation)
     }
 
     /// Sorts groups by descending priority, so that those of higher priority are placed first when capacity is short

@@ -1,7 +1,10 @@
 //! Policies for nodes: join, failure, pause, eviction, drain, resume, quarantine and service hand-over.
 
+pub(crate) mod address_only;
 pub(crate) mod drain;
 pub(crate) mod hand_over;
+pub(crate) mod isolation;
 pub(crate) mod lifecycle;
+pub(crate) mod pauses;
 pub(crate) mod quarantine;
 pub(crate) mod resume;

@@ -66,7 +66,7 @@ impl Apply<'_> {
             self.change_resource(id, |resource| {
                 resource.requested_online = resource.requested_online.filter(|online| !online)
             });
-            self.record_resource(Level::Warning, id, "policies 5", message!(MessageKind { what }), Vec::new());
+            self.record_resource(Level::Warning, id, "policies 5", message!(Sentence { what }), Vec::new());
             return;
         }
         if self.move_failed(id, &what) {

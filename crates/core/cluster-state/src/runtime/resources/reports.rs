@@ -43,6 +43,10 @@ impl Apply<'_> {
                 self.attempt_ended(id, report, message!(ItStoppedByItself));
             }
             ReportStatus::Gone => self.attempt_ended(id, report, message!(ItEnded)),
+            ReportStatus::Aborted => {
+                self.restart_aborted(id);
+                self.attempt_ended(id, report, message!(ItEnded));
+            }
             ReportStatus::Failed { gone } => self.reported_failed(id, report, gone),
             ReportStatus::Locked { locked } => self.set_resource_locked(id, locked),
             ReportStatus::Health { good } => self.health_changed(report, good),
@@ -86,7 +90,8 @@ impl Apply<'_> {
             return;
         }
         self.record_forced_stop(report);
-        let records_duration = self.state.version() >= Version::SECOND && report.status != ReportStatus::HandedOver;
+        let records_duration = self.state.version() >= Version::SECOND
+            && !matches!(report.status, ReportStatus::HandedOver | ReportStatus::Aborted);
         let now = self.state.time;
         self.change_resource(id, |resource| {
             if records_duration && resource.state == ResourceState::OfflinePending && !resource.terminating {

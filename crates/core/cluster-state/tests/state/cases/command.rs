@@ -7,8 +7,8 @@ use crate::world::World;
 use api::keys::Object;
 use cluster_state::command::{
     AffinityCommand, ClusterCommand, Command, Digest, DownCause, FaultDomainCommand, GroupCommand, GroupSetCommand,
-    LogCommand, MemberCommand, NetworkCommand, NewNode, NodeCommand, PropertyChange, PropertyScope, ReportStatus,
-    ResourceCommand, ResourceTypeCommand,
+    LogCommand, MemberCommand, NetworkCommand, NewNode, NodeCommand, PropertyChange, PropertyScope, Rejoin,
+    ReportStatus, ResourceCommand, ResourceTypeCommand, Thawed,
 };
 use cluster_state::runtime::cluster::comparison::{PARTS, part_of};
 use model::ObjectKind;
@@ -150,21 +150,38 @@ fn node(world: &mut World, tokens: &mut Tokens) -> Parsed<LogCommand> {
                 None => world.join(node, ignore),
             });
         }
-        "down" => {
-            let cause = if tokens.accept("restarted") { DownCause::Restarted } else { DownCause::LeaseExpired };
-            let node = world.node(&name)?;
-            MemberCommand::Down {
+        "down" | "rejoin" => down_or_rejoin(world, world.node(&name)?, &what, tokens),
+        "thawed" => {
+            let (node, number) = (world.node(&name)?, number_after(tokens, "number")?.into());
+            MemberCommand::Thawed(Thawed {
                 node,
-                incarnation: world.incarnation(node, tokens.accept("earlier-life")),
-                cause,
-                silent_ms: 0,
-            }
+                incarnation: world.incarnation(node, false),
+                number,
+                frozen_ms: 2_000,
+            })
         }
         "released" => released(world, world.node(&name)?, tokens)?,
         "hand-over" | "handed-over" => hand_over(world, world.node(&name)?, &what, tokens)?,
         other => return Err(CaseError(format!("a node does not {other:?}"))),
     };
     Ok(LogCommand::Member(command))
+}
+
+/// `down [restarted] [earlier-life] [earlier-generation]`, `rejoin [earlier-life] [earlier-generation]`
+fn down_or_rejoin(world: &World, node: NodeId, what: &str, tokens: &mut Tokens) -> MemberCommand {
+    let cause = if tokens.accept("restarted") {
+        DownCause::Restarted
+    } else if tokens.accept("gates-closed") {
+        DownCause::GatesClosed
+    } else {
+        DownCause::LeaseExpired
+    };
+    let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
+    let generation = world.state.generation(node) - u64::from(tokens.accept("earlier-generation"));
+    match what {
+        "down" => MemberCommand::Down { node, incarnation, generation, cause, silent_ms: 0 },
+        _ => MemberCommand::Rejoin(Rejoin { node, incarnation, generation, version: "0.1.0".into(), pid: 1 }),
+    }
 }
 
 /// `digest [VERSION] [other GROUP ...] [earlier-life]`: a node's digest at the compared index. The listed groups differ
@@ -280,6 +297,7 @@ fn report(world: &World, tokens: &mut Tokens) -> Parsed<LogCommand> {
     let status = match tokens.next("a status")?.as_str() {
         "online" => ReportStatus::Online,
         "offline" => ReportStatus::Offline,
+        "aborted" => ReportStatus::Aborted,
         "handed-over" => ReportStatus::HandedOver,
         "gone" => ReportStatus::Gone,
         "failed" => ReportStatus::Failed { gone: true },

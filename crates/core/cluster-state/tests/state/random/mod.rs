@@ -74,6 +74,7 @@ fn status() -> impl Strategy<Value = ReportStatus> {
         any::<bool>().prop_map(|locked| ReportStatus::Locked { locked }),
         any::<bool>().prop_map(|good| ReportStatus::Health { good }),
         Just(ReportStatus::HandedOver),
+        Just(ReportStatus::Aborted),
     ]
 }
 
@@ -303,7 +304,8 @@ impl Run {
             Action::Down(node) => {
                 let node = NodeId(*node);
                 let incarnation = self.world.state.active_incarnation(node)?;
-                MemberCommand::Down { node, incarnation, cause: DownCause::LeaseExpired, silent_ms: 1_450 }
+                let generation = self.world.state.generation(node);
+                MemberCommand::Down { node, incarnation, generation, cause: DownCause::LeaseExpired, silent_ms: 1_450 }
             }
             Action::Released(node) => {
                 let node = NodeId(*node);

@@ -31,7 +31,13 @@ fn service_commands_are_rejected_from_clients() {
         LogCommand::Member(MemberCommand::PoweredOff { node, incarnation: None }),
         LogCommand::Member(ran_beside(node, incarnation)),
         LogCommand::Member(described(node, incarnation)),
-        LogCommand::Member(MemberCommand::Down { node, incarnation, cause: DownCause::Restarted, silent_ms: 0 }),
+        LogCommand::Member(MemberCommand::Down {
+            node,
+            incarnation,
+            generation: 0,
+            cause: DownCause::Restarted,
+            silent_ms: 0,
+        }),
         LogCommand::Reports(Reports { node, incarnation, reports: vec![] }),
     ];
     for fact in facts {

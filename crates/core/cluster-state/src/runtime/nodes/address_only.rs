@@ -1,0 +1,31 @@
+//! Finds the nodes that can be removed without waiting for the release time (leases 6).
+
+use crate::state::State;
+use model::{NodeId, Version, fold};
+use resource_schema::{ADDRESS_TYPES, CLOUD_WITNESS, FILE_SHARE_WITNESS, NETWORK_NAME, POWER_AGENT};
+
+/// Types that leave the host nothing to stop.
+const PASSIVE_TYPES: [&str; 4] = [NETWORK_NAME, FILE_SHARE_WITNESS, CLOUD_WITNESS, POWER_AGENT];
+/// The check is linear and runs after every change, so clusters with more groups and resources always wait.
+const OBJECTS_MAX: usize = 1_000;
+
+impl State {
+    /// Returns whether the node serves an address, and owns nothing that its host would have to freeze or kill.
+    pub fn owns_only_addresses(&self, node: NodeId) -> bool {
+        if self.version() < Version::THIRD || self.config.groups.len() + self.config.resources.len() > OBJECTS_MAX {
+            return false;
+        }
+        let mut serves_address = false;
+        for id in self.runtime.owned.get(&node).into_iter().flatten().flat_map(|group| self.resources_of(*group)) {
+            let type_name = &self.config.resource(*id).type_name;
+            let is_among = |types: &[&str]| types.iter().any(|name| fold::equals(name, type_name));
+            if is_among(&ADDRESS_TYPES) {
+                serves_address |= self.resource(*id).may_be_running;
+            } else if !is_among(&PASSIVE_TYPES) {
+                return false;
+            }
+        }
+        // A node mounts shared volumes, and receives migrating virtual machines, without owning them.
+        serves_address && self.runtime.migrations.is_empty() && self.shared_volumes().is_empty()
+    }
+}

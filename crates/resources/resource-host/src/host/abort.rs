@@ -1,0 +1,111 @@
+//! Aborts attempts that must not thaw: kills and terminates them as a release would, while the host and its other
+//! attempts continue (leases 28, 33).
+
+use crate::libraries::AttemptLibrary;
+use crate::monitor::context_factory::ContextFactory;
+use crate::monitor::reporter::AttemptReporter;
+use crate::monitor::terminations::Terminations;
+use crate::monitor::{Completion, Monitor};
+use crate::network::addresses::AttemptAddresses;
+use crate::outbox::Outbox;
+use crate::process::attempt::AttemptProcesses;
+use crate::services::{AttemptServices, StopMode};
+use crate::storage::volume_flush::flush_shared_volumes;
+use host_proto::attempts_to_wire;
+use host_proto::host::from_host;
+use resource_schema::Start;
+use std::cmp::Reverse;
+use std::rc::Rc;
+use std::time::Duration;
+use tokio::task::{AbortHandle, JoinSet};
+use tokio::time::timeout;
+
+/// Time for the processes to exit if other nodes rely on the `terminate` that follows. They may be waiting for a shared
+/// volume, which only a release abandons.
+const KILL_TIMEOUT: Duration = Duration::from_secs(1);
+
+#[derive(Debug, thiserror::Error)]
+pub(super) enum AbortError {
+    #[error("the processes of group `{0}` do not exit")]
+    StillRunning(String),
+    #[error("`terminate` of resource `{0}` failed")]
+    NotTerminated(String),
+}
+
+/// The parts of an attempt that have to be cleaned up if its monitor is cancelled.
+pub(super) struct RunningAttempt {
+    pub(super) start: Start,
+    start_sequence: u64,
+    task: AbortHandle,
+    processes: Rc<AttemptProcesses>,
+    addresses: Rc<AttemptAddresses>,
+    services: Rc<AttemptServices>,
+    library: Rc<AttemptLibrary>,
+    reporter: Rc<AttemptReporter>,
+    completion: Rc<Completion>,
+}
+
+impl RunningAttempt {
+    /// Runs the monitor as a task that is suspended while the lease is expired.
+    pub(super) fn spawn(monitor: Monitor, tasks: &mut JoinSet<()>) -> RunningAttempt {
+        let processes = Rc::clone(&monitor.processes);
+        RunningAttempt {
+            start: monitor.context.start.clone(),
+            start_sequence: monitor.start_sequence,
+            processes: Rc::clone(&processes),
+            addresses: Rc::clone(&monitor.addresses),
+            services: Rc::clone(&monitor.services),
+            library: Rc::clone(&monitor.library),
+            reporter: Rc::clone(&monitor.reporter),
+            completion: Rc::clone(&monitor.completion),
+            task: tasks
+                .spawn_local(async move { processes.lease().suspend_while_expired(Box::pin(monitor.run())).await }),
+        }
+    }
+
+    /// Returns whether the next owner has to wait for this attempt's `terminate` (leases 20).
+    pub(super) fn blocks_failover(&self) -> bool {
+        self.start.may_outlive_host() && !self.start.is_fenced()
+    }
+
+    async fn kill(self) -> RunningAttempt {
+        let services = self.services.stop_all(StopMode::Immediate);
+        tokio::join!(self.addresses.remove_all(), services, self.library.kill(), self.processes.kill_all());
+        self
+    }
+}
+
+/// Aborts the attempts of one group. They are reported together, so that no dependent restarts before the cluster knows
+/// that its provider is gone.
+pub(super) fn abort_group(
+    attempts: Vec<RunningAttempt>,
+    factory: ContextFactory,
+    terminations: Rc<Terminations>,
+    outbox: Rc<Outbox>,
+) -> impl Future<Output = Result<(), AbortError>> {
+    let limit = if attempts.iter().any(RunningAttempt::blocks_failover) { KILL_TIMEOUT } else { Duration::MAX };
+    let group = attempts.first().map(|attempt| attempt.start.group_name.clone()).unwrap_or_default();
+    // This does not wait for the first poll, so that no thaw can resume a monitor.
+    attempts.iter().for_each(|attempt| attempt.task.abort());
+    let mut killing = JoinSet::new();
+    for attempt in attempts {
+        killing.spawn_local(attempt.kill());
+    }
+    async move {
+        let mut attempts = timeout(limit, killing.join_all()).await.map_err(|_| AbortError::StillRunning(group))?;
+        attempts.sort_by_key(|attempt| Reverse(attempt.start_sequence));
+        for RunningAttempt { start, .. } in &attempts {
+            if !terminations.terminate_if_recorded(start.resource).await {
+                return Err(AbortError::NotTerminated(start.resource_name.clone()));
+            }
+        }
+        for RunningAttempt { start, processes, reporter, completion, .. } in &attempts {
+            flush_shared_volumes(&factory.build(start.clone(), Rc::clone(processes), reporter, Rc::default()).context)
+                .await;
+            completion.set();
+        }
+        let aborted = attempts.iter().map(|attempt| (attempt.start.resource, attempt.start.attempt));
+        outbox.send(from_host::Message::Aborted(attempts_to_wire(aborted)));
+        Ok(())
+    }
+}

@@ -1,0 +1,196 @@
+//! Starts and stops attempts for the host's main loop. No attempt is started twice, or beside an earlier one of its
+//! resource.
+
+use super::Host;
+use super::abort::RunningAttempt;
+use crate::libraries::AttemptLibrary;
+use crate::monitor::context_factory::AttemptContext;
+use crate::monitor::controls::ControlSender;
+use crate::monitor::maintenance::Maintenance;
+use crate::monitor::property_updates::PropertyUpdates;
+use crate::monitor::reporter::{AttemptReporter, Status};
+use crate::monitor::{Completion, Monitor, StopCommand};
+use crate::process::attempt::no_lease;
+use crate::storage::checkpoints::Checkpoints;
+use model::{Attempt, Epoch, GroupId, ResourceId, Win32Code};
+use resource_schema::Start;
+use resource_types::Failure;
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use tokio::sync::mpsc;
+use tokio::task::{JoinSet, spawn_local};
+
+/// The host's record of the latest attempt of a resource.
+pub(super) struct AttemptRecord {
+    /// Position in this host's start order. A dependent starts after its dependencies.
+    start_sequence: u64,
+    pub(super) group: GroupId,
+    epoch: Epoch,
+    pub(super) attempt: Attempt,
+    commands: mpsc::UnboundedSender<StopCommand>,
+    reporter: Rc<AttemptReporter>,
+    pub(super) completion: Rc<Completion>,
+    maintenance: Rc<Maintenance>,
+    all_nodes_are_members: Rc<Cell<bool>>,
+    pub(super) library: Rc<AttemptLibrary>,
+    pub(super) property_updates: Rc<PropertyUpdates>,
+    pub(super) controls: ControlSender,
+    pub(super) checkpoints: Rc<Checkpoints>,
+    /// A newer attempt that was refused because this one had not finished.
+    refused: Option<Attempt>,
+    /// `None` if the attempt was never started, or has been aborted.
+    pub(super) running: Option<RunningAttempt>,
+}
+
+impl Host {
+    pub(super) fn handle_start(&mut self, start: Start) {
+        let latest = self.groups.entry(start.group).or_insert(start.epoch);
+        *latest = start.epoch.max(*latest);
+        if let Some(record) = self.records.get_mut(&start.resource) {
+            if start.attempt <= record.attempt {
+                if start.attempt == record.attempt {
+                    record.group = start.group;
+                    self.terminations.change_group(start.resource, start.group);
+                }
+                if start.attempt == record.attempt && record.completion.is_done() {
+                    record.reporter.repeat_last();
+                }
+                return;
+            }
+            if !record.completion.is_done() {
+                if record.refused < Some(start.attempt) {
+                    record.refused = Some(start.attempt);
+                    let message = format!("attempt {} has not finished", record.attempt.0);
+                    let failure = Failure::new(Win32Code::ERROR_INVALID_STATE, message);
+                    AttemptReporter::new(Rc::clone(&self.outbox), &start).report_failed(&failure, true);
+                }
+                return;
+            }
+            if record.refused >= Some(start.attempt) {
+                return;
+            }
+        }
+        self.start_attempt(start);
+    }
+
+    fn start_attempt(&mut self, mut start: Start) {
+        let reporter = Rc::new(AttemptReporter::new(Rc::clone(&self.outbox), &start));
+        let (sender, commands) = mpsc::unbounded_channel();
+        let completion = Rc::new(Completion::default());
+        let library = Rc::new(AttemptLibrary::new(Rc::clone(&self.libraries)));
+        let (maintenance, all_nodes_are_members, property_updates) =
+            (Rc::default(), Rc::default(), Rc::<PropertyUpdates>::default());
+        let (controls, control_requests) = ControlSender::for_type(&start.type_name);
+        let checkpoints = Rc::new(Checkpoints::new(&std::mem::take(&mut start.checkpoints)));
+        self.start_count += 1;
+        let record = AttemptRecord {
+            start_sequence: self.start_count,
+            group: start.group,
+            epoch: start.epoch,
+            attempt: start.attempt,
+            commands: sender,
+            reporter: Rc::clone(&reporter),
+            completion: Rc::clone(&completion),
+            maintenance: Rc::clone(&maintenance),
+            all_nodes_are_members: Rc::clone(&all_nodes_are_members),
+            library: Rc::clone(&library),
+            property_updates: Rc::clone(&property_updates),
+            controls,
+            checkpoints: Rc::clone(&checkpoints),
+            refused: None,
+            running: None,
+        };
+        self.records.insert(start.resource, record);
+        // A start that arrives just after the expiry waits for the thaw, like any other attempt.
+        let lease = &self.context_factory.spawner.lease;
+        if !(lease.is_held() || self.freeze.is_enabled() && lease.has_expired()) || self.finishing.is_some() {
+            reporter.report_failed(&no_lease(), true);
+            completion.set();
+            return;
+        }
+        let processes = self.processes_of(&start);
+        let migration = self.migrations.remove(&start.resource);
+        let AttemptContext { context, processes, addresses, services } =
+            self.context_factory.build(start, processes, &reporter, all_nodes_are_members);
+        let (terminations, start_sequence) = (Rc::clone(&self.terminations), self.start_count);
+        let monitor = Monitor {
+            context,
+            processes,
+            addresses,
+            services,
+            library,
+            reporter,
+            commands,
+            maintenance,
+            property_updates,
+            control_requests,
+            checkpoints,
+            terminations,
+            start_sequence,
+            completion,
+            migration,
+        };
+        self.spawn_monitor(monitor);
+    }
+
+    fn spawn_monitor(&mut self, monitor: Monitor) {
+        let resource = monitor.context.start.resource;
+        let running = RunningAttempt::spawn(monitor, &mut self.monitors);
+        self.records.entry(resource).and_modify(|record| record.running = Some(running));
+    }
+
+    /// Sets or clears maintenance mode. Takes effect with the next health check result.
+    pub(super) fn handle_maintain(&mut self, resource: ResourceId, attempt: Attempt, on: bool) {
+        if let Some(record) = self.records.get(&resource).filter(|record| record.attempt == attempt) {
+            record.maintenance.set(on);
+        }
+    }
+
+    pub(super) fn handle_command(
+        &mut self,
+        resource: ResourceId,
+        attempt: Attempt,
+        command: StopCommand,
+        all_nodes_are_members: bool,
+    ) {
+        match self.records.get(&resource) {
+            Some(record) if record.attempt == attempt && record.completion.is_done() => record.reporter.repeat_last(),
+            Some(record) if record.attempt == attempt => {
+                record.all_nodes_are_members.set(all_nodes_are_members);
+                // The attempt may finish before it reads this. Its final report is then already on its way.
+                let _ = record.commands.send(command);
+            }
+            // The attempt never started here or finished long ago, so nothing of it is left.
+            other => {
+                let epoch = other.map_or(Epoch(0), |record| record.epoch);
+                AttemptReporter::for_attempt(Rc::clone(&self.outbox), resource, epoch, attempt).report(Status::Gone);
+            }
+        }
+    }
+
+    /// Stops all resources: groups in parallel, and each group's resources in reverse start order.
+    pub(super) fn handle_finish(&mut self) {
+        if self.finishing.is_some() {
+            return;
+        }
+        let mut groups: BTreeMap<GroupId, Vec<_>> = BTreeMap::new();
+        for record in self.records.values() {
+            let stop = (record.start_sequence, record.commands.clone(), Rc::clone(&record.completion));
+            groups.entry(record.group).or_default().push(stop);
+        }
+        self.finishing = Some(spawn_local(async move {
+            let mut stopping = JoinSet::new();
+            for mut members in groups.into_values() {
+                members.sort_by_key(|(start_sequence, ..)| std::cmp::Reverse(*start_sequence));
+                stopping.spawn_local(async move {
+                    for (_, commands, completion) in members {
+                        let _ = commands.send(StopCommand::Stop);
+                        completion.wait().await;
+                    }
+                });
+            }
+            stopping.join_all().await;
+        }));
+    }
+}
