@@ -92,6 +92,31 @@ echo 500 >/proc/sys/vm/dirty_writeback_centisecs
 must group online DB
 await 60 "the application writes" has_taken_more "$(taken)"
 
+begin "the network pauses: the application is frozen, and then writes on"
+writer() { grep -lz '^/blocks.py$' /proc/[0-9]*/cmdline 2>/dev/null; }
+freezes() { cat /q/n?/log | grep -c 'its resources are frozen'; }
+are_all_frozen() { [ "$(freezes)" -ge $(($1 + 3)) ]; }
+before=$(writer) count=$(freezes)
+ip link set br0 down
+await 60 "all nodes are frozen" are_all_frozen "$count"
+ip link set br0 up
+await 60 "the application writes" has_taken_more "$(taken)"
+[ -n "$before" ] && [ "$(writer)" = "$before" ] || fail "the application was started again"
+
+begin "its owner is isolated, keeps another group, and unmounts the disk that it has lost"
+first=$(owner DB)
+must cluster set FreezeTimeout=300 QuarantineThreshold=0
+must group create Patient
+must group set Patient ResiliencyPeriod=300
+must resource create patient --group Patient --type "Generic Application" CommandLine="sleep 100000" CurrentDirectory=/
+must group online Patient --node "$first"
+cut_off_node "$first"
+goes_on "$first"
+ip link set "v${first#n}" up
+rejoins "$first"
+is_online Patient = "$first" || fail "the group did not wait for $first"
+must group delete Patient --force
+
 begin "its owner is cut off from the others, and not from the disk"
 first=$(owner DB)
 cut_off_node "$first"

@@ -82,6 +82,7 @@ nodes() {
         # No node sees the paths of the others.
         nsenter --net=/run/netns/n$node unshare --mount=/run/mnt/n$node --propagation private sh -c "
             mount -t sysfs s /sys 2>/dev/null
+            mount -t cgroup2 c /sys/fs/cgroup
             device=\$(readlink -f /sys/block/$path)
             mount -t tmpfs t /sys/block
             ln -s \$device /sys/block/$path

@@ -8,6 +8,7 @@ mod dns_dhcp;
 mod failover;
 mod fixture;
 mod ip_addresses;
+mod pauses;
 mod postgres;
 mod quorum;
 mod samba;

@@ -2,10 +2,12 @@
 //! Requires Debian packages: `./check full ignored` installs them and runs this.
 
 use crate::fixture::DEADLINE;
+use crate::pauses::{BucketWitness, PAUSE_SECONDS, Pause};
 use lab::postgres::{CommitReport, CommitWriter};
 use lab::quorate::{Cluster, GROUP};
 use lab::{Lab, wait};
 use std::fs::{self, Permissions};
+use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -107,15 +109,13 @@ fn move_and_fail_over(lab: &Lab, cluster: &Cluster, database: &Database, writer:
     }
 }
 
-#[test]
-#[ignore = "needs Debian's packages: ./check full ignored"]
-fn postgresql_loses_no_commit() {
-    let lab = Lab::new().unwrap_or_else(|error| panic!("{error}"));
+/// Creates a cluster, and brings the server online in it.
+fn start_role(lab: &Lab, leftover: &str) -> (Cluster, Database) {
     let binary = Path::new(env!("CARGO_BIN_EXE_quorate"));
-    let cluster = Cluster::bootstrap(&lab, binary).unwrap_or_else(|error| panic!("{error}"));
-    let database = Database::create(&lab);
+    let cluster = Cluster::bootstrap(lab, binary).unwrap_or_else(|error| panic!("{error}"));
+    let database = Database::create(lab);
     let command =
-        |arguments: &[&str]| drop(cluster.json(&lab, "n1", arguments).unwrap_or_else(|error| panic!("{error}")));
+        |arguments: &[&str]| drop(cluster.json(lab, "n1", arguments).unwrap_or_else(|error| panic!("{error}")));
     command(&["cluster", "set", "QuarantineThreshold=0"]);
     command(&["group", "create", GROUP]);
     let address = format!("Address={ADDRESS}");
@@ -133,9 +133,17 @@ fn postgresql_loses_no_commit() {
     let parameters = database.parameters();
     let create = ["resource", "create", "db", "--group", GROUP, "--type", "ocf:heartbeat:pgsql"];
     command(&create.into_iter().chain(parameters.iter().map(String::as_str)).collect::<Vec<_>>());
+    command(&["resource", "set", "db", "--private", &format!("Leftover={leftover}")]);
     command(&["resource", "depend", "db", "--add", "address"]);
     command(&["group", "online", GROUP]);
+    (cluster, database)
+}
 
+#[test]
+#[ignore = "needs Debian's packages: ./check full ignored"]
+fn postgresql_loses_no_commit() {
+    let lab = Lab::new().unwrap_or_else(|error| panic!("{error}"));
+    let (cluster, database) = start_role(&lab, "service");
     let client = |program: &str| lab.client(program);
     let writer = CommitWriter::create(&client, ADDRESS);
     let result = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
@@ -148,4 +156,31 @@ fn postgresql_loses_no_commit() {
     let CommitReport { acknowledged, stored, lost } = writer.check();
     assert!(lost.is_empty(), "{} of {acknowledged} commits are lost: {lost:?}", lost.len());
     eprintln!("{acknowledged} acknowledged commits, {stored} kept; {:?}", database.shutdown_counts());
+}
+
+#[test]
+#[ignore = "needs Debian's packages: ./check full ignored"]
+fn postgresql_keeps_its_sessions_through_pauses() {
+    for nodes in [3, 2] {
+        let lab = Lab::with_nodes(nodes).unwrap_or_else(|error| panic!("{error}"));
+        let (cluster, _database) = start_role(&lab, "none");
+        let _witness = (nodes == 2).then(|| BucketWitness::start(&lab));
+        let mut psql = lab.client("psql");
+        psql.args(["-XAtq", "-d", &format!("host={ADDRESS} user=postgres tcp_user_timeout=60000")]);
+        let mut psql = psql.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let mut responses = BufReader::new(psql.stdout.take().unwrap()).lines();
+        let mut backend_pid = || {
+            writeln!(psql.stdin.as_ref().unwrap(), "select pg_backend_pid();").unwrap();
+            responses.next().expect("the connection is open").unwrap()
+        };
+        let before = backend_pid();
+        for seconds in PAUSE_SECONDS {
+            for pause in Pause::ALL {
+                pause.inject(&lab, seconds);
+                assert_eq!(backend_pid(), before, "{nodes} nodes, {pause:?} for {seconds} s");
+                wait::until("all nodes are up", DEADLINE, || cluster.is_settled(&lab).then_some(()));
+            }
+        }
+        assert!(psql.wait().unwrap().success());
+    }
 }

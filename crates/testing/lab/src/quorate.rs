@@ -32,6 +32,8 @@ const DEADLINE: Duration = Duration::from_secs(60);
 pub enum Address {
     /// An IP Address resource that the application depends on.
     Resource,
+    /// An IP Address resource alone. The caller runs the application on every node, as with keepalived.
+    ResourceOnly,
     /// The application adds it with `ip` and never removes it. For binaries without the IP Address type.
     Application,
 }
@@ -163,7 +165,7 @@ impl Cluster {
         echo.extend([tool, "echo", ROLE]);
         let echo = echo.join(" ");
         let command_line = match address {
-            Address::Resource => {
+            Address::Resource | Address::ResourceOnly => {
                 run(&["resource", "create", ADDRESS, "--group", GROUP, "--type", "IP Address"])?;
                 let values = ["Address=10.77.0.100", "SubnetMask=255.255.255.0"];
                 run(&[&["resource", "set", ADDRESS, "--private"], &values[..]].concat())?;
@@ -175,9 +177,11 @@ impl Cluster {
                  ip link set eth0 address 02:00:00:00:4d:0${{QUORATE_NODE#n}}; exec {echo}'"
             ),
         };
-        run(&["resource", "create", APPLICATION, "--group", GROUP, "--type", "Generic Application"])?;
-        let command_line = format!("CommandLine={command_line}");
-        run(&["resource", "set", APPLICATION, "--private", &command_line, "CurrentDirectory=/"])?;
+        if address != Address::ResourceOnly {
+            run(&["resource", "create", APPLICATION, "--group", GROUP, "--type", "Generic Application"])?;
+            let command_line = format!("CommandLine={command_line}");
+            run(&["resource", "set", APPLICATION, "--private", &command_line, "CurrentDirectory=/"])?;
+        }
         if address == Address::Resource {
             run(&["resource", "depend", APPLICATION, "--add", ADDRESS])?;
         }

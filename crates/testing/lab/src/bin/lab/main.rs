@@ -21,6 +21,7 @@ lab keep PROGRAM [ARGUMENT..]                       runs a service, again each t
 lab echo ADDRESS:PORT [ADDRESS:PORT..]              answers each request with `<request> <node> <epoch>`
 lab probe FILE INTERVAL_US ADDRESS:PORT..|ADDRESS.. asks or pings, and records the answers, until standard input ends
 lab listen ADDRESS:PORT                             accepts TCP connections and closes them
+lab bucket ADDRESS:PORT                             serves a fake S3 bucket until standard input ends
 lab qemu OPTION..                                   a fake QEMU, whose machine counts and migrates
 lab commits HOST                                    writes into a PostgreSQL server, and compares what it has kept";
 
@@ -36,6 +37,7 @@ fn main() -> ExitCode {
         ["keep", program, ref arguments @ ..] => spawn::supervise(program, arguments),
         ["echo", ref addresses @ ..] if !addresses.is_empty() => echo::run(addresses),
         ["listen", address] => listen(address),
+        ["bucket", address] => serve_bucket(address),
         ["qemu", ref options @ ..] => qemu::run(options),
         ["commits", host] => commits::run(host),
         ["probe", file, interval_us, ref targets @ ..] if !targets.is_empty() => probe::run(file, interval_us, targets),
@@ -55,6 +57,13 @@ fn main() -> ExitCode {
 
 fn listen(address: &str) -> std::io::Result<()> {
     std::net::TcpListener::bind(address)?.incoming().try_for_each(|connection| connection.map(drop))
+}
+
+fn serve_bucket(address: &str) -> std::io::Result<()> {
+    let listener = std::net::TcpListener::bind(address)?;
+    std::thread::spawn(move || lab::fake_s3::FakeBucket::default().serve(&listener));
+    wait_for_stdin_eof();
+    Ok(())
 }
 
 /// Blocks until EOF on stdin, that is, until every process has closed the write end.
