@@ -74,6 +74,8 @@ impl TestCluster {
             run("n1", &["resource", "set", group, "RestartThreshold=1000000"])?;
             run("n1", &["group", "online", group])?;
         }
+        // A fault lasts up to 6 s, so this group's owner sometimes returns in time, and sometimes does not.
+        run("n1", &["group", "set", GROUPS[0], "ResiliencyPeriod=3"])?;
         self.wait_until_healthy(START_TIMEOUT).map(drop).map_err(Skip)
     }
 

@@ -28,6 +28,10 @@ pub enum Fault {
     HostFrozen,
     /// Send SIGSTOP to the services of all nodes
     AllServicesFrozen,
+    /// Send SIGSTOP to every process of all nodes
+    AllMachinesFrozen,
+    /// Let the switches forward nothing
+    NetworkPause,
     /// Take both of the node's links down
     LinkDown,
     /// Isolate the node from all other nodes

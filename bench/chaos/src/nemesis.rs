@@ -56,6 +56,8 @@ impl TestCluster {
             Fault::ServiceFrozen => drop(self.lab.freeze(name, is_service)),
             Fault::HostFrozen => drop(self.lab.freeze(name, |process| is_service(process) || is_host(process))),
             Fault::AllServicesFrozen => names.iter().for_each(|name| drop(self.lab.freeze(name, is_service))),
+            Fault::AllMachinesFrozen => names.iter().for_each(|name| drop(self.lab.freeze(name, |_| true))),
+            Fault::NetworkPause => names.iter().for_each(|name| self.lab.isolate(name, Networks::Both)),
             Fault::LinkDown => self.lab.link_down(name, Networks::Both),
             Fault::Loss => self.lab.set_packet_loss(LOSS_PERCENT)?,
             Fault::DiskFull => target.set_disk(DiskCondition::Full)?,

@@ -67,10 +67,7 @@ impl Subject for Keepalived {
     }
 
     fn start_node(&mut self, lab: &Lab, node: &str) -> Result<(), Failure> {
-        let has_application = |process: &Process| process.arguments.iter().any(|word| word == "echo");
-        if !lab.node(node).processes().iter().any(has_application) {
-            start_application(lab, node)?;
-        }
+        start_application(lab, node)?;
         Keepalived::run(lab, node);
         Ok(())
     }

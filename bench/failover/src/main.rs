@@ -40,6 +40,10 @@ enum Name {
     Quorate,
     /// SameSubnetDelay 50, SameSubnetThreshold 4
     QuorateFast,
+    /// Default settings; the cluster moves only the address, and the application runs on every node
+    QuorateAddress,
+    /// The same with SameSubnetDelay 50, SameSubnetThreshold 4
+    QuorateAddressFast,
     /// Default settings; two nodes, and a bucket on a third machine as the witness
     QuorateTwo,
 }
@@ -78,12 +82,16 @@ struct Arguments {
 impl Name {
     fn subject(self, arguments: &Arguments) -> Box<dyn Subject> {
         let quorate = |fast, witness| {
-            let address = if arguments.no_address_resource { Address::Application } else { Address::Resource };
+            let address = match self {
+                Name::QuorateAddress | Name::QuorateAddressFast => Address::ResourceOnly,
+                _ if arguments.no_address_resource => Address::Application,
+                _ => Address::Resource,
+            };
             Box::new(Quorate { binary: arguments.quorate.clone(), fast, address, witness, cluster: None, bucket: None })
         };
         match self {
-            Name::Quorate => quorate(false, false),
-            Name::QuorateFast => quorate(true, false),
+            Name::Quorate | Name::QuorateAddress => quorate(false, false),
+            Name::QuorateFast | Name::QuorateAddressFast => quorate(true, false),
             Name::QuorateTwo => quorate(false, true),
             Name::Keepalived => Box::new(Keepalived { advert_s: 1.0 }),
             Name::KeepalivedFast => Box::new(Keepalived { advert_s: 0.1 }),

@@ -1,7 +1,8 @@
 //! Quorate as a subject: three nodes, or two with a witness, and a group with an IP Address and an application that
 //! depends on it.
 
-use crate::subject::{Failure, Subject};
+use crate::fault::start_applications;
+use crate::subject::{Failure, Subject, start_application};
 use lab::quorate::{Address, Cluster, FAST, GROUP};
 use lab::{Lab, NODES, Process};
 use std::path::PathBuf;
@@ -61,6 +62,9 @@ impl Subject for Quorate {
         if self.witness {
             self.set_witness(lab)?;
         }
+        if self.address == Address::ResourceOnly {
+            start_applications(lab)?;
+        }
         cluster.create_role(lab, self.address)?;
         self.cluster = Some(cluster);
         Ok(())
@@ -88,7 +92,7 @@ impl Subject for Quorate {
     }
 
     fn leaves_no_address(&self) -> bool {
-        self.address == Address::Resource
+        self.address != Address::Application
     }
 
     fn is_settled(&self, lab: &Lab) -> bool {
@@ -102,6 +106,9 @@ impl Subject for Quorate {
     }
 
     fn start_node(&mut self, lab: &Lab, node: &str) -> Result<(), Failure> {
+        if self.address == Address::ResourceOnly {
+            start_application(lab, node)?;
+        }
         self.cluster().start(lab, node);
         Ok(())
     }

@@ -75,8 +75,12 @@ pub trait Subject {
     }
 }
 
-/// Starts the application for a subject that does not start it itself. It runs on every node and waits for the address.
+/// Starts the application, unless it is running, for a subject that does not start it itself. It runs on every node and
+/// waits for the address.
 pub fn start_application(lab: &Lab, node: &str) -> Result<(), Failure> {
+    if lab.node(node).processes().iter().any(|process| process.arguments.iter().any(|word| word == "echo")) {
+        return Ok(());
+    }
     let tool = lab::tool()?.to_str().ok_or("the path of the lab's program is no text")?;
     lab.node(node).spawn("echo", &[lab.real_time_prefix(), &[tool, "echo", &role().to_string()]].concat());
     Ok(())
