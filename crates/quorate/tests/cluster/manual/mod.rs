@@ -39,6 +39,7 @@ const SETUP: &[(&str, Before, &str)] = &[
     ("docs/monitoring.md", Before::Examples, SLEEPERS),
     ("docs/monitoring.md", Before::Text, "echo 'nagios:x:990:990::/:/bin/false' >>/etc/passwd"),
     ("docs/operations.md", Before::Text, SLEEPERS),
+    ("docs/pauses.md", Before::Examples, SLEEPERS),
     ("docs/security.md", Before::Text, "install -D --mode=600 lab .config/quorate/clusters/lab"),
 ];
 
