@@ -86,6 +86,8 @@ pub(crate) struct Profile {
     pub freeze_timeout_s: u64,
     /// The network or all machines pause. There is no other fault, and no incarnation may end.
     pub only_pauses: bool,
+    /// Most faults silence one node for about as long as its groups wait for it.
+    pub isolates_nodes: bool,
 }
 
 /// Scenarios that occur only in some runs.
@@ -129,6 +131,8 @@ pub enum Rare {
     Sites,
     /// The network or all machines pause. There is no other fault, and no incarnation may end.
     Pauses,
+    /// Most faults silence one node for about as long as its groups wait for it.
+    Isolation,
     /// Only harmless faults occur: no lease may expire.
     Quiet,
 }
@@ -214,6 +218,11 @@ impl Profile {
                 // With a witness or a second vote, one node could continue alone and rightly remove the other.
                 (self.nodes, self.witness, self.grows) = (3, false, false);
                 (self.only_pauses, self.freeze_timeout_s) = (true, DEFAULT_FREEZE_TIMEOUT_S);
+            }
+            Rare::Isolation => {
+                self.add(Rare::Pauses);
+                (self.only_pauses, self.faults, self.isolates_nodes) = (false, true, true);
+                (self.fault_gap_ms, self.late_percent) = (8_000, 1);
             }
             Rare::SlowWitness => self.witness_latency_ms = SLOWEST_WITNESS_MS,
             Rare::WitnessFailover => {
@@ -310,6 +319,7 @@ impl Profile {
             sites: false,
             freeze_timeout_s: DEFAULT_FREEZE_TIMEOUT_S,
             only_pauses: false,
+            isolates_nodes: false,
         }
     }
 }

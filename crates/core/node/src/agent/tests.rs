@@ -371,9 +371,10 @@ fn resource_starts_again_after_every_kind_of_end() {
     for status in [Offline, HandedOver, Gone, Aborted] {
         let mut fixture = Fixture::ready();
         fixture.online();
+        fixture.report(RESOURCE, 1, ReportStatus::Online);
         fixture.offline();
-        fixture.host_reports(1, 1, status);
-        fixture.report(RESOURCE, 1, status);
+        fixture.host_reports(1, 2, status);
+        fixture.report(RESOURCE, 2, status);
         assert_eq!(fixture.agent.lost_attempts(&fixture.state), [], "{status:?}");
         assert_eq!(started_attempts(&fixture.online()), [2], "{status:?}");
     }
@@ -383,8 +384,9 @@ fn resource_starts_again_after_every_kind_of_end() {
 fn migrated_attempt_of_older_release_blocks_no_start() {
     let mut fixture = Fixture::ready();
     fixture.online();
+    fixture.report(RESOURCE, 1, ReportStatus::Online);
     fixture.offline();
-    fixture.report(RESOURCE, 1, ReportStatus::HandedOver);
+    fixture.report(RESOURCE, 2, ReportStatus::HandedOver);
     fixture.agent = Agent::from_inherited(ME, INCARNATION, fixture.agent.exported());
     fixture.agent.set_lease(fixture.now.plus_ms(1_000), 0);
     assert_eq!(started_attempts(&fixture.online()), [2]);

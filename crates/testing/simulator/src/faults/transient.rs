@@ -22,6 +22,8 @@ enum Fault {
     StallHost,
     StallComputer,
     PauseCluster,
+    /// The machine stalls until after its removal.
+    StallPastLease,
     Isolate,
     Split,
     CutOneLink,
@@ -64,6 +66,7 @@ impl World {
         }
         let fault = match self.canary == Canary::AcceptStaleFencingReport && self.random.chance(50) {
             true => Fault::Fence,
+            false if self.profile.isolates_nodes && self.random.chance(75) => Fault::StallPastLease,
             false => self.random.weighted(FAULT_WEIGHTS),
         };
         let node = self.pick_victim();
@@ -114,6 +117,10 @@ impl World {
             }
             Fault::StallComputer => {
                 let until = self.now + self.stall_time();
+                self.freeze(node, until);
+            }
+            Fault::StallPastLease => {
+                let until = self.now + self.random.between(1_400, 5_000) * MS;
                 self.freeze(node, until);
             }
             Fault::PauseCluster => {

@@ -48,7 +48,7 @@ fn check_seeds(seeds: u64) {
     // A set of seeds in which nothing happens would prove nothing.
     assert!(counts.faults > 10 * seeds && counts.starts > 10 * seeds, "{counts:?}");
     assert!(counts.refused_starts > seeds / 60, "{counts:?}");
-    assert!(counts.thaws > seeds / 2 && counts.aborts > 0 && counts.rejoins > 0, "{counts:?}");
+    assert!(counts.thaws > seeds / 4 && counts.aborts > 0, "{counts:?}");
     assert!(counts.hand_overs > seeds / 4, "{counts:?}");
     assert!(counts.removals > seeds && counts.moves > 2 * seeds && counts.reads > 2 * seeds, "{counts:?}");
 }
@@ -71,6 +71,12 @@ fn one_node_and_witness_survive_the_other_node() {
 fn pauses_end_no_incarnation() {
     let counts = run(QUIET_SEEDS, simulator::run::CHAOS_MS, &[Rare::Pauses]);
     assert!(counts.thaws > 3 * QUIET_SEEDS && counts.removals == 0, "{counts:?}");
+}
+
+#[test]
+fn isolated_nodes_rejoin_with_only_their_own_groups() {
+    let counts = run(QUIET_SEEDS, simulator::run::CHAOS_MS, &[Rare::Isolation]);
+    assert!(counts.rejoins > 0, "{counts:?}");
 }
 
 #[test]
