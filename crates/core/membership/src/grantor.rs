@@ -24,13 +24,19 @@ struct Entry {
     removing: Option<BootTime>,
 }
 
+/// A removal that this leadership has proposed.
+struct Removal {
+    incarnation: Incarnation,
+    generation: u64,
+    /// End of the release time, which a removal may not have waited for (leases 6).
+    releasing_until: BootTime,
+}
+
 pub(crate) struct Grantor {
     entries: BTreeMap<NodeId, Entry>,
     /// Per node, the incarnation and generation whose removal was proposed last. It stays in Removing even if it joins
     /// again, because another copy of the proposal may still be in flight.
-    removed: BTreeMap<NodeId, (Incarnation, u64)>,
-    /// Per node, the end of the release time that its last removal did not wait for.
-    releasing_until: BTreeMap<NodeId, BootTime>,
+    removed: BTreeMap<NodeId, Removal>,
     /// The inherited bound (leases 5). Unknown while the leader is Fresh.
     inherited: Option<BootTime>,
     /// Time at which the last round completed.
@@ -44,7 +50,6 @@ impl Grantor {
         let mut grantor = Grantor {
             entries: BTreeMap::new(),
             removed: BTreeMap::new(),
-            releasing_until: BTreeMap::new(),
             inherited: None,
             confirmed_at: None,
             grace_until: BootTime(0),
@@ -62,7 +67,8 @@ impl Grantor {
         });
         for (node, incarnation) in members.active() {
             let generation = members.generation(node);
-            let removing = (self.removed.get(&node) == Some(&(incarnation, generation))).then_some(now);
+            let is_same = |removal: &Removal| removal.incarnation == incarnation && removal.generation == generation;
+            let removing = self.removed.get(&node).is_some_and(is_same).then_some(now);
             let entry = Entry {
                 incarnation,
                 generation,
@@ -141,14 +147,15 @@ impl Grantor {
     pub(crate) fn remove(&mut self, now: BootTime, node: NodeId, members: &Members) {
         if let Some(entry) = self.entries.get_mut(&node) {
             entry.removing = Some(now);
-            self.releasing_until.insert(node, now.plus_ms(members.skipped_release_ms(node)));
-            self.removed.insert(node, (entry.incarnation, entry.generation));
+            let releasing_until = now.plus_ms(members.skipped_release_ms(node));
+            let removal = Removal { incarnation: entry.incarnation, generation: entry.generation, releasing_until };
+            self.removed.insert(node, removal);
         }
     }
 
     /// Returns whether the release time of a node in Removing may not be over yet.
     pub(crate) fn is_releasing(&self, now: BootTime, node: NodeId) -> bool {
-        self.releasing_until.get(&node).is_some_and(|until| now < *until)
+        self.removed.get(&node).is_some_and(|removal| now < removal.releasing_until)
     }
 
     /// Takes the removals whose proposal must be repeated now.

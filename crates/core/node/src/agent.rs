@@ -388,14 +388,7 @@ impl Agent {
             return;
         }
         known.sequence = report.sequence;
-        known.gone = matches!(
-            report.status,
-            ReportStatus::Offline
-                | ReportStatus::HandedOver
-                | ReportStatus::Gone
-                | ReportStatus::Aborted
-                | ReportStatus::Failed { gone: true }
-        );
+        known.gone = report.status.is_final();
         self.unconfirmed.insert(report.resource);
         self.unsent.insert(report.resource);
         known.reports.push(report);

@@ -80,6 +80,17 @@ pub enum ReportStatus {
     Saved,
 }
 
+impl ReportStatus {
+    /// Returns whether nothing of the attempt is left.
+    pub fn is_final(self) -> bool {
+        match self {
+            Self::Offline | Self::HandedOver | Self::Gone | Self::Aborted => true,
+            Self::Failed { gone } => gone,
+            Self::Progress { .. } | Self::Online | Self::Locked { .. } | Self::Health { .. } | Self::Saved => false,
+        }
+    }
+}
+
 /// The status that a resource type reports for an online resource.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Description {

@@ -53,7 +53,8 @@ impl Apply<'_> {
 
     pub(super) fn reconcile_in_steps(&mut self, group: GroupId) {
         loop {
-            let progressed = self.end_pointless_wait(group) || self.end_holds(group) || self.advance_operations(group);
+            let progressed =
+                self.cancel_resiliency_wait(group) || self.end_holds(group) || self.advance_operations(group);
             if progressed || self.settle_owner(group) || self.advance_failback(group) {
                 continue;
             }

@@ -6,7 +6,7 @@ use membership::input::Input;
 use membership::message::Message;
 use membership::output::Output;
 use membership::timing::{margin_ms, release_ms};
-use model::{Incarnation, NodeId};
+use model::{BootTime, Incarnation, NodeId};
 
 /// Advances time in steps of 10 ms, while node 2 renews and acknowledges all rounds.
 pub fn run_with_node_2(fixture: &mut Fixture, ms: u64) {
@@ -21,14 +21,19 @@ pub fn run_with_node_2(fixture: &mut Fixture, ms: u64) {
     }
 }
 
-#[test]
-fn silent_node_is_removed_after_lease_margin_and_release_time() {
-    let mut fixture = Fixture::new();
+/// Settles the leader, lets it grant node 3 one lease, and returns the bound of that grant.
+fn grant_lease_to_node_3(fixture: &mut Fixture) -> BootTime {
     fixture.settle();
     fixture.advance(20);
     fixture.heartbeat(3, 1);
     fixture.ack_latest(2);
-    let bound = fixture.now;
+    fixture.now
+}
+
+#[test]
+fn silent_node_is_removed_after_lease_margin_and_release_time() {
+    let mut fixture = Fixture::new();
+    let bound = grant_lease_to_node_3(&mut fixture);
     while fixture.removals().is_empty() {
         run_with_node_2(&mut fixture, 10);
     }
@@ -44,11 +49,7 @@ fn removal_of_address_only_node_is_marked_early_until_release_time_has_passed() 
     let mut fixture = Fixture::new();
     fixture.members.address_only = vec![node(3)];
     fixture.send_members();
-    fixture.settle();
-    fixture.advance(20);
-    fixture.heartbeat(3, 1);
-    fixture.ack_latest(2);
-    let bound = fixture.now;
+    let bound = grant_lease_to_node_3(&mut fixture);
     for (expected, due) in [(true, L + margin_ms(L)), (false, L + margin_ms(L) + release_ms(L))] {
         let is_expected = |output: &Output| matches!(output, Output::ProposeDown { early, .. } if *early == expected);
         while !fixture.outputs.iter().any(is_expected) {
@@ -199,11 +200,7 @@ fn stalled_leader_does_not_remove_renewing_node() {
 #[test]
 fn restart_does_not_speed_up_removal_of_old_incarnation() {
     let mut fixture = Fixture::new();
-    fixture.settle();
-    fixture.advance(20);
-    fixture.heartbeat(3, 1);
-    fixture.ack_latest(2);
-    let bound = fixture.now;
+    let bound = grant_lease_to_node_3(&mut fixture);
     while fixture.removals().is_empty() {
         fixture.heartbeat_of(3, Incarnation(999), fixture.now.0);
         run_with_node_2(&mut fixture, 10);
@@ -218,11 +215,7 @@ fn removal_waits_for_longest_granted_lease() {
     fixture.members.lease_ms = 4 * L;
     fixture.members.longest_lease_ms = 4 * L;
     fixture.send_members();
-    fixture.settle();
-    fixture.advance(20);
-    fixture.heartbeat(3, 1);
-    fixture.ack_latest(2);
-    let bound = fixture.now;
+    let bound = grant_lease_to_node_3(&mut fixture);
     // The state's L* should cover this, but the leader's own record of its grants does too.
     fixture.members.lease_ms = L;
     fixture.members.longest_lease_ms = L;

@@ -57,20 +57,15 @@ pub async fn watch(api: ClientApi) {
                 continue;
             }
             let Some(agent) = FenceAgent::for_node(&api.vault, state, node) else { continue };
-            let task = tokio::spawn(fence_node(api.clone(), node, live_incarnation(state, node), agent));
+            let task = tokio::spawn(fence_node(api.clone(), node, state.live_incarnation(node), agent));
             attempts.insert(node, (now, task));
         }
     }
 }
 
-/// Returns the incarnation that is a member, or that groups are waiting for.
-fn live_incarnation(state: &State, node: NodeId) -> Option<Incarnation> {
-    state.active_incarnation(node).or(state.isolated_incarnation(node))
-}
-
 /// Returns whether groups face a long wait until what the node ran is known to have stopped.
 fn needs_fencing(api: &ClientApi, state: &State, node: NodeId, timer: &SilenceTimer) -> bool {
-    if live_incarnation(state, node).is_none() {
+    if state.live_incarnation(node).is_none() {
         return state.waits_for_leftovers_on(node, SILENCE_MS);
     }
     let is_silent = api.contacts.last_seen(node).is_some_and(|seen_at| timer.is_silent_since(seen_at));

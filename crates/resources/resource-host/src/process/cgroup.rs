@@ -55,7 +55,9 @@ impl Cgroup {
     }
 
     pub(crate) fn children(&self) -> Vec<Cgroup> {
-        subdirectories(&self.0).into_iter().map(Cgroup).collect()
+        let Ok(entries) = fs::read_dir(&self.0) else { return Vec::new() };
+        let directories = entries.flatten().filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()));
+        directories.map(|entry| Cgroup(entry.path())).collect()
     }
 
     /// Returns the processes of this cgroup, without those of its descendants. One in another PID namespace is 0.
@@ -111,9 +113,7 @@ impl Cgroup {
 
     /// Removes the cgroup and its descendants, which must be empty.
     pub(crate) fn remove(&self) -> io::Result<()> {
-        for child in subdirectories(&self.0) {
-            Cgroup(child).remove()?;
-        }
+        self.children().iter().try_for_each(Cgroup::remove)?;
         match fs::remove_dir(&self.0) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
             _ => Ok(()),
@@ -135,11 +135,6 @@ fn create_directory(path: &Path) -> io::Result<()> {
         Err(error) if error.kind() != io::ErrorKind::AlreadyExists => Err(error),
         _ => Ok(()),
     }
-}
-
-fn subdirectories(path: &Path) -> Vec<PathBuf> {
-    let Ok(entries) = fs::read_dir(path) else { return Vec::new() };
-    entries.flatten().filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir())).map(|e| e.path()).collect()
 }
 
 /// Returns the directory of this process's cgroup.

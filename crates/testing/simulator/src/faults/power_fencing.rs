@@ -34,7 +34,6 @@ impl World {
     }
 
     fn incarnation_known_to(&self, leader: NodeId, node: NodeId) -> Option<Incarnation> {
-        let state = self.computers[&leader].service.as_ref()?.node.state();
-        state.active_incarnation(node).or(state.isolated_incarnation(node))
+        self.computers[&leader].service.as_ref()?.node.state().live_incarnation(node)
     }
 }

@@ -101,18 +101,18 @@ impl Apply<'_> {
 
     /// Fails a frozen group over if it could not continue anyway, as after a request to move or stop it. Returns whether
     /// it did.
-    pub(crate) fn end_pointless_wait(&mut self, group: GroupId) -> bool {
+    pub(crate) fn cancel_resiliency_wait(&mut self, group: GroupId) -> bool {
         let owner = self.state.group(group).owner;
         let Some(removed) = self.state.removed_incarnation(owner) else { return false };
-        let is_pointless = match removed.waiting.contains_key(&group) {
+        let must_fail_over = match removed.waiting.contains_key(&group) {
             true => self.state.own_resiliency_ms(group) == 0,
             // A frozen resource was moved into this group.
             false => self.state.group_may_be_running(group),
         };
-        if is_pointless {
+        if must_fail_over {
             self.stop_waiting(owner, vec![group], &self.state.describe_silence(owner));
         }
-        is_pointless
+        must_fail_over
     }
 
     /// Fails these groups over. The isolated incarnation ends with its last group.
@@ -149,6 +149,11 @@ impl State {
     /// Returns the node's incarnation if groups are waiting for it.
     pub fn isolated_incarnation(&self, node: NodeId) -> Option<Incarnation> {
         self.isolation(node).map(|isolated| isolated.incarnation)
+    }
+
+    /// Returns the incarnation that is a member, or that groups are waiting for.
+    pub fn live_incarnation(&self, node: NodeId) -> Option<Incarnation> {
+        self.active_incarnation(node).or(self.isolated_incarnation(node))
     }
 
     fn isolation(&self, node: NodeId) -> Option<&RemovedIncarnation> {

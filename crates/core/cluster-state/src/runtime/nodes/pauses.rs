@@ -5,6 +5,7 @@ use crate::apply::Apply;
 use crate::command::Thawed;
 use crate::outcome::{Level, Reply};
 use crate::runtime::events::{duration, name_of_node, name_of_resource};
+use crate::runtime::resources::dependency_order::is_active;
 use crate::state::State;
 use model::{NodeId, NodeState, Refused, ResourceId, ResourceState, Version, message};
 
@@ -12,7 +13,7 @@ impl Apply<'_> {
     pub(crate) fn record_survived_pause(&mut self, thawed: Thawed) -> Result<Reply, Refused> {
         self.state.check_level(Version::THIRD)?;
         let Thawed { node, incarnation, number, frozen_ms } = thawed;
-        if self.state.active_incarnation(node) == Some(incarnation) && number > self.state.survived_pauses(node) {
+        if self.state.is_active(node, incarnation) && number > self.state.survived_pauses(node) {
             self.change_node(node, |runtime| runtime.survived_pauses = number);
             let text = message!(NodeSurvivedPause { node: name_of_node(self.state, node), time: duration(frozen_ms) });
             self.record_node(Level::Warning, node, "policies 13.12", text, Vec::new());
@@ -25,7 +26,7 @@ impl Apply<'_> {
     pub(crate) fn restart_aborted(&mut self, id: ResourceId) {
         let group = self.state.group(self.state.config.resource(id).group);
         let can_start = self.state.node_state(group.owner) == NodeState::Up && group.moving.is_none();
-        if can_start && matches!(self.state.resource(id).state, ResourceState::Online | ResourceState::OnlinePending) {
+        if can_start && is_active(self.state.resource(id).state) {
             let (resource, node) = (name_of_resource(self.state, id), name_of_node(self.state, group.owner));
             self.change_resource(id, |resource| resource.state = ResourceState::Offline);
             let text = message!(ResourceWasAborted { resource, node });
