@@ -107,8 +107,16 @@ impl Cgroup {
 
     /// Returns whether the cgroup contains a live process.
     pub(crate) fn populated(&self) -> bool {
-        fs::read_to_string(self.0.join("cgroup.events"))
-            .is_ok_and(|events| events.lines().any(|line| line == "populated 1"))
+        self.has_event("populated 1")
+    }
+
+    /// Returns whether the kernel reports that the cgroup has no live process. False if that cannot be read.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.has_event("populated 0")
+    }
+
+    fn has_event(&self, event: &str) -> bool {
+        fs::read_to_string(self.0.join("cgroup.events")).is_ok_and(|events| events.lines().any(|line| line == event))
     }
 
     /// Removes the cgroup and its descendants, which must be empty.

@@ -102,8 +102,10 @@ impl HeldService {
         }
         let is_running = self.is_populated();
         // The cgroup may be used again, so it must not stay frozen. After an error, the next round retries.
-        if !is_running || self.cgroup().kill().is_ok() {
-            let _ = self.cgroup().set_frozen(false);
+        let cgroup = self.cgroup();
+        let may_thaw = if is_running { cgroup.kill().is_ok() } else { cgroup.is_empty() };
+        if may_thaw {
+            let _ = cgroup.set_frozen(false);
         }
         is_running
     }
@@ -141,6 +143,20 @@ mod tests {
         assert_eq!(HeldService::recorded(directory.path()).unwrap(), []);
         let line = service.encode();
         assert_eq!(HeldService::decode(&line[..line.len() - 1]), None);
+    }
+
+    #[test]
+    fn cgroup_stays_frozen_until_it_is_known_to_be_empty() {
+        let directory = tempfile::TempDir::new().unwrap();
+        let service = held("00ff", directory.path());
+        fs::create_dir(&service.group).unwrap();
+        service.cgroup().set_frozen(true).unwrap();
+        let frozen = || fs::read_to_string(service.group.join("cgroup.freeze")).unwrap();
+        service.kill();
+        assert_eq!(frozen(), "1", "cgroup.events cannot be read");
+        fs::write(service.group.join("cgroup.events"), "populated 0\nfrozen 1\n").unwrap();
+        service.kill();
+        assert_eq!(frozen(), "0");
     }
 
     #[test]
