@@ -3,8 +3,8 @@
 //!
 //! An **owner** is a node together with an epoch. Its ownership lasts from the first to the last request that it
 //! answered, on any stream. Requests count by the time they were *sent*, so a slow response does not extend an
-//! ownership. For programs without epochs (epoch 0), an ownership ends after [`SILENCE_NS`] without a response. Time in
-//! which two ownerships overlap is **dual** time.
+//! ownership. For programs without epochs (epoch 0), an ownership ends after [`SILENCE_NS`] without a response, unless
+//! no request was sent in that time. Time in which two ownerships overlap is **dual** time.
 
 use std::collections::BTreeMap;
 
@@ -150,9 +150,13 @@ fn ownerships(responses: &[&ProbeResponse]) -> Vec<Ownership> {
     for ((node, epoch), mut responses) in by_owner {
         responses.sort_by_key(|response| response.sent_ns);
         let first_of_this = owners.len();
+        let mut last_sequences = BTreeMap::new();
         for response in responses {
+            // If the previous request was answered too, it was the probe that paused, not the owner.
+            let previous = last_sequences.insert(response.stream, response.sequence);
+            let is_consecutive = previous.is_some_and(|previous| previous + 1 == response.sequence);
             match owners[first_of_this..].last_mut() {
-                Some(owner) if epoch > 0 || response.sent_ns <= owner.to_ns + SILENCE_NS => {
+                Some(owner) if epoch > 0 || is_consecutive || response.sent_ns <= owner.to_ns + SILENCE_NS => {
                     owner.to_ns = response.sent_ns;
                     owner.first_received_ns = owner.first_received_ns.min(response.received_ns);
                 }
@@ -252,6 +256,18 @@ mod tests {
                 epoch,
             })
             .collect()
+    }
+
+    #[test]
+    fn paused_probe_does_not_hide_two_owners() {
+        let with_pause = |number, node| {
+            let stream = Stream::Direct(number);
+            let all = [responses(stream, node, 0, 0, 100), responses(stream, node, 0, 400, 505)].concat();
+            all.into_iter().zip(0..).map(|(response, sequence)| ProbeResponse { sequence, ..response })
+        };
+        let all: Vec<_> = with_pause(1, "n1").chain(with_pause(2, "n2")).collect();
+        let result = outage(&all, 0, T0, T0 + 600 * MS);
+        assert_eq!((result.dual_ms, result.path().as_str()), (500.0, "n1>n2"));
     }
 
     fn client(node: &str, epoch: u64, from: u64, to: u64) -> Vec<ProbeResponse> {

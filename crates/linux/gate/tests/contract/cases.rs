@@ -134,15 +134,12 @@ pub fn renewals_lose_no_packets(form: Form) {
     let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
     fixture.open_ms(10_000);
     fixture.wait_until_served(&BOTH_ADDRESSES);
-    fixture.client.call("reset");
+    fixture.client.call("lockstep");
     fixture.call_owner("keep_open_ms 2000");
-    for address in BOTH_ADDRESSES {
-        let traffic = fixture.traffic(address);
-        // Replies in flight are not lost, and an advertisement from the address also counts as a packet.
-        let lost = traffic.probes.saturating_sub(traffic.packets.min(traffic.claims));
-        println!("\nmeasured: {form:?}: {address}: {lost} answers of {} missing in 200 renewals", traffic.probes);
-        assert!(lost <= traffic.probes / 50, "{address}: {traffic:?}");
-    }
+    // After a lost packet the client would send no further round.
+    let rounds = fixture.traffic(V4).probes;
+    wait_until("every probe is answered", || fixture.traffic(V4).probes > rounds);
+    println!("\nmeasured: {form:?}: all {rounds} rounds of probes were answered during the renewals");
 }
 
 pub fn unguarded_traffic_is_unaffected(form: Form) {

@@ -27,6 +27,21 @@ struct ProbeState {
     /// The last mark that came back, and the one being waited for.
     mark_received: u8,
     mark_sent: u8,
+    /// Send a round only once all earlier ones are answered, so that no buffer overflows on a busy machine.
+    is_lockstep: bool,
+}
+
+impl ProbeState {
+    /// Starts the next round, if it is due. Returns the addresses to probe.
+    fn start_round(&mut self) -> Vec<IpAddr> {
+        let count = |observation| self.received.get(&observation).map_or(0, |(count, _)| *count);
+        let answered = |address| count(Observation::PacketFrom(address)).min(count(Observation::Claims(address)));
+        if self.is_lockstep && self.probed.iter().any(|address| answered(*address) < self.probes) {
+            return Vec::new();
+        }
+        self.probes += 1;
+        self.probed.clone()
+    }
 }
 
 /// Traffic that the client has received from one address.
@@ -75,13 +90,14 @@ pub fn run() {
             "probe" => state.lock().expect("a lock").probed.push(args.parse().expect("an address")),
             // Frames still in the socket buffer would be counted after the reset, so drain them first by waiting for a
             // mark.
-            "reset" => {
+            "reset" | "lockstep" => {
                 let mark = state.lock().expect("a lock").mark_sent % MARKS + 1;
                 state.lock().expect("a lock").mark_sent = mark;
                 wait_until("the mark comes back", || state.lock().expect("a lock").mark_received == mark);
                 let mut state = state.lock().expect("a lock");
                 state.received.clear();
                 state.probes = 0;
+                state.is_lockstep = verb == "lockstep";
             }
             "heard" => return format_traffic(&state.lock().expect("a lock"), args.parse().expect("an address")),
             // Uses the kernel's own neighbour discovery and a full TCP handshake.
@@ -122,8 +138,8 @@ fn listen(state: &Arc<Mutex<ProbeState>>) {
     std::thread::spawn(move || {
         loop {
             let (probed, mark) = {
-                let state = probing.lock().expect("a lock");
-                (state.probed.clone(), state.mark_sent)
+                let mut state = probing.lock().expect("a lock");
+                (state.start_round(), if state.is_lockstep { 0 } else { state.mark_sent })
             };
             if mark > 0 {
                 let from = Ipv4Addr::new(10, 9, 0, MARK_BASE + mark);
@@ -133,7 +149,6 @@ fn listen(state: &Arc<Mutex<ProbeState>>) {
             for frame in probed.iter().flat_map(|address| probes(*address)) {
                 let _ = sender.send_to(&frame, None);
             }
-            probing.lock().expect("a lock").probes += 1;
             std::thread::sleep(PROBE_INTERVAL);
         }
     });

@@ -68,7 +68,7 @@ fn execute(gate: &mut Option<Box<dyn Gate>>, verb: &str, args: &str) -> io::Resu
             let started_at = Instant::now();
             let duration = Duration::from_millis(args.parse().expect("milliseconds"));
             while started_at.elapsed() < duration {
-                gate.open_until(BootTime(boot_now()).plus_ms(1000))?;
+                gate.open_until(BootTime(boot_now()).plus_ms(10_000))?;
                 std::thread::sleep(Duration::from_millis(10));
             }
         }

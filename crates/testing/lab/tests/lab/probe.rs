@@ -1,8 +1,7 @@
 //! Tests that the probe sees what a client would see, and detects two simultaneous owners.
 
 use crate::{DEADLINE, PORT, echo};
-use lab::{KernelAddresses, Lab, Node, Probe, monotonic_ns, outage, wait};
-use std::time::Duration;
+use lab::{KernelAddresses, Lab, Node, Probe, Stream, monotonic_ns, outage, wait};
 
 const ROLE: &str = "10.77.0.100";
 
@@ -37,30 +36,49 @@ fn lab_with_role() -> Option<(Lab, Probe)> {
     Some((lab, probe))
 }
 
-/// Waits until `length` has passed since `from_ns` and the responses are recorded. Returns the end of that window.
-fn wait_for_window(from_ns: u64, length: Duration) -> u64 {
-    let to = from_ns + length.as_nanos() as u64;
-    wait::until("the window is over", DEADLINE, || (monotonic_ns() > to + 50_000_000).then_some(to))
+/// Waits until `node` has answered `count` more requests for the first target. Returns when the last of them was sent.
+fn wait_for_responses(probe: &Probe, node: &str, count: usize) -> u64 {
+    let from = monotonic_ns();
+    wait::until(&format!("{node} answers"), DEADLINE, || {
+        let direct = probe.responses().into_iter().filter(|it| it.stream != Stream::Client && it.target == 0);
+        direct.filter(|it| it.node == node && it.sent_ns > from).nth(count - 1).map(|it| it.sent_ns)
+    })
+}
+
+fn wait_for_holders(kernel: &KernelAddresses, nodes: &[&str]) {
+    let are_holders = || kernel.changes().pop().filter(|holders| holders.nodes == nodes);
+    wait::until(&format!("{nodes:?} have the address"), DEADLINE, are_holders);
+}
+
+/// Waits while n1 and n2 both answer 60 requests. Returns the milliseconds for which both are proven to have answered.
+fn observe_two_owners(probe: &Probe) -> f64 {
+    let [from, to] = [1, 60].map(|count| ["n1", "n2"].map(|node| wait_for_responses(probe, node, count)));
+    (to[0] - from[1]) as f64 / 1e6
 }
 
 #[test]
 fn gap_matches_time_that_address_was_unassigned() {
     let Some((lab, probe)) = lab_with_role() else { return };
     let kernel = KernelAddresses::watch(&lab, ROLE.parse().unwrap());
+    wait_for_holders(&kernel, &["n1"]);
     let from = monotonic_ns();
+    wait_for_responses(&probe, "n1", 1);
     release(lab.node("n1"));
-    let released = monotonic_ns();
-    wait_for_window(released, Duration::from_millis(300));
-    let acquiring = monotonic_ns();
+    wait_for_holders(&kernel, &[]);
+    let last_received =
+        || probe.responses().iter().filter(|it| it.node == "n1").map(|it| it.received_ns).max().unwrap();
+    let is_silent = || Some(monotonic_ns()).filter(|now| *now > last_received() + 300_000_000);
+    let acquiring = wait::until("the address is silent", DEADLINE, is_silent);
     acquire(lab.node("n2"));
-    probe.wait_for_owner(DEADLINE, |node| node == "n2").expect("n2 answers");
-    let to = wait_for_window(monotonic_ns(), Duration::from_millis(300));
+    wait_for_holders(&kernel, &["n2"]);
+    let from_n2 = || lab::first_response_ns(&probe.responses(), 0, acquiring, |node| node == "n2");
+    let to = wait::until("n2 answers", DEADLINE, from_n2);
 
     let result = outage(&probe.responses(), 0, from, to);
     assert_eq!(result.path(), "n1>n2");
     assert_eq!((result.dual_responses, result.late_responses), (0, 0), "{result:?}");
-    let unassigned_ms = (acquiring - released) as f64 / 1e6;
-    assert!(result.longest_gap_ms >= unassigned_ms - 10.0, "{} < {unassigned_ms}", result.longest_gap_ms);
+    let unassigned_ms = acquiring.saturating_sub(last_received()) as f64 / 1e6;
+    assert!(result.longest_gap_ms >= unassigned_ms, "{} < {unassigned_ms}", result.longest_gap_ms);
     assert!(result.longest_gap_ms <= (to - from) as f64 / 1e6, "{result:?}");
     assert!(!result.down_at_end);
     let nodes: Vec<Vec<&str>> = kernel.changes().into_iter().map(|change| change.nodes).collect();
@@ -75,22 +93,19 @@ fn two_owners_are_detected_regardless_of_arp() {
     let from = monotonic_ns();
     // Without an announcement, the ordinary client keeps using n1.
     lab.node("n2").run("ip", &["addr", "add", &format!("{ROLE}/32"), "dev", "eth0"]).unwrap();
-    let n2_responds = || probe.responses().iter().any(|response| response.node == "n2").then(monotonic_ns);
-    let both = wait::until("n2 answers too", DEADLINE, n2_responds);
-    wait_for_window(both, Duration::from_millis(400));
-    let ending = monotonic_ns();
+    wait_for_holders(&kernel, &["n1", "n2"]);
+    let at_least_ms = observe_two_owners(&probe);
     release(lab.node("n2"));
-    let to = wait_for_window(monotonic_ns(), Duration::from_millis(200));
+    let to = wait_for_responses(&probe, "n1", 40);
 
     let responses = probe.responses();
-    let by_client = responses.iter().filter(|response| response.stream == lab::Stream::Client);
+    let by_client = responses.iter().filter(|response| response.stream == Stream::Client);
     assert!(by_client.clone().all(|response| response.node == "n1"), "the client has heard of n1 only");
     let result = outage(&responses, 0, from, to);
-    let at_least_ms = (ending - both) as f64 / 1e6;
-    assert!(result.dual_ms >= at_least_ms - 20.0, "{} < {at_least_ms}", result.dual_ms);
+    assert!(result.dual_ms >= at_least_ms, "{} < {at_least_ms}", result.dual_ms);
     assert!(result.dual_ms <= (to - from) as f64 / 1e6);
     assert!(result.dual_responses > 50, "{result:?}");
-    assert!(kernel.duplicate_ms(from, to) as f64 >= at_least_ms - 20.0);
+    assert!(kernel.duplicate_ms(from, to) as f64 >= at_least_ms);
     // The ordinary client, which saw only one owner, lost no request.
     assert_eq!(lab::count_unanswered(&responses, from), 0, "{result:?}");
 }
@@ -101,11 +116,10 @@ fn late_responses_from_frozen_program_are_detected() {
     let from = monotonic_ns();
     lab.freeze("n1", |process| process.arguments.iter().any(|word| word == "echo"));
     acquire(lab.node("n2"));
-    probe.wait_for_owner(DEADLINE, |node| node == "n2").expect("n2 answers");
-    wait_for_window(monotonic_ns(), Duration::from_millis(200));
+    wait_for_responses(&probe, "n2", 40);
     lab.thaw("n1");
-    let to = wait_for_window(monotonic_ns(), Duration::from_millis(300));
-    let result = outage(&probe.responses(), 0, from, to);
+    observe_two_owners(&probe);
+    let result = outage(&probe.responses(), 0, from, monotonic_ns());
     assert!(result.late_responses > 0, "{result:?}");
     assert!(result.dual_responses > 0, "n1 answers again, and n2 too: {result:?}");
 }
@@ -133,12 +147,12 @@ fn kernel_answers_pings_while_processes_are_frozen() {
     }
     // Two kernels responding for one address are detected too.
     acquire(lab.node("n2"));
-    wait::until("n2 answers", DEADLINE, || answered_by("n2", 0, from).then_some(()));
-    let to = wait_for_window(monotonic_ns(), Duration::from_millis(200));
-    let responses = pings.responses();
+    let at_least_ms = observe_two_owners(&pings);
+    let last_sent = wait_for_responses(&pings, "n1", 1);
+    let (responses, to) = (pings.responses(), monotonic_ns());
     let result = outage(&responses, 0, from, to);
-    assert!(result.dual_ms > 150.0, "{result:?}");
-    assert!(lab::last_answered_request_ns(&responses, 0, "n1", to).unwrap() > to - 50_000_000);
+    assert!(result.dual_ms >= at_least_ms, "{result:?}");
+    assert!(lab::last_answered_request_ns(&responses, 0, "n1", to).unwrap() >= last_sent);
     assert!(lab::first_response_ns(&responses, 0, from, |_| true).is_some());
     let result = outage(&responses, 1, from, to);
     assert_eq!((result.dual_responses, result.path().as_str()), (0, "n1"), "{result:?}");
