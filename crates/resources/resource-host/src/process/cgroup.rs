@@ -105,18 +105,19 @@ impl Cgroup {
         self.children().iter().try_for_each(Cgroup::kill_each)
     }
 
-    /// Returns whether the cgroup contains a live process.
+    /// Returns whether the cgroup may contain a live process. An error proves nothing, unless the cgroup is gone.
     pub(crate) fn populated(&self) -> bool {
-        self.has_event("populated 1")
+        let is_gone = |error| matches!(Errno::from_io_error(&error), Some(Errno::NOENT | Errno::NOTDIR | Errno::NODEV));
+        self.has_event("populated 1").unwrap_or_else(|error| !is_gone(error))
     }
 
     /// Returns whether the kernel reports that the cgroup has no live process. False if that cannot be read.
     pub(crate) fn is_empty(&self) -> bool {
-        self.has_event("populated 0")
+        self.has_event("populated 0").unwrap_or(false)
     }
 
-    fn has_event(&self, event: &str) -> bool {
-        fs::read_to_string(self.0.join("cgroup.events")).is_ok_and(|events| events.lines().any(|line| line == event))
+    fn has_event(&self, event: &str) -> io::Result<bool> {
+        fs::read_to_string(self.0.join("cgroup.events")).map(|events| events.lines().any(|line| line == event))
     }
 
     /// Removes the cgroup and its descendants, which must be empty.
@@ -216,5 +217,13 @@ mod tests {
         fs::write(dir.path().join("cgroup.kill/cgroup.procs"), "").unwrap();
         Cgroup::at(dir.path().to_owned()).kill().unwrap();
         assert_eq!(processes.each_mut().map(|process| process.wait().unwrap().code()), [None; 2], "no signal came");
+    }
+
+    #[test]
+    fn unreadable_cgroup_counts_as_populated() {
+        let dir = tempfile::tempdir().unwrap();
+        assert!(!Cgroup::at(dir.path().join("removed")).populated());
+        fs::create_dir(dir.path().join("cgroup.events")).unwrap();
+        assert!(Cgroup::at(dir.path().to_owned()).populated());
     }
 }
