@@ -56,8 +56,9 @@ pub(crate) async fn release(mut host: Host, cause: ReleaseCause, reader: &mut Se
         () = notify_peers(&signed, &host.peers) => {}
         () = refuse_starts(&host, reader) => {}
     }
-    // The keeper replies once the gates are gone from the kernel.
-    let _ = addresses.keeper().sync_lease().await;
+    // The gates go last: removing them locks the kernel's network configuration for tens of milliseconds, which would
+    // delay a new owner in a container of the same machine. The next incarnation removes what is left after an error.
+    let _ = addresses.keeper().tear_down().await;
 }
 
 /// Refuses start requests that arrive too late. Returns when the service sends Finish (again), which means that it

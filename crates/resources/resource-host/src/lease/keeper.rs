@@ -44,6 +44,8 @@ enum KeeperRequest {
     Remove(ClientAddress, ReplySender<()>),
     /// Closes all gates first, then removes all addresses.
     RemoveAll(ReplySender<()>),
+    /// Like `RemoveAll`, and then removes the gates from the kernel, which is slow.
+    TearDown(ReplySender<()>),
     /// Applies a shortened lease. Replies once the kernel state reflects the new expiry.
     SyncLease(ReplySender<()>),
     /// Sets the pipe to the guard, which also tracks the lease in case the host freezes.
@@ -123,8 +125,12 @@ impl Keeper {
         self.call(|reply| KeeperRequest::Remove(address, reply)).await
     }
 
-    pub(crate) async fn tear_down(&self) -> io::Result<()> {
+    pub(crate) async fn remove_all_addresses(&self) -> io::Result<()> {
         self.call(KeeperRequest::RemoveAll).await
+    }
+
+    pub(crate) async fn tear_down(&self) -> io::Result<()> {
+        self.call(KeeperRequest::TearDown).await
     }
 
     /// Applies a shortened lease to the guard, the gates and the address lifetimes (leases 17).
@@ -265,15 +271,8 @@ impl KeeperThread {
             KeeperRequest::MarkMissing(address, reply) => drop(reply.send(self.mark_missing(address))),
             KeeperRequest::Restore(address, reply) => drop(reply.send(self.restore_address(address))),
             KeeperRequest::Remove(address, reply) => drop(reply.send(self.remove_address(address))),
-            KeeperRequest::RemoveAll(reply) => {
-                let removed = self.remove_all_addresses();
-                let is_done = removed.is_ok();
-                // Reply first, because the kernel takes a while to destroy the gates.
-                drop(reply.send(removed));
-                if is_done {
-                    self.destroy_gates();
-                }
-            }
+            KeeperRequest::RemoveAll(reply) => drop(reply.send(self.remove_all_addresses())),
+            KeeperRequest::TearDown(reply) => drop(reply.send(self.tear_down())),
             KeeperRequest::SyncLease(reply) => drop(reply.send(self.extend(self.renewals.until()))),
             KeeperRequest::SetGuard(pipe) => {
                 self.guard = Some(pipe);

@@ -77,7 +77,7 @@ impl HostAddresses {
 
     /// Closes all gates and waits until every address is removed.
     pub(crate) async fn remove_all(&self) {
-        while self.keeper.tear_down().await.is_err() {
+        while self.keeper.remove_all_addresses().await.is_err() {
             sleep(REMOVE_RETRY_INTERVAL).await;
         }
     }
