@@ -226,13 +226,18 @@ impl Client {
 }
 
 impl Connection {
-    /// Returns the open channel and its generation, or connects to the first target that responds, starting at the
-    /// current one.
+    /// Returns the open channel and its generation. Connects if there is none.
     async fn channel(&self) -> Result<(Channel, u64), Refusal> {
         let mut current = self.current.lock().await;
         if let Some(channel) = &current.channel {
             return Ok((channel.clone(), current.generation));
         }
+        // Boxed, so that the large future of this rare step is not copied along with every request.
+        Box::pin(self.connect(&mut current)).await
+    }
+
+    /// Connects to the first target that responds, starting at the current one.
+    async fn connect(&self, current: &mut ChannelState) -> Result<(Channel, u64), Refusal> {
         let targets = self.endpoint.targets();
         let has_others = targets.len() > 1;
         let mut failure = DialError { denied: false, reason: "it has no address".to_owned() };

@@ -84,8 +84,12 @@ pub(crate) fn decode_failed(error: &DecodeError) -> Refusal {
     Refusal::new(Win32Code::ERROR_INVALID_DATA, message).next("quorate --version")
 }
 
+/// Returns a random id that starts with the time, like a UUID of version 7. The cluster keeps recent ids in
+/// copy-on-write trees, where neighbouring ids share the nodes that have to be copied.
 pub(crate) fn new_request_id() -> RequestId {
-    RequestId(u128::from_be_bytes(new_guid().0))
+    const RANDOM_BITS: u32 = 80;
+    let now_ms = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis();
+    RequestId(now_ms << RANDOM_BITS | u128::from_be_bytes(new_guid().0) & ((1 << RANDOM_BITS) - 1))
 }
 
 /// Returns a random GUID (RFC 9562, version 4).

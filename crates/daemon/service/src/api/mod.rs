@@ -239,6 +239,7 @@ impl wire::cluster_server::Cluster for ClientApi {
 }
 
 impl ClientApi {
+    /// Executes a client's command. The rare steps are boxed, because their large futures would slow down every request.
     async fn execute_checked(
         &self,
         request: wire::ExecuteRequest,
@@ -247,11 +248,11 @@ impl ClientApi {
         let only_at_event = request.only_at_event;
         let (request, command) = decode_execute(request, requester)?;
         if let Command::Cluster(ClusterCommand::SetWitness { resource }) = &command {
-            try_witness(&self.witnesses, &self.router, self.me(), resource).await?;
+            Box::pin(try_witness(&self.witnesses, &self.router, self.me(), resource)).await?;
         }
         match only_at_event {
             None => self.execute_registering_agents(request, command).await,
-            Some(event) => self.execute_planned(request, event, command).await,
+            Some(event) => Box::pin(self.execute_planned(request, event, command)).await,
         }
     }
 

@@ -44,6 +44,8 @@ use unreachable_interfaces::UnreachableTracker;
 
 /// Maximum number of inputs handled before effects are executed; bounds the delay of outgoing messages.
 const INPUT_BATCH_MAX: usize = 1_024;
+/// Maximum time that a request waits for others to share its write to the log.
+const GROUP_COMMIT_DELAY: Duration = Duration::from_millis(2);
 /// Maximum number of requests and reads in flight; further callers are told to retry.
 const PENDING_REQUESTS_MAX: usize = 65_536;
 /// Factor by which learners in a large cluster stretch their tick interval. See [`EventLoop::tick_interval`].
@@ -116,6 +118,7 @@ impl EventLoop {
                 Ok(event) => {
                     events.push(event);
                     events.extend(inbox.try_iter().take(INPUT_BATCH_MAX));
+                    self.collect_requests(inbox, &mut events);
                 }
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return ExitReason::Stopped,
@@ -137,6 +140,22 @@ impl EventLoop {
                 self.host.close();
                 return exit_reason;
             }
+        }
+    }
+
+    /// Group commit: while the disk is busy with earlier entries, waits for more requests, so that they share one message
+    /// and one sync on each follower. Any other event ends the wait, including the end of that write.
+    fn collect_requests(&self, inbox: &Receiver<Event>, events: &mut Vec<Event>) {
+        let is_request = |event: &Event| matches!(event, Event::Request { .. });
+        if !self.node.is_leader() || self.is_log_flushed() || !events.iter().all(is_request) {
+            return;
+        }
+        let deadline = clock::boot_time() + GROUP_COMMIT_DELAY;
+        while events.len() < INPUT_BATCH_MAX
+            && events.last().is_some_and(is_request)
+            && let Ok(event) = inbox.recv_timeout(Duration::from_nanos(deadline.since_ns(clock::boot_time())))
+        {
+            events.push(event);
         }
     }
 
