@@ -45,7 +45,7 @@ fn main() -> ExitCode {
         return status;
     }
     completion::complete_if_requested();
-    let mut cli = match Cli::try_parse() {
+    let mut cli = match args::fast_parse::parse(std::env::args_os()).map_or_else(Cli::try_parse, Ok) {
         Ok(cli) => cli,
         Err(error) => return usage::report(&error),
     };

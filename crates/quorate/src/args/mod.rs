@@ -5,6 +5,7 @@ pub(crate) mod access;
 pub(crate) mod configuration;
 pub(crate) mod db;
 pub(crate) mod dev;
+pub(crate) mod fast_parse;
 pub(crate) mod monitoring;
 pub(crate) mod plan;
 pub(crate) mod properties;
