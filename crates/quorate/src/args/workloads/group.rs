@@ -55,11 +55,12 @@ pub(crate) enum GroupCommand {
         #[command(flatten)]
         which: Properties,
     },
-    /// Bring a group online
+    /// Bring one or more groups online
     Online {
-        /// Name or ID
-        group: String,
-        /// Name or ID of the node to run it on [default: its current owner]
+        /// Names or IDs
+        #[arg(required = true, value_name = "GROUP")]
+        groups: Vec<String>,
+        /// Name or ID of the node to run them on [default: their current owners]
         #[arg(long, value_name = "NODE")]
         node: Option<String>,
         #[command(flatten)]

@@ -1,7 +1,7 @@
 //! Implements `quorate group`.
 
 use super::super::Session;
-use super::group_set;
+use super::{group_online, group_set};
 use crate::args::workloads::group::{GroupCommand as Arguments, MoveOptions, OnlineOptions};
 use crate::args::workloads::resource::MaintenanceMode;
 use crate::commands::properties;
@@ -32,9 +32,8 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             properties::set(session, Object::Group(&group), &set, &format!("group {group}")).await
         }
         Arguments::Properties { group, which } => properties::list(session, Object::Group(&group), which).await,
-        Arguments::Online { group, node, options } => {
-            let online = client.online_group_with(&group, node.as_deref(), online_flags(&options));
-            run_operation(session, &group, online, GroupGoal::Online(node.clone())).await
+        Arguments::Online { groups, node, options } => {
+            group_online::run(session, &groups, node, online_flags(&options)).await
         }
         Arguments::Offline { group, ignore_locked } => {
             let flag = OfflineGroupFlags::IGNORE_RESOURCE_STATUS;

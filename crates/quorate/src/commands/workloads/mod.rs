@@ -3,6 +3,7 @@
 pub(crate) mod affinity;
 pub(crate) mod checkpoint;
 pub(crate) mod group;
+mod group_online;
 pub(crate) mod group_set;
 pub(crate) mod resource;
 pub(crate) mod resource_type;

@@ -4,6 +4,7 @@
 pub(crate) mod administration;
 pub(crate) mod apply;
 pub(crate) mod dev;
+mod group_online;
 pub(crate) mod plan_and_explain;
 pub(crate) mod troubleshooting;
 pub(crate) mod usage;

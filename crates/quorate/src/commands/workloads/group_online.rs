@@ -1,0 +1,75 @@
+//! Implements `quorate group online`, for one group or many.
+
+use super::group::run_operation;
+use crate::commands::Session;
+use crate::exit_status::Failure;
+use crate::view::GroupView;
+use crate::wait::{self, GroupGoal};
+use client::Reply;
+use model::flags::OnlineGroupFlags;
+use std::collections::BTreeMap;
+use tokio::task::JoinSet;
+
+/// Number of requests that are sent together, so that they share writes to the log.
+const BATCH_LEN: usize = 128;
+
+pub(super) async fn run(
+    session: &Session<'_>,
+    names: &[String],
+    node: Option<String>,
+    flags: OnlineGroupFlags,
+) -> Result<(), Failure> {
+    let goal = GroupGoal::Online(node.clone());
+    if let [name] = names {
+        let online = session.client.online_group_with(name, node.as_deref(), flags);
+        return run_operation(session, name, online, goal).await;
+    }
+    let groups = resolve(session, names).await?;
+    request(session, &groups, node, flags).await?;
+    if session.global.no_wait {
+        session.report_done(Reply::Pending, goal.progress_message(&format!("{} groups", groups.len())));
+        return Ok(());
+    }
+    let mut views = Vec::new();
+    for group in groups {
+        views.push(GroupView::from(wait::group(session, group, &goal).await?));
+    }
+    session.output.print_result(&views, |_| views.iter().map(wait::group_sentence).collect::<Vec<_>>().join("\n"));
+    Ok(())
+}
+
+/// Looks up all groups first, so that a mistyped name changes nothing.
+async fn resolve(session: &Session<'_>, names: &[String]) -> Result<Vec<client::GroupView>, Failure> {
+    let all = session.client.groups().await?;
+    let by_name: BTreeMap<_, _> = all.iter().map(|group| (&group.name, group)).collect();
+    let mut groups = Vec::new();
+    for name in names {
+        groups.push(match by_name.get(name) {
+            Some(group) => (*group).clone(),
+            // The cluster also knows IDs and other spellings, and suggests similar names.
+            None => session.client.group(name).await?,
+        });
+    }
+    Ok(groups)
+}
+
+/// Sends the requests. Stops after the first batch in which one is refused.
+async fn request(
+    session: &Session<'_>,
+    groups: &[client::GroupView],
+    node: Option<String>,
+    flags: OnlineGroupFlags,
+) -> Result<(), Failure> {
+    // A plan depends on the order of the requests, and only the first one checks that it still holds.
+    let is_planned = session.global.plan || session.global.only_at.is_some();
+    for batch in groups.chunks(if is_planned { 1 } else { BATCH_LEN }) {
+        let requests = batch.iter().map(|group| {
+            let (client, id, node) = (session.client.clone(), group.id.clone(), node.clone());
+            async move { client.online_group_with(&id, node.as_deref(), flags).await }
+        });
+        for reply in requests.collect::<JoinSet<_>>().join_all().await {
+            reply?;
+        }
+    }
+    Ok(())
+}
