@@ -67,8 +67,8 @@ struct Arguments {
     busy: u32,
     /// Instead of failing over one role, bring this many small resources online and power off the node that has the
     /// most. Measures Quorate, with one group per resource and with a single group, and Pacemaker.
-    #[arg(long, value_name = "RESOURCES", conflicts_with = "steady")]
-    many: Option<usize>,
+    #[arg(long, value_name = "RESOURCES", value_delimiter = ',', conflicts_with = "steady")]
+    many: Vec<usize>,
     /// File to which one line of JSON is appended per run.
     #[arg(long, default_value = "results.jsonl")]
     results: PathBuf,
@@ -103,8 +103,8 @@ impl Name {
 
 fn main() -> Result<(), Failure> {
     let arguments = Arguments::parse();
-    if let Some(count) = arguments.many {
-        return measure_many(count, &arguments);
+    if !arguments.many.is_empty() {
+        return measure_many(&arguments);
     }
     let all = <Name as ValueEnum>::value_variants();
     let mut results = Results::default();
@@ -154,16 +154,17 @@ fn measure(name: Name, arguments: &Arguments, results: &mut Results) -> Result<(
     Ok(())
 }
 
-fn measure_many(count: usize, arguments: &Arguments) -> Result<(), Failure> {
+fn measure_many(arguments: &Arguments) -> Result<(), Failure> {
     let is_chosen = |name: Name| arguments.peers.is_empty() || arguments.peers.contains(&name);
     let applications = |layout| -> Box<dyn Many> {
         Box::new(Applications { binary: arguments.quorate.clone(), layout, cluster: None })
     };
-    for _ in 0..arguments.runs {
+    for count in (0..arguments.runs).flat_map(|_| arguments.many.iter().copied()) {
         if is_chosen(Name::Quorate) {
             for (layout, title) in [
                 (Layout::OnOneNode, "quorate, all on one node"),
                 (Layout::Spread, "quorate, spread over the nodes"),
+                (Layout::SpreadOneByOne, "quorate, spread, one command per group"),
                 (Layout::OneGroup, "quorate, one group"),
             ] {
                 write_line(&arguments.results, &many::run(applications(layout), title, count)?)?;

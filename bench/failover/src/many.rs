@@ -63,7 +63,7 @@ pub fn run(mut subject: Box<dyn Many>, title: &str, count: usize) -> Result<Json
 fn until_all_run(lab: &Lab, subject: &dyn Many, count: usize, begun_ns: u64) -> Option<(u64, u64)> {
     let passed_ms = || (monotonic_ns() - begun_ns) / 1_000_000;
     let running = || lab.nodes().iter().filter(|node| node.is_on()).map(|node| subject.running(node)).sum::<usize>();
-    let seen_ms = wait::promptly(ONLINE_DEADLINE, || (running() >= count).then(passed_ms))?;
+    let seen_ms = wait::within(ONLINE_DEADLINE, || (running() >= count).then(passed_ms))?;
     let said_ms = wait::promptly(ONLINE_DEADLINE, || subject.says_all_online(lab).then(passed_ms))?;
     Some((seen_ms, said_ms))
 }
@@ -75,6 +75,8 @@ pub enum Layout {
     OnOneNode,
     /// One group per resource, a third on each node, which is how Pacemaker places its resources.
     Spread,
+    /// The same, but each group is brought online by a command of its own.
+    SpreadOneByOne,
     /// All resources in one group, and therefore on one node.
     OneGroup,
 }
@@ -86,9 +88,10 @@ pub struct Applications {
     pub cluster: Option<Cluster>,
 }
 
-/// Command line of each application. No other process has it.
+/// Command line of each application. No other process runs this program.
 const APPLICATION: &str = "sleep 86399";
 const GROUP: &str = "Many";
+const FILE: &str = "/run/many.yaml";
 
 impl Applications {
     fn cluster(&self) -> &Cluster {
@@ -115,36 +118,41 @@ impl Many for Applications {
         self.cluster = Some(Cluster::bootstrap(lab, &self.binary)?);
         let cluster = self.cluster();
         // A new group is owned by the node that receives the request.
-        let make_group = |node: &str, name: &str| cluster.json(lab, node, &["group", "create", name]).map(drop);
-        if self.layout == Layout::OneGroup {
-            make_group("n1", GROUP)?;
-        }
-        self.for_each(count, |number| {
-            let (group, name) = (self.group(number), format!("Application {number}"));
-            match self.layout {
-                Layout::OnOneNode => make_group("n1", &group)?,
-                Layout::Spread => make_group(NODES[number % NODES.len()], &group)?,
-                Layout::OneGroup => {}
+        let owners = if matches!(self.layout, Layout::OnOneNode | Layout::OneGroup) { &NODES[..1] } else { &NODES };
+        for (first, node) in owners.iter().enumerate() {
+            let mut file = json!({ "apiVersion": "quorate/v1" });
+            for number in (first..count).step_by(owners.len()) {
+                file["groups"][self.group(number)]["resources"][format!("Application {number}")] = json!({
+                    "type": "Generic Application",
+                    "properties": { "CommandLine": APPLICATION, "CurrentDirectory": "/" },
+                });
             }
-            let words = ["resource", "create", &name, "--group", &group, "--type", "Generic Application"];
-            cluster.json(lab, "n1", &words)?;
-            let command_line = format!("CommandLine={APPLICATION}");
-            cluster.json(lab, "n1", &["resource", "set", &name, "--private", &command_line, "CurrentDirectory=/"])?;
-            Ok(())
-        })
+            lab.node(node).write(FILE, &file.to_string())?;
+            cluster.json(lab, node, &["apply", FILE])?;
+        }
+        Ok(())
     }
 
     fn bring_online(&self, lab: &Lab, count: usize) -> Result<(), Failure> {
-        let groups = if self.layout == Layout::OneGroup { 1 } else { count };
-        self.for_each(groups, |number| {
-            let words = ["group", "online", "--no-wait", &self.group(number)];
-            Ok(self.cluster().json(lab, NODES[number % NODES.len()], &words).map(drop)?)
-        })
+        let count = if self.layout == Layout::OneGroup { 1 } else { count };
+        let groups: Vec<String> = (0..count).map(|number| self.group(number)).collect();
+        let online = |node: &str, groups: &[String]| {
+            let words = ["group", "online", "--no-wait"].into_iter().chain(groups.iter().map(String::as_str));
+            Ok(self.cluster().json(lab, node, &words.collect::<Vec<_>>()).map(drop)?)
+        };
+        if self.layout == Layout::SpreadOneByOne {
+            self.for_each(count, |number| online(NODES[number % NODES.len()], &groups[number..=number]))
+        } else {
+            online("n1", &groups)
+        }
     }
 
     fn running(&self, node: &Node) -> usize {
-        let words: Vec<&str> = APPLICATION.split(' ').collect();
-        node.processes().iter().filter(|process| process.arguments == words).count()
+        // Read only the names: `Node::processes` would take a whole core away from the cluster.
+        let Some(pid) = node.pid() else { return 0 };
+        let Ok(entries) = std::fs::read_dir(format!("/proc/{pid}/root/proc")) else { return 0 };
+        let names = entries.filter_map(|entry| std::fs::read(entry.ok()?.path().join("comm")).ok());
+        names.filter(|name| name == b"sleep\n").count()
     }
 
     fn says_all_online(&self, lab: &Lab) -> bool {
