@@ -106,12 +106,14 @@ impl Config {
             reader.dword("FreezeTimeout").ok().flatten().unwrap_or_else(|| default_number(table, "FreezeTimeout"));
         let latency_ms = reader.dword(keys::WITNESS_LATENCY).ok().flatten().filter(|_| version >= Version::THIRD);
         let witness_latency_ms = latency_ms.unwrap_or(0);
+        let heartbeat_ms = reader.number(table, "SameSubnetDelay")?;
+        let witness_lease_ms = lease_for_witness_ms(witness_latency_ms, heartbeat_ms);
         self.cluster = Arc::new(ClusterConfig {
             name: reader.text(keys::CLUSTER_NAME)?.unwrap_or_default(),
             instance: reader.parsed(keys::CLUSTER_INSTANCE_ID)?.unwrap_or_default(),
-            heartbeat_ms: reader.number(table, "SameSubnetDelay")?,
+            heartbeat_ms,
             leases: LeasesByDistance {
-                near_ms: lease("SameSubnetDelay", "SameSubnetThreshold")?.max(lease_for_witness_ms(witness_latency_ms)),
+                near_ms: lease("SameSubnetDelay", "SameSubnetThreshold")?.max(witness_lease_ms),
                 across_subnets_ms: lease("CrossSubnetDelay", "CrossSubnetThreshold")?,
                 across_sites_ms: lease("CrossSiteDelay", "CrossSiteThreshold")?,
             },

@@ -16,12 +16,17 @@ pub struct LeasesByDistance {
     pub across_sites_ms: u64,
 }
 
-/// Returns the shortest lease that outlasts an election at this witness latency: one second for the election plus four
-/// requests (witness 12).
-pub(super) fn lease_for_witness_ms(latency_ms: u32) -> u64 {
+/// Returns the shortest lease that outlasts an election at this witness latency (witness 12).
+///
+/// The election timeout takes up to half of the lease. The other half has to cover the age of the last renewal, a
+/// write to the witness and one retry, and the new leader's first round.
+pub(super) fn lease_for_witness_ms(latency_ms: u32, heartbeat_ms: u32) -> u64 {
+    const FIRST_ROUND_MS: u64 = 250;
+    const RENEWAL_AGE_MS_MIN: u32 = 250;
+    let renewal_age_ms = u64::from(heartbeat_ms.max(RENEWAL_AGE_MS_MIN));
     match latency_ms.min(WITNESS_LATENCY_MS_MAX) {
         0 => 0,
-        latency_ms => 1_000 + 4 * u64::from(latency_ms),
+        latency_ms => 2 * (renewal_age_ms + 2 * u64::from(latency_ms) + FIRST_ROUND_MS),
     }
 }
 
