@@ -7,7 +7,7 @@ use crate::view::GroupView;
 use crate::wait::{self, GroupGoal};
 use client::Reply;
 use model::flags::OnlineGroupFlags;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use tokio::task::JoinSet;
 
 /// Number of requests that are sent together, so that they share writes to the log.
@@ -25,14 +25,19 @@ pub(super) async fn run(
         return run_operation(session, name, online, goal).await;
     }
     let groups = resolve(session, names).await?;
-    request(session, &groups, node, flags).await?;
-    if session.global.no_wait {
+    let pending = request(session, &groups, node, flags).await?;
+    if session.global.no_wait && !pending.is_empty() {
         session.report_done(Reply::Pending, goal.progress_message(&format!("{} groups", groups.len())));
         return Ok(());
     }
     let mut views = Vec::new();
     for group in groups {
-        views.push(GroupView::from(wait::group(session, group, &goal).await?));
+        let after = if pending.contains(&group.id) {
+            wait::group(session, group, &goal).await?
+        } else {
+            session.client.group(&group.id).await?
+        };
+        views.push(GroupView::from(after));
     }
     session.output.print_result(&views, |_| views.iter().map(wait::group_sentence).collect::<Vec<_>>().join("\n"));
     Ok(())
@@ -53,23 +58,26 @@ async fn resolve(session: &Session<'_>, names: &[String]) -> Result<Vec<client::
     Ok(groups)
 }
 
-/// Sends the requests. Stops after the first batch in which one is refused.
+/// Sends the requests, and returns the IDs of the groups that are pending. Stops after the first batch with a refusal.
 async fn request(
     session: &Session<'_>,
     groups: &[client::GroupView],
     node: Option<String>,
     flags: OnlineGroupFlags,
-) -> Result<(), Failure> {
+) -> Result<BTreeSet<String>, Failure> {
+    let mut pending = BTreeSet::new();
     // A plan depends on the order of the requests, and only the first one checks that it still holds.
     let is_planned = session.global.plan || session.global.only_at.is_some();
     for batch in groups.chunks(if is_planned { 1 } else { BATCH_LEN }) {
         let requests = batch.iter().map(|group| {
             let (client, id, node) = (session.client.clone(), group.id.clone(), node.clone());
-            async move { client.online_group_with(&id, node.as_deref(), flags).await }
+            async move { (client.online_group_with(&id, node.as_deref(), flags).await, id) }
         });
-        for reply in requests.collect::<JoinSet<_>>().join_all().await {
-            reply?;
+        for (reply, id) in requests.collect::<JoinSet<_>>().join_all().await {
+            if reply? == Reply::Pending {
+                pending.insert(id);
+            }
         }
     }
-    Ok(())
+    Ok(pending)
 }

@@ -19,7 +19,8 @@ fn several_groups_start_together_unless_a_name_is_wrong() {
 
     let started = dev.json(&["group", "online", "A", "b"]);
     assert_eq!([&started[0]["state"], &started[1]["state"], &started[1]["name"]], ["Online", "Online", "B"]);
-    assert_eq!(stdout(&dev.run(&["group", "online", "A", "B"])).lines().count(), 2);
+    dev.json(&["group", "create", "Empty"]);
+    assert_eq!(stdout(&dev.run(&["group", "online", "A", "Empty", "B"])).lines().count(), 3);
 
     let refusal = dev.refused(&["group", "online", "A", "Broken"]);
     assert_eq!(refusal["next"], "quorate group show Broken", "{refusal}");
