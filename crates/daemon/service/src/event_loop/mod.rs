@@ -118,7 +118,7 @@ impl EventLoop {
                 Ok(event) => {
                     events.push(event);
                     events.extend(inbox.try_iter().take(INPUT_BATCH_MAX));
-                    self.collect_requests(inbox, &mut events);
+                    self.wait_for_group_commit(inbox, &mut events);
                 }
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return ExitReason::Stopped,
@@ -145,7 +145,7 @@ impl EventLoop {
 
     /// Group commit: while the disk is busy with earlier entries, waits for more requests, so that they share one message
     /// and one sync on each follower. Any other event ends the wait, including the end of that write.
-    fn collect_requests(&self, inbox: &Receiver<Event>, events: &mut Vec<Event>) {
+    fn wait_for_group_commit(&self, inbox: &Receiver<Event>, events: &mut Vec<Event>) {
         let is_request = |event: &Event| matches!(event, Event::Request { .. });
         if !self.node.is_leader() || self.is_log_flushed() || !events.iter().all(is_request) {
             return;
