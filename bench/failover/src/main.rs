@@ -69,6 +69,9 @@ struct Arguments {
     /// most. Measures Quorate, with one group per resource and with a single group, and Pacemaker.
     #[arg(long, value_name = "RESOURCES", value_delimiter = ',', conflicts_with = "steady")]
     many: Vec<usize>,
+    /// With --many, measure only these layouts.
+    #[arg(long, value_delimiter = ',', requires = "many")]
+    layouts: Vec<Layout>,
     /// File to which one line of JSON is appended per run.
     #[arg(long, default_value = "results.jsonl")]
     results: PathBuf,
@@ -167,7 +170,9 @@ fn measure_many(arguments: &Arguments) -> Result<(), Failure> {
                 (Layout::SpreadOneByOne, "quorate, spread, one command per group"),
                 (Layout::OneGroup, "quorate, one group"),
             ] {
-                write_line(&arguments.results, &many::run(applications(layout), title, count)?)?;
+                if arguments.layouts.is_empty() || arguments.layouts.contains(&layout) {
+                    write_line(&arguments.results, &many::run(applications(layout), title, count)?)?;
+                }
             }
         }
         if is_chosen(Name::Pacemaker) {

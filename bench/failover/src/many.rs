@@ -69,7 +69,7 @@ fn until_all_run(lab: &Lab, subject: &dyn Many, count: usize, begun_ns: u64) -> 
 }
 
 /// Placement of the resources before the node is lost.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub enum Layout {
     /// One group per resource, all on the node that is then lost.
     OnOneNode,
