@@ -10,7 +10,7 @@ pub(crate) use extra_voter::is_needed_for_quorum;
 
 use cluster_state::State;
 use cluster_state::view::quorum_votes::{Elector, Electorate};
-use consensus::io::{Status, VoterChange, Voters};
+use consensus::io::{ExtraVote, Status, VoterChange, Voters};
 use model::{BootTime, VOTERS_MAX, VoterId};
 
 /// Largest lag, in entries, at which a learner is promoted.
@@ -143,9 +143,7 @@ fn plan_voters(
     if let Some(ready) = missing().find(is_ready).filter(|_| voters.len() <= VOTERS_MAX || !nodes.assigns_votes) {
         // With a full set of voters, move a vote only once the targets are stable.
         let waits = voters.len() == VOTERS_MAX && !is_settled;
-        // Remove the second vote first. Otherwise the loss of its holder would leave the others without a majority.
-        let first = extra_voter::second_vote(status).map(|(second, _)| VoterChange::Remove(second));
-        let change = first.unwrap_or(VoterChange::AddVoter(*ready));
+        let change = promotion(*ready, status, voters.iter().filter(|voter| is_up(voter)).count());
         return (!waits).then_some(VoterStep::Change(change));
     }
     let surplus = || voters.iter().filter(|voter| !targets.contains(voter));
@@ -168,6 +166,18 @@ fn plan_voters(
     let first =
         extra_voter::plan(me, nodes, status, Some(surplus)).filter(|step| extra_voter::adds_vote(step) || can_agree);
     first.or_else(|| revoke_vote(VoterChange::AddLearner(surplus), surplus))
+}
+
+/// Returns the next change towards a vote for `learner`, while `up` of the voting nodes are up.
+///
+/// A second vote goes first, because the loss of its holder would leave the others without a majority. But if the
+/// majority depends on it now, nothing could be committed after its removal, not even the new vote.
+fn promotion(learner: VoterId, status: &Status, up: usize) -> VoterChange {
+    let is_needed = 2 * up <= status.voters.nodes().count() || matches!(status.extra.vote, ExtraVote::InUse { .. });
+    match extra_voter::second_vote(status) {
+        Some((second, _)) if !is_needed => VoterChange::Remove(second),
+        _ => VoterChange::AddVoter(learner),
+    }
 }
 
 #[cfg(test)]

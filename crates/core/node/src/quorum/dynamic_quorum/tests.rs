@@ -2,7 +2,6 @@
 
 use super::*;
 use cluster_state::config::topology::Outermost;
-use consensus::io::ExtraVote;
 use model::{FaultDomainId, Guid, NodeId};
 
 fn voter(node: u32) -> VoterId {

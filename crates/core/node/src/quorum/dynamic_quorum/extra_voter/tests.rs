@@ -114,6 +114,29 @@ fn two_nodes_use_a_second_vote() {
     assert_eq!(fixture.settle(&weakest), ["1 2", "1 2 +2"]);
 }
 
+/// Nodes fail and return in every order. Whenever the leader has a majority, it has one after each of its changes.
+#[test]
+fn no_change_of_voters_loses_the_majority() {
+    let has_majority = |voters: &str, down: &[u32]| {
+        let is_up = |name: &&str| !name.parse().is_ok_and(|node| down.contains(&node));
+        2 * voters.split(' ').filter(is_up).count() > voters.split(' ').count()
+    };
+    for (count, witness) in (3..=5).flat_map(|count| [(count, false), (count, true)]) {
+        let others = count - 1;
+        for history in 0..1 << (2 * others) {
+            let mut fixture = Fixture::new(1, &Vec::from_iter(1..=count));
+            for failed in [0, history, history >> others] {
+                let down: Vec<u32> = (2..=count).filter(|node| failed >> (node - 2) & 1 == 1).collect();
+                let before = fixture.describe();
+                if has_majority(&before, &down) {
+                    let steps = fixture.settle(&electorate(count, &down, witness));
+                    assert!(steps.iter().all(|it| has_majority(it, &down)), "{before} without {down:?}: {steps:?}");
+                }
+            }
+        }
+    }
+}
+
 #[test]
 fn witness_votes_with_an_even_number_of_nodes() {
     let mut fixture = Fixture::new(1, &[1, 2]);
