@@ -130,6 +130,8 @@ impl Many for Applications {
             lab.node(node).write(FILE, &file.to_string())?;
             cluster.json(lab, node, &["apply", FILE])?;
         }
+        // A node can fall behind while it applies thousands of resources.
+        cluster.wait_for_members(lab)?;
         Ok(())
     }
 

@@ -52,7 +52,7 @@ impl Value {
 
     /// Returns the size of the data in WSFC's encoding (UTF-16 with NULs), to which the 1 MiB limit applies.
     pub fn size(&self) -> usize {
-        let utf16 = |s: &str| (s.encode_utf16().count() + 1) * 2;
+        let utf16 = |s: &str| (if s.is_ascii() { s.len() } else { s.encode_utf16().count() } + 1) * 2;
         match self {
             Value::Sz(s) | Value::ExpandSz(s) => utf16(s),
             Value::Binary(b) => b.len(),

@@ -183,15 +183,16 @@ impl Config {
             Some(reader) => reader.ids::<ResourceId>(keys::CONTAINS)?.unwrap_or_default(),
             None => Vec::new(),
         };
-        if old.as_ref().is_none_or(|old| old.resources != resources) {
-            for resource in old.iter().flat_map(|group| &group.resources) {
-                if self.resource_groups.get(resource) == Some(&id) {
-                    self.resource_groups.remove(resource);
-                }
+        let before = old.as_ref().map_or(&[][..], |old| &old.resources);
+        // Resources are appended, so most of a large group is indexed already.
+        let unchanged = before.iter().zip(&resources).take_while(|(old, new)| old == new).count();
+        for resource in &before[unchanged..] {
+            if self.resource_groups.get(resource) == Some(&id) {
+                self.resource_groups.remove(resource);
             }
-            for resource in &resources {
-                self.resource_groups.insert(*resource, id);
-            }
+        }
+        for resource in &resources[unchanged..] {
+            self.resource_groups.insert(*resource, id);
         }
         let Some(reader) = reader else {
             self.groups.remove(&id);
