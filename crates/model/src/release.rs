@@ -55,6 +55,13 @@ pub fn terminate_limit_ms(terminate_timeout: Option<&Value>, deadlock_timeout_ms
     configured.unwrap_or_else(|| TERMINATE_TIMEOUT_MS.min(deadlock_timeout_ms))
 }
 
+/// The status code of a resource whose `terminate` keeps failing, so that part of it may still be running.
+pub const STOP_FAILED: crate::Win32Code = crate::Win32Code::ERROR_RESMON_INVALID_STATE;
+
+/// The control code with which an administrator confirms that nothing of such a resource is left. Its flag *internal*
+/// keeps it from reaching a resource library.
+pub const CONFIRM_STOPPED: u32 = 0x0170_1002;
+
 #[cfg(test)]
 mod tests {
     use super::*;

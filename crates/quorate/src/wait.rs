@@ -5,6 +5,7 @@ use crate::exit_status::Failure;
 use crate::shell;
 use crate::view::{GroupView, ResourceView};
 use indicatif::{ProgressBar, ProgressStyle};
+use model::release::STOP_FAILED;
 use model::{GroupState, NodeState, ResourceState, Win32Code};
 use std::time::{Duration, Instant};
 
@@ -31,6 +32,8 @@ pub(crate) enum ResourceGoal {
     Online,
     Offline,
     Restarted,
+    /// The current attempt is no longer being stopped.
+    Stopped,
 }
 
 impl GroupGoal {
@@ -79,7 +82,7 @@ impl ResourceGoal {
     pub(crate) fn progress_message(self, resource: &str) -> String {
         let action = match self {
             ResourceGoal::Online => "Starting",
-            ResourceGoal::Offline => "Stopping",
+            ResourceGoal::Offline | ResourceGoal::Stopped => "Stopping",
             ResourceGoal::Restarted => "Restarting",
         };
         format!("{action} {resource}")
@@ -90,6 +93,7 @@ impl ResourceGoal {
             ResourceGoal::Online => "come online",
             ResourceGoal::Offline => "go offline",
             ResourceGoal::Restarted => "restart",
+            ResourceGoal::Stopped => "stop",
         }
     }
 
@@ -98,6 +102,11 @@ impl ResourceGoal {
             ResourceGoal::Online => now.state() == ResourceState::Online,
             ResourceGoal::Offline => now.state() == ResourceState::Offline,
             ResourceGoal::Restarted => now.state() == ResourceState::Online && now.attempt != before.attempt,
+            ResourceGoal::Stopped => {
+                let is_stopping =
+                    now.state() == ResourceState::OfflinePending || now.status_code == STOP_FAILED.number();
+                now.attempt != before.attempt || !is_stopping
+            }
         }
     }
 }

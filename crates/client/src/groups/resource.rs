@@ -5,7 +5,8 @@ use crate::request::new_guid;
 use crate::request::plan::cannot_be_planned;
 use model::dependency::without_outer_parentheses;
 use model::flags::{OfflineResourceFlags, OnlineResourceFlags};
-use model::{Refusal, ResourceId};
+use model::release::CONFIRM_STOPPED;
+use model::{Refusal, ResourceId, Win32Code};
 use proto::answer::Reply;
 use proto::client::{ControlResourceReply, ControlResourceRequest};
 use proto::command::Command;
@@ -55,6 +56,26 @@ impl Client {
             async move { rpc.control_resource(request).await }
         };
         self.call(call).await
+    }
+
+    /// Confirms that nothing is left of a resource that the cluster has failed to stop, so that it can start again or be
+    /// deleted. If part of it still runs, it may then run on two nodes.
+    pub async fn confirm_resource_stopped(&self, resource: &str) -> Result<(), Refusal> {
+        let view = self.resource(resource).await?;
+        let request = ControlResourceRequest { resource: view.id, code: CONFIRM_STOPPED, ..Default::default() };
+        let code = Win32Code(self.control_resource(request).await?.code);
+        let (name, owner) = (view.name, view.owner);
+        let refusal = match code {
+            Win32Code::ERROR_SUCCESS => return Ok(()),
+            Win32Code::ERROR_INVALID_FUNCTION => {
+                Refusal::new(code, format!("Node {owner} is down, or runs a release that cannot confirm a stop"))
+            }
+            _ => Refusal::new(
+                Win32Code::ERROR_INVALID_STATE,
+                format!("Resource \"{name}\" has no failed stop to confirm"),
+            ),
+        };
+        Err(refusal.next(format!("quorate explain {} --kind resource", model::shell_word(&name))))
     }
 
     /// Makes `resource` come online only when `provider` is online.

@@ -276,9 +276,11 @@ struct AddressSettings {
 impl AddressSettings {
     fn read(resource: &Resource, properties: &[PropertyView]) -> Win32Result<AddressSettings> {
         let property = |name: &str| encoding::find_string(properties, name).unwrap_or_default();
+        let is_on = |view: &PropertyView| view.value == Some(proto::command::value_to_wire(&model::Value::Dword(1)));
+        let is_leased = properties.iter().any(|view| view.name == "EnableDhcp" && is_on(view));
         let mut settings = AddressSettings {
-            address: property("Address"),
-            mask: property("SubnetMask"),
+            address: property(if is_leased { "DhcpAddress" } else { "Address" }),
+            mask: property(if is_leased { "DhcpSubnetMask" } else { "SubnetMask" }),
             network: property("Network"),
         };
         if (settings.mask.is_empty() || settings.network.is_empty())

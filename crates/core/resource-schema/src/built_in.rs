@@ -64,6 +64,11 @@ pub struct BuiltInType {
 }
 
 impl BuiltInType {
+    /// Returns whether the resource host executes this control code for a running resource of the type.
+    pub fn has_control(&self, code: u32) -> bool {
+        code == model::release::CONFIRM_STOPPED || self.controls.contains(&code)
+    }
+
     /// Returns a description with the defaults that suit most types.
     pub(crate) const fn new(name: &'static str, implementation: &'static str, leftover: LeftoverRule) -> BuiltInType {
         BuiltInType {

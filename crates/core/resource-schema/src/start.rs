@@ -74,7 +74,7 @@ impl Start {
         self.leftover() == Leftover::Fenced
     }
 
-    fn leftover(&self) -> Leftover {
+    pub fn leftover(&self) -> Leftover {
         ResourceSettings { type_name: &self.type_name, level: self.level, property: &|name| self.property(name) }
             .leftover()
     }

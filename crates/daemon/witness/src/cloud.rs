@@ -242,7 +242,13 @@ fn build(bucket: &Bucket, url: Option<String>, client: ClientOptions) -> Result<
 }
 
 fn store_error(path: &Path, error: &Error) -> WitnessStoreError {
-    WitnessStoreError::new(format!("{path}: {error}"))
+    let text = format!("{path}: {error}");
+    // Only the root cause tells a refused connection from an untrusted certificate.
+    let causes = std::iter::successors(std::error::Error::source(error), |cause| cause.source());
+    match causes.last().map(ToString::to_string).filter(|cause| !text.contains(cause)) {
+        Some(cause) => WitnessStoreError::new(format!("{text}: {cause}")),
+        None => WitnessStoreError::new(text),
+    }
 }
 
 impl WitnessStore for Cloud {

@@ -638,4 +638,5 @@ message_table! {
     868 ResourceWasAborted { resource node } "Resource \"{resource}\" was killed when the lease of {node} expired, because its group could not be frozen; it starts again.";
     869 FrozenOnIsolatedOwner { node } "it is frozen until its isolated owner {node} returns";
     870 NodeHasReleased { node } "{node} reported that nothing runs there any more";
+    871 ResourceCannotBeStopped { resource node why next } "Resource \"{resource}\" cannot be stopped on {node}: {why}. No node starts it until a retry succeeds, or until you have stopped it by hand and run: {next}";
 }

@@ -106,6 +106,9 @@ pub(super) async fn scoped_changes(
                 syntax
             }
         };
+        if let Some(expected) = private.expected_instead(assignment) {
+            session.output.warn(&format!("{name} is usually {expected}; the agent gets the value as it is"));
+        }
         let change = change(assignment, set, syntax.unwrap_or(Syntax::Sz), row)?;
         match parts.iter_mut().find(|(other, _)| *other == scope) {
             Some((_, scoped_changes)) => scoped_changes.push(change),
@@ -165,6 +168,8 @@ fn change(
 #[derive(Default)]
 struct PrivateProperties {
     known: Vec<(String, Syntax)>,
+    /// The range of each property. That of an agent's parameter begins with its type.
+    ranges: Vec<(String, String)>,
     /// Table entries, if the type is built in.
     rows: Vec<&'static Property>,
     /// The type is built in, so it ignores any other property.
@@ -174,6 +179,11 @@ struct PrivateProperties {
 }
 
 impl PrivateProperties {
+    fn expected_instead(&self, assignment: &Assignment) -> Option<&'static str> {
+        let (_, range) = self.ranges.iter().find(|(name, _)| fold::equals(name, &assignment.name))?;
+        resource_schema::ocf::value_types::expected_instead(range.split(',').next()?, assignment.text.as_ref()?)
+    }
+
     fn syntax_of(&self, name: &str) -> Option<Syntax> {
         self.known.iter().find(|(known, _)| fold::equals(known, name)).map(|(_, syntax)| *syntax)
     }
@@ -191,8 +201,9 @@ async fn private_properties(session: &Session<'_>, object: Object<'_>) -> Result
     let listed = session.client.properties(object, PropertyScope::Private).await?.into_iter();
     let syntax_of =
         |property: client::PropertyView| Some((property.name, property_value::syntax_of(&property.syntax)?));
+    let ranges = listed.clone().map(|property| (property.name, property.range)).collect();
     let mut private =
-        PrivateProperties { known: listed.filter_map(syntax_of).collect(), ..PrivateProperties::default() };
+        PrivateProperties { known: listed.filter_map(syntax_of).collect(), ranges, ..PrivateProperties::default() };
     let Object::Resource(resource) = object else { return Ok(private) };
     let Some(built_in) = resource_schema::implementation(&session.client.resource(resource).await?.type_name) else {
         private.accepts_any = true;

@@ -12,6 +12,15 @@ use model::shell_word;
 const FIND_BINARIES: &str = "v=$(cat PG_VERSION) && PATH=/usr/lib/postgresql/$v/bin:/usr/pgsql-$v/bin:$PATH";
 /// On Debian, the configuration is not in the data directory.
 const FIND_CONFIG: &str = "c=postgresql.conf && { [ -e $c ] || c=/etc/postgresql/$v/main/postgresql.conf; }";
+/// PostgreSQL refuses to start if any process of its user has the pid in postmaster.pid, although another machine may
+/// have written that file. Unless the process is a server in this directory, the pid is replaced with the new server's
+/// own, which PostgreSQL treats as stale. The rest of the file stays, so that it still finds surviving backends. A loss
+/// of power can also leave the file empty.
+const DISOWN_LOCK_FILE: &str = concat!(
+    r#"f=postmaster.pid && if [ -s $f ]; then p=/proc/$(sed -n "1s/^-*//p" $f); "#,
+    r#"grep -qsxE "postgres|postmaster" "$p/comm" && { [ "$p/cwd" -ef . ] || [ ! -e "$p/cwd" ]; } || "#,
+    r#"sed -i "1s/.*/$$/" $f; else rm -f $f; fi"#,
+);
 /// Health check. postmaster.pid holds the server's pid on line 1, its port on line 4 and its socket directory on
 /// line 5. The check first verifies that the server belongs to this resource, because another resource may be using the
 /// data directory, and its server would respond.
@@ -29,7 +38,8 @@ pub(super) fn properties(database: &Database) -> Vec<Assignment> {
         false => format!(" -c listen_addresses=localhost,{}", addresses.join(",")),
     };
     let start = format!(
-        "{FIND_BINARIES} && {settings} && exec postgres -D \"$PWD\" -c data_directory=\"$PWD\" -c config_file=\"$c\"{listen}"
+        "{FIND_BINARIES} && {settings} && {DISOWN_LOCK_FILE} && \
+         exec postgres -D \"$PWD\" -c data_directory=\"$PWD\" -c config_file=\"$c\"{listen}"
     );
     vec![
         assignment("CommandLine", &start),
@@ -41,4 +51,47 @@ pub(super) fn properties(database: &Database) -> Vec<Assignment> {
         assignment("StopSignal", "SIGINT"),
         assignment("TerminateDelay", "60000"),
     ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::fs;
+    use std::path::Path;
+    use std::process::Command;
+
+    /// Returns whether the lock file still names a process of this name that works in `directory`.
+    fn keeps_lock(name: &str, directory: &str) -> bool {
+        let data = tempfile::tempdir().unwrap();
+        let (program, lock) = (data.path().join(name), data.path().join("postmaster.pid"));
+        std::os::unix::fs::symlink("/bin/sleep", &program).unwrap();
+        let mut other = Command::new(program).arg("1000").current_dir(data.path().join(directory)).spawn().unwrap();
+        fs::write(&lock, format!("{}\nrest\n", other.id())).unwrap();
+        let own = run(data.path());
+        other.kill().and_then(|()| other.wait()).unwrap();
+        let pid: u32 = fs::read_to_string(lock).unwrap().strip_suffix("\nrest\n").unwrap().parse().unwrap();
+        assert!([own, other.id()].contains(&pid));
+        pid == other.id()
+    }
+
+    fn run(data: &Path) -> u32 {
+        let mut shell = Command::new("sh").args(["-c", DISOWN_LOCK_FILE]).current_dir(data).spawn().unwrap();
+        assert!(shell.wait().unwrap().success());
+        shell.id()
+    }
+
+    #[test]
+    fn only_a_server_in_the_data_directory_keeps_its_lock() {
+        assert!(keeps_lock("postgres", "."));
+        assert!(!keeps_lock("postgres", "/"));
+        assert!(!keeps_lock("backup", "."));
+    }
+
+    #[test]
+    fn empty_lock_file_is_removed() {
+        let data = tempfile::tempdir().unwrap();
+        fs::write(data.path().join("postmaster.pid"), "").unwrap();
+        run(data.path());
+        assert!(!data.path().join("postmaster.pid").exists());
+    }
 }

@@ -28,6 +28,12 @@ const UNSUPPORTED: &[UnsupportedGroup] = &[
     UnsupportedGroup { why: ADDRESS_REASON, replacement: Some(IPV4_TYPE), agents: &["IPaddr", "IPaddr2", "VIPArip"] },
     UnsupportedGroup { why: ADDRESS_REASON, replacement: Some(IPV6_TYPE), agents: &["IPv6addr"] },
     UnsupportedGroup {
+        why: "it cannot stop beside an address of the cluster, and the node would lose its routes with that address; \
+              add a route with the parameter `source` instead",
+        replacement: Some("ocf:heartbeat:Route"),
+        agents: &["IPsrcaddr"],
+    },
+    UnsupportedGroup {
         why: "a disk outlives the processes of a node, so it needs more than a lease, and no other node could tell when it is free",
         replacement: None,
         agents: &[
@@ -123,6 +129,7 @@ mod tests {
         for (name, definition, why) in [
             ("ocf:heartbeat:IPaddr2", &plain, "more than a lease"),
             ("ocf:heartbeat:LVM-activate", &plain, "a disk"),
+            ("ocf:heartbeat:IPsrcaddr", &plain, "lose its routes"),
             ("ocf:heartbeat:galera", &promoted, "promotes one"),
             ("ocf:mine:pgsql", &promoted, "promotes one"),
         ] {

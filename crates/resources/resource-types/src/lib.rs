@@ -9,6 +9,7 @@
 //!
 //! Start reading at [`ResourceType`], then [`context`], then `types/generic_application.rs`.
 
+mod address_providers;
 mod config_error;
 pub mod context;
 mod exec;

@@ -82,10 +82,10 @@ impl State {
             .collect()
     }
 
-    /// Returns the configured client addresses, online or not. They belong to no node.
+    /// Returns the client addresses, online or not. They belong to no node.
     pub fn client_addresses(&self) -> BTreeSet<IpAddr> {
         let resources = self.config.resources.values().filter(|resource| is_address(resource));
-        resources.filter_map(|resource| self.own_private_text(resource.id, ADDRESS_PROPERTY)?.parse().ok()).collect()
+        resources.filter_map(|resource| self.effective_address(resource.id).parse().ok()).collect()
     }
 
     fn own_private_text(&self, resource: ResourceId, name: &str) -> Option<&str> {
@@ -124,6 +124,9 @@ impl State {
     }
 
     pub(crate) fn configured_address(&self, resource: ResourceId) -> Option<IpAddr> {
+        if self.version() >= model::Version::THIRD {
+            return self.effective_address(resource).parse().ok();
+        }
         self.own_private_text(resource, ADDRESS_PROPERTY)?.parse().ok()
     }
 

@@ -39,7 +39,17 @@ impl GroupRuntime {
 impl ResourceRuntime {
     /// Returns the status text set by the resource type or the cluster; empty if there is none.
     pub fn status_string(&self) -> String {
-        self.status_text.as_ref().map(ToString::to_string).unwrap_or_default()
+        let status = self.status_text.as_ref().map(ToString::to_string).unwrap_or_default();
+        match &self.stop_failure {
+            None => status,
+            Some(why) if status.is_empty() || status == *why => format!("it cannot be stopped: {why}"),
+            Some(why) => format!("{status}; it cannot be stopped: {why}"),
+        }
+    }
+
+    /// Returns the code that goes with [`ResourceRuntime::status_string`].
+    pub fn shown_status_code(&self) -> u32 {
+        if self.stop_failure.is_some() { model::release::STOP_FAILED.number() } else { self.status_code }
     }
 
     fn new(now: WallTime) -> ResourceRuntime {
@@ -62,6 +72,7 @@ impl ResourceRuntime {
             force_stop: false,
             status_code: 0,
             status_text: None,
+            stop_failure: None,
             durations: Durations::default(),
         }
     }

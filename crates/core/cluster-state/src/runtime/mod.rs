@@ -342,6 +342,8 @@ pub struct ResourceRuntime {
     /// Type-specific status code and text, for the latest failure or for the online resource.
     pub status_code: u32,
     pub status_text: Option<Message>,
+    /// Why `terminate` keeps failing (policies 3.10). Cleared when nothing of the attempt is left.
+    pub stop_failure: Option<String>,
     /// Durations of the last start and stop.
     pub durations: Durations,
 }

@@ -20,6 +20,9 @@ impl Apply<'_> {
         let allocation_inputs = |resource: &ResourceRuntime| (resource.may_be_running, resource.hold);
         let inputs_before = allocation_inputs(resource);
         change(resource);
+        if !resource.may_be_running {
+            resource.stop_failure = None;
+        }
         let state_changed = resource.state != state;
         if state_changed {
             resource.state_sequence += 1;

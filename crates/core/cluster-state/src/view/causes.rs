@@ -37,6 +37,14 @@ impl State {
             return message!(ItHasNoResources).to_string();
         }
         let state = self.group_state(group);
+        let cannot_stop =
+            |id: &ResourceId| Some((*id, self.resource_runtime(*id).filter(|it| it.stop_failure.is_some())?));
+        if state == GroupState::Pending
+            && let Some((id, runtime)) = self.resources_of(group).iter().find_map(cannot_stop)
+        {
+            let (resource, because) = (&self.config.resource(id).name, runtime.status_string());
+            return message!(ResourceFailedBecause { resource, because }).to_string();
+        }
         let is_unhealthy = matches!(state, GroupState::Failed | GroupState::PartialOnline);
         let part = if is_unhealthy { self.unhealthy_resource(group) } else { None };
         let recorded = part.or_else(|| causes.0.get(&group.to_string()).cloned());

@@ -1,5 +1,6 @@
 //! Read-only queries on the state. This file has membership and leases, the work of each node, group states and events.
 
+mod agent_parameters;
 pub(crate) mod causes;
 pub(crate) mod file_share;
 pub(crate) mod network_names;
@@ -117,6 +118,11 @@ impl State {
         (assignment.demand == Demand::Run).then(|| self.build_start_spec(owner, &assignment))
     }
 
+    /// Like [`State::start_spec`], but also for an attempt that is being stopped.
+    pub fn attempt_spec(&self, resource: ResourceId) -> Option<Start> {
+        self.assignment_for(resource).map(|(owner, assignment)| self.build_start_spec(owner, &assignment))
+    }
+
     /// Returns the resource's owner and what the host there needs to call the resource's library while it is offline.
     /// `None` if the type is not a library.
     pub fn library_spec(&self, resource: ResourceId) -> Option<(NodeId, Start)> {
@@ -215,6 +221,7 @@ impl State {
             }
         }
         self.add_address_providers(resource, &mut properties);
+        self.normalize_agent_booleans(type_name, &mut properties);
         self.complete_disk(type_name, &mut properties);
         self.complete_machine(resource, &mut properties);
         self.complete_file_share(resource, &mut properties);

@@ -66,11 +66,17 @@ impl State {
             let known = resource_schema::find(&self.config.resource(*id).type_name);
             known.is_some_and(|known| known.class == ResourceClass::Network)
         };
-        let address = |id: ResourceId| {
-            let is_leased = self.explicit_private(id, "EnableDhcp") == Some(&Value::Dword(1));
-            self.private_sz(id, if is_leased { "DhcpAddress" } else { "Address" }).unwrap_or_default()
-        };
-        self.providers_breadth_first(name).into_iter().filter(of_class).map(|id| (id, address(id))).collect()
+        self.providers_breadth_first(name)
+            .into_iter()
+            .filter(of_class)
+            .map(|id| (id, self.effective_address(id)))
+            .collect()
+    }
+
+    /// Returns the address that an address resource serves: the static one, or the last one from DHCP.
+    pub(crate) fn effective_address(&self, id: ResourceId) -> String {
+        let is_leased = self.explicit_private(id, "EnableDhcp") == Some(&Value::Dword(1));
+        self.private_sz(id, if is_leased { "DhcpAddress" } else { "Address" }).unwrap_or_default()
     }
 
     /// Adds a Network Name's addresses to the properties that its resource host receives.
@@ -78,10 +84,7 @@ impl State {
         if self.version() < Version::SECOND || !self.is_network_name(resource) {
             return;
         }
-        let providers = self.provider_addresses(resource);
-        let lines = providers.iter().map(|(id, address)| format!("{id} {}", address.trim()).trim_end().to_owned());
-        properties.retain(|(name, _)| !fold::equals(name, ADDRESS_PROVIDERS));
-        properties.push((ADDRESS_PROVIDERS.to_owned(), Value::MultiSz(lines.collect())));
+        set_address_providers(properties, &self.provider_addresses(resource));
     }
 
     /// Returns every Network Name that has addresses. Only online addresses are listed, unless none is online or
@@ -107,4 +110,11 @@ impl State {
         names.dedup();
         (!addresses.is_empty()).then_some(KnownName { names, addresses })
     }
+}
+
+/// Lists address resources for a resource host, which knows a new DHCP address before the cluster does.
+pub(super) fn set_address_providers(properties: &mut Vec<(String, Value)>, providers: &[(ResourceId, String)]) {
+    let lines = providers.iter().map(|(id, address)| format!("{id} {}", address.trim()).trim_end().to_owned());
+    properties.retain(|(name, _)| !fold::equals(name, ADDRESS_PROVIDERS));
+    properties.push((ADDRESS_PROVIDERS.to_owned(), Value::MultiSz(lines.collect())));
 }

@@ -38,9 +38,10 @@ pub fn is_running(status: i32) -> bool {
     matches!(status, SUCCESS | PROMOTED | DEGRADED | DEGRADED_PROMOTED)
 }
 
-/// Returns true if the agent could not even try: its parameters are invalid, or something is not installed.
+/// Returns true if the agent could not even try: its parameters are invalid, it lacks a permission, or something is not
+/// installed. Pacemaker calls these hard and fatal errors.
 pub fn is_configuration_error(status: i32) -> bool {
-    matches!(status, 2 | UNIMPLEMENTED | 5 | 6)
+    matches!(status, 2..=6)
 }
 
 #[cfg(test)]

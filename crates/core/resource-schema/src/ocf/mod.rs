@@ -8,6 +8,7 @@ pub mod exit_status;
 mod leftover_classes;
 mod name;
 mod reload;
+pub mod value_types;
 mod variables;
 
 pub use exit_status::{NOT_RUNNING, SUCCESS, describe_status, is_running};

@@ -9,12 +9,12 @@ pub const IPV4_TYPE: BuiltInType = BuiltInType {
     private: &[
         text("Address", "IPv4 address; not needed with DHCP").required(),
         text(DHCP_ADDRESS, "address assigned by DHCP").read_only(),
-        text("DhcpServer", "DHCP server that assigned the address").read_only(),
-        text("DhcpSubnetMask", "subnet mask assigned by DHCP").read_only(),
+        text(DHCP_SERVER, "DHCP server that assigned the address").read_only(),
+        text(DHCP_MASK, "subnet mask assigned by DHCP").read_only(),
         dword("EnableDhcp", 0, SWITCH, "obtain the address from DHCP"),
         dword("EnableNetBIOS", 1, WithinOr(0, 1, &[(2, "as the adapter")]), "NetBIOS on this address"),
-        file_time("LeaseExpiresTime", "end of the DHCP lease").read_only(),
-        file_time("LeaseObtainedTime", "start of the DHCP lease").read_only(),
+        file_time(LEASE_EXPIRES, "end of the DHCP lease").read_only(),
+        file_time(LEASE_OBTAINED, "start of the DHCP lease").read_only(),
         text("Network", "network, by interface name or subnet; if empty, the one that contains the address"),
         dword("OverrideAddressMatch", 0, SWITCH, "the address may lie outside the subnet of the network"),
         dword(PROBE_THRESHOLD, 0, Any, "number of missed load balancer probes before the address counts as failed"),
@@ -44,6 +44,10 @@ pub const ADDRESS_TYPES: [&str; 2] = [IPV4_TYPE.name, IPV6_TYPE.name];
 /// CLUSCTL_RESOURCE_IPADDRESS_RENEW_LEASE
 pub const RENEW_LEASE: u32 = 0x0140_01BE;
 pub const DHCP_ADDRESS: &str = "DhcpAddress";
+pub const DHCP_SERVER: &str = "DhcpServer";
+pub const DHCP_MASK: &str = "DhcpSubnetMask";
+pub const LEASE_EXPIRES: &str = "LeaseExpiresTime";
+pub const LEASE_OBTAINED: &str = "LeaseObtainedTime";
 
 pub const PROBE_PORT: &str = "ProbePort";
 pub const PROBE_THRESHOLD: &str = "ProbeFailureThreshold";

@@ -1,6 +1,5 @@
 //! Stores the metadata of an OCF agent below the key of its resource type: timeouts as properties of the type, and one
-//! subkey of `FenceAgent` per parameter. The stored metadata is used to list private properties and to validate their
-//! values.
+//! subkey of `Agent` per parameter. The stored metadata is used to list private properties.
 
 use api::keys::{Object, PARAMETERS};
 use cluster_state::State;
@@ -13,21 +12,17 @@ use model::{ObjectKind, Refusal, Value, Win32Code, fold, shell_word};
 use ocf::{AgentMetadata, ValueType};
 use proto::client as wire;
 use proto::command::value_to_wire;
+use resource_schema::ocf::value_types::{AGENT_KEY, BOOLEAN, INTEGER, TYPE_VALUE};
 use resource_schema::ocf::{AgentName, MONITOR_DEPTH, MONITOR_TIMEOUT, RELOAD_ACTION, RELOADABLE, is_parameter};
 use resource_schema::{LEFTOVER, Leftover};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-const AGENT: &str = "Agent";
 // Value names in the key of a parameter.
 const PARAMETER_DESCRIPTION: &str = "Meaning";
 const DEFAULT: &str = "Default";
-const TYPE: &str = "Type";
 const REQUIRED: &str = "Required";
 const UNIQUE: &str = "Unique";
-
-const INTEGER: &str = "integer";
-const BOOLEAN: &str = "boolean";
 
 /// Minimum of the property DeadlockTimeout.
 const DEADLOCK_TIMEOUT_MIN: Duration = Duration::from_secs(30);
@@ -51,9 +46,9 @@ pub(super) fn metadata_steps(type_name: &str, definition: &AgentMetadata) -> Vec
         let names = reloadable.map(|parameter| parameter.name.clone()).collect();
         steps.extend([set(RELOAD_ACTION, Value::Sz(action.into())), set(RELOADABLE, Value::MultiSz(names))]);
     }
-    steps.push(BatchStep::CreateKey { path: AGENT.into() });
+    steps.push(BatchStep::CreateKey { path: AGENT_KEY.into() });
     for parameter in definition.parameters.iter().filter(|parameter| is_parameter(&parameter.name)) {
-        steps.push(BatchStep::CreateKey { path: join(AGENT, &parameter.name) });
+        steps.push(BatchStep::CreateKey { path: join(AGENT_KEY, &parameter.name) });
         steps.extend(
             [text(PARAMETER_DESCRIPTION, &parameter.description), text(DEFAULT, &parameter.default)]
                 .into_iter()
@@ -64,7 +59,7 @@ pub(super) fn metadata_steps(type_name: &str, definition: &AgentMetadata) -> Vec
             ValueType::Integer => INTEGER,
             ValueType::Boolean => BOOLEAN,
         };
-        steps.extend(text(TYPE, type_name));
+        steps.extend(text(TYPE_VALUE, type_name));
         let flags = [(REQUIRED, parameter.required), (UNIQUE, parameter.unique)];
         steps.extend(flags.into_iter().filter(|(_, on)| *on).map(|(name, _)| set(name, Value::Dword(1))));
     }
@@ -76,7 +71,7 @@ pub(super) fn has_agent_metadata(state: &State, type_name: &str) -> bool {
 }
 
 fn agent<'a>(state: &'a State, type_name: &str) -> Option<&'a Key> {
-    state.hive().key(&join(&Object::ResourceType(type_name.into()).path(), AGENT))
+    state.hive().key(&join(&Object::ResourceType(type_name.into()).path(), AGENT_KEY))
 }
 
 /// Types of the resources that a transaction is about to create, by resource name and by id.
@@ -127,12 +122,12 @@ pub(super) fn add_parameters(state: &State, kind: ObjectKind, name: &str, listed
         view.default_value = Some(value_to_wire(&default));
         view.meaning = text(parameter, PARAMETER_DESCRIPTION).into();
         let required = if parameter.value(REQUIRED).is_some() { "required" } else { "" };
-        let words = [text(parameter, TYPE), required].into_iter().filter(|word| !word.is_empty());
+        let words = [text(parameter, TYPE_VALUE), required].into_iter().filter(|word| !word.is_empty());
         view.range = words.collect::<Vec<_>>().join(", ");
     }
 }
 
-/// Rejects values that the agent cannot accept, and corrects each parameter name to the agent's spelling, because shell
+/// Rejects an invalid Leftover, and corrects each parameter name to the agent's spelling, because shell
 /// variables are case-sensitive (`pgdata`, not `PGDATA`).
 pub(super) fn check_agent_parameters(state: &State, command: &mut Command) -> Result<(), Refusal> {
     let mut pending = PendingResources::new();
@@ -167,56 +162,24 @@ fn check_command(state: &State, pending: &PendingResources, command: &mut Comman
         return Ok(());
     }
     for change in changes {
-        let checked = match agent.and_then(|agent| agent.subkey(&change.name)) {
-            Some(parameter) => {
-                change.name = parameter.name().into();
-                check_value(parameter, change)
-            }
-            None => check_leftover(change),
-        };
-        checked.map_err(|error| {
+        if let Some(parameter) = agent.and_then(|agent| agent.subkey(&change.name)) {
+            change.name = parameter.name().into();
+        } else if !is_valid_leftover(change) {
             let noun = if kind == ObjectKind::Resource { "resource" } else { "resource-type" };
             let next = format!("quorate {noun} properties {} --private", shell_word(object));
-            Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, error.to_string()).next(next)
-        })?;
+            let message = format!("{LEFTOVER} has to be none, service or exclusive");
+            return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next(next));
+        }
     }
     Ok(())
 }
 
-/// A value that a parameter does not accept.
-#[derive(Debug, thiserror::Error)]
-enum InvalidValue {
-    #[error("{} has to be none, service or exclusive", LEFTOVER)]
-    Leftover,
-    #[error("{name} has to be {expected}, and {:?} is not", model::name::shorten(value))]
-    WrongType { name: String, expected: &'static str, value: String },
-}
-
-fn check_leftover(change: &PropertyChange) -> Result<(), InvalidValue> {
+fn is_valid_leftover(change: &PropertyChange) -> bool {
     match change.value.as_ref().filter(|_| fold::equals(&change.name, LEFTOVER)) {
-        None => Ok(()),
-        Some(Value::Sz(word) | Value::ExpandSz(word)) if word.is_empty() || Leftover::parse(word).is_some() => Ok(()),
-        Some(_) => Err(InvalidValue::Leftover),
+        None => true,
+        Some(Value::Sz(word) | Value::ExpandSz(word)) => word.is_empty() || Leftover::parse(word).is_some(),
+        Some(_) => false,
     }
-}
-
-fn check_value(parameter: &Key, change: &PropertyChange) -> Result<(), InvalidValue> {
-    let Some(Value::Sz(value) | Value::ExpandSz(value)) = &change.value else { return Ok(()) };
-    let (is_valid, expected) = match text(parameter, TYPE) {
-        INTEGER => (value.trim().parse::<i64>().is_ok(), "a whole number"),
-        BOOLEAN => (is_boolean(value), "true or false"),
-        _ => return Ok(()),
-    };
-    match is_valid || value.is_empty() {
-        true => Ok(()),
-        false => Err(InvalidValue::WrongType { name: change.name.clone(), expected, value: value.to_string() }),
-    }
-}
-
-/// Returns true for the words that `ocf_is_true` accepts, and for their opposites.
-fn is_boolean(value: &str) -> bool {
-    let words = ["yes", "true", "1", "on", "ja", "no", "false", "0", "off", "nein"];
-    words.iter().any(|word| value.eq_ignore_ascii_case(word))
 }
 
 #[cfg(test)]
@@ -247,11 +210,5 @@ mod tests {
             _ => None,
         });
         assert_eq!(keys.collect::<Vec<_>>(), ["Parameters", "Agent", "Agent\\port"]);
-    }
-
-    #[test]
-    fn booleans_use_the_ocf_spellings() {
-        assert!(is_boolean("YES") && is_boolean("off") && is_boolean("1"));
-        assert!(!is_boolean("maybe") && !is_boolean("2"));
     }
 }

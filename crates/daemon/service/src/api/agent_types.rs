@@ -122,7 +122,7 @@ impl ClientApi {
         check_allowed(&agent, &definition).map_err(|refused| {
             let next = refused
                 .replacement
-                .and_then(|instead| suggest_built_in_type(command, instead))
+                .and_then(|instead| suggest_replacement(command, instead))
                 .unwrap_or_else(|| LIST_AGENTS_COMMAND.into());
             Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, refused.why).next(next)
         })?;
@@ -161,7 +161,7 @@ fn derived_request(parent: Option<&Request>) -> Request {
 }
 
 /// Returns the command line that creates the same resource with the built-in type `type_name`.
-fn suggest_built_in_type(command: &Command, type_name: &str) -> Option<String> {
+fn suggest_replacement(command: &Command, type_name: &str) -> Option<String> {
     let Command::Resource(ResourceCommand::Create { group, name, .. }) = command else { return None };
     let [name, group, type_name] = [name, group, type_name].map(shell_word);
     Some(format!("quorate resource create {name} --group {group} --type {type_name}"))

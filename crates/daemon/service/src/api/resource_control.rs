@@ -107,6 +107,6 @@ fn is_built_in(published: &PublishedState, request: &ControlResourceRequest) -> 
 /// online.
 fn is_handled_by_host(state: &State, request: &ControlResourceRequest) -> bool {
     let resource = state.resolve_resource(&request.resource).ok().and_then(|id| state.config().resources.get(&id));
-    let known = resource.and_then(|resource| resource_schema::find(&resource.type_name));
-    known.is_some_and(|known| known.controls.contains(&request.code)) && state.version() >= Version::SECOND
+    let known = resource.and_then(|resource| resource_schema::implementation(&resource.type_name));
+    known.is_some_and(|known| known.has_control(request.code)) && state.version() >= Version::SECOND
 }

@@ -75,7 +75,7 @@ type Failure = Box<dyn std::error::Error + Send + Sync>;
 /// Without settings it first waits to be configured. `inherited` continues an incarnation after a hand-over.
 pub fn run(start: &StartOptions, format: LogFormat, inherited: Option<Inherited>) -> ExitCode {
     logging::start(format);
-    match configure_and_run(start, inherited) {
+    let status = match configure_and_run(start, inherited) {
         Ok(ExitReason::Stopped) => {
             tracing::info!("stopped");
             ExitCode::SUCCESS
@@ -105,7 +105,9 @@ pub fn run(start: &StartOptions, format: LogFormat, inherited: Option<Inherited>
         }
         Ok(ExitReason::Fatal(reason)) => fail(&reason),
         Err(error) => fail(&log_loss::explain_error(start, &*error)),
-    }
+    };
+    logging::flush();
+    status
 }
 
 fn configure_and_run(start: &StartOptions, inherited: Option<Inherited>) -> Result<ExitReason, Failure> {

@@ -3,7 +3,6 @@
 use reqwest::redirect::Policy;
 use reqwest::{Client, StatusCode};
 use std::error::Error;
-use std::sync::OnceLock;
 use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -15,6 +14,8 @@ const BODY_CHARS_MAX: usize = 200;
 pub enum PostError {
     #[error("{}", error_chain(.0))]
     Client(#[source] reqwest::Error),
+    #[error("the service is stopping")]
+    Cancelled(#[source] tokio::task::JoinError),
     #[error("{}", describe_send_error(.0))]
     Send(#[source] reqwest::Error),
     #[error("{}", describe_status(*status, body))]
@@ -23,7 +24,9 @@ pub enum PostError {
 
 /// Posts `body` to `url`. A redirect counts as a failure. The error never contains the URL, which may be a secret.
 pub async fn post(url: &str, headers: &[(&str, &str)], body: Vec<u8>) -> Result<(), PostError> {
-    let mut request = client(url)?.post(url).header("Content-Type", "application/json").body(body);
+    let is_plain = url.get(..5).is_some_and(|scheme| scheme.eq_ignore_ascii_case("http:"));
+    let client = tokio::task::spawn_blocking(move || client(is_plain)).await.map_err(PostError::Cancelled)??;
+    let mut request = client.post(url).header("Content-Type", "application/json").body(body);
     for (name, value) in headers {
         request = request.header(*name, *value);
     }
@@ -36,16 +39,9 @@ pub async fn post(url: &str, headers: &[(&str, &str)], body: Vec<u8>) -> Result<
     Err(PostError::Status { status, body })
 }
 
-/// Returns the shared client for TLS or for plain URLs; both pool their connections. The plain one needs no CA
-/// certificates, which a minimal system lacks. A failure is not cached, because they may be installed later.
-fn client(url: &str) -> Result<&'static Client, PostError> {
-    static WITH_TLS: OnceLock<Client> = OnceLock::new();
-    static PLAIN: OnceLock<Client> = OnceLock::new();
-    let is_plain = url.get(..5).is_some_and(|scheme| scheme.eq_ignore_ascii_case("http:"));
-    let cache = if is_plain { &PLAIN } else { &WITH_TLS };
-    if let Some(client) = cache.get() {
-        return Ok(client);
-    }
+/// Builds a client for one request, because CA certificates may be installed or removed while the service runs. A plain
+/// URL needs none, and a minimal system has none.
+fn client(is_plain: bool) -> Result<Client, PostError> {
     // The process may have installed a provider already.
     #[allow(deprecated, reason = "the other one needs more tools to build")]
     drop(rustls::crypto::ring::default_provider().install_default());
@@ -54,8 +50,7 @@ fn client(url: &str) -> Result<&'static Client, PostError> {
     // Use the CA certificates if there are any, even for plain URLs: a proxy may need them.
     let client =
         builder().build().or_else(|error| if is_plain { builder().tls_certs_only([]).build() } else { Err(error) });
-    let client = client.map_err(PostError::Client)?;
-    Ok(cache.get_or_init(|| client))
+    client.map_err(PostError::Client)
 }
 
 fn describe_send_error(error: &reqwest::Error) -> String {

@@ -5,6 +5,7 @@
 //! append them. Plain `journalctl` and `systemctl status` would no longer show which resource or node an entry is
 //! about.
 
+use super::log_queue::LogQueue;
 use rustix::fs::fstat;
 use std::fmt::{Debug, Write};
 use std::io::Result;
@@ -18,7 +19,7 @@ use tracing_subscriber::layer::Context;
 const SOCKET: &str = "/run/systemd/journal/socket";
 const PREFIX: &str = "QUORATE_";
 
-pub struct Journal(UnixDatagram);
+pub struct Journal(pub(super) LogQueue);
 
 impl Journal {
     /// Connects to the journal. Returns `None` if standard error goes elsewhere (systemd.exec(5), JOURNAL_STREAM).
@@ -31,7 +32,10 @@ impl Journal {
     fn connect(socket: &Path) -> Result<Journal> {
         let datagrams = UnixDatagram::unbound()?;
         datagrams.connect(socket)?;
-        Ok(Journal(datagrams))
+        // Each entry is sent to the path, because the socket may be replaced while the service runs.
+        let socket = socket.to_owned();
+        // There is nowhere to report a failure to log.
+        Ok(Journal(LogQueue::start(move |entry| drop(datagrams.send_to(entry, &socket)))))
     }
 }
 
@@ -39,8 +43,7 @@ impl<S: Subscriber> Layer<S> for Journal {
     fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
         let mut entry = JournalEntry::default();
         event.record(&mut entry);
-        // There is nowhere to report a failure to log.
-        let _ = self.0.send(&entry.encode(*event.metadata().level()));
+        self.0.push(entry.encode(*event.metadata().level()));
     }
 }
 

@@ -2,6 +2,9 @@
 //! Filtered by `QUORATE_LOG` (default `info`).
 
 use crate::system::journald::Journal;
+use crate::system::log_queue::LogQueue;
+use std::io::Write;
+use std::sync::OnceLock;
 use tracing::Level;
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt;
@@ -13,15 +16,35 @@ pub enum LogFormat {
     Json,
 }
 
+static QUEUE: OnceLock<LogQueue> = OnceLock::new();
+
 /// Installs the process-wide logger. A second call has no effect.
 pub fn start(format: LogFormat) {
+    QUEUE.get_or_init(|| install(format));
+}
+
+/// Waits a moment for queued lines. Call this before the process exits or is replaced.
+pub fn flush() {
+    QUEUE.get().into_iter().for_each(LogQueue::drain);
+}
+
+fn install(format: LogFormat) -> LogQueue {
     let configured = std::env::var("QUORATE_LOG").ok().and_then(|configured| configured.parse::<Targets>().ok());
     let filter = configured.unwrap_or_else(|| Targets::new().with_default(Level::INFO));
     let registry = tracing_subscriber::registry().with(filter);
-    let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr).with_target(false);
-    drop(match (format, Journal::connect_if_stderr()) {
-        (LogFormat::Human, Some(journal)) => registry.with(journal).try_init(),
-        (LogFormat::Human, None) => registry.with(lines.with_ansi(false)).try_init(),
-        (LogFormat::Json, _) => registry.with(lines.json()).try_init(),
+    if format == LogFormat::Human
+        && let Some(journal) = Journal::connect_if_stderr()
+    {
+        let queue = journal.0.clone();
+        drop(registry.with(journal).try_init());
+        return queue;
+    }
+    let queue = LogQueue::start(|line| drop(std::io::stderr().write_all(line)));
+    let writer = queue.clone();
+    let lines = tracing_subscriber::fmt::layer().with_writer(move || writer.clone()).with_target(false);
+    drop(match format {
+        LogFormat::Human => registry.with(lines.with_ansi(false)).try_init(),
+        LogFormat::Json => registry.with(lines.json()).try_init(),
     });
+    queue
 }

@@ -5,6 +5,7 @@ use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::{Description, MemberCommand};
 use host_proto::host::Described;
+use model::release::STOP_FAILED;
 use model::{Attempt, ResourceId, ResourceState, Version};
 use proto::DecodeError;
 use proto::command::value_from_wire;
@@ -83,19 +84,26 @@ fn merge(before: Option<Description>, mut update: Description) -> Description {
     update
 }
 
-/// Removes and returns the descriptions of resources that the cluster knows to be online. Earlier ones are held back,
-/// because the `online` report would overwrite them. Descriptions of finished attempts are dropped.
+/// Removes and returns the descriptions of resources that the cluster knows to be online, or that cannot be stopped.
+/// Earlier ones are held back, because the `online` report would overwrite them. Those of finished attempts are dropped.
 fn take_ready(pending: &mut PendingDescriptions, state: &State) -> Vec<Description> {
     let mut ready = Vec::new();
     let is_current =
         |attempt: Attempt, update: &Description| attempt == update.attempt && state.version() >= Version::SECOND;
-    pending.retain(|id, update| match state.resource_runtime(*id) {
-        Some(runtime) if is_current(runtime.attempt, update) && runtime.state == ResourceState::OnlinePending => true,
-        Some(runtime) if is_current(runtime.attempt, update) && runtime.state == ResourceState::Online => {
-            ready.push(update.clone());
-            false
-        }
-        _ => false,
+    pending.retain(|id, update| {
+        let Some(runtime) = state.resource_runtime(*id).filter(|it| is_current(it.attempt, update)) else {
+            return false;
+        };
+        let is_stop_failure = update.code == STOP_FAILED.number();
+        let is_ready = match runtime.state {
+            ResourceState::OnlinePending => return true,
+            // The report of the failure is still on its way.
+            ResourceState::Online if is_stop_failure => return true,
+            ResourceState::Online => true,
+            _ => is_stop_failure && runtime.may_be_running && state.version() >= Version::THIRD,
+        };
+        ready.extend(is_ready.then(|| update.clone()));
+        false
     });
     ready
 }

@@ -1,6 +1,6 @@
 //! Notifies this node's resource host of changes that apply while a resource is online: parameters of some OCF agents,
 //! some properties of built-in types, and the list of checkpointed files. The host knows what the resource was started
-//! with, and decides which changes it can apply.
+//! with, and decides which changes it can apply. A resource that is being terminated gets corrected properties too.
 
 use crate::api_handle::ClientApi;
 use crate::runtime::event::Event;
@@ -16,7 +16,7 @@ use tokio::time::sleep;
 /// Minimum interval between two checks of a changing state.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// The last state that was checked, and the attempts that were online here at that time.
+/// The last state that was checked, and the attempts that were online or terminating here at that time.
 struct LastCheck {
     state: State,
     online: BTreeMap<ResourceId, Attempt>,
@@ -40,8 +40,9 @@ pub async fn watch(api: ClientApi) {
 
 fn send_changes(api: &ClientApi, state: &State, last_check: Option<&LastCheck>) -> LastCheck {
     let is_online = |id| state.resource_runtime(id).is_some_and(|runtime| runtime.state == ResourceState::Online);
-    // Only online resources: before that, the host may not have started the attempt.
-    let here = state.assignments(api.me()).into_iter().filter(|wanted| is_online(wanted.resource));
+    // Not pending starts: the host may not have started the attempt yet.
+    let is_started = |id| is_online(id) || is_terminating(state, id);
+    let here = state.assignments(api.me()).into_iter().filter(|wanted| is_started(wanted.resource));
     let online: BTreeMap<ResourceId, Attempt> = here.map(|wanted| (wanted.resource, wanted.attempt)).collect();
     let nothing_changed = last_check.is_some_and(|last_check| {
         [keys::RESOURCES, keys::RESOURCE_TYPES].iter().all(|class| shares_key(&last_check.state, state, class))
@@ -50,15 +51,16 @@ fn send_changes(api: &ClientApi, state: &State, last_check: Option<&LastCheck>) 
         let Some(config) = state.config().resources.get(id) else { continue };
         let before = last_check
             .filter(|last_check| last_check.online.get(id) == Some(attempt))
-            .map(|last_check| &last_check.state);
+            .map(|last_check| &last_check.state)
+            .filter(|before| is_terminating(before, *id) == is_terminating(state, *id));
         let unmodified = before.is_some_and(|before| nothing_changed || is_unchanged(before, state, config));
         // Check the previous state too, so that the host learns when the last checkpoint is removed.
         let accepts_any = || {
             accepts_online_changes(state, config) || before.is_some_and(|before| accepts_online_changes(before, config))
         };
         if !unmodified
-            && accepts_any()
-            && let Some(mut start) = state.start_spec(*id)
+            && (is_terminating(state, *id) || accepts_any())
+            && let Some(mut start) = state.attempt_spec(*id)
         {
             // The host saved the file contents itself.
             start.checkpoints.iter_mut().for_each(|file| file.image = None);
@@ -66,6 +68,10 @@ fn send_changes(api: &ClientApi, state: &State, last_check: Option<&LastCheck>) 
         }
     }
     LastCheck { state: state.clone(), online }
+}
+
+fn is_terminating(state: &State, id: ResourceId) -> bool {
+    state.resource_runtime(id).is_some_and(|runtime| runtime.terminating)
 }
 
 /// Returns whether the resource has anything that its host can change while it is online.

@@ -33,7 +33,9 @@ impl WitnessCaller {
         let Some(store) = self.witnesses.store_of(state, call.witness) else { return };
         let caller = self.clone();
         crate::runtime::log_writer::spawn_thread("witness", move || {
-            let response = store.and_then(|store| caller.execute(store, call));
+            let response = store
+                .and_then(|store| caller.execute(store, call))
+                .inspect_err(|error| caller.witnesses.note_failure(error));
             caller.log(call.witness, &response);
             let response = response.unwrap_or(WitnessResponse::NoAnswer);
             tracing::debug!(step = ?call.request, answer = ?response, "called the witness");

@@ -91,7 +91,7 @@ impl WitnessStores {
         let (sender, mut response) = oneshot::channel();
         crate::runtime::log_writer::spawn_thread("witness", move || drop(sender.send(work())));
         if let Ok(Ok(response)) = tokio::time::timeout(CALL_TIMEOUT, &mut response).await {
-            return response;
+            return response.inspect_err(|error| self.note_failure(error));
         }
         let hanging = Arc::clone(&self.hanging);
         hanging.lock().unwrap_or_else(PoisonError::into_inner).insert(number);
@@ -100,6 +100,13 @@ impl WitnessStores {
             hanging.lock().unwrap_or_else(PoisonError::into_inner).remove(&number);
         });
         Err(timed_out())
+    }
+
+    /// Drops the cached bucket if its server is not trusted, so that the next call reads the CA certificates again.
+    fn note_failure(&self, error: &WitnessStoreError) {
+        if error.to_string().contains("certificate") {
+            self.cloud.lock().unwrap_or_else(PoisonError::into_inner).take();
+        }
     }
 
     fn cloud(&self, bucket: Bucket, number: u32, cluster: Guid) -> Result<Cloud, WitnessStoreError> {

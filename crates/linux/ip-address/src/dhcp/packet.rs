@@ -7,6 +7,7 @@ use dhcproto::{Decodable, Decoder, Encodable};
 use socket2::SockFilter;
 use std::net::Ipv4Addr;
 
+pub(super) const ETHERNET_HEADER: usize = 14;
 const IPV4_HEADER: usize = 20;
 const UDP_HEADER: usize = 8;
 const UDP: u8 = 17;
@@ -33,7 +34,7 @@ pub(super) const FILTER: [SockFilter; 9] = [
     SockFilter::new(0x06, 0, 0, 0),
 ];
 
-/// A message to the servers. All are broadcast: there is no route before there is an address, and every server must
+/// A message to the servers. Most are broadcast: there is no route before there is an address, and every server must
 /// learn which one was selected.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ClientMessage {
@@ -43,18 +44,33 @@ pub(super) enum ClientMessage {
     Select(Ipv4Addr, Ipv4Addr),
     /// DHCPREQUEST for an address that the client had before.
     InitReboot(Ipv4Addr),
-    /// DHCPREQUEST that extends the lease of the current address.
-    Renew(Ipv4Addr),
+    /// DHCPREQUEST that extends a lease, sent only to the server that gave it: (address, server).
+    Renew(Ipv4Addr, Ipv4Addr),
+    /// DHCPREQUEST that asks any server to extend the lease of this address.
+    Rebind(Ipv4Addr),
+    /// DHCPRELEASE, sent only to the server that gave the lease: (address, server).
+    Release(Ipv4Addr, Ipv4Addr),
     /// DHCPDECLINE, because another machine uses the leased address: (address, server).
     Decline(Ipv4Addr, Ipv4Addr),
+}
+
+impl ClientMessage {
+    /// Returns the source and the destination of the datagram.
+    pub(super) fn endpoints(self) -> (Ipv4Addr, Ipv4Addr) {
+        match self {
+            ClientMessage::Renew(address, server) | ClientMessage::Release(address, server) => (address, server),
+            ClientMessage::Rebind(address) => (address, Ipv4Addr::BROADCAST),
+            _ => (Ipv4Addr::UNSPECIFIED, Ipv4Addr::BROADCAST),
+        }
+    }
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum ServerMessage {
     Offer(DhcpLease),
     Ack(DhcpLease),
-    /// Carries the server's reason (may be empty).
-    Nak(String),
+    /// Carries the server, if it names itself, and its reason (may be empty).
+    Nak(Option<Ipv4Addr>, String),
 }
 
 /// An address that a DHCP server offered or leased. Times are in seconds, counted from the request.
@@ -72,20 +88,23 @@ pub struct DhcpLease {
 /// Returns the transaction id and the frame of a request.
 pub(super) fn encode_request(mac: MacAddress, client_id: &[u8], request: ClientMessage) -> (u32, Vec<u8>) {
     let unspecified = Ipv4Addr::UNSPECIFIED;
-    let client_ip = if let ClientMessage::Renew(address) = request { address } else { unspecified };
+    let (client_ip, to) = request.endpoints();
     let mut message = Message::new(client_ip, unspecified, unspecified, unspecified, &mac);
-    message.set_flags(Flags::default().set_broadcast());
+    if to.is_broadcast() {
+        message.set_flags(Flags::default().set_broadcast());
+    }
     let (kind, address, server) = match request {
         ClientMessage::Discover(known) => (MessageType::Discover, known, None),
         ClientMessage::Select(address, server) => (MessageType::Request, Some(address), Some(server)),
         ClientMessage::InitReboot(address) => (MessageType::Request, Some(address), None),
-        ClientMessage::Renew(_) => (MessageType::Request, None, None),
+        ClientMessage::Renew(..) | ClientMessage::Rebind(_) => (MessageType::Request, None, None),
+        ClientMessage::Release(_, server) => (MessageType::Release, None, Some(server)),
         ClientMessage::Decline(address, server) => (MessageType::Decline, Some(address), Some(server)),
     };
     let options = message.opts_mut();
     options.insert(DhcpOption::MessageType(kind));
     options.insert(DhcpOption::ClientIdentifier(client_id.to_vec()));
-    if kind != MessageType::Decline {
+    if matches!(kind, MessageType::Discover | MessageType::Request) {
         options.insert(DhcpOption::ParameterRequestList(vec![OptionCode::SubnetMask]));
     }
     let address_options = [address.map(DhcpOption::RequestedIpAddress), server.map(DhcpOption::ServerIdentifier)];
@@ -94,17 +113,17 @@ pub(super) fn encode_request(mac: MacAddress, client_id: &[u8], request: ClientM
     }
     let mut bytes = message.to_vec().expect("a few short options");
     bytes.resize(bytes.len().max(MESSAGE_BYTES_MIN), 0);
-    (message.xid(), frame(mac, client_ip, &bytes))
+    (message.xid(), frame(mac, client_ip, to, &bytes))
 }
 
-/// Wraps `message` in a broadcast UDP datagram with the source address `from`.
-fn frame(mac: MacAddress, from: Ipv4Addr, message: &[u8]) -> Vec<u8> {
+/// Wraps `message` in a UDP datagram, and that in a broadcast frame.
+fn frame(mac: MacAddress, from: Ipv4Addr, to: Ipv4Addr, message: &[u8]) -> Vec<u8> {
     let length = |header: usize| u16::try_from(header + message.len()).expect("a few hundred bytes").to_be_bytes();
     let mut header = vec![0x45, 0];
     header.extend_from_slice(&length(IPV4_HEADER + UDP_HEADER));
     header.extend_from_slice(&[0, 0, 0, 0, 64, UDP, 0, 0]);
     header.extend_from_slice(&from.octets());
-    header.extend_from_slice(&Ipv4Addr::BROADCAST.octets());
+    header.extend_from_slice(&to.octets());
     let sum = checksum(&header).to_be_bytes();
     header[10..12].copy_from_slice(&sum);
     let mut frame = ethernet(BROADCAST, mac, ETHERTYPE_IPV4);
@@ -139,7 +158,7 @@ const USED_OPTIONS: [OptionCode; 6] = [
 
 /// Parses a reply to the transaction `xid`. Returns `None` for any other frame.
 pub(super) fn parse_reply(frame: &[u8], xid: u32) -> Option<ServerMessage> {
-    let packet = frame.get(14..)?;
+    let packet = frame.get(ETHERNET_HEADER..)?;
     let header = usize::from(packet.first()? & 0xF) * 4;
     let is_dhcp = *packet.first()? >> 4 == 4 && *packet.get(9)? == UDP && header >= IPV4_HEADER;
     let datagram = packet.get(header..).filter(|_| is_dhcp)?;
@@ -154,10 +173,13 @@ pub(super) fn parse_reply(frame: &[u8], xid: u32) -> Option<ServerMessage> {
     match message.opts().msg_type()? {
         MessageType::Offer => parse_lease(&message).map(ServerMessage::Offer),
         MessageType::Ack => parse_lease(&message).map(ServerMessage::Ack),
-        MessageType::Nak => Some(ServerMessage::Nak(match message.opts().get(OptionCode::Message) {
-            Some(DhcpOption::Message(reason)) => reason.clone(),
-            _ => String::new(),
-        })),
+        MessageType::Nak => Some(ServerMessage::Nak(
+            server_of(&message),
+            match message.opts().get(OptionCode::Message) {
+                Some(DhcpOption::Message(reason)) => reason.clone(),
+                _ => String::new(),
+            },
+        )),
         _ => None,
     }
 }
@@ -178,13 +200,19 @@ fn strip_unused_options(message: &[u8]) -> Vec<u8> {
     message
 }
 
+fn server_of(message: &Message) -> Option<Ipv4Addr> {
+    match message.opts().get(OptionCode::ServerIdentifier) {
+        Some(DhcpOption::ServerIdentifier(server)) => Some(*server),
+        _ => None,
+    }
+}
+
 fn parse_lease(message: &Message) -> Option<DhcpLease> {
     let options = message.opts();
     let seconds = |code| match options.get(code) {
         Some(DhcpOption::AddressLeaseTime(time) | DhcpOption::Renewal(time)) => Some(*time),
         _ => None,
     };
-    let Some(DhcpOption::ServerIdentifier(server)) = options.get(OptionCode::ServerIdentifier) else { return None };
     let prefix = match options.get(OptionCode::SubnetMask) {
         Some(DhcpOption::SubnetMask(mask)) => mask.to_bits().leading_ones() as u8,
         _ => 32,
@@ -196,7 +224,7 @@ fn parse_lease(message: &Message) -> Option<DhcpLease> {
     Some(DhcpLease {
         address,
         prefix,
-        server: *server,
+        server: server_of(message)?,
         lease_s: Some(lease_s).filter(|time| *time != INFINITE_LEASE_S),
         renew_s,
     })
@@ -217,7 +245,7 @@ mod tests {
         message.set_opcode(Opcode::BootReply);
         message.opts_mut().insert(DhcpOption::MessageType(kind));
         options.iter().for_each(|option| drop(message.opts_mut().insert(option.clone())));
-        let mut frame = frame(OWN_MAC, SERVER, &message.to_vec().unwrap());
+        let mut frame = frame(OWN_MAC, SERVER, ADDRESS, &message.to_vec().unwrap());
         frame[34..38].copy_from_slice(&[0, 67, 0, 68]);
         frame
     }
@@ -230,7 +258,9 @@ mod tests {
             assert_eq!(checksum(&frame[14..34]), 0);
             assert_eq!((&frame[..6], &frame[34..38]), (&[0xFF; 6][..], &[0, 68, 0, 67][..]));
             let message = Message::decode(&mut Decoder::new(&frame[42..])).unwrap();
-            assert!(message.xid() == xid && message.flags().broadcast() && frame.len() >= 342);
+            assert!(message.xid() == xid && frame.len() >= 342);
+            let is_unicast = matches!(request, ClientMessage::Renew(..) | ClientMessage::Release(..));
+            assert_eq!((frame[30..34] == SERVER.octets(), message.flags().broadcast()), (is_unicast, !is_unicast));
             assert_eq!(
                 message.opts().get(OptionCode::ClientIdentifier),
                 Some(&DhcpOption::ClientIdentifier(client_id.to_vec()))
@@ -244,7 +274,9 @@ mod tests {
         assert_eq!(read(ClientMessage::Discover(Some(ADDRESS))), (MessageType::Discover, unspecified, [1, 0]));
         assert_eq!(read(ClientMessage::Select(ADDRESS, SERVER)), (MessageType::Request, unspecified, [1, 1]));
         assert_eq!(read(ClientMessage::InitReboot(ADDRESS)), (MessageType::Request, unspecified, [1, 0]));
-        assert_eq!(read(ClientMessage::Renew(ADDRESS)), (MessageType::Request, ADDRESS, [0, 0]));
+        assert_eq!(read(ClientMessage::Rebind(ADDRESS)), (MessageType::Request, ADDRESS, [0, 0]));
+        assert_eq!(read(ClientMessage::Renew(ADDRESS, SERVER)), (MessageType::Request, ADDRESS, [0, 0]));
+        assert_eq!(read(ClientMessage::Release(ADDRESS, SERVER)), (MessageType::Release, ADDRESS, [0, 1]));
         assert_eq!(read(ClientMessage::Decline(ADDRESS, SERVER)), (MessageType::Decline, unspecified, [1, 1]));
     }
 
@@ -271,7 +303,7 @@ mod tests {
             Some(ServerMessage::Offer(forever))
         );
         let refused = server_frame(5, MessageType::Nak, &[DhcpOption::Message("wrong network".into())]);
-        assert_eq!(parse_reply(&refused, 5), Some(ServerMessage::Nak("wrong network".into())));
+        assert_eq!(parse_reply(&refused, 5), Some(ServerMessage::Nak(None, "wrong network".into())));
         assert_eq!(parse_reply(&server_frame(5, MessageType::Ack, &[]), 5), None, "no server gives it");
         for length in 0..frame.len() {
             drop(parse_reply(&frame[..length], 5));

@@ -95,6 +95,14 @@ pub(crate) enum ResourceCommand {
         /// Name or ID
         resource: String,
     },
+    /// Confirm that nothing is left of a resource that the cluster has failed to stop
+    ///
+    /// The cluster then stops retrying, and the resource can start again or be deleted. Check its node first: if part
+    /// of the resource still runs there, it may then run on two nodes.
+    ConfirmStopped {
+        /// Name or ID
+        resource: String,
+    },
     /// Turn maintenance mode on or off; in maintenance mode, failed health checks are ignored
     ///
     /// If the resource exits on its own, it becomes Failed and is restarted when maintenance mode is turned off. The

@@ -71,6 +71,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let sentence = format!("Marked resource {resource} as failed");
             session.apply_change(client.fail_resource(&resource), sentence).await
         }
+        Arguments::ConfirmStopped { resource } => confirm_stopped(session, &resource).await,
         Arguments::Maintenance { resource, mode } => {
             let on = mode == MaintenanceMode::On;
             let sentence = match on {
@@ -87,6 +88,11 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             session.apply_change(client.change_resource_group(&resource, &group), sentence).await
         }
     }
+}
+
+async fn confirm_stopped(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
+    let confirm = async { session.client.confirm_resource_stopped(resource).await.map(|()| Reply::Pending) };
+    run_operation(session, resource, confirm, ResourceGoal::Stopped).await
 }
 
 /// Sets the initial properties of a new resource.

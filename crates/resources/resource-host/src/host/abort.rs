@@ -13,6 +13,7 @@ use crate::services::{AttemptServices, StopMode};
 use crate::storage::volume_flush::flush_shared_volumes;
 use host_proto::attempts_to_wire;
 use host_proto::host::from_host;
+use ip_address::ClientAddress;
 use resource_schema::Start;
 use std::cmp::Reverse;
 use std::rc::Rc;
@@ -68,9 +69,26 @@ impl RunningAttempt {
         self.start.may_outlive_host() && !self.start.is_fenced()
     }
 
-    async fn kill(self) -> RunningAttempt {
+    /// Closes the gates of the attempt's addresses, but keeps the addresses if a resource that may depend on them has yet
+    /// to be terminated: the kernel would delete the routes that use them as their source. Returns those that it keeps.
+    pub(super) async fn retain_addresses(&self, terminations: &Terminations) -> Vec<ClientAddress> {
+        if self.addresses.is_empty() {
+            return Vec::new();
+        }
+        match terminations.dependents_timeout(self.start.group, self.start_sequence) {
+            Some(time) => self.addresses.retain(time).await,
+            None => Vec::new(),
+        }
+    }
+
+    async fn kill(self, terminations: Rc<Terminations>) -> RunningAttempt {
+        let addresses = async {
+            if self.retain_addresses(&terminations).await.is_empty() {
+                self.addresses.remove_all().await;
+            }
+        };
         let services = self.services.stop_all(StopMode::Immediate);
-        tokio::join!(self.addresses.remove_all(), services, self.library.kill(), self.processes.kill_all());
+        tokio::join!(addresses, services, self.library.kill(), self.processes.kill_all());
         self
     }
 }
@@ -89,12 +107,13 @@ pub(super) fn abort_group(
     attempts.iter().for_each(|attempt| attempt.task.abort());
     let mut killing = JoinSet::new();
     for attempt in attempts {
-        killing.spawn_local(attempt.kill());
+        killing.spawn_local(attempt.kill(Rc::clone(&terminations)));
     }
     async move {
         let mut attempts = timeout(limit, killing.join_all()).await.map_err(|_| AbortError::StillRunning(group))?;
         attempts.sort_by_key(|attempt| Reverse(attempt.start_sequence));
-        for RunningAttempt { start, .. } in &attempts {
+        for RunningAttempt { start, addresses, .. } in &attempts {
+            addresses.remove_all().await;
             if !terminations.terminate_if_recorded(start.resource).await {
                 return Err(AbortError::NotTerminated(start.resource_name.clone()));
             }

@@ -32,14 +32,21 @@ pub(crate) async fn release(mut host: Host, cause: ReleaseCause, reader: &mut Se
     host.monitors.abort_all();
     host.freeze.cancel_aborts();
     host.stop_preparing();
+    let remove_addresses = async {
+        let mut retained = Vec::new();
+        for attempt in host.records.values().filter_map(|record| record.running.as_ref()) {
+            retained.extend(attempt.retain_addresses(&host.terminations).await);
+        }
+        addresses.remove_except(&retained).await;
+    };
     // The gates close first. None of these steps waits for another.
-    tokio::join!(addresses.remove_all(), services.stop_all(), volumes::abandon(&node.state_dir), children.kill_all());
+    tokio::join!(remove_addresses, services.stop_all(), volumes::abandon(&node.state_dir), children.kill_all());
     let mut unreleased = BTreeSet::new();
     if !host.terminations.is_empty() {
         children.notify_guard_terminating();
         // A disk with reservations is safe even if this fails, because its next owner fences this node off.
         unreleased = host.terminations.terminate_recorded(Start::release_timeout, Start::is_fenced).await;
-        children.kill_all().await;
+        tokio::join!(addresses.remove_except(&[]), children.kill_all());
     }
     children.remove_cgroup();
     children.dismiss_guard();

@@ -22,6 +22,7 @@ use std::os::fd::OwnedFd;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
+use std::time::Duration;
 use tokio::sync::{Mutex, oneshot};
 
 /// Time by which an address's lifetime exceeds the lease. The kernel counts lifetimes in whole seconds, and the gate
@@ -42,8 +43,10 @@ enum KeeperRequest {
     MarkMissing(ClientAddress, ReplySender<()>),
     Restore(ClientAddress, ReplySender<()>),
     Remove(ClientAddress, ReplySender<()>),
-    /// Closes all gates first, then removes all addresses.
-    RemoveAll(ReplySender<()>),
+    /// Closes the gate, and keeps the address for this long after the lease.
+    Retain(ClientAddress, Duration, ReplySender<()>),
+    /// Closes all gates first, then removes all addresses except these.
+    RemoveAll(Vec<ClientAddress>, ReplySender<()>),
     /// Like `RemoveAll`, and then removes the gates from the kernel, which is slow.
     TearDown(ReplySender<()>),
     /// Applies a shortened lease. Replies once the kernel state reflects the new expiry.
@@ -125,8 +128,13 @@ impl Keeper {
         self.call(|reply| KeeperRequest::Remove(address, reply)).await
     }
 
-    pub(crate) async fn remove_all_addresses(&self) -> io::Result<()> {
-        self.call(KeeperRequest::RemoveAll).await
+    /// Closes the address's gate for good, but keeps the address on its interface for `time` after the lease.
+    pub(crate) async fn retain_address(&self, address: ClientAddress, time: Duration) -> io::Result<()> {
+        self.call(|reply| KeeperRequest::Retain(address, time, reply)).await
+    }
+
+    pub(crate) async fn remove_addresses_except(&self, retained: &[ClientAddress]) -> io::Result<()> {
+        self.call(|reply| KeeperRequest::RemoveAll(retained.to_vec(), reply)).await
     }
 
     pub(crate) async fn tear_down(&self) -> io::Result<()> {
@@ -166,7 +174,7 @@ enum AddressState {
     Active,
     /// Another program removed the address. Its gate is unchanged.
     Missing,
-    /// The gate is closed, but removing the address failed.
+    /// The gate is closed, but the address is retained, or removing it failed.
     Closed,
 }
 
@@ -271,7 +279,8 @@ impl KeeperThread {
             KeeperRequest::MarkMissing(address, reply) => drop(reply.send(self.mark_missing(address))),
             KeeperRequest::Restore(address, reply) => drop(reply.send(self.restore_address(address))),
             KeeperRequest::Remove(address, reply) => drop(reply.send(self.remove_address(address))),
-            KeeperRequest::RemoveAll(reply) => drop(reply.send(self.remove_all_addresses())),
+            KeeperRequest::Retain(address, time, reply) => drop(reply.send(self.retain_address(address, time))),
+            KeeperRequest::RemoveAll(retained, reply) => drop(reply.send(self.remove_addresses_except(&retained))),
             KeeperRequest::TearDown(reply) => drop(reply.send(self.tear_down())),
             KeeperRequest::SyncLease(reply) => drop(reply.send(self.extend(self.renewals.until()))),
             KeeperRequest::SetGuard(pipe) => {
@@ -353,18 +362,31 @@ impl KeeperThread {
     }
 
     fn tear_down(&mut self) -> io::Result<()> {
-        self.remove_all_addresses()?;
+        self.remove_addresses_except(&[])?;
         self.destroy_gates();
         Ok(())
     }
 
-    fn remove_all_addresses(&mut self) -> io::Result<()> {
+    fn retain_address(&mut self, address: ClientAddress, time: Duration) -> io::Result<()> {
+        let until = self.lifetimes_until.map(|lease| lease + time);
+        let lifetime_s = until.and_then(lifetime_s).ok_or_else(no_lease)?;
+        let (Some(state @ AddressState::Active), Some(gate), Some(kernel)) =
+            (self.served.get_mut(&address), &mut self.gate, &mut self.kernel)
+        else {
+            return Err(io::Error::other("it is not served"));
+        };
+        gate.shut(address.ip())?;
+        *state = AddressState::Closed;
+        kernel.renew(&address, lifetime_s)
+    }
+
+    fn remove_addresses_except(&mut self, retained: &[ClientAddress]) -> io::Result<()> {
         if let Some(gate) = &mut self.gate
             && gate.shut_all().is_ok()
         {
             self.served.values_mut().for_each(|state| *state = AddressState::Closed);
         }
-        let all: Vec<ClientAddress> = self.served.keys().copied().collect();
+        let all: Vec<ClientAddress> = self.served.keys().copied().filter(|it| !retained.contains(it)).collect();
         all.into_iter().try_for_each(|address| self.remove_address(address))
     }
 

@@ -1,8 +1,12 @@
 //! Queues control codes for a resource of a built-in type. Its monitor executes them one at a time while the resource
 //! is online.
 
+use super::stop_retry::StopRetry;
 use bytes::Bytes;
 use model::Win32Code;
+use model::release::CONFIRM_STOPPED;
+use resource_schema::BuiltInType;
+use std::rc::Rc;
 use tokio::sync::{mpsc, oneshot};
 
 pub(crate) struct ControlRequest {
@@ -14,24 +18,28 @@ pub(crate) struct ControlRequest {
 /// Sends control codes to the monitor of one attempt.
 #[derive(Clone)]
 pub(crate) struct ControlSender {
-    supported: &'static [u32],
+    built_in: Option<&'static BuiltInType>,
     monitor: mpsc::UnboundedSender<ControlRequest>,
+    pub(crate) stop_retry: Rc<StopRetry>,
 }
 
 impl ControlSender {
     /// Returns the sender and the monitor's receiver.
     pub(crate) fn for_type(type_name: &str) -> (ControlSender, mpsc::UnboundedReceiver<ControlRequest>) {
-        let supported = resource_schema::implementation(type_name).map_or(&[][..], |supported| supported.controls);
+        let built_in = resource_schema::implementation(type_name);
         let (monitor, requests) = mpsc::unbounded_channel();
-        (ControlSender { supported, monitor }, requests)
+        (ControlSender { built_in, monitor, stop_retry: Rc::default() }, requests)
     }
 
     pub(crate) fn supports(&self, code: u32) -> bool {
-        self.supported.contains(&code)
+        self.built_in.is_some_and(|built_in| built_in.has_control(code))
     }
 
     /// Sends a control code and waits until it has been executed or the attempt has ended.
     pub(crate) async fn call(&self, code: u32, input: Bytes) -> Win32Code {
+        if code == CONFIRM_STOPPED {
+            return self.stop_retry.confirm_stopped();
+        }
         let (reply, response) = oneshot::channel();
         // If the attempt has ended, the request is dropped.
         drop(self.monitor.send(ControlRequest { code, input, reply }));

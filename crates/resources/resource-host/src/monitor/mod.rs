@@ -8,6 +8,7 @@ pub(crate) mod maintenance;
 pub(crate) mod property_updates;
 pub(crate) mod reporter;
 pub(crate) mod slow_wait;
+pub(crate) mod stop_retry;
 pub(crate) mod terminations;
 
 use crate::host::migration::IncomingMigration;
@@ -29,7 +30,8 @@ use std::cell::Cell;
 use std::pin::pin;
 use std::rc::Rc;
 use std::time::Duration;
-use terminations::{RETRY_DELAY_MAX, RETRY_DELAY_MIN, Terminations};
+use stop_retry::StopRetry;
+use terminations::Terminations;
 use tokio::sync::{Notify, mpsc};
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep_until, timeout};
@@ -87,6 +89,7 @@ pub(crate) struct Monitor {
     /// Files that move with the resource.
     pub(crate) checkpoints: Rc<Checkpoints>,
     pub(crate) terminations: Rc<Terminations>,
+    pub(crate) stop_retry: Rc<StopRetry>,
     /// Position in this host's start order.
     pub(crate) start_sequence: u64,
     pub(crate) completion: Rc<Completion>,
@@ -235,13 +238,14 @@ impl Monitor {
                 self.reporter.report(Status::Gone);
             }
             Outcome::Failed(failure) => {
+                let reporter = Rc::clone(&self.reporter);
                 let mut finishing = pin!(self.finish(resource_type, true));
                 if timeout(ONE_REPORT_GRACE, &mut finishing).await.is_ok() {
-                    self.reporter.report_failed(&failure, true);
+                    reporter.report_failed(&failure, true);
                 } else {
-                    self.reporter.report_failed(&failure, false);
+                    reporter.report_failed(&failure, false);
                     finishing.await;
-                    self.reporter.report(Status::Gone);
+                    reporter.report(Status::Gone);
                 }
             }
             Outcome::Unhealthy(failure) => {
@@ -272,6 +276,7 @@ impl Monitor {
             return interruption.into_start_outcome();
         }
         self.reporter.report(Status::Online);
+        self.stop_retry.note_online();
         let (checkpoints, reporter) = (Rc::clone(&self.checkpoints), Rc::clone(&self.reporter));
         let interruption = tokio::select! {
             interruption = self.monitor_online(resource_type) => interruption,
@@ -361,33 +366,6 @@ impl Monitor {
             }
             yield_now().await;
         }
-    }
-
-    /// Applies new properties. If the type cannot apply them while online, it keeps the old ones until the next start.
-    async fn apply_properties(
-        &mut self,
-        resource_type: &mut dyn ResourceType,
-        properties: Properties,
-    ) -> Result<(), StopCommand> {
-        if properties == self.context.start.properties || !resource_type.can_reconfigure(&self.context, &properties) {
-            return Ok(());
-        }
-        self.context.start.properties = properties;
-        let start = &self.context.start;
-        if self.terminations.is_recorded(start.resource)
-            && let Err(error) = self.terminations.record(self.start_sequence, start).await
-        {
-            self.reporter.log(Stream::Host, &format!("its new properties cannot be recorded: {error}"));
-        }
-        match self.call(resource_type, EntryPoint::Change).await {
-            Ok(()) => self.reporter.log(Stream::Host, "its new properties are now in effect"),
-            Err(CallError::Command(command)) => return Err(command),
-            Err(CallError::Failed(failure) | CallError::TimedOut(failure) | CallError::Unhealthy(failure)) => {
-                let message = format!("its new properties take effect when it has been restarted: {}", failure.message);
-                self.reporter.log(Stream::Host, &message);
-            }
-        }
-        Ok(())
     }
 
     async fn control(
@@ -503,7 +481,7 @@ impl Monitor {
     }
 
     /// Stops everything that belongs to the attempt, and closes the resource if it was opened.
-    async fn finish(&self, resource_type: Option<&mut (dyn ResourceType + '_)>, terminate: bool) {
+    async fn finish(&mut self, resource_type: Option<&mut (dyn ResourceType + '_)>, terminate: bool) {
         let limit = self.context.start.call_timeout();
         let Some(resource_type) = resource_type else { return self.clean_up().await };
         if terminate {
@@ -517,32 +495,6 @@ impl Monitor {
             self.reporter.log(Stream::Host, "`close` did not return in time and was aborted");
         }
         self.clean_up().await;
-    }
-
-    /// Calls `terminate`. Retries until it succeeds if nothing else can stop what the resource runs outside the host's
-    /// process tree.
-    async fn terminate(&self, resource_type: &mut dyn ResourceType) {
-        let start = &self.context.start;
-        let mut delay = RETRY_DELAY_MIN;
-        loop {
-            let failure = match timeout(start.call_timeout(), resource_type.terminate(&self.context)).await {
-                Ok(Ok(())) => return,
-                Ok(Err(failure)) => failure.message,
-                Err(_) => "it did not return in time and was aborted".into(),
-            };
-            if !self.terminations.is_recorded(start.resource) {
-                return self.reporter.log(Stream::Host, &format!("`terminate` failed: {failure}"));
-            }
-            let seconds = delay.as_secs();
-            let text = format!(
-                "`terminate` failed, so part of the resource may still be running and no other node will start it; \
-                 it is called again in {seconds} s: {failure}"
-            );
-            self.reporter.log(Stream::Host, &text);
-            self.clean_up().await;
-            tokio::time::sleep(delay).await;
-            delay = (delay * 2).min(RETRY_DELAY_MAX);
-        }
     }
 
     async fn clean_up(&self) {

@@ -61,6 +61,14 @@ impl Terminations {
         self.records.borrow().contains_key(&resource)
     }
 
+    /// Returns the longest timeout of a `terminate` that other nodes wait for, among the resources of the group that
+    /// started after `start_sequence`.
+    pub(crate) fn dependents_timeout(&self, group: GroupId, start_sequence: u64) -> Option<Duration> {
+        let records = self.records.borrow();
+        let later = records.values().filter(|it| it.start.group == group && it.start_sequence > start_sequence);
+        later.filter(|it| !it.start.is_fenced()).map(|it| it.start.release_timeout()).max()
+    }
+
     /// Records a resource. The record is durable when this returns.
     pub(crate) async fn record(&self, start_sequence: u64, start: &Start) -> io::Result<()> {
         let path = self.path(start.resource);
@@ -97,9 +105,22 @@ impl Terminations {
         let (mut limit, mut delay): (fn(&Start) -> Duration, _) = (Start::release_timeout, RETRY_DELAY_MIN);
         while !self.terminate_recorded(limit, |_| false).await.is_empty() {
             limit = Start::call_timeout;
+            self.explain_wait();
             tokio::time::sleep(delay).await;
+            self.records.borrow_mut().retain(|resource, _| self.path(*resource).try_exists().unwrap_or(true));
             delay = (delay * 2).min(RETRY_DELAY_MAX);
         }
+    }
+
+    /// Logs the way out for a node that cannot join. It is not a member, so no command of the cluster reaches it.
+    fn explain_wait(&self) {
+        let records = self.records.borrow();
+        let Some(TerminationRecord { start, .. }) = records.values().max_by_key(|it| it.start_sequence) else { return };
+        let (name, path) = (&start.resource_name, self.path(start.resource).display().to_string());
+        self.outbox.log_host(&format!(
+            "this node joins once resource `{name}` is stopped; after you have stopped it by hand, run: rm {}",
+            model::shell_word(&path)
+        ));
     }
 
     /// Calls `terminate` once for each record: groups in parallel, and each group's resources in reverse start order.

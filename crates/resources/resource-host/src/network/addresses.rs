@@ -75,9 +75,9 @@ impl HostAddresses {
         }
     }
 
-    /// Closes all gates and waits until every address is removed.
-    pub(crate) async fn remove_all(&self) {
-        while self.keeper.remove_all_addresses().await.is_err() {
+    /// Closes all gates and waits until every address is removed, except those in `retained`.
+    pub(crate) async fn remove_except(&self, retained: &[ClientAddress]) {
+        while self.keeper.remove_addresses_except(retained).await.is_err() {
             sleep(REMOVE_RETRY_INTERVAL).await;
         }
     }
@@ -147,6 +147,20 @@ impl AttemptAddresses {
     pub(crate) fn new(host: Rc<HostAddresses>, resource: ResourceId, is_takeover: bool) -> AttemptAddresses {
         let probe_timeout = if is_takeover { TAKEOVER_PROBE_TIMEOUT } else { PROBE_TIMEOUT };
         AttemptAddresses { host, resource, probe_timeout, claimed: RefCell::default() }
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.claimed.borrow().is_empty()
+    }
+
+    /// Closes the gates of the attempt's addresses, and keeps the addresses for `time` after the lease. Returns those
+    /// for which that worked.
+    pub(crate) async fn retain(&self, time: Duration) -> Vec<ClientAddress> {
+        let (claimed, mut retained) = (self.claimed.borrow().clone(), Vec::new());
+        for address in claimed.into_values().flatten() {
+            retained.extend(self.host.keeper.retain_address(address, time).await.ok().map(|()| address));
+        }
+        retained
     }
 
     /// Removes all addresses of the attempt, retrying until none is left.

@@ -17,6 +17,10 @@ use tokio::time::{Instant, sleep_until};
 const RETRY_INTERVAL_MIN: Duration = Duration::from_secs(60);
 /// Time for which an unanswered request is remembered. Restarts within it wait only as long as a healthy server takes.
 const NO_RESPONSE_MEMORY: Duration = Duration::from_secs(60);
+/// Time until a lease that no server has confirmed is renewed.
+const UNCONFIRMED_RENEWAL_S: u32 = 5;
+const CLOCK_SKEW_MAX: Duration = Duration::from_secs(10);
+const FILE_TIME_UNITS_PER_S: u64 = 10_000_000;
 
 struct LeasedAddress {
     interface: Interface,
@@ -28,7 +32,7 @@ struct LeasedAddress {
     expires_at: Option<Instant>,
 }
 
-/// Obtains a lease from the first server that responds.
+/// Continues the stored lease, or obtains one from the first server that responds.
 pub(crate) async fn obtain(host: &HostAddresses, request: DhcpLeaseSpec) -> Result<Box<dyn AddressLease>, Failure> {
     let interfaces = Interfaces::read().map_err(|error| kernel_failure("the interfaces cannot be read", &error))?;
     let interface = select_interface(&interfaces, request.network.as_deref(), &host.held())?.clone();
@@ -37,10 +41,19 @@ pub(crate) async fn obtain(host: &HostAddresses, request: DhcpLeaseSpec) -> Resu
         return Err(Failure::new(Win32Code::ERROR_NETWORK_NOT_AVAILABLE, message));
     }
     let (requested_at, wall_time) = (Instant::now(), SystemTime::now());
+    let stored = request.stored.as_ref().and_then(|stored| remaining_lease(stored, &interface, wall_time));
     let silent_since = host.dhcp_timeouts.borrow_mut().remove(&interface.index);
     let was_silent = silent_since.is_some_and(|since| since.elapsed() < NO_RESPONSE_MEMORY);
-    let response =
-        with_client(&interface, request.resource, move |client| client.obtain(request.previous, was_silent)).await;
+    let obtain = move |client: &mut Client| {
+        let Some(stored) = stored else { return client.obtain(request.previous, was_silent) };
+        match client.confirm(&stored)? {
+            // RFC 2131 3.7: without a server, the address may be used until its lease expires.
+            DhcpOutcome::NoReply => Ok(DhcpOutcome::Leased(stored)),
+            DhcpOutcome::Refused(_) => client.obtain(None, false),
+            leased @ DhcpOutcome::Leased(_) => Ok(leased),
+        }
+    };
+    let response = with_client(&interface, request.resource, obtain).await;
     let granted = match response.map_err(|error| kernel_failure("the DHCP request cannot be sent", &error))? {
         DhcpOutcome::Leased(granted) => granted,
         DhcpOutcome::Refused(reason) => return Err(refused(&interface, &reason)),
@@ -68,6 +81,18 @@ pub(crate) async fn obtain(host: &HostAddresses, request: DhcpLeaseSpec) -> Resu
     };
     leased.update(granted, requested_at, wall_time);
     Ok(Box::new(leased))
+}
+
+/// Returns the rest of a stored lease, if it can be used on this interface without asking a server. Its times come from
+/// the clock of another node, so a clock that is earlier than its start is not trusted.
+fn remaining_lease(stored: &DhcpLeaseInfo, interface: &Interface, now: SystemTime) -> Option<DhcpLease> {
+    let DhcpLeaseInfo { address, prefix, server, obtained, expires, .. } = *stored;
+    let is_local = interface.subnets.iter().any(|subnet| subnet.contains(address.into()));
+    if !is_local || !(obtained..expires).contains(&file_time(now + CLOCK_SKEW_MAX)) {
+        return None;
+    }
+    let lease_s = u32::try_from((expires - file_time(now)) / FILE_TIME_UNITS_PER_S).ok();
+    Some(DhcpLease { address, prefix, server, lease_s, renew_s: UNCONFIRMED_RENEWAL_S })
 }
 
 /// Selects the interface of the named network, or else the only one on which this machine has an IPv4 address.
@@ -126,9 +151,16 @@ impl LeasedAddress {
         (self.renew_at, self.expires_at) = (after(granted.renew_s), granted.lease_s.map(after));
     }
 
+    /// Returns the time from which any server is asked (T2): seven eighths of the lease (RFC 2131 4.4.5).
+    fn rebind_at(&self) -> Option<Instant> {
+        Some(self.expires_at? - Duration::from_secs(self.granted.lease_s?.into()) / 8)
+    }
+
     async fn try_renew(&mut self) -> Result<bool, Failure> {
         let (requested_at, wall_time, address) = (Instant::now(), SystemTime::now(), self.granted.address);
-        match with_client(&self.interface, self.resource, move |client| client.renew(address)).await {
+        let (lease, is_rebinding) = (self.granted, self.rebind_at().is_some_and(|at| at <= requested_at));
+        let renew = move |client: &mut Client| if is_rebinding { client.rebind(&lease) } else { client.renew(&lease) };
+        match with_client(&self.interface, self.resource, renew).await {
             Ok(DhcpOutcome::Leased(granted)) if granted.address == address => {
                 self.update(granted, requested_at, wall_time);
                 Ok(true)
@@ -153,10 +185,12 @@ impl LeasedAddress {
                 );
                 return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
             }
+            let rebind_at = self.rebind_at().filter(|at| *at > Instant::now());
             if self.try_renew().await? {
                 return Ok(());
             }
-            self.renew_at = Instant::now() + left.map_or(RETRY_INTERVAL_MIN, |left| (left / 2).max(RETRY_INTERVAL_MIN));
+            let retry_at = Instant::now() + left.map_or(RETRY_INTERVAL_MIN, |left| (left / 2).max(RETRY_INTERVAL_MIN));
+            self.renew_at = rebind_at.map_or(retry_at, |at| at.min(retry_at));
         }
     }
 }
@@ -210,6 +244,21 @@ mod tests {
             unusable: Vec::new(),
             host_only,
         }
+    }
+
+    #[test]
+    fn stored_lease_is_used_only_in_its_subnet_and_its_time() {
+        let at = |seconds: u64| SystemTime::UNIX_EPOCH + Duration::from_secs(seconds);
+        let left = |subnet: &str, now: u64, expires: u64| {
+            let (address, server, obtained) = ([10, 0, 0, 9].into(), [10, 0, 0, 2].into(), file_time(at(1_000)));
+            let stored = DhcpLeaseInfo { address, prefix: 24, interface: String::new(), server, obtained, expires };
+            remaining_lease(&stored, &interface(1, &[subnet], false), at(now)).map(|lease| lease.lease_s)
+        };
+        let end = file_time(at(2_000));
+        assert_eq!(left("10.0.0.1/24", 1_400, end), Some(Some(600)));
+        assert_eq!(left("10.0.0.1/24", 1_400, u64::MAX), Some(None));
+        assert_eq!(left("10.0.1.1/24", 1_400, end), None);
+        assert_eq!([0, 1_995, 3_000].map(|now| left("10.0.0.1/24", now, end)), [None; 3]);
     }
 
     #[test]

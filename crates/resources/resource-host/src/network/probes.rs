@@ -8,13 +8,15 @@ use resource_types::{Call, ProbeError, ProbeResponder, ProbeTarget, Probes, QmpE
 use std::io;
 use std::path::Path;
 use std::time::Duration;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
 /// Maximum length of an HTTP status line.
 const STATUS_LINE_BYTES_MAX: u64 = 1024;
+/// Maximum length of all interim responses together.
+const RESPONSE_BYTES_MAX: u64 = 256 * 1024;
 
 pub(crate) struct NetworkProbes {
     pub(crate) lease_expiry: watch::Receiver<bool>,
@@ -72,23 +74,34 @@ async fn run_probe(target: &ProbeTarget) -> Result<(), ProbeError> {
         .map_err(|source| ProbeError::Request { authority: authority.clone(), source })?;
     match parse_status(&line) {
         Some(200..=299) => Ok(()),
-        Some(300..=399) => Err(ProbeError::Redirect { authority, status_line: line.trim_end().to_owned() }),
-        Some(_) => Err(ProbeError::Status { authority, status_line: line.trim_end().to_owned() }),
+        Some(300..=399) => Err(ProbeError::Redirect { authority, status_line: line }),
+        Some(_) => Err(ProbeError::Status { authority, status_line: line }),
         None => Err(ProbeError::NotHttp { authority }),
     }
 }
 
-/// Sends a GET request and returns the status line, truncated to the length limit.
+/// Sends a GET request and returns the final status line, truncated to the length limit.
 async fn get(connection: &mut TcpStream, host: &str, path: &str) -> io::Result<String> {
     let request = format!(
         "GET {path} HTTP/1.1\r\nHost: {host}\r\nUser-Agent: quorate\r\nAccept: */*\r\nConnection: close\r\n\r\n"
     );
     connection.write_all(request.as_bytes()).await?;
-    let mut response = connection.take(STATUS_LINE_BYTES_MAX);
+    let mut response = BufReader::new(connection.take(RESPONSE_BYTES_MAX));
+    loop {
+        let line = read_line((&mut response).take(STATUS_LINE_BYTES_MAX)).await?;
+        // Interim responses come before the final one (RFC 9110 15.2). After 101, the connection is no longer HTTP.
+        if !matches!(parse_status(&line), Some(100 | 102..=199)) {
+            return Ok(line);
+        }
+        while !read_line(&mut response).await?.is_empty() {}
+    }
+}
+
+/// Reads a line without its ending. It is empty at the end of the input.
+async fn read_line(mut input: impl AsyncBufRead + Unpin) -> io::Result<String> {
     let mut line = Vec::new();
-    while !line.contains(&b'\n') && response.read_buf(&mut line).await? > 0 {}
-    let end = line.iter().position(|byte| *byte == b'\n').unwrap_or(line.len());
-    Ok(String::from_utf8_lossy(&line[..end]).into_owned())
+    input.read_until(b'\n', &mut line).await?;
+    Ok(String::from_utf8_lossy(&line).trim_end().to_owned())
 }
 
 /// Parses the code from a status line such as `HTTP/1.1 200 OK`.
@@ -126,10 +139,14 @@ mod tests {
     async fn only_a_2xx_status_is_healthy() {
         probe_server("HTTP/1.1 204 No Content\r\n\r\n", Some("/"), 20_000).await.unwrap();
         probe_server("HTTP/1.0 200\n", Some("/"), 20_000).await.unwrap();
+        let interim = "HTTP/1.1 100 Continue\n\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.1 200 OK\r\n";
+        probe_server(interim, Some("/"), 20_000).await.unwrap();
         probe_server("", None, 20_000).await.expect("that it listens is enough");
         for (text, reason) in [
             ("HTTP/1.1 503 Service Unavailable\r\n", "503 Service Unavailable"),
             ("HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1:1/\r\n", "not followed"),
+            ("HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 500 Broken\r\n", "500 Broken"),
+            ("HTTP/1.1 101 Switching Protocols\r\n", "101 Switching"),
             ("SSH-2.0-OpenSSH\r\n", "does not speak HTTP"),
             ("HTTP/1.1 999 What\r\n", "does not speak HTTP"),
         ] {

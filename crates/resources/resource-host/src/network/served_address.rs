@@ -149,6 +149,9 @@ impl Drop for ActiveAddress {
         self.announcing.abort();
         self.host.names.remove_served(self.address.ip());
         let (host, address) = (Rc::clone(&self.host), self.address);
-        spawn_local(async move { host.keeper().remove_address(address).await });
+        // Without a lease, the release or the abort removes it after the resources that depend on it.
+        if host.lease.is_held() {
+            spawn_local(async move { host.keeper().remove_address(address).await });
+        }
     }
 }

@@ -44,6 +44,8 @@ pub struct DhcpLeaseSpec {
     pub network: Option<String>,
     /// The address that the resource had before, if any.
     pub previous: Option<Ipv4Addr>,
+    /// The lease of that address as the cluster has stored it, with no interface. It may have expired.
+    pub stored: Option<DhcpLeaseInfo>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -13,6 +13,10 @@ pub struct StatusUpdate {
 }
 
 impl StatusUpdate {
+    pub fn problem(code: Win32Code, text: impl Into<String>) -> StatusUpdate {
+        StatusUpdate { text: text.into(), code, properties: Vec::new() }
+    }
+
     pub fn healthy(text: impl Into<String>) -> StatusUpdate {
         StatusUpdate { text: text.into(), code: Win32Code::ERROR_SUCCESS, properties: Vec::new() }
     }

@@ -31,6 +31,10 @@ pub(crate) fn create() -> Box<dyn ResourceType> {
 #[derive(Default)]
 struct OcfAgent {
     thorough: ThoroughCheck,
+    /// The probe before the start found the service running.
+    was_running: bool,
+    /// `start` has run to its end and returned an error.
+    start_failed: bool,
     /// The version of the resource's data, if that determines which programs the agent needs.
     version: OnceCell<String>,
     /// The `start` and reload calls that left processes running. Only tracked if the resource starts nothing
@@ -191,16 +195,41 @@ impl OcfAgent {
         Ok(())
     }
 
-    /// Starts the service. An instance that is already running is stopped first: it was started outside the cluster, so
-    /// nothing would stop it when the lease expires.
-    async fn start(&self, context: &Context) -> Result<(), Failure> {
+    /// Validates and probes. An agent that cannot even probe is not started, so it needs no `stop` either.
+    async fn prepare(&mut self, context: &Context) -> Result<(), Failure> {
         // On an error the directory already exists, or the agent can do without it.
         let _ = std::fs::create_dir(RUN_DIRECTORY);
-        if self.call(context, Action::Probe).await?.status_matches(exit_status::is_running) {
+        self.validate(context).await?;
+        let probe = self.call(context, Action::Probe).await?;
+        if probe.status_matches(exit_status::is_configuration_error) {
+            return Err(probe.failure(Action::Probe));
+        }
+        self.was_running = probe.status_matches(exit_status::is_running);
+        Ok(())
+    }
+
+    /// Starts the service. An instance that is already running is stopped first: it was started outside the cluster, so
+    /// nothing would stop it when the lease expires.
+    async fn start(&mut self, context: &Context) -> Result<(), Failure> {
+        if self.was_running {
             context.log(Stream::Host, "it was already running outside the cluster, so it is stopped first");
             self.stop(context).await?;
         }
-        self.expect(context, Action::Start, |status| status == exit_status::SUCCESS).await
+        let outcome = self.call(context, Action::Start).await?;
+        self.start_failed = outcome.status_matches(|status| status != exit_status::SUCCESS);
+        if outcome.exit.success() { Ok(()) } else { Err(outcome.failure(Action::Start)) }
+    }
+
+    /// Stops the service. Many agents reject in `stop` the parameters that they rejected in `start`; then a probe that
+    /// finds nothing is enough. It is not after a successful start, because a probe with invalid parameters also
+    /// answers "not running".
+    async fn ensure_stopped(&self, context: &Context) -> Result<(), Failure> {
+        let Err(failure) = self.stop(context).await else { return Ok(()) };
+        if self.start_failed && self.call(context, Action::Probe).await?.status() == Some(exit_status::NOT_RUNNING) {
+            context.log(Stream::Host, &format!("it has not started and is not running, although {failure}"));
+            return Ok(());
+        }
+        Err(failure)
     }
 
     async fn stop(&self, context: &Context) -> Result<(), Failure> {
@@ -276,7 +305,7 @@ fn capture_exit_reason(next: LineReceiver, exit_reason: Rc<RefCell<Option<String
 
 impl ResourceType for OcfAgent {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.validate(context))
+        Box::pin(self.prepare(context))
     }
 
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
@@ -288,7 +317,7 @@ impl ResourceType for OcfAgent {
     }
 
     fn terminate<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.stop(context))
+        Box::pin(self.ensure_stopped(context))
     }
 
     fn looks_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {

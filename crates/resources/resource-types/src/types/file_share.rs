@@ -2,6 +2,7 @@
 
 pub(crate) mod nfs;
 pub(crate) mod smb;
+mod testparm;
 
 use crate::config_error::ConfigError;
 use crate::context::shared_program::SharedProgram;
@@ -23,8 +24,8 @@ pub(super) fn create() -> Box<dyn ResourceType> {
 
 #[derive(Default)]
 struct FileShare {
-    /// This share's membership in the group's `smbd`.
-    server: Option<Box<dyn SharedProgram>>,
+    /// The SMB share as it is served, and its membership in the group's `smbd`.
+    server: Option<(SmbShare, Box<dyn SharedProgram>)>,
 }
 
 enum Share {
@@ -69,8 +70,9 @@ impl FileShare {
         check_directory(context).await?;
         match Share::read(context)? {
             Share::Smb(share) => {
-                self.server = Some(share.serve(context).await?);
+                let server = share.serve(context).await?;
                 context.set_status(&share.description());
+                self.server = Some((share, server));
             }
             Share::Nfs(export) => {
                 export.publish(context).await?;
@@ -82,21 +84,20 @@ impl FileShare {
 
     /// Stops sharing, including an export left by an earlier incarnation.
     async fn stop(&mut self, context: &Context) -> Result<(), Failure> {
+        if let Some((share, server)) = self.server.take() {
+            share.stop(context, server.as_ref()).await;
+            return Ok(());
+        }
         match Share::read(context)? {
-            Share::Smb(share) => {
-                if let Some(server) = self.server.take() {
-                    share.stop(context, server.as_ref()).await;
-                }
-                Ok(())
-            }
+            Share::Smb(_) => Ok(()),
             Share::Nfs(export) => export.unpublish(context).await,
         }
     }
 
     async fn check(&self, context: &Context) -> Result<(), Failure> {
-        match Share::read(context)? {
-            Share::Smb(share) => share.check(context).await,
-            Share::Nfs(export) => export.check(),
+        match &self.server {
+            Some((share, _)) => share.check(context).await,
+            None => Export::read(&context.start)?.check(),
         }
     }
 }
@@ -134,7 +135,7 @@ impl ResourceType for FileShare {
     }
 
     fn watch_failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
-        let server = self.server.as_ref()?;
+        let (_, server) = self.server.as_ref()?;
         Some(Box::pin(async { smb::exit_failure(server.exited().await) }))
     }
 

@@ -3,14 +3,14 @@
 
 pub(crate) mod load_balancer;
 
-use crate::context::address::{AddressLease, AddressSpec, DhcpLeaseSpec, NetworkChoice, ServedAddress};
+use crate::context::address::{AddressLease, AddressSpec, DhcpLeaseInfo, DhcpLeaseSpec, NetworkChoice, ServedAddress};
 use crate::context::status_update::StatusUpdate;
 use crate::race::first_of;
 use crate::{Call, Context, Failure, ResourceType};
 use load_balancer::LoadBalancerProbes;
 use model::{Value, Win32Code};
 use resource_schema::Start;
-use resource_schema::types::ip_address::DHCP_ADDRESS;
+use resource_schema::types::ip_address::{DHCP_ADDRESS, DHCP_MASK, DHCP_SERVER, LEASE_EXPIRES, LEASE_OBTAINED};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 /// Maximum number of DHCP leases to try if the offered address is already in use.
@@ -81,7 +81,7 @@ impl IpAddress {
                 }
                 Err(failure) if failure.code == Win32Code::ERROR_CLUSTER_IPADDR_IN_USE => {
                     lease.decline().await;
-                    spec.previous = None;
+                    (spec.previous, spec.stored) = (None, None);
                     if number == LEASE_TRIES_MAX {
                         return Err(failure);
                     }
@@ -129,10 +129,10 @@ fn lease_status(lease: &dyn AddressLease, text: String) -> StatusUpdate {
     let address = |address: Ipv4Addr| Value::Sz(address.to_string());
     let properties = vec![
         (DHCP_ADDRESS, address(info.address)),
-        ("DhcpServer", address(info.server)),
-        ("DhcpSubnetMask", address(mask)),
-        ("LeaseExpiresTime", Value::Qword(info.expires)),
-        ("LeaseObtainedTime", Value::Qword(info.obtained)),
+        (DHCP_SERVER, address(info.server)),
+        (DHCP_MASK, address(mask)),
+        (LEASE_EXPIRES, Value::Qword(info.expires)),
+        (LEASE_OBTAINED, Value::Qword(info.obtained)),
     ];
     StatusUpdate { properties, ..StatusUpdate::healthy(text) }
 }
@@ -150,7 +150,21 @@ fn read_source(read: ReadAddress, start: &Start) -> Result<AddressSource, Failur
         resource: start.resource,
         network,
         previous: start.text(DHCP_ADDRESS).parse().ok(),
+        stored: stored_lease(start),
     }))
+}
+
+fn stored_lease(start: &Start) -> Option<DhcpLeaseInfo> {
+    let address = |name: &str| start.text(name).parse::<Ipv4Addr>().ok();
+    let time = |name: &str| if let Some(Value::Qword(time)) = start.property(name) { Some(*time) } else { None };
+    Some(DhcpLeaseInfo {
+        address: address(DHCP_ADDRESS)?,
+        prefix: prefix_length(address(DHCP_MASK)?).ok()?,
+        interface: String::new(),
+        server: address(DHCP_SERVER)?,
+        obtained: time(LEASE_OBTAINED)?,
+        expires: time(LEASE_EXPIRES)?,
+    })
 }
 
 fn read_spec(read: ReadAddress, start: &Start) -> Result<AddressSpec, Failure> {
@@ -353,7 +367,7 @@ mod tests {
         assert!(old.code == Win32Code::ERROR_NOT_SUPPORTED && old.message.ends_with("quorate cluster upgrade"));
         let start = Start { level: 2, ..start("", &dhcp) };
         let (network, previous) = (Some("eth1".to_owned()), Some(Ipv4Addr::new(10, 77, 0, 7)));
-        let spec = DhcpLeaseSpec { resource: start.resource, network, previous };
+        let spec = DhcpLeaseSpec { resource: start.resource, network, previous, stored: None };
         assert_eq!(read_source(read_ipv4, &start), Ok(AddressSource::Dhcp(spec)));
     }
 

@@ -4,13 +4,12 @@
 //! Coming online never waits for a name server. A failed registration is reported and retried, and the name stays
 //! online regardless.
 
+use crate::address_providers::{Provider, providers};
 use crate::context::dns_names::{DnsRecordSpec, NameBackend, Registration};
 use crate::context::status_update::StatusUpdate;
 use crate::{Call, Context, Failure, ResourceType};
 use model::{ResourceId, Value, Win32Code};
-use resource_schema::types::network_name::{
-    ADDRESS_PROVIDERS, ALIASES, ALL_ADDRESSES, DNS_NAME, DNS_RECORDS, NAME, REVERSE, TTL,
-};
+use resource_schema::types::network_name::{ALIASES, ALL_ADDRESSES, DNS_NAME, DNS_RECORDS, NAME, REVERSE, TTL};
 use resource_schema::{Start, aliases};
 use std::net::{IpAddr, Ipv4Addr};
 use std::time::{Duration, Instant};
@@ -52,17 +51,6 @@ impl LastRegistration {
             failures => RETRY_DELAY_MIN.saturating_mul(1 << (failures - 1).min(10)).min(RETRY_DELAY_MAX),
         }
     }
-}
-
-/// An address resource that the name depends on, with its configured address.
-type Provider = (ResourceId, Option<IpAddr>);
-
-fn providers(start: &Start) -> Vec<Provider> {
-    let provider = |line: &String| {
-        let (id, address) = line.split_once(' ').unwrap_or((line, ""));
-        Some((id.parse().ok()?, address.parse().ok()))
-    };
-    start.list(ADDRESS_PROVIDERS).iter().filter_map(provider).collect()
 }
 
 /// Returns the name that clients look up: DnsName if it is set, otherwise Name.
@@ -311,7 +299,10 @@ mod tests {
 
     fn two_addresses() -> (&'static str, Value) {
         let other = ResourceId(Guid([4; 16]));
-        (ADDRESS_PROVIDERS, Value::MultiSz(vec![format!("{ADDRESS} 10.0.0.80"), format!("{other} 10.0.1.80")]))
+        (
+            resource_schema::ADDRESS_PROVIDERS,
+            Value::MultiSz(vec![format!("{ADDRESS} 10.0.0.80"), format!("{other} 10.0.1.80")]),
+        )
     }
 
     fn names_and_addresses(properties: &[(&str, Value)], served: &[&str]) -> Result<(String, String), NoRecords> {

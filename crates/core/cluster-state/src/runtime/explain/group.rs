@@ -126,8 +126,11 @@ impl State {
         found.extend(waiting.map(|waiting| self.wait_statement(id, waiting)));
         if self.group_desired_online(id) {
             found.extend(self.resources_of(id).iter().filter_map(|resource| self.resource_obstacle(*resource)));
-        } else if waiting.is_none() && !config.deleting {
-            found.extend(self.offline_statement(config));
+        } else {
+            found.extend(self.resources_of(id).iter().filter_map(|resource| self.stop_failure_statement(*resource)));
+            if found.is_empty() {
+                found.extend(self.offline_statement(config));
+            }
         }
         found.extend(self.volume_obstacles(id));
         if let Some(refused) = self.queue_obstacle(id) {

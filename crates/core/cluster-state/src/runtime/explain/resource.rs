@@ -2,11 +2,12 @@
 
 use super::{Explanation, Statement, rounded_duration, with_period};
 use crate::next_command::resource_command;
-use crate::outcome::{Level, ObjectKind};
+use crate::outcome::{Event, Level, ObjectKind};
 use crate::runtime::resources::recovery::{DONT_RESTART, RESTART_NO_NOTIFY};
 use crate::runtime::{Recovery, ResourceRuntime};
 use crate::state::State;
 use api::keys::Object;
+use model::message::MessageKind;
 use model::{ResourceId, ResourceState, Win32Code};
 
 impl State {
@@ -73,6 +74,7 @@ impl State {
         let (config, runtime) = (self.config.resource(id), self.resource(id));
         let name = &config.name;
         match runtime.state {
+            _ if runtime.stop_failure.is_some() => self.stop_failure_statement(id),
             ResourceState::Failed => Some(self.failure_statement(id, runtime)),
             ResourceState::Offline if !self.desired_online(id) => {
                 let text = format!("Resource \"{name}\" is set to stay offline: only a request starts it.");
@@ -91,6 +93,16 @@ impl State {
         }
     }
 
+    pub(super) fn stop_failure_statement(&self, id: ResourceId) -> Option<Statement> {
+        let (config, why) = (self.config.resource(id), self.resource(id).stop_failure.as_ref()?);
+        let (name, owner) = (&config.name, self.node_name(self.group(config.group).owner));
+        let text = format!(
+            "Resource \"{name}\" cannot be stopped on {owner}: {why}. No node starts it until a retry succeeds. Fix the \
+             cause, or make sure that nothing of it runs on {owner} and confirm that."
+        );
+        Some(Statement::new(text).with_rule("policies 3.10").next(resource_command("confirm-stopped", name)))
+    }
+
     fn failure_statement(&self, id: ResourceId, runtime: &ResourceRuntime) -> Statement {
         let config = self.config.resource(id);
         let (name, owner) = (&config.name, self.group(config.group).owner);
@@ -106,7 +118,10 @@ impl State {
                 None => self.suggest_resource_online(id),
             },
         };
-        let bad = self.latest_about(ObjectKind::Resource, &id.to_string(), |event| event.level >= Level::Warning);
+        let is_failure = |event: &Event| {
+            event.level >= Level::Warning && !matches!(event.text.id(), MessageKind::ResourceCannotBeStopped { .. })
+        };
+        let bad = self.latest_about(ObjectKind::Resource, &id.to_string(), is_failure);
         let statement = bad.map(Statement::from_event).unwrap_or_else(|| {
             let status = runtime.status_string();
             let because = if status.is_empty() { String::new() } else { format!(": {status}") };
@@ -130,6 +145,7 @@ impl State {
         let name = &config.name;
         let mut upcoming = Vec::new();
         match runtime.recovery {
+            _ if runtime.stop_failure.is_some() => return upcoming,
             _ if self.is_shut_down(self.group(config.group).owner) => {}
             Recovery::RestartAt(at) => {
                 let text = format!("Resource \"{name}\" is started again.");

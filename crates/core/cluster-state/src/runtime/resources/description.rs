@@ -1,12 +1,14 @@
 //! Stores what a resource type reports about an online resource: a status text, and problems that do not take it
-//! offline.
+//! offline. Also stores why a resource cannot be stopped.
 
 use crate::apply::Apply;
 use crate::command::Description;
+use crate::next_command::resource_command;
 use crate::outcome::{Level, Reply};
 use crate::runtime::events::{name_of_node, name_of_resource};
 use crate::state::State;
-use model::{Incarnation, Message, NodeId, Refused, ResourceState, message};
+use model::release::STOP_FAILED;
+use model::{Incarnation, Message, NodeId, Refused, ResourceState, Version, message};
 
 impl Apply<'_> {
     /// Applies a description. Ignores one from another incarnation or attempt.
@@ -20,6 +22,10 @@ impl Apply<'_> {
             return Ok(Reply::Done);
         }
         let id = description.resource;
+        if !matches!(self.state.resource(id).state, ResourceState::Online | ResourceState::OnlinePending) {
+            self.record_stop_failure(node, description);
+            return Ok(Reply::Done);
+        }
         self.write_read_only_properties(id, &description.properties);
         let text = Message::from_text(&description.text);
         let (before, shown) = (self.state.resource(id).status_code, (!text.is_empty()).then(|| text.clone()));
@@ -35,14 +41,30 @@ impl Apply<'_> {
         }
         Ok(Reply::Done)
     }
+
+    /// Stores why `terminate` has failed. Only the first failure is an event (policies 3.10).
+    fn record_stop_failure(&mut self, node: NodeId, description: &Description) {
+        let (id, runtime) = (description.resource, self.state.resource(description.resource));
+        if description.code != STOP_FAILED.number() || !runtime.may_be_running || self.state.version() < Version::THIRD
+        {
+            return;
+        }
+        let (is_first, why) = (runtime.stop_failure.is_none(), description.text.trim_end_matches('.').to_owned());
+        self.change_resource(id, |resource| resource.stop_failure = Some(why.clone()));
+        if is_first {
+            let (resource, node) = (name_of_resource(self.state, id), name_of_node(self.state, node));
+            let next = resource_command("confirm-stopped", &resource);
+            let text = message!(ResourceCannotBeStopped { resource, node, why, next });
+            self.record_resource(Level::Error, id, "policies 3.10", text, Vec::new());
+        }
+    }
 }
 
 impl State {
     fn is_current_description(&self, node: NodeId, incarnation: Incarnation, description: &Description) -> bool {
         let Some(config) = self.config.resources.get(&description.resource) else { return false };
         let resource = self.resource(description.resource);
-        let is_up = matches!(resource.state, ResourceState::Online | ResourceState::OnlinePending);
         let is_owner = self.group(config.group).owner == node && self.active_incarnation(node) == Some(incarnation);
-        is_up && is_owner && resource.attempt == description.attempt
+        is_owner && resource.attempt == description.attempt
     }
 }

@@ -190,7 +190,7 @@ pub fn resource(state: &State, resource: &ResourceConfig) -> wire::ResourceView 
         dependencies: resource.dependencies.clone().map(|provider| resource_name(state, provider)).to_string(),
         possible_owners: owners.iter().map(|node| node_name(state, *node)).collect(),
         status_text: runtime.map(|runtime| runtime.status_string()).unwrap_or_default(),
-        status_code: runtime.map_or(0, |runtime| runtime.status_code),
+        status_code: runtime.map_or(0, |runtime| runtime.shown_status_code()),
         restart_count: runtime.map_or(0, |runtime| runtime.restarts.len() as u32),
         core: resource.core,
         separate_monitor: resource.separate_monitor,

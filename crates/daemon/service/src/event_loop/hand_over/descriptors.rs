@@ -76,6 +76,7 @@ pub(super) fn unpack(socket: BorrowedFd<'_>) -> Result<(Vec<u8>, Vec<OwnedFd>)> 
 /// Replaces this process with `program`. Returns only on failure; standard input is `inheritance` even then.
 pub(super) fn exec_program(program: &Path, arguments: &[OsString], inheritance: OwnedFd) -> Error {
     crate::system::open_files_limit::restore();
+    crate::system::logging::flush();
     let error = Command::new(program).args(arguments).stdin(Stdio::from(inheritance)).exec();
     crate::system::open_files_limit::raise();
     error

@@ -2,7 +2,8 @@
 //! group's addresses, so other groups and the machine itself can run their own. Users and passwords are those of the
 //! machine.
 
-use super::shared_path;
+use super::{shared_path, testparm};
+use crate::address_providers::providers;
 use crate::config_error::ConfigError;
 use crate::context::probe::{ProbeError, ProbeTarget};
 use crate::context::process::{Exit, Identity, ProcessCommand, Stream};
@@ -67,12 +68,7 @@ impl SmbShare {
         let start = &context.start;
         let name = start.text(SHARE_NAME).trim().to_owned();
         check_share_name(&name)?;
-        let address =
-            |text: &String| text.trim().parse().map_err(|source| ConfigError::Address { text: text.clone(), source });
-        let addresses: Vec<IpAddr> = start.list(FILE_SHARE_ADDRESSES).iter().map(address).collect::<Result<_, _>>()?;
-        if addresses.is_empty() {
-            return Err(ConfigError::invalid("its group has no IP Address through which clients could reach it"));
-        }
+        let addresses = listen_addresses(context)?;
         let directory = context.node.state_dir.join("file-servers").join(start.group.to_string());
         let state = match start.text(STATE_DIRECTORY).trim() {
             "" => directory.clone(),
@@ -100,6 +96,9 @@ impl SmbShare {
     pub(crate) async fn serve(&self, context: &Context) -> Result<Box<dyn SharedProgram>, Failure> {
         let missing = "this node has no smbd: install the package samba";
         let program = find_program("smbd").ok_or_else(|| Failure::new(Win32Code::ERROR_FILE_NOT_FOUND, missing))?;
+        if !context.start.list(OPTIONS).is_empty() {
+            testparm::check_section(context, &self.section).await?;
+        }
         self.create_directories(context).await.map_err(failed)?;
         let configuration = self.configuration();
         let command = ProcessCommand {
@@ -224,6 +223,24 @@ impl SmbShare {
         }
         let _ = writeln!(text, "\tinclude = {ADMIN_SETTINGS}");
         text
+    }
+}
+
+/// Returns the addresses that are set, or else those of the group as this node serves them.
+fn listen_addresses(context: &Context) -> Result<Vec<IpAddr>, ConfigError> {
+    let providers = providers(&context.start);
+    let parse =
+        |text: &String| text.trim().parse().map_err(|source| ConfigError::Address { text: text.clone(), source });
+    let addresses: Vec<IpAddr> = match providers.is_empty() {
+        true => context.start.list(FILE_SHARE_ADDRESSES).iter().map(parse).collect::<Result<_, _>>()?,
+        false => providers.iter().filter_map(|(id, known)| context.names().served(&[*id]).pop().or(*known)).collect(),
+    };
+    match (addresses.is_empty(), providers.is_empty()) {
+        (false, _) => Ok(addresses),
+        (true, true) => Err(ConfigError::invalid("its group has no IP Address through which clients could reach it")),
+        (true, false) => Err(ConfigError::invalid(
+            "the IP Address of its group has no address yet; with DHCP, the share has to depend on that resource",
+        )),
     }
 }
 

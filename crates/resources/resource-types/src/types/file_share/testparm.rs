@@ -1,0 +1,54 @@
+//! Has Samba check a share's section before it joins the configuration of its group. `smbd` refuses the whole file for
+//! one invalid value, and ignores a mistyped name, even that of a restriction such as `valid users`.
+
+use crate::config_error::ConfigError;
+use crate::context::process::{Identity, ProcessCommand, Stream};
+use crate::exec::path_lookup::find_program;
+use crate::exec::short_command::{self, CommandError};
+use crate::{Context, Failure};
+use model::Win32Code;
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::time::Duration;
+
+const TIMEOUT: Duration = Duration::from_secs(30);
+/// How `testparm` begins the line about a setting that Samba ignores. It still exits with 0.
+const IGNORED: [&str; 2] = ["Unknown parameter", "Global parameter"];
+/// How it begins the lines that say nothing about a setting.
+const FRAME: [&str; 2] = ["Load smb config", "Error loading services"];
+
+pub(super) async fn check_section(context: &Context, section: &str) -> Result<(), Failure> {
+    let unchecked =
+        |why: String| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("Options cannot be checked: {why}"));
+    let program = find_program("testparm").ok_or_else(|| ConfigError::NotInstalled("testparm".into()))?;
+    let directory = context.create_resource_directory()?;
+    let file = directory.join("share.conf");
+    std::fs::write(&file, section).map_err(|error| unchecked(format!("{}: {error}", file.display())))?;
+    let messages = Rc::<RefCell<Vec<String>>>::default();
+    let received = Rc::clone(&messages);
+    let command = ProcessCommand {
+        program: program.display().to_string(),
+        arguments: vec!["--suppress-prompt".into(), "--skip-logic-checks".into(), file.display().to_string()],
+        directory: "/".into(),
+        environment: Vec::new(),
+        receive_line: Rc::new(move |stream, line| {
+            if stream == Stream::Stderr && !starts_with_any(line, &FRAME) {
+                received.borrow_mut().push(line.to_owned());
+            }
+        }),
+        identity: Identity::default(),
+    };
+    let result = short_command::run(context, command, TIMEOUT).await;
+    // A file that stays is overwritten by the next start.
+    let _ = std::fs::remove_file(file).and_then(|()| std::fs::remove_dir(directory));
+    let complaint = match result {
+        Ok(_) => messages.take().into_iter().find(|line| starts_with_any(line, &IGNORED)),
+        Err(error @ CommandError::Exited { .. }) => Some(messages.take().pop().unwrap_or_else(|| error.to_string())),
+        Err(error) => return Err(unchecked(error.to_string())),
+    };
+    complaint.map_or(Ok(()), |why| Err(ConfigError::invalid(format!("Samba does not accept Options: {why}")).into()))
+}
+
+fn starts_with_any(line: &str, prefixes: &[&str]) -> bool {
+    prefixes.iter().any(|prefix| line.starts_with(prefix))
+}
