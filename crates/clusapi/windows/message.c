@@ -1,5 +1,5 @@
-/* FormatMessage: system messages for error codes, which here are the codes' names, and the program's own messages with
- * inserts (%1, %2!u!). The narrow variant uses UTF-8 throughout. */
+/* FormatMessage: system messages for error codes, and the program's own messages with inserts (%1, %2!u!).
+ * The narrow variant uses UTF-8 throughout. */
 #include "../include/clusapi.h"
 #include "text.h"
 #include <stdarg.h>
@@ -17,6 +17,12 @@ static const struct {
     const char *name;
 } names[] = {
 #include "codes.inc"
+};
+
+static const struct {
+    const char *name, *text;
+} sentences[] = {
+#include "messages.inc"
 };
 
 struct message {
@@ -162,19 +168,24 @@ static BOOL fill_from(struct message *message, const unit *text, uint32_t flags,
     return fill(message, text, all);
 }
 
-/* Appends the name of a code, which may be wrapped in an HRESULT, with the line ending of system messages. */
-static BOOL put_name(struct message *message, uint32_t code, uint32_t flags)
+static BOOL put_sentence(struct message *message, const char *name)
+{
+    for (size_t i = 0; i < sizeof sentences / sizeof *sentences; i++)
+        if (!strcmp(sentences[i].name, name))
+            return put_formatted(message, u"%hs", sentences[i].text);
+    return put_formatted(message, u"The call failed with %hs.", name);
+}
+
+/* Appends the message for a code, which may be wrapped in an HRESULT, with the line ending of system messages. */
+static BOOL put_system_message(struct message *message, uint32_t code, uint32_t flags)
 {
     code = (code & 0xFFFF0000) == 0x80070000 ? code & 0xFFFF : code;
     const char *name = quorate_ErrorName(code);
     for (size_t i = 0; !name && i < sizeof names / sizeof *names; i++)
         if (names[i].code == code)
             name = names[i].name;
-    if (!name)
+    if (!name || !put_sentence(message, name))
         return FALSE;
-    for (; *name; name++)
-        if (!put(message, (unit)*name))
-            return FALSE;
     return (flags & MAX_WIDTH) == MAX_WIDTH ? put(message, ' ') : put(message, '\r') && put(message, '\n');
 }
 
@@ -199,7 +210,7 @@ static uint32_t give(const struct message *message, uint32_t flags, WCHAR *buffe
 
 static BOOL make(struct message *message, uint32_t flags, const unit *source, uint32_t code, va_list *arguments)
 {
-    BOOL is_made = flags & FROM_STRING ? source && fill_from(message, source, flags, arguments) : put_name(message, code, flags);
+    BOOL is_made = flags & FROM_STRING ? source && fill_from(message, source, flags, arguments) : put_system_message(message, code, flags);
     if (is_made && more(message, 0))
         return TRUE;
     SetLastError(flags & FROM_STRING ? ERROR_INVALID_PARAMETER : NO_MESSAGE);

@@ -371,6 +371,16 @@ int quorate_swprintf(unit *out, size_t room, const unit *format, ...)
     PASSED_ON(quorate_vswprintf(out, room, format, arguments));
 }
 
+int quorate_unbounded_vswprintf(unit *out, const unit *format, va_list arguments)
+{
+    return quorate_vsnwprintf(out, INT_MAX, format, arguments);
+}
+
+int quorate_unbounded_swprintf(unit *out, const unit *format, ...)
+{
+    PASSED_ON(quorate_unbounded_vswprintf(out, format, arguments));
+}
+
 int quorate_printf(const char *format, ...)
 {
     PASSED_ON(quorate_vfprintf(stdout, format, arguments));

@@ -4,12 +4,21 @@
 
 #pragma GCC system_header
 #include "windows.h"
+#include "quorate/additions.h"
+#include "quorate/aliases.h"
 #include "quorate/pointers.h"
 
-typedef CLUSTERVERSIONINFO *LPCLUSTERVERSIONINFO;
-typedef HANDLE RESOURCE_HANDLE;
-typedef CLUSPROP_SZ CLUSPROP_MULTI_SZ, *PCLUSPROP_MULTI_SZ;
-typedef CLUSPROP_SZ CLUSPROP_PROPERTY_NAME, *PCLUSPROP_PROPERTY_NAME;
+/* Programs test the SDK's include guards. */
+#define _CLUSTER_API_
+#define _CLUSTER_API_TYPES_
+
+/* A cluster version has the major version in its upper half. */
+#define CLUSTER_MAKE_VERSION(major, minor) ((major) << 16 | (minor))
+#define CLUSTER_GET_MAJOR_VERSION(version) ((version) >> 16)
+#define CLUSTER_GET_MINOR_VERSION(version) (0xFFFF & (version))
+#define CLUSTER_GET_UPGRADE_VERSION CLUSTER_GET_MINOR_VERSION
+
+#define GetCurrentClusterNodeId(id, length) GetClusterNodeId(NULL, id, length)
 
 /* The fields of control codes, and macros with which a resource library defines its own codes. */
 #define CLCTL_INTERNAL_MASK (1 << CLCTL_INTERNAL_SHIFT)
@@ -24,6 +33,8 @@ typedef CLUSPROP_SZ CLUSPROP_PROPERTY_NAME, *PCLUSPROP_PROPERTY_NAME;
 #define CLUSCTL_RESOURCE_CODE(code) QUORATE_CODE_OF(CLUS_OBJECT_RESOURCE, code)
 #define CLUSCTL_RESOURCE_TYPE_CODE(code) QUORATE_CODE_OF(CLUS_OBJECT_RESOURCE_TYPE, code)
 #define CLUSCTL_GROUP_CODE(code) QUORATE_CODE_OF(CLUS_OBJECT_GROUP, code)
+#define CLUSCTL_GROUPSET_CODE(code) QUORATE_CODE_OF(CLUS_OBJECT_GROUPSET, code)
+#define CLUSCTL_AFFINITYRULE_CODE(code) QUORATE_CODE_OF(CLUS_OBJECT_AFFINITYRULE, code)
 #define CLUSCTL_NODE_CODE(code) QUORATE_CODE_OF(CLUS_OBJECT_NODE, code)
 #define CLUSCTL_NETWORK_CODE(code) QUORATE_CODE_OF(CLUS_OBJECT_NETWORK, code)
 #define CLUSCTL_NETINTERFACE_CODE(code) QUORATE_CODE_OF(CLUS_OBJECT_NETINTERFACE, code)
@@ -33,6 +44,8 @@ typedef CLUSPROP_SZ CLUSPROP_PROPERTY_NAME, *PCLUSPROP_PROPERTY_NAME;
 #define CLUSCTL_GET_ACCESS_MODE(code) ((code) >> CLUSCTL_ACCESS_SHIFT & CLUSCTL_ACCESS_MODE_MASK)
 #define CLUSCTL_GET_CONTROL_OBJECT(code) ((code) >> CLUSCTL_OBJECT_SHIFT & CLUSCTL_OBJECT_MASK)
 #define CLUSCTL_GET_USER(code) (((code) & CLCTL_USER_MASK) >> CLCTL_USER_SHIFT)
+
+#define CLUSPROP_SYNTAX_VALUE(type, format) ((DWORD)(type) << 16 | (format))
 
 /* Every element of a list begins at a multiple of four bytes. */
 #define ALIGN_CLUSPROP(count) (((count) + 3) & ~3)

@@ -5,7 +5,26 @@
 #pragma GCC system_header
 #include "clusapi.h"
 
+/* Programs test the SDK's include guards. */
+#define _RESAPI_
+#define _RESAPI_DEFINES_
+
 typedef PVOID RESID;
+typedef INT64 PRES_CTL_CTX, PRESTYPE_CTL_CTX;
+
+/* States with which a library fails an Online call. */
+#define ClusterResourceCannotComeOnlineOnThisNode ((CLUSTER_RESOURCE_STATE)127)
+#define ClusterResourceCannotComeOnlineOnAnyNode ((CLUSTER_RESOURCE_STATE)126)
+
+#define ARM_WPR_WATCHDOG_USING_CURRENT_START_AFTER UINT64_MAX
+
+/* Ready-made rows for a table of RESUTIL_PROPERTY_ITEM. */
+#define QUORATE_PROPERTY_ITEM(name, format, maximum, flags) {(LPWSTR)name, NULL, CLUSPROP_FORMAT_##format, {0}, 0, maximum, flags, 0}
+#define QUORATE_DATA_ITEM(name) QUORATE_PROPERTY_ITEM(name, ULARGE_INTEGER, 0, RESUTIL_PROPITEM_IN_MEMORY | RESUTIL_PROPITEM_READ_ONLY)
+#define CLUSRES_GET_OPERATION_CONTEXT_FLAGS QUORATE_PROPERTY_ITEM(CLUSRES_NAME_GET_OPERATION_CONTEXT_FLAGS, DWORD, UINT32_MAX, RESUTIL_PROPITEM_REQUIRED)
+#define RESOURCE_SPECIFIC_STATUS_PROP_ITEM QUORATE_PROPERTY_ITEM(CLUSREG_NAME_RES_STATUS, SZ, 0, RESUTIL_PROPITEM_IN_MEMORY)
+#define RESOURCE_SPECIFIC_DATA1_PROP_ITEM QUORATE_DATA_ITEM(CLUSREG_NAME_RES_DATA1)
+#define RESOURCE_SPECIFIC_DATA2_PROP_ITEM QUORATE_DATA_ITEM(CLUSREG_NAME_RES_DATA2)
 
 /* The names that a resource library exports. */
 #define STARTUP_ROUTINE "Startup"
@@ -64,6 +83,18 @@ static inline DWORD ResUtilGetMultiSzValue(HKEY key, LPCWSTR name, LPWSTR *value
 {
     return ResUtilGetBinaryValue(key, name, (LPBYTE *)value, size);
 }
+
+/* Reads a string, which the caller frees with LocalFree, and optionally expands its environment variables. */
+static inline LPWSTR ResUtilGetExpandSzValue(HKEY key, LPCWSTR name, BOOL expand)
+{
+    LPWSTR stored = ResUtilGetSzValue(key, name);
+    if (!stored || !expand)
+        return stored;
+    LPWSTR expanded = ResUtilExpandEnvironmentStrings(stored);
+    LocalFree(stored);
+    return expanded;
+}
+typedef __typeof__(ResUtilGetExpandSzValue) *PRESUTIL_GET_EXPAND_SZ_VALUE;
 
 #ifdef __cplusplus
 /* These functions are looked up by their C names. */

@@ -9,6 +9,12 @@ use client::{Client, Domains, ItemsQuery, ObjectKind};
 use model::{Refusal, Win32Code};
 use std::sync::Arc;
 
+/// GetClusterFromGroupSet, which the SDK declares and the metadata does not.
+#[unsafe(no_mangle)]
+pub extern "system" fn quorate_GetClusterFromGroupSet(hgroupset: HGROUPSET) -> HCLUSTER {
+    crate::boundary::handle(|| crate::session::cluster_of::<GroupSet>(hgroupset))
+}
+
 exported! {
     /// Creates an empty group set.
     fn CreateClusterGroupSet(hcluster: HCLUSTER, groupsetname: PCWSTR) -> handle HGROUPSET {

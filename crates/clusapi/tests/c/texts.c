@@ -93,12 +93,12 @@ static void check_system(void)
     CHECK(MultiByteToWideChar(CP_UTF8, 0, "\xF0\x9F\xA6\x80" "ß", -1, wide, 8) == 4 && !wcscmp(wide, L"🦀ß"));
     CHECK(WideCharToMultiByte(CP_UTF8, 0, wide, -1, narrow, 16, NULL, NULL) == 7 && !strcmp(narrow, "🦀ß"));
     CHECK(!MultiByteToWideChar(CP_UTF8, 0, "long", -1, wide, 4) && GetLastError() == ERROR_INSUFFICIENT_BUFFER);
-    CHECK(FormatMessageW(FORMAT_MESSAGE_FROM_SYSTEM, NULL, ERROR_FILE_NOT_FOUND, 0, message, 64, NULL) == 22);
-    CHECK(!wcscmp(message, L"ERROR_FILE_NOT_FOUND\r\n"));
-    CHECK(!FormatMessageW(FORMAT_MESSAGE_FROM_SYSTEM, NULL, 2, 0, message, 22, NULL) && GetLastError() == ERROR_INSUFFICIENT_BUFFER);
+    CHECK(FormatMessageW(FORMAT_MESSAGE_FROM_SYSTEM, NULL, ERROR_FILE_NOT_FOUND, 0, message, 64, NULL) == 38);
+    CHECK(!wcscmp(message, L"There is no such file, key or value.\r\n"));
+    CHECK(!FormatMessageW(FORMAT_MESSAGE_FROM_SYSTEM, NULL, 2, 0, message, 38, NULL) && GetLastError() == ERROR_INSUFFICIENT_BUFFER);
     CHECK(!FormatMessageW(FORMAT_MESSAGE_FROM_SYSTEM, NULL, 0x7654321, 0, message, 64, NULL) && GetLastError() == ERROR_MR_MID_NOT_FOUND);
     CHECK(FormatMessage(FORMAT_MESSAGE_FROM_SYSTEM | FORMAT_MESSAGE_ALLOCATE_BUFFER, NULL, (DWORD)E_ACCESSDENIED, 0, (LPWSTR)&allocated, 0, NULL));
-    CHECK(!wcscmp(allocated, L"ERROR_ACCESS_DENIED\r\n") && !LocalFree(allocated));
+    CHECK(!wcscmp(allocated, L"The caller lacks the right to do this.\r\n") && !LocalFree(allocated));
     InitializeCriticalSection(&section);
     EnterCriticalSection(&section);
     CHECK(TryEnterCriticalSection(&section));
@@ -131,9 +131,9 @@ static void check_narrow(void)
     CHECK(MultiByteToWideChar(CP_ACP, MB_PRECOMPOSED | MB_ERR_INVALID_CHARS, "ß", -1, wide, 8) == 2 && !wcscmp(wide, L"ß"));
     wide[0] = 0xD800;
     CHECK(!WideCharToMultiByte(CP_UTF8, WC_ERR_INVALID_CHARS, wide, 1, message, 64, NULL, NULL) && GetLastError() == ERROR_NO_UNICODE_TRANSLATION);
-    CHECK(FormatMessageA(FORMAT_MESSAGE_FROM_SYSTEM, NULL, ERROR_MOD_NOT_FOUND, 0, message, 64, NULL) == 21 && !strcmp(message, "ERROR_MOD_NOT_FOUND\r\n"));
+    CHECK(FormatMessageA(FORMAT_MESSAGE_FROM_SYSTEM, NULL, ERROR_MOD_NOT_FOUND, 0, message, 64, NULL) == 43 && !strcmp(message, "The call failed with ERROR_MOD_NOT_FOUND.\r\n"));
     CHECK(FormatMessageA(FORMAT_MESSAGE_FROM_SYSTEM | FORMAT_MESSAGE_ALLOCATE_BUFFER, NULL, 5, 0, (LPSTR)&allocated, 0, NULL));
-    CHECK(!strcmp(allocated, "ERROR_ACCESS_DENIED\r\n") && !LocalFree(allocated));
+    CHECK(!strcmp(allocated, "The caller lacks the right to do this.\r\n") && !LocalFree(allocated));
     CHECK(_scwprintf(L"%d %s", 42, L"x") == 4 && lstrlenA("abc") == 3 && !wcscmp(lstrcpyn(wide, L"12345678", 8), L"1234567"));
 }
 

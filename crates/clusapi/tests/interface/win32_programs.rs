@@ -42,6 +42,11 @@ fn input_functions_match_windows() {
 }
 
 #[test]
+fn names_beyond_the_metadata_work() {
+    check("sdk_names", Some(crate_path("tests/c/sdk_names.in")));
+}
+
+#[test]
 fn threads_events_and_locks_match_windows() {
     check("threads", None);
 }

@@ -37,6 +37,23 @@ typedef union ULARGE_INTEGER {
   uint64_t QuadPart;
 } ULARGE_INTEGER, *PULARGE_INTEGER;
 
+/* A member that is one of these unions in the SDK, and an integer in earlier releases. In C++ it can be used as both. */
+#ifdef __cplusplus
+extern "C++" template <typename Integer> union quorate_large_integer {
+  Integer QuadPart;
+  struct {
+    uint32_t LowPart;
+    uint32_t HighPart;
+  };
+  operator Integer &() { return QuadPart; }
+  operator const Integer &() const { return QuadPart; }
+  Integer &operator=(Integer value) { return QuadPart = value; }
+};
+#define QUORATE_LARGE_INTEGER(type) quorate_large_integer<type>
+#else
+#define QUORATE_LARGE_INTEGER(type) type
+#endif
+
 #define CA_UPGRADE_VERSION 1
 
 #define CLCTL_CLUSTER_BASE 0
@@ -763,6 +780,7 @@ typedef struct CREATE_CLUSTER_CONFIG {
   bool fEmptyCluster;
   CLUSTER_MGMT_POINT_TYPE managementPointType;
   CLUSTER_MGMT_POINT_RESTYPE managementPointResType;
+  PCWSTR pszUserName, pszPassword, pszDomain;
 } CREATE_CLUSTER_CONFIG, *PCREATE_CLUSTER_CONFIG;
 
 typedef struct CLUSTER_AVAILABILITY_SET_CONFIG {
@@ -2113,7 +2131,7 @@ typedef struct CLUS_CSV_MAINTENANCE_MODE_INFO {
 } CLUS_CSV_MAINTENANCE_MODE_INFO, *PCLUS_CSV_MAINTENANCE_MODE_INFO;
 
 typedef struct CLUS_CSV_VOLUME_INFO {
-  uint64_t VolumeOffset;
+  QUORATE_LARGE_INTEGER(uint64_t) VolumeOffset;
   uint32_t PartitionNumber;
   CLUSTER_CSV_VOLUME_FAULT_STATE FaultState;
   CLUSTER_SHARED_VOLUME_BACKUP_STATE BackupState;
@@ -2122,7 +2140,7 @@ typedef struct CLUS_CSV_VOLUME_INFO {
 } CLUS_CSV_VOLUME_INFO, *PCLUS_CSV_VOLUME_INFO;
 
 typedef struct CLUS_CSV_VOLUME_NAME {
-  int64_t VolumeOffset;
+  QUORATE_LARGE_INTEGER(int64_t) VolumeOffset;
   WCHAR szVolumeName[260];
   WCHAR szRootPath[263];
 } CLUS_CSV_VOLUME_NAME, *PCLUS_CSV_VOLUME_NAME;
@@ -2258,7 +2276,7 @@ typedef struct GROUP_FAILURE_INFO_BUFFER {
 } GROUP_FAILURE_INFO_BUFFER, *PGROUP_FAILURE_INFO_BUFFER;
 
 typedef struct MONITOR_STATE {
-  int64_t LastUpdate;
+  QUORATE_LARGE_INTEGER(int64_t) LastUpdate;
   RESOURCE_MONITOR_STATE State;
   HANDLE ActiveResource;
   BOOL ResmonStop;
@@ -6676,7 +6694,7 @@ CLUSAPI_ASSERT(sizeof(CLUS_STORAGE_GET_AVAILABLE_DRIVELETTERS) == 4 && CLUSAPI_A
 CLUSAPI_ASSERT(sizeof(CLUS_STORAGE_REMAP_DRIVELETTER) == 8 && CLUSAPI_ALIGNOF(CLUS_STORAGE_REMAP_DRIVELETTER) == 4, "CLUS_STORAGE_REMAP_DRIVELETTER");
 CLUSAPI_ASSERT(sizeof(CLUS_STORAGE_SET_DRIVELETTER) == 8 && CLUSAPI_ALIGNOF(CLUS_STORAGE_SET_DRIVELETTER) == 4, "CLUS_STORAGE_SET_DRIVELETTER");
 CLUSAPI_ASSERT(sizeof(CLUS_WORKER) == 16 && CLUSAPI_ALIGNOF(CLUS_WORKER) == 8, "CLUS_WORKER");
-CLUSAPI_ASSERT(sizeof(CREATE_CLUSTER_CONFIG) == 64 && CLUSAPI_ALIGNOF(CREATE_CLUSTER_CONFIG) == 8, "CREATE_CLUSTER_CONFIG");
+CLUSAPI_ASSERT(sizeof(CREATE_CLUSTER_CONFIG) == 88 && CLUSAPI_ALIGNOF(CREATE_CLUSTER_CONFIG) == 8, "CREATE_CLUSTER_CONFIG");
 CLUSAPI_ASSERT(sizeof(CREATE_CLUSTER_NAME_ACCOUNT) == 64 && CLUSAPI_ALIGNOF(CREATE_CLUSTER_NAME_ACCOUNT) == 8, "CREATE_CLUSTER_NAME_ACCOUNT");
 CLUSAPI_ASSERT(sizeof(FILESHARE_CHANGE) == 172 && CLUSAPI_ALIGNOF(FILESHARE_CHANGE) == 4, "FILESHARE_CHANGE");
 CLUSAPI_ASSERT(sizeof(FILESHARE_CHANGE_LIST) == 176 && CLUSAPI_ALIGNOF(FILESHARE_CHANGE_LIST) == 4, "FILESHARE_CHANGE_LIST");
@@ -6720,8 +6738,10 @@ CLUSAPI_ASSERT(sizeof(WitnessTagUpdateHelper) == 168 && CLUSAPI_ALIGNOF(WitnessT
 #endif
 
 /* The other codes that the cluster gives. */
+#define ERROR_WRONG_DISK 34
 #define ERROR_DISK_FULL 112
 #define ERROR_INVALID_LEVEL 124
+#define ERROR_BAD_PATHNAME 161
 #define ERROR_TOO_MANY_POSTS 298
 #define ERROR_INVALID_FLAGS 1004
 #define ERROR_INVALID_SERVICE_CONTROL 1052

@@ -1,5 +1,5 @@
-/* C++ wide streams. The standard library's are compiled for 32-bit characters, so std::wcout, std::wcerr,
- * std::wstringstream and its relatives are replaced: they accept wide and narrow strings, store and print UTF-8, and
+/* C++ wide streams. The standard library's are compiled for 32-bit characters, so std::wcin, std::wcout,
+ * std::wstringstream and their relatives are replaced: they accept wide and narrow strings, store and print UTF-8, and
  * delegate everything else to the narrow streams. Wide file streams and their converters are rejected. Included by
  * windows.h. */
 #ifndef QUORATE_STREAMS_H
@@ -97,15 +97,125 @@ inline wstring quorate_wide(const string &bytes)
     return text;
 }
 
+/* Reads wide strings from a narrow stream. `Self` is the derived class. */
+template <typename Self> class quorate_wide_reader {
+public:
+    explicit quorate_wide_reader(istream &source) : source(source) {}
+
+    Self &operator>>(wstring &word)
+    {
+        string bytes;
+        if (source >> bytes)
+            word = quorate_wide(bytes);
+        return self();
+    }
+    template <typename Value, typename enable_if<is_arithmetic<Value>::value && !is_same<Value, wchar_t>::value, int>::type = 0>
+    Self &operator>>(Value &value)
+    {
+        source >> value;
+        return self();
+    }
+    Self &operator>>(ios_base &(*change)(ios_base &))
+    {
+        source >> change;
+        return self();
+    }
+    explicit operator bool() const
+    {
+        return !source.fail();
+    }
+    bool operator!() const
+    {
+        return source.fail();
+    }
+    bool eof() const
+    {
+        return source.eof();
+    }
+    bool fail() const
+    {
+        return source.fail();
+    }
+    bool good() const
+    {
+        return source.good();
+    }
+    void clear()
+    {
+        source.clear();
+    }
+    Self &quorate_getline(wstring &line, wchar_t end)
+    {
+        string bytes;
+        if (std::getline(source, bytes, static_cast<char>(end)))
+            line = quorate_wide(bytes);
+        return self();
+    }
+    /* Reads a word, which is cut to fit the array. */
+    template <size_t Size> Self &operator>>(wchar_t (&out)[Size])
+    {
+        wstring word;
+        *this >> word;
+        out[word.copy(out, Size - 1)] = 0;
+        return self();
+    }
+    Self &operator>>(wchar_t &character)
+    {
+        source >> ws;
+        wint_t next = get();
+        if (next != WEOF)
+            character = static_cast<wchar_t>(next);
+        return self();
+    }
+    /* Of a character beyond 16 bits, only the first code unit is returned. */
+    wint_t get()
+    {
+        char first;
+        if (!source.get(first))
+            return WEOF;
+        string bytes(1, first);
+        while ((first & 0x80) && (source.peek() & 0xC0) == 0x80)
+            bytes += static_cast<char>(source.get());
+        return quorate_wide(bytes)[0];
+    }
+    Self &getline(wchar_t *out, streamsize size, wchar_t end = L'\n')
+    {
+        wstring line;
+        quorate_getline(line, end);
+        if (size > 0)
+            out[line.copy(out, static_cast<size_t>(size - 1))] = 0;
+        if (static_cast<streamsize>(line.size()) >= size)
+            source.setstate(ios_base::failbit);
+        return self();
+    }
+    Self &ignore(streamsize count = 1, wint_t end = WEOF)
+    {
+        while (count-- > 0 && source.peek() != EOF && get() != end) {}
+        return self();
+    }
+
+private:
+    Self &self()
+    {
+        return static_cast<Self &>(*this);
+    }
+
+    istream &source;
+};
+
+struct quorate_wide_input : quorate_wide_reader<quorate_wide_input> {
+    using quorate_wide_reader::quorate_wide_reader;
+};
+
 struct quorate_held_text {
     stringstream held;
 };
 
 /* A wide string stream. */
-class quorate_wide_text : private quorate_held_text, public quorate_wide_stream {
+class quorate_wide_text : private quorate_held_text, public quorate_wide_stream, public quorate_wide_reader<quorate_wide_text> {
 public:
-    explicit quorate_wide_text(ios_base::openmode = ios_base::in | ios_base::out) : quorate_wide_stream(held) {}
-    explicit quorate_wide_text(const wstring &text, ios_base::openmode mode = ios_base::in | ios_base::out) : quorate_wide_stream(held)
+    explicit quorate_wide_text(ios_base::openmode = ios_base::in | ios_base::out) : quorate_wide_stream(held), quorate_wide_reader(held) {}
+    explicit quorate_wide_text(const wstring &text, ios_base::openmode mode = ios_base::in | ios_base::out) : quorate_wide_stream(held), quorate_wide_reader(held)
     {
         held = stringstream(quorate_narrow(text), mode);
     }
@@ -118,74 +228,29 @@ public:
     {
         held.str(quorate_narrow(text));
     }
-    quorate_wide_text &operator>>(wstring &word)
-    {
-        string bytes;
-        if (held >> bytes)
-            word = quorate_wide(bytes);
-        return *this;
-    }
-    template <typename Value, typename enable_if<is_arithmetic<Value>::value && !is_same<Value, wchar_t>::value, int>::type = 0>
-    quorate_wide_text &operator>>(Value &value)
-    {
-        held >> value;
-        return *this;
-    }
-    quorate_wide_text &operator>>(ios_base &(*change)(ios_base &))
-    {
-        held >> change;
-        return *this;
-    }
-    explicit operator bool() const
-    {
-        return !held.fail();
-    }
-    bool operator!() const
-    {
-        return held.fail();
-    }
-    bool eof() const
-    {
-        return held.eof();
-    }
-    bool fail() const
-    {
-        return held.fail();
-    }
-    bool good() const
-    {
-        return held.good();
-    }
-    void clear()
-    {
-        held.clear();
-    }
-    quorate_wide_text &quorate_getline(wstring &line, wchar_t end)
-    {
-        string bytes;
-        if (std::getline(held, bytes, static_cast<char>(end)))
-            line = quorate_wide(bytes);
-        return *this;
-    }
 };
 
 /* The delimiter must be an ASCII character. */
-inline quorate_wide_text &getline(quorate_wide_text &from, wstring &line, wchar_t end = L'\n')
+template <typename Self> Self &getline(quorate_wide_reader<Self> &from, wstring &line, wchar_t end = L'\n')
 {
     return from.quorate_getline(line, end);
 }
 
 static quorate_wide_stream quorate_wcout __attribute__((unused))(cout);
 static quorate_wide_stream quorate_wcerr __attribute__((unused))(cerr);
+static quorate_wide_stream quorate_wclog __attribute__((unused))(clog);
+static quorate_wide_input quorate_wcin __attribute__((unused))(cin);
 
 }
 
+#define wcin quorate_wcin
+#define wclog quorate_wclog
 #define wcout quorate_wcout
 #define wcerr quorate_wcerr
 #define wstringstream quorate_wide_text
 #define wostringstream quorate_wide_text
 #define wistringstream quorate_wide_text
-#pragma GCC poison wcin wclog wifstream wofstream wfstream
+#pragma GCC poison wifstream wofstream wfstream
 #pragma GCC poison wstring_convert wbuffer_convert
 
 #endif

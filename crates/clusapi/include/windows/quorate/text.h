@@ -30,6 +30,8 @@ FILE *_wfopen(const wchar_t *name, const wchar_t *mode) QUORATE_NAMED(wfopen);
 int _wfopen_s(FILE **file, const wchar_t *name, const wchar_t *mode) QUORATE_NAMED(wfopen_s);
 int swprintf_s(wchar_t *out, size_t room, const wchar_t *format, ...) QUORATE_NAMED(swprintf_s);
 int vswprintf_s(wchar_t *out, size_t room, const wchar_t *format, va_list arguments) QUORATE_NAMED(vswprintf_s);
+int _swprintf(wchar_t *out, const wchar_t *format, ...) QUORATE_NAMED(unbounded_swprintf);
+int _vswprintf(wchar_t *out, const wchar_t *format, va_list arguments) QUORATE_NAMED(unbounded_vswprintf);
 int _snwprintf(wchar_t *out, size_t room, const wchar_t *format, ...) QUORATE_NAMED(swprintf);
 int _snwprintf_s(wchar_t *out, size_t room, size_t most, const wchar_t *format, ...) QUORATE_NAMED(snwprintf_s);
 int _vsnwprintf(wchar_t *out, size_t room, const wchar_t *format, va_list arguments) QUORATE_NAMED(vswprintf);
@@ -184,6 +186,27 @@ static inline HRESULT StringCbLengthW(LPCWSTR text, size_t most, size_t *size)
 #define lstrlenW(text) ((int)wcslen(text))
 #define lstrcmpW wcscmp
 #define lstrcmpiW _wcsicmp
+
+/* Older names, which ported programs often define themselves. */
+#ifndef stricmp
+#define stricmp _stricmp
+#endif
+#ifndef strcmpi
+#define strcmpi _stricmp
+#endif
+#ifndef _strcmpi
+#define _strcmpi _stricmp
+#endif
+#ifndef strnicmp
+#define strnicmp _strnicmp
+#endif
+#ifndef wcsicmp
+#define wcsicmp _wcsicmp
+#endif
+#ifndef wcsnicmp
+#define wcsnicmp _wcsnicmp
+#endif
+
 #define lstrcpyW wcscpy
 #define lstrcatW wcscat
 #define lstrlenA(text) ((int)strlen(text))

@@ -37,7 +37,26 @@ typedef union ULARGE_INTEGER {
     uint32_t HighPart;
   } u;
   uint64_t QuadPart;
-} ULARGE_INTEGER, *PULARGE_INTEGER;";
+} ULARGE_INTEGER, *PULARGE_INTEGER;
+
+/* A member that is one of these unions in the SDK, and an integer in earlier releases. In C++ it can be used as both. */
+#ifdef __cplusplus
+extern \"C++\" template <typename Integer> union quorate_large_integer {
+  Integer QuadPart;
+  struct {
+    uint32_t LowPart;
+    uint32_t HighPart;
+  };
+  operator Integer &() { return QuadPart; }
+  operator const Integer &() const { return QuadPart; }
+  Integer &operator=(Integer value) { return QuadPart = value; }
+};
+#define QUORATE_LARGE_INTEGER(type) quorate_large_integer<type>
+#else
+#define QUORATE_LARGE_INTEGER(type) type
+#endif";
+
+const LARGE_INTEGER_STRUCTS: &[&str] = &["CLUS_CSV_VOLUME_INFO", "CLUS_CSV_VOLUME_NAME", "MONITOR_STATE"];
 
 /// Property list structs that are followed by their data, whose length programs add to the struct size. The metadata
 /// gives each array one element. Each entry is the name, the size in the metadata and the size in C.
@@ -82,7 +101,7 @@ pub fn header(linux: &str, characters: &str, sys: &str) -> String {
     for number in 1..=4 {
         text = text.replace(&format!(" data{number}"), &format!(" Data{number}"));
     }
-    for (name, before, size) in FLEXIBLE_STRUCTS {
+    for (name, before, size) in FLEXIBLE_STRUCTS.iter().chain(&[("CREATE_CLUSTER_CONFIG", "64", "88")]) {
         text = text.replace(&format!("sizeof({name}) == {before} "), &format!("sizeof({name}) == {size} "));
     }
     let codes = other_codes(&text);
@@ -164,6 +183,13 @@ fn member(owner: &str, line: &str, bodies: &Bodies) -> Vec<String> {
         {
             let kind = if kind == "int64_t" { "LARGE_INTEGER" } else { "ULARGE_INTEGER" };
             vec![format!("  {kind} {name};")]
+        }
+        [kind @ ("int64_t" | "uint64_t"), name] if LARGE_INTEGER_STRUCTS.contains(&owner) => {
+            vec![format!("  QUORATE_LARGE_INTEGER({kind}) {name};")]
+        }
+        // The SDK has three more members than the metadata. They are for Active Directory, and are never read.
+        [_, "managementPointResType"] if owner == "CREATE_CLUSTER_CONFIG" => {
+            vec![line.to_owned(), "  PCWSTR pszUserName, pszPassword, pszDomain;".to_owned()]
         }
         [kind, "sz[1]" | "rgb[1]"] if FLEXIBLE_STRUCTS.iter().any(|(name, ..)| *name == owner) => {
             vec![format!("  __extension__ {kind} {}[0];", tokens[1].trim_end_matches("[1]"))]

@@ -77,7 +77,7 @@ fn clview_shows_the_cluster_and_private_properties() {
         !refused.status.success() && stderr.contains("Reading Console Nothing failed with error 5007: "),
         "{stderr}"
     );
-    assert!(stderr.contains("ERROR_RESOURCE_NOT_FOUND"), "{stderr}");
+    assert!(stderr.contains("There is no such resource."), "{stderr}");
     destroy(group);
 }
 
@@ -109,7 +109,7 @@ fn clonline_waits_on_a_notification_port() {
     assert!(output.starts_with(&format!("Console Waits ß is online on {} after ", owner(group))), "{output}");
     assert_eq!(group_state(group), ClusterGroupOnline);
     let refused = run(&console, &["Console Nothing"]);
-    assert!(String::from_utf8_lossy(&refused.stderr).contains("ERROR_GROUP_NOT_FOUND (5013)"), "{refused:?}");
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("There is no such group. (5013)"), "{refused:?}");
     destroy(group);
 }
 

@@ -1,0 +1,6 @@
+/* The annotation __reserved is also the name of a struct member in the C library's header. */
+#pragma GCC system_header
+#pragma push_macro("__reserved")
+#undef __reserved
+#include_next <sys/stat.h>
+#pragma pop_macro("__reserved")
