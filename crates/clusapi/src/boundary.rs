@@ -16,8 +16,15 @@ pub fn last_error() -> u32 {
     LAST_ERROR.get()
 }
 
+/// Also sets `errno`, in which .NET, Mono and JNA look for the last error on Linux.
 pub fn set_last_error(code: u32) {
     LAST_ERROR.set(code);
+    set_errno(code.cast_signed());
+}
+
+fn set_errno(value: i32) {
+    // SAFETY: the location is valid for the life of this thread.
+    unsafe { *libc::__errno_location() = value };
 }
 
 /// Error from a function of the C interface. Only the Win32 code reaches C; the message of a refusal is dropped.
@@ -67,11 +74,14 @@ impl SuccessCode for Reply {
 
 /// Runs a function body and sets the last error on failure. A panic is caught and becomes ERROR_INTERNAL_ERROR.
 fn run<T>(body: impl FnOnce() -> Win32Result<T>) -> Result<T, u32> {
+    let (errno, before) = (std::io::Error::last_os_error().raw_os_error().unwrap_or(0), last_error());
     let result = catch_unwind(AssertUnwindSafe(body)).unwrap_or(Err(Fail(Win32Code::ERROR_INTERNAL_ERROR)));
+    // The system calls of a successful call leave values such as EAGAIN. Some functions set a code on success.
+    set_errno(if last_error() == before { errno } else { last_error().cast_signed() });
     result.map_err(|Fail(code)| {
-        set_last_error(code.number());
         #[cfg(feature = "call-coverage")]
         crate::call_coverage::record_failure(code.number());
+        set_last_error(code.number());
         code.number()
     })
 }
@@ -192,5 +202,7 @@ mod tests {
         assert_eq!(last_error(), 13);
         assert_eq!(state(|| Err(Win32Code::ERROR_INVALID_HANDLE.into())), -1);
         assert_eq!(last_error(), 6);
+        assert_eq!(boolean(|| Ok(std::fs::read("/no/such/file").is_err())), 1);
+        assert_eq!(std::io::Error::last_os_error().raw_os_error(), Some(6));
     }
 }

@@ -38,6 +38,7 @@ mod suggestion;
 mod text_encoding;
 pub mod time;
 pub mod value;
+pub mod value_list;
 mod votes;
 
 pub use affinity::{AffinityType, FaultDomainType};

@@ -1,8 +1,8 @@
 //! Configures where the cluster registers its Network Names: in the DNS, in /etc/hosts, or nowhere.
 
 use crate::{Client, Object, PropertyChange, PropertyScope};
+use api::keys;
 use api::name_server::{self, NameServer};
-use api::{keys, sealed};
 use model::{Refusal, Value, Version, Win32Code, to_hex};
 use proto::client::TryNameServerRequest;
 use proto::command::value_from_wire;
@@ -81,13 +81,23 @@ impl Client {
                 Value::Sz(owner) => owner,
                 _ => "Cluster Name".to_owned(),
             };
-            let container = self.crypt_container(&owner, sealed::CONTAINER, "Quorate", 1, true).await?;
-            let secret = self.encrypt(&container, to_hex(&key.secret).as_bytes()).await?;
             set.push((name_server::KEY_NAME, key.name.clone()));
             set.push((name_server::KEY_ALGORITHM, key.algorithm.clone()));
-            set.push((name_server::KEY_SECRET, sealed::to_text(&secret)));
+            set.push((name_server::KEY_SECRET, self.seal(&owner, &to_hex(&key.secret)).await?));
         }
         self.set_name_server_properties(set.into_iter().map(|(name, text)| (name, Value::Sz(text))).collect()).await
+    }
+
+    /// Changes the zone, and keeps the server and its key. Fails with ERROR_INVALID_STATE if no server is set.
+    pub async fn set_dns_zone(&self, zone: &str) -> Result<(), Refusal> {
+        let server = DnsServer { address: self.name_server().await?.address, zone: zone.into(), key: None };
+        if server.address.is_empty() {
+            let refusal = Refusal::new(Win32Code::ERROR_INVALID_STATE, "The cluster has no name server");
+            return Err(refusal.next("quorate network dns set --help"));
+        }
+        self.try_name_server(server.request(false)).await?;
+        let changes = vec![PropertyChange { name: name_server::ZONE.into(), value: Some(Value::Sz(server.zone)) }];
+        self.set_properties(Object::Cluster, PropertyScope::Private, changes).await.map(drop)
     }
 
     /// Makes every node list the names in its /etc/hosts instead of using a DNS server.

@@ -3,8 +3,8 @@
 use crate::groups::core_resource::CoreResourceSpec;
 use crate::storage::disk::{DISK, DiskPurpose};
 use crate::storage::shared_volume::{check_available, move_to_group};
-use crate::{Client, ResourceView};
-use model::{Refusal, Win32Code, group_type};
+use crate::{Client, Object, PropertyChange, PropertyScope, ResourceView};
+use model::{Refusal, Value, Win32Code, group_type};
 use proto::client::{Disk, DisksReply, WitnessView};
 use proto::command::Command;
 use proto::command::types::ClusterCommand;
@@ -164,6 +164,15 @@ impl Client {
             ("Region", place.region.clone()),
         ];
         self.replace_witness(CLOUD, &place.name, properties, Some(secret), timeout).await
+    }
+
+    /// Replaces the key or token of a Cloud Witness resource, without trying it.
+    pub async fn set_cloud_secret(&self, resource: &str, secret: CloudSecret) -> Result<(), Refusal> {
+        let (kind, secret) = secret.into_property();
+        let sealed = Value::Sz(self.seal(resource, &secret).await?);
+        let change = |name: &str| PropertyChange { name: name.into(), value: (name == kind).then(|| sealed.clone()) };
+        let changes = vec![change("PrimaryKey"), change("PrimaryToken")];
+        self.set_properties(Object::Resource(resource), PropertyScope::Private, changes).await.map(drop)
     }
 
     async fn replace_witness(

@@ -47,8 +47,7 @@ impl Client {
     ) -> Result<(), Refusal> {
         let mut properties = spec.properties;
         for (name, secret) in spec.secrets {
-            let container = self.crypt_container(id, sealed::CONTAINER, "Quorate", 1, true).await?;
-            properties.push((name, sealed::to_text(&self.encrypt(&container, secret.as_bytes()).await?)));
+            properties.push((name, self.seal(id, &secret).await?));
         }
         let change = |(name, text): (&str, String)| {
             let value = (!text.is_empty()).then_some(Value::Sz(text));
@@ -66,6 +65,12 @@ impl Client {
             }
             _ => Ok(()),
         }
+    }
+
+    /// Encrypts a secret for a private property of the resource.
+    pub(crate) async fn seal(&self, resource: &str, secret: &str) -> Result<String, Refusal> {
+        let container = self.crypt_container(resource, sealed::CONTAINER, "Quorate", 1, true).await?;
+        Ok(sealed::to_text(&self.encrypt(&container, secret.as_bytes()).await?))
     }
 
     /// Takes the resource offline and deletes it. Errors are ignored, because a leftover resource is harmless.

@@ -139,10 +139,10 @@ impl Client {
         if let Way::Webhook { url, host, secret, .. } = &mut alert.way {
             if sealed::from_text(url).is_none() {
                 *host = host_of(url).map_err(|why| invalid_delivery(&why))?;
-                *url = self.seal(url).await?;
+                *url = self.seal_for_alert(url).await?;
             }
             if !secret.is_empty() && sealed::from_text(secret).is_none() {
-                *secret = self.seal(secret).await?;
+                *secret = self.seal_for_alert(secret).await?;
             }
         }
         Ok(alert)
@@ -150,10 +150,9 @@ impl Client {
 
     /// Encrypts `text` so that only the services can read it. Alerts have no resource of their own, so this uses a key
     /// container of the cluster name resource, which every cluster has.
-    async fn seal(&self, text: &str) -> Result<String, Refusal> {
+    async fn seal_for_alert(&self, text: &str) -> Result<String, Refusal> {
         let Value::Sz(resource) = self.value("", keys::CLUSTER_NAME_RESOURCE).await? else { return Err(unexpected()) };
-        let container = self.crypt_container(&resource, sealed::CONTAINER, "Quorate", 1, true).await?;
-        Ok(sealed::to_text(&self.encrypt(&container, text.as_bytes()).await?))
+        self.seal(&resource, text).await
     }
 }
 

@@ -130,6 +130,23 @@ impl Client {
         changed
     }
 
+    /// Gives the volume of a disk another name, and so another path. It is unshared and shared again, so no program may
+    /// have files open on it.
+    pub async fn rename_volume(&self, disk: &str, name: &str) -> Result<(), Refusal> {
+        let old = self.volume(disk).await?;
+        if old.name == name {
+            return Ok(());
+        }
+        self.check_disk_of(&self.resource(&old.resource_id).await?, DiskPurpose::Volume { name: Some(name) }).await?;
+        self.unshare_disk(&old.resource_id).await?;
+        let shared = self.share_disk(&old.resource_id, Some(name)).await;
+        if shared.is_err() {
+            // If this fails too, the disk is in Available Storage.
+            drop(self.share_disk(&old.resource_id, Some(&old.name)).await);
+        }
+        shared.map(drop)
+    }
+
     /// Turns backup mode on or off. Turning it on flushes all writes to the disk and blocks writers for at most
     /// `seconds`, or for one minute if `seconds` is 0.
     pub async fn set_volume_backup(&self, volume: &Volume, on: bool, seconds: u32) -> Result<(), Refusal> {

@@ -79,9 +79,12 @@ unsafe fn read_config(config: *const CREATE_CLUSTER_NAME_ACCOUNT) -> Win32Result
     // SAFETY: the caller guarantees that `config` is valid. Fields are read one by one, because a C boolean may hold
     // any value.
     unsafe {
-        let (point, name_type) = ((*config).managementPointType, (*config).managementPointResType);
-        let known = (*config).dwVersion & CREATE_CLUSTER_MAJOR_VERSION_MASK == CREATE_CLUSTER_VERSION
-            && (CLUSTER_MGMT_POINT_TYPE_NONE..=CLUSTER_MGMT_POINT_TYPE_CNO_ONLY).contains(&point)
+        super::version::check_struct_version((*config).dwVersion)?;
+        // The structure of Windows Server 2016 ends before this member.
+        let has_name_type = (*config).dwVersion != CLUSAPI_VERSION_WINTHRESHOLD;
+        let name_type = if has_name_type { (*config).managementPointResType } else { CLUSTER_MGMT_POINT_RESTYPE_AUTO };
+        let point = (*config).managementPointType;
+        let known = (CLUSTER_MGMT_POINT_TYPE_NONE..=CLUSTER_MGMT_POINT_TYPE_CNO_ONLY).contains(&point)
             && (CLUSTER_MGMT_POINT_RESTYPE_AUTO..=CLUSTER_MGMT_POINT_RESTYPE_DNN).contains(&name_type);
         if !known {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));

@@ -7,7 +7,7 @@ use crate::session::{Cluster, close};
 use crate::sys::*;
 use model::Win32Code;
 
-/// The major version reported to WSFC programs. The functional level is reported separately.
+/// The major version of the operating system, as every Windows Server since 2016 reports it.
 const VERSION_MAJOR: u16 = 10;
 const VENDOR: &str = "Quorate";
 
@@ -40,13 +40,16 @@ exported! {
     ) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let wants_version = !lpclusterinfo.is_null();
-        if wants_version && (*lpclusterinfo).dwVersionInfoSize as usize != size_of::<CLUSTERVERSIONINFO>() {
+        let size = if wants_version { (*lpclusterinfo).dwVersionInfoSize } else { 0 };
+        if wants_version && ![size_of::<CLUSTERVERSIONINFO>(), size_of::<CLUSTERVERSIONINFO_NT4>()].contains(&(size as usize)) {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
         let view = cluster.query(async |client| { client.cluster().await })?;
         if wants_version {
             let status = cluster.query(async |client| { client.status().await })?;
-            lpclusterinfo.write(version_info(&status.version, view.functional_level));
+            let info = CLUSTERVERSIONINFO { dwVersionInfoSize: size, ..version_info(&status.version, view.functional_level) };
+            // The older structure is a prefix of the newer one.
+            lpclusterinfo.cast::<u8>().copy_from_nonoverlapping((&raw const info).cast(), size as usize);
         }
         marshal::write_str(&view.name, lpszclustername, lpcchclustername)
     }
@@ -128,13 +131,12 @@ fn parse_guid(text: &str) -> Win32Result<GUID> {
     Ok(GUID::from_u128(u128::from_be_bytes(guid.0)))
 }
 
-/// Builds the version info from the service's `major.minor.patch`. The functional level serves as both highest and
-/// lowest cluster version.
+/// Builds the version info from the service's `major.minor.patch`.
 fn version_info(service: &str, functional_level: u32) -> CLUSTERVERSIONINFO {
     let mut numbers = service.split(['.', '-']).map(|number| number.parse().unwrap_or(0));
     let mut next = || numbers.next().unwrap_or(0);
     let (major, minor, patch): (u16, u16, u16) = (next(), next(), next());
-    let level = functional_level << 16;
+    let level = super::version::cluster_version(functional_level);
     CLUSTERVERSIONINFO {
         dwVersionInfoSize: size_of::<CLUSTERVERSIONINFO>() as u32,
         MajorVersion: VERSION_MAJOR,

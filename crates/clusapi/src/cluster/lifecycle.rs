@@ -62,12 +62,7 @@ exported! {
     fn ClusterNodeReplacement(hcluster: HCLUSTER, lpsznodenamecurrent: PCWSTR, lpsznodenamenew: PCWSTR) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let (current, new) = (marshal::read_str(lpsznodenamecurrent)?, marshal::read_str(lpsznodenamenew)?);
-        if current.is_empty() || new.is_empty() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
-        let mut ignore_progress = |_: &Step| true;
-        let mut course = Course::new(&mut ignore_progress);
-        cluster.change(async |client| client.replace_node(&current, &new, ADD_TIMEOUTS, &mut course).await).map(|_| ())
+        replace_node(&cluster, &current, &new)
     }
 
     /// Takes everything offline, deletes it, and resets every node. There are no computer objects to delete. The handle
@@ -140,14 +135,12 @@ unsafe fn read_config(config: *const CREATE_CLUSTER_CONFIG) -> Win32Result<NewCl
     if config.is_null() {
         return Err(invalid());
     }
-    // SAFETY: the caller guarantees that `config` is valid. The boolean is read as a byte, because C may have written
-    // any value.
-    let (config, empty) = unsafe { (&*config, (&raw const (*config).fEmptyCluster).cast::<u8>().read() != 0) };
-    let known_version = config.dwVersion & CREATE_CLUSTER_MAJOR_VERSION_MASK == CREATE_CLUSTER_VERSION;
+    // SAFETY: the caller guarantees that `config` is valid.
+    let config = unsafe { copy_config(config) }?;
     let known_types = (CLUSTER_MGMT_POINT_TYPE_NONE..=CLUSTER_MGMT_POINT_TYPE_CNO_ONLY)
         .contains(&config.managementPointType)
         && (CLUSTER_MGMT_POINT_RESTYPE_AUTO..=CLUSTER_MGMT_POINT_RESTYPE_DNN).contains(&config.managementPointResType);
-    if !known_version || !known_types || (empty && config.cIpEntries > 0) {
+    if !known_types || (config.fEmptyCluster && config.cIpEntries > 0) {
         return Err(invalid());
     }
     // SAFETY: the caller guarantees that each string and array is valid.
@@ -168,6 +161,31 @@ unsafe fn read_config(config: *const CREATE_CLUSTER_CONFIG) -> Win32Result<NewCl
         }
         Ok(NewCluster { name, machines, addresses })
     }
+}
+
+/// Copies the members that the structure has in its version. That of an older program ends earlier.
+unsafe fn copy_config(config: *const CREATE_CLUSTER_CONFIG) -> Win32Result<CREATE_CLUSTER_CONFIG> {
+    // SAFETY: the caller guarantees that `config` is valid for its version. The boolean is read as a byte, because C
+    // may have written any value.
+    unsafe {
+        let version = (*config).dwVersion;
+        super::version::check_struct_version(version)?;
+        Ok(CREATE_CLUSTER_CONFIG {
+            fEmptyCluster: (&raw const (*config).fEmptyCluster).cast::<u8>().read() != 0,
+            managementPointType: if version >= CLUSAPI_VERSION_WINDOWSBLUE { (*config).managementPointType } else { 0 },
+            managementPointResType: if version >= CLUSAPI_VERSION_RS3 { (*config).managementPointResType } else { 0 },
+            ..*config
+        })
+    }
+}
+
+pub fn replace_node(cluster: &Cluster, current: &str, new: &str) -> Win32Result<()> {
+    if current.is_empty() || new.is_empty() {
+        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+    }
+    let mut ignore_progress = |_: &Step| true;
+    let mut course = Course::new(&mut ignore_progress);
+    cluster.change(async |client| client.replace_node(current, new, ADD_TIMEOUTS, &mut course).await).map(|_| ())
 }
 
 /// Reads a non-empty array of names.

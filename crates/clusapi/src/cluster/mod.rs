@@ -12,3 +12,4 @@ pub mod quorum;
 pub mod shared_volume;
 pub mod storage_node;
 pub mod upgrade;
+pub mod version;

@@ -9,11 +9,14 @@ use crate::session::access::Access;
 use crate::session::{Cluster, map_deleted};
 use crate::sys::{ClusterNodeDown, FILETIME, HNODE};
 use client::{Client, Object, ObjectKind, Reply};
+use model::value_list::{dwords, read_wide};
 use model::{Refusal, Win32Code};
 use std::slice;
 
 /// Position of the object type within a control code.
 const OBJECT_SHIFT: u32 = 24;
+/// RESOURCE_TYPE_STORAGE_IS_CSV_FILE, to which WSFC gives the object type of a resource.
+const IS_CSV_FILE: u32 = 0x0100_0229;
 /// Maximum buffer size of a control call.
 const BUFFER_MAX: u32 = 0x7FFF_FFFF;
 
@@ -22,6 +25,9 @@ pub struct Call<'a> {
     /// The connection, with the access level of the object's handle.
     pub cluster: Cluster,
     pub object: Object<'a>,
+    pub code: &'static Code,
+    /// The id of the node that is to execute the code, if the caller names one.
+    pub host: Option<String>,
     pub input: &'a [u8],
     /// Size of the output buffer in bytes; `None` if the caller only asks for the size.
     pub capacity: Option<u32>,
@@ -43,11 +49,7 @@ impl Call<'_> {
 
     /// Parses the input as a NUL-terminated string.
     pub fn text(&self) -> Win32Result<String> {
-        let (units, odd) = self.input.as_chunks::<2>();
-        let units: Vec<u16> = units.iter().map(|unit| u16::from_le_bytes(*unit)).collect();
-        let end = units.iter().position(|unit| *unit == 0).filter(|_| odd.is_empty());
-        let text = end.and_then(|end| String::from_utf16(&units[..end]).ok());
-        text.ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))
+        read_wide(self.input).ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))
     }
 
     /// Parses the input as exactly `N` DWORDs.
@@ -74,7 +76,7 @@ impl Output {
     }
 
     pub fn numbers(numbers: &[u32]) -> Output {
-        Output::Bytes(numbers.iter().flat_map(|number| number.to_le_bytes()).collect())
+        Output::Bytes(dwords(numbers))
     }
 
     /// A NUL-terminated string.
@@ -191,20 +193,24 @@ impl Target<'_> {
         if let Some(reply) = library::forward(&self, host.as_deref(), code, &buffers)? {
             return Ok(reply);
         }
-        let found = self.codes.codes.iter().find(|known| known.value == code);
+        let is_misnumbered = code == IS_CSV_FILE && matches!(self.object, Object::ResourceType(_));
+        let table = if is_misnumbered { super::RESOURCE_CODES } else { self.codes };
+        let found = table.codes.iter().find(|known| known.value == code);
         let Some((found, Support::Handler(handler))) = found.map(|found| (found, &found.support)) else {
             return Err(Fail(Win32Code::ERROR_INVALID_FUNCTION));
         };
         if found.needs_full_access() {
             self.access.require_full()?;
         }
-        if let Some(host) = host {
-            self.check_host(&host)?;
-            self.check_host_supports_type(&host)?;
+        if let Some(host) = &host {
+            self.check_host(host)?;
+            self.check_host_supports_type(host)?;
         }
         let call = Call {
             cluster: self.cluster.with_access(self.access),
             object: self.object,
+            code: found,
+            host,
             input: buffers.input,
             capacity: (!buffers.output.is_null()).then_some(buffers.capacity),
         };

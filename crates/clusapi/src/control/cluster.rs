@@ -5,9 +5,13 @@ use super::code::{Code, code, unsupported};
 use super::{fault_domain, object_info, properties, reasons, volume};
 use crate::boundary::{Fail, Win32Result};
 use crate::cluster::account;
+use crate::cluster::lifecycle;
+use crate::cluster::version::WSFC_MAJOR_VERSION;
+use crate::objects::node::DRAIN_TIMEOUT;
 use crate::properties::encoding;
 use client::{ClusterView, Reply};
 use model::flags::UpgradeAction;
+use model::value_list::{read_wide, wide};
 use model::{Value, Win32Code, fold};
 use resource_schema::NetworkNames;
 
@@ -31,22 +35,22 @@ pub const CODES: &[Code] = &[
     code("CLUSTER_VALIDATE_PRIVATE_PROPERTIES", 0x0700_0089, properties::validate_private),
     code("CLUSTER_GET_PRIVATE_PROPERTY_FMTS", 0x0700_008D, properties::private_formats),
     code("CLUSTER_IS_READY_FOR_UPGRADE", 0x0700_00D5, is_ready_for_upgrade),
-    unsupported("CLUSTER_GET_CLMUSR_TOKEN", 0x0700_016D, reasons::UNDOCUMENTED),
-    unsupported("CLUSTER_BATCH_BLOCK_KEY", 0x0700_023E, reasons::UNDOCUMENTED),
-    unsupported("CLUSTER_BATCH_UNBLOCK_KEY", 0x0700_0241, reasons::UNDOCUMENTED),
+    unsupported("CLUSTER_GET_CLMUSR_TOKEN", 0x0700_016D, reasons::LOCAL_ACCOUNTS),
+    unsupported("CLUSTER_BATCH_BLOCK_KEY", 0x0700_023E, reasons::UPDATE_PROTOCOL),
+    unsupported("CLUSTER_BATCH_UNBLOCK_KEY", 0x0700_0241, reasons::UPDATE_PROTOCOL),
     code("CLUSTER_GET_SHARED_VOLUME_ID", 0x0700_0291, volume::id_of_path),
     code("CLUSTER_GET_CLUSDB_TIMESTAMP", 0x0700_02A9, database_timestamp),
     code("CLUSTER_GET_GUM_LOCK_OWNER", 0x0700_02B9, update_lock_owner),
-    unsupported("CLUSTER_GET_STORAGE_CONFIGURATION", 0x0700_02E5, reasons::UNDOCUMENTED),
-    unsupported("CLUSTER_GET_STORAGE_CONFIG_ATTRIBUTES", 0x0700_02E9, reasons::UNDOCUMENTED),
-    unsupported("CLUSTER_GET_OS_AND_OS_VERSION_INFO", 0x0700_2101, reasons::LAYOUT_UNKNOWN),
-    unsupported("CLUSTER_GET_CLUSTER_UTILIZATION", 0x0700_2115, reasons::LAYOUT_UNKNOWN),
-    unsupported("RESOURCE_NETNAME_CHECK_OU_PERMISSIONS", 0x0700_2121, reasons::NO_DIRECTORY_SERVICE),
-    unsupported("RESOURCE_NETNAME_CHECK_AD_STATE", 0x0700_2125, reasons::NO_DIRECTORY_SERVICE),
-    unsupported("CLUSTER_NODE_REPLACEMENT", 0x0700_21F1, reasons::NO_DRIVE_LETTERS),
-    unsupported("CLUSTER_RELOAD_AUTOLOGGER_CONFIG", 0x0700_2DD2, reasons::UNDOCUMENTED),
-    unsupported("CLUSTER_STORAGE_RENAME_SHARED_VOLUME", 0x0700_2DD6, reasons::VOLUME_KEEPS_ITS_NAME),
-    unsupported("CLUSTER_STORAGE_RENAME_SHARED_VOLUME_GUID", 0x0700_2DDA, reasons::VOLUME_KEEPS_ITS_NAME),
+    unsupported("CLUSTER_GET_STORAGE_CONFIGURATION", 0x0700_02E5, reasons::STORAGE_SPACES),
+    unsupported("CLUSTER_GET_STORAGE_CONFIG_ATTRIBUTES", 0x0700_02E9, reasons::STORAGE_SPACES),
+    unsupported("CLUSTER_GET_OS_AND_OS_VERSION_INFO", 0x0700_2101, reasons::WINDOWS_EDITIONS),
+    unsupported("CLUSTER_GET_CLUSTER_UTILIZATION", 0x0700_2115, reasons::CLUSTER_SETS),
+    unsupported("RESOURCE_NETNAME_CHECK_OU_PERMISSIONS", 0x0700_2121, reasons::ACTIVE_DIRECTORY),
+    unsupported("RESOURCE_NETNAME_CHECK_AD_STATE", 0x0700_2125, reasons::ACTIVE_DIRECTORY),
+    code("CLUSTER_NODE_REPLACEMENT", 0x0700_21F1, replace_node),
+    unsupported("CLUSTER_RELOAD_AUTOLOGGER_CONFIG", 0x0700_2DD2, reasons::EVENT_TRACING),
+    code("CLUSTER_STORAGE_RENAME_SHARED_VOLUME", 0x0700_2DD6, volume::rename),
+    unsupported("CLUSTER_STORAGE_RENAME_SHARED_VOLUME_GUID", 0x0700_2DDA, reasons::VOLUME_GUIDS),
     code("CLUSTER_ENUM_AFFINITY_RULE_NAMES", 0x0700_2DDD, affinity_rule_names),
     // The value as printed in MS-CMRP.
     code("CLUSTER_ENUM_AFFINITY_RULE_NAMES", 0x0940_2DDD, affinity_rule_names),
@@ -56,23 +60,21 @@ pub const CODES: &[Code] = &[
     code("CLUSTER_UPGRADE_CLUSTER_VERSION", 0x0740_00CE, upgrade),
     code("CLUSTER_CLEAR_UPGRADE_IN_PROGRESS", 0x0740_00D2, clear_upgrade),
     code("CLUSTER_SET_ACCOUNT_ACCESS", 0x0740_00F2, set_account_access),
-    unsupported("CLUSTER_SET_STORAGE_CONFIGURATION", 0x0740_02E2, reasons::UNDOCUMENTED),
+    unsupported("CLUSTER_SET_STORAGE_CONFIGURATION", 0x0740_02E2, reasons::STORAGE_SPACES),
     code("CLUSTER_REMOVE_NODE", 0x0740_02EE, remove_node),
-    unsupported("CLUSTER_CLEAR_NODE_CONNECTION_INFO", 0x0740_0306, reasons::UNDOCUMENTED),
-    unsupported("CLUSTER_SET_DNS_DOMAIN", 0x0740_030A, reasons::DOMAIN_OF_SERVER),
-    unsupported("CLUSTER_CREATE_INFRASTRUCTURE_FILESERVER", 0x0740_23F2, reasons::UNDOCUMENTED),
-    unsupported("CLUSTER_REMOVE_INFRASTRUCTURE_FILESERVER", 0x0740_23F6, reasons::UNDOCUMENTED),
-    unsupported("CLUSTER_SET_CLUSTER_S2D_ENABLED", 0x0740_2D62, reasons::UNDOCUMENTED),
-    unsupported("CLUSTER_SET_CLUSTER_S2D_CACHE_METADATA_RESERVE_BYTES", 0x0740_2D6E, reasons::UNDOCUMENTED),
-    unsupported("CLUSTER_NOTIFY_INFRASTRUCTURE_SOFS_CHANGED", 0x0740_2D92, reasons::UNDOCUMENTED),
-    unsupported("CLUSTER_FORCE_FLUSH_DB", 0x0740_2DE6, reasons::UNDOCUMENTED),
+    unsupported("CLUSTER_CLEAR_NODE_CONNECTION_INFO", 0x0740_0306, reasons::UPDATE_PROTOCOL),
+    code("CLUSTER_SET_DNS_DOMAIN", 0x0740_030A, set_dns_domain),
+    unsupported("CLUSTER_CREATE_INFRASTRUCTURE_FILESERVER", 0x0740_23F2, reasons::CLUSTER_SETS),
+    unsupported("CLUSTER_REMOVE_INFRASTRUCTURE_FILESERVER", 0x0740_23F6, reasons::CLUSTER_SETS),
+    unsupported("CLUSTER_SET_CLUSTER_S2D_ENABLED", 0x0740_2D62, reasons::STORAGE_SPACES),
+    unsupported("CLUSTER_SET_CLUSTER_S2D_CACHE_METADATA_RESERVE_BYTES", 0x0740_2D6E, reasons::STORAGE_SPACES),
+    unsupported("CLUSTER_NOTIFY_INFRASTRUCTURE_SOFS_CHANGED", 0x0740_2D92, reasons::CLUSTER_SETS),
+    code("CLUSTER_FORCE_FLUSH_DB", 0x0740_2DE6, flush_database),
 ];
 
 /// CLUSTER_QUORUM_VALUE
 const QUORUM_MAINTAINED: u32 = 0;
 const QUORUM_LOST: u32 = 1;
-/// The newest major version of WSFC, in its own numbering (`model::level`).
-const WSFC_MAJOR_VERSION: u32 = 12;
 /// Upgrade actions: check only, or raise the functional level.
 const CHECK: u32 = UpgradeAction::Check as u32;
 const PERFORM: u32 = UpgradeAction::Perform as u32;
@@ -167,9 +169,27 @@ fn affinity_rule_names(call: &Call<'_>) -> Win32Result<Output> {
     Ok(Output::texts(rules.into_iter().map(|rule| rule.name)))
 }
 
-/// Evicts the node whose id or name is the input. Its service must be stopped.
+/// Evicts the node whose id or name is the input.
 fn remove_node(call: &Call<'_>) -> Win32Result<Output> {
     let node = call.text()?;
-    call.change(async |client| client.evict_node(&node).await)?;
+    call.change(async |client| client.drain_and_evict_node(&node, DRAIN_TIMEOUT).await)?;
     Ok(Output::Empty(Reply::Done))
+}
+
+/// Like ClusterNodeReplacement. The input has the old and the new name, separated by a colon, a semicolon or a NUL.
+fn replace_node(call: &Call<'_>) -> Win32Result<Output> {
+    let first = call.text()?;
+    let second = read_wide(&call.input[wide(&first).len()..]).unwrap_or_default();
+    let (current, new) = first.split_once([':', ';']).unwrap_or((&first, &second));
+    lifecycle::replace_node(&call.cluster, current, new).map(|()| Output::DONE)
+}
+
+fn set_dns_domain(call: &Call<'_>) -> Win32Result<Output> {
+    let zone = call.text()?;
+    call.change(async |client| client.set_dns_zone(&zone).await).map(|()| Output::DONE)
+}
+
+/// Only confirms the quorum: every change is on the disks of a majority before it is acknowledged.
+fn flush_database(call: &Call<'_>) -> Win32Result<Output> {
+    view(call).map(|_| Output::DONE)
 }

@@ -1,7 +1,7 @@
 //! The control code tables: one row for each WSFC code, in one file per kind of object.
 
 use super::call::{Call, Output};
-use super::{affinity_rule, cluster, group, group_set, net_interface, network, node, resource, resource_type};
+use super::{affinity_rule, cluster, group, group_set, net_interface, network, node, reasons, resource, resource_type};
 use crate::boundary::Win32Result;
 
 /// A control code of one kind of object, and whether it is supported.
@@ -28,6 +28,11 @@ pub const fn unsupported(name: &'static str, value: u32, reason: &'static str) -
     Code { name, value, support: Support::Unsupported(reason) }
 }
 
+/// Builds the row of a code that the cluster sends to resource libraries.
+pub const fn notification(name: &'static str, value: u32) -> Code {
+    unsupported(name, value, reasons::SENT_TO_LIBRARIES)
+}
+
 /// The codes of one kind of object.
 pub struct Codes {
     /// The kind of object, as a heading in the docs.
@@ -51,6 +56,11 @@ pub const CODES: &[Codes] = &[
 ];
 
 impl Code {
+    /// Returns true if the cluster sends the code to resource libraries, instead of answering it.
+    pub fn is_notification(&self) -> bool {
+        matches!(self.support, Support::Unsupported(reasons::SENT_TO_LIBRARIES))
+    }
+
     /// Returns true if the code modifies something and so requires full access. This includes codes whose bits do not
     /// show it, whether WSFC requires full access for them or only this library does ([`super::cluster`]).
     pub fn needs_full_access(&self) -> bool {
@@ -71,5 +81,5 @@ const WRITE: u32 = 2;
 const FUNCTION_MASK: u32 = 0x00FF_FFFF;
 /// GET_CHARACTERISTICS, GET_FLAGS, GET_CLASS_INFO.
 const SIZE_QUERY_CODES: &[u32] = &[0x05, 0x09, 0x0D];
-/// CLUSTER_SHUTDOWN.
-const UNMARKED_WRITES: &[u32] = &[0x0700_004D];
+/// CLUSTER_SHUTDOWN and CLUSTER_NODE_REPLACEMENT.
+const UNMARKED_WRITES: &[u32] = &[0x0700_004D, 0x0700_21F1];

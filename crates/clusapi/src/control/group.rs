@@ -30,7 +30,7 @@ pub const CODES: &[Code] = &[
     code("GROUP_GET_PRIVATE_PROPERTIES", 0x0300_0081, properties::private),
     code("GROUP_VALIDATE_PRIVATE_PROPERTIES", 0x0300_0089, properties::validate_private),
     code("GROUP_GET_PRIVATE_PROPERTY_FMTS", 0x0300_008D, properties::private_formats),
-    unsupported("GROUP_QUERY_DELETE", 0x0300_01B9, reasons::RESERVED),
+    unsupported("GROUP_QUERY_DELETE", 0x0300_01B9, reasons::UNSUPPORTED_IN_WSFC),
     code("GROUP_GET_LAST_MOVE_TIME", 0x0300_02D9, last_move_time),
     code("GROUP_CHECK_FOR_STABLE_ONLINE_OR_TERMINAL_FAILED", 0x0300_228D, stable_or_failed),
     code("GROUP_GET_STATE_CHANGE_TIME", 0x0300_2D5D, state_change_time),

@@ -11,6 +11,7 @@ mod affinity_rule;
 mod checkpoint;
 mod cluster;
 mod fault_domain;
+mod forward;
 mod group;
 mod group_set;
 mod library;
@@ -23,6 +24,7 @@ mod reasons;
 mod resource;
 mod resource_type;
 mod volume;
+mod witness;
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};

@@ -1,22 +1,24 @@
-//! Reasons why control codes are unsupported (ERROR_INVALID_FUNCTION), as printed in `docs/control-codes.md`.
+//! Why control codes return ERROR_INVALID_FUNCTION, as printed in `docs/control-codes.md`. Most name a feature of
+//! Windows that has no counterpart here.
 
-pub const UNDOCUMENTED: &str = "WSFC does not document its buffers";
-pub const INTERNAL: &str = "only the service sends it, to the implementation of a resource";
-pub const RESERVED: &str = "reserved in WSFC, which does not support it either";
-pub const UNSUPPORTED_IN_WSFC: &str = "WSFC also returns ERROR_INVALID_FUNCTION";
-pub const NO_DRIVE_LETTERS: &str = "disks have no letters and numbers as in WSFC: `quorate disk list` shows them";
-pub const VOLUMES_BY_COMMAND: &str =
-    "a shared volume has no partitions and fault states as in WSFC: `quorate volume list` shows it";
-pub const VOLUMES_ARE_REDIRECTED: &str = "all writes to a shared volume go through the node that serves it";
-pub const VOLUME_KEEPS_ITS_NAME: &str = "a shared volume cannot be renamed";
-pub const NO_DIRECTORY_SERVICE: &str = "there is no directory of computer accounts";
-pub const DOMAIN_OF_SERVER: &str = "the domain is the zone of the name server";
-pub const LEASE_IS_RETAINED: &str = "a resource keeps its DHCP lease until it expires, so that it keeps its address";
-pub const CLOUD_IN_PROPERTIES: &str =
-    "the key or token of a Cloud Witness is a private property, which validation checks";
-pub const CHECKED_WHEN_ONLINE: &str = "SharePath is checked when the resource comes online";
-pub const NO_LOCAL_REGISTRY: &str = "a node has no local registry whose keys could be checkpointed";
-pub const REPLACED_AS_FILE: &str =
-    "a resource library is upgraded by replacing its file, and built-in types with the program";
-pub const LAYOUT_UNKNOWN: &str = "its output format is not published";
-pub const NO_PER_NODE_QUERY: &str = "the cluster does not query individual nodes for this yet";
+pub const SENT_TO_LIBRARIES: &str = "the cluster [sends it to resource libraries](resource-libraries.md#notifications)";
+
+pub const UNSUPPORTED_IN_WSFC: &str = "reserved or withdrawn: WSFC does not support it either";
+pub const ACTIVE_DIRECTORY: &str = "Active Directory: computer accounts, their passwords and tokens";
+pub const LOCAL_ACCOUNTS: &str = "the local Windows accounts that a cluster replicates";
+pub const DRIVE_LETTERS: &str = "drive letters";
+pub const VOLUME_GUIDS: &str = "volume GUID paths";
+pub const CLUSDISK: &str = "the ClusDisk driver and its list of disks";
+pub const DIRECT_IO: &str = "direct I/O of CSVFS: all I/O goes through the node that serves a volume";
+pub const STORAGE_SPACES: &str = "Storage Spaces and Storage Spaces Direct";
+pub const STORAGE_REPLICA: &str = "Storage Replica and its log disks";
+pub const CLUSTER_SETS: &str = "cluster sets and their infrastructure file servers";
+pub const CRYPTO_API: &str = "key containers of the CryptoAPI";
+pub const LOCKED_DLLS: &str =
+    "replacing a DLL that Windows has locked: the file of a library can be replaced at any time";
+pub const QUORUM_DLLS: &str = "quorum resources as DLLs: the service itself talks to the witness";
+pub const UPDATE_PROTOCOL: &str = "diagnostics and locks of WSFC's own protocols between nodes (GUM, GEM, NetFT)";
+pub const RESOURCE_MONITOR: &str = "unpublished calls between WSFC's resource monitor and Microsoft's own DLLs";
+pub const EVENT_TRACING: &str = "Event Tracing for Windows";
+pub const WINDOWS_EDITIONS: &str = "editions and build numbers of Windows";
+pub const LOAD_BALANCING: &str = "load balancing by the performance counters of a resource's processes";

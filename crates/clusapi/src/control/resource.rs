@@ -1,15 +1,17 @@
 //! Control codes of resources.
 
 use super::call::{Call, Output};
-use super::code::{Code, code, unsupported};
+use super::code::{Code, code, notification, unsupported};
+use super::forward::on_node;
 use super::resource_type::{NETWORK_NAME, class_of, no_checkpoints, required_by};
-use super::{checkpoint, fault_domain, object_info, properties, reasons, volume};
+use super::{checkpoint, fault_domain, object_info, properties, reasons, volume, witness};
 use crate::boundary::{Fail, Win32Result};
 use crate::properties::encoding;
 use crate::sys::RESOURCE_FAILURE_INFO_VERSION_1;
-use client::{ControlResourceRequest, PropertyScope, PropertyView, ResourceTypeView, ResourceView};
+use client::{PropertyScope, PropertyView, ResourceTypeView, ResourceView};
 use model::dependency::Expression;
 use model::{SET_BACKUP_MODE, Win32Code, fold};
+use resource_schema::control_codes as known;
 use resource_schema::{CAN_BE_QUORUM, NetworkNames, REGISTER_DNS_RECORDS, RENEW_LEASE};
 use std::collections::BTreeSet;
 
@@ -36,100 +38,100 @@ pub const CODES: &[Code] = &[
     code("RESOURCE_GET_PRIVATE_PROPERTY_FMTS", 0x0100_008D, properties::private_formats),
     code("RESOURCE_GET_REGISTRY_CHECKPOINTS", 0x0100_00A9, checkpoint::list),
     code("RESOURCE_GET_CRYPTO_CHECKPOINTS", 0x0100_00B5, no_checkpoints),
-    unsupported("RESOURCE_GET_LOADBAL_PROCESS_LIST", 0x0100_00C9, reasons::NO_PER_NODE_QUERY),
+    unsupported("RESOURCE_GET_LOADBAL_PROCESS_LIST", 0x0100_00C9, reasons::LOAD_BALANCING),
     code("RESOURCE_GET_NETWORK_NAME", 0x0100_0169, network_name),
-    unsupported("RESOURCE_NETNAME_GET_VIRTUAL_SERVER_TOKEN", 0x0100_016D, reasons::NO_DIRECTORY_SERVICE),
-    unsupported("RESOURCE_RLUA_GET_VIRTUAL_SERVER_TOKEN", 0x0100_016D, reasons::UNDOCUMENTED),
-    code("RESOURCE_NETNAME_REGISTER_DNS_RECORDS", REGISTER_DNS_RECORDS, register_dns_records),
+    unsupported("RESOURCE_NETNAME_GET_VIRTUAL_SERVER_TOKEN", 0x0100_016D, reasons::ACTIVE_DIRECTORY),
+    unsupported("RESOURCE_RLUA_GET_VIRTUAL_SERVER_TOKEN", 0x0100_016D, reasons::LOCAL_ACCOUNTS),
+    code("RESOURCE_NETNAME_REGISTER_DNS_RECORDS", REGISTER_DNS_RECORDS, on_node),
     code("RESOURCE_GET_DNS_NAME", 0x0100_0175, dns_name),
-    unsupported("RESOURCE_NETNAME_SET_PWD_INFO", 0x0100_017A, reasons::NO_DIRECTORY_SERVICE),
-    unsupported("RESOURCE_RLUA_SET_PWD_INFO", 0x0100_017A, reasons::UNDOCUMENTED),
-    unsupported("RESOURCE_NETNAME_DELETE_CO", 0x0100_017E, reasons::NO_DIRECTORY_SERVICE),
-    unsupported("RESOURCE_NETNAME_VALIDATE_VCO", 0x0100_0181, reasons::NO_DIRECTORY_SERVICE),
-    unsupported("RESOURCE_NETNAME_RESET_VCO", 0x0100_0185, reasons::NO_DIRECTORY_SERVICE),
-    unsupported("RESOURCE_NETNAME_REPAIR_VCO", 0x0100_018D, reasons::NO_DIRECTORY_SERVICE),
-    unsupported("RESOURCE_STORAGE_GET_DISK_INFO", 0x0100_0191, reasons::NO_DRIVE_LETTERS),
-    unsupported("RESOURCE_STORAGE_IS_PATH_VALID", 0x0100_0199, reasons::NO_DRIVE_LETTERS),
-    unsupported("RESOURCE_STORAGE_GET_DISK_NUMBER_INFO", 0x0100_01A1, reasons::NO_DRIVE_LETTERS),
-    unsupported("RESOURCE_QUERY_DELETE", 0x0100_01B9, reasons::RESERVED),
+    unsupported("RESOURCE_NETNAME_SET_PWD_INFO", 0x0100_017A, reasons::ACTIVE_DIRECTORY),
+    unsupported("RESOURCE_RLUA_SET_PWD_INFO", 0x0100_017A, reasons::LOCAL_ACCOUNTS),
+    unsupported("RESOURCE_NETNAME_DELETE_CO", 0x0100_017E, reasons::ACTIVE_DIRECTORY),
+    unsupported("RESOURCE_NETNAME_VALIDATE_VCO", 0x0100_0181, reasons::ACTIVE_DIRECTORY),
+    unsupported("RESOURCE_NETNAME_RESET_VCO", 0x0100_0185, reasons::ACTIVE_DIRECTORY),
+    unsupported("RESOURCE_NETNAME_REPAIR_VCO", 0x0100_018D, reasons::ACTIVE_DIRECTORY),
+    code("RESOURCE_STORAGE_GET_DISK_INFO", known::GET_DISK_INFO, on_node),
+    code("RESOURCE_STORAGE_IS_PATH_VALID", known::IS_PATH_VALID, on_node),
+    code("RESOURCE_STORAGE_GET_DISK_NUMBER_INFO", known::GET_DISK_NUMBER_INFO, on_node),
+    unsupported("RESOURCE_QUERY_DELETE", 0x0100_01B9, reasons::UNSUPPORTED_IN_WSFC),
     code("RESOURCE_QUERY_MAINTENANCE_MODE", 0x0100_01E1, maintenance_mode),
-    unsupported("RESOURCE_STORAGE_GET_DISK_INFO_EX", 0x0100_01F1, reasons::NO_DRIVE_LETTERS),
-    unsupported("RESOURCE_STORAGE_GET_DISK_INFO_EX2", 0x0100_01F9, reasons::NO_DRIVE_LETTERS),
-    unsupported("RESOURCE_STORAGE_GET_DISKID", 0x0100_0205, reasons::NO_DRIVE_LETTERS),
-    unsupported("RESOURCE_STORAGE_GET_MOUNTPOINTS", 0x0100_0211, reasons::NO_DRIVE_LETTERS),
-    unsupported("RESOURCE_STORAGE_GET_DIRTY", 0x0100_0219, reasons::NO_DRIVE_LETTERS),
-    unsupported("RESOURCE_STORAGE_GET_SHARED_VOLUME_INFO", 0x0100_0225, reasons::VOLUMES_BY_COMMAND),
-    unsupported("RESOURCE_TYPE_STORAGE_IS_CSV_FILE", 0x0100_0229, reasons::VOLUMES_BY_COMMAND),
-    unsupported("RESOURCE_STORAGE_GET_SHARED_VOLUME_PARTITION_NAMES", 0x0100_029D, reasons::VOLUMES_BY_COMMAND),
+    code("RESOURCE_STORAGE_GET_DISK_INFO_EX", known::GET_DISK_INFO_EX, on_node),
+    code("RESOURCE_STORAGE_GET_DISK_INFO_EX2", known::GET_DISK_INFO_EX2, on_node),
+    code("RESOURCE_STORAGE_GET_DISKID", known::GET_DISKID, on_node),
+    code("RESOURCE_STORAGE_GET_MOUNTPOINTS", known::GET_MOUNTPOINTS, on_node),
+    code("RESOURCE_STORAGE_GET_DIRTY", known::GET_DIRTY, on_node),
+    code("RESOURCE_STORAGE_GET_SHARED_VOLUME_INFO", 0x0100_0225, volume::info),
+    code("RESOURCE_TYPE_STORAGE_IS_CSV_FILE", 0x0100_0229, volume::contains_file),
+    code("RESOURCE_STORAGE_GET_SHARED_VOLUME_PARTITION_NAMES", 0x0100_029D, volume::names),
     code("RESOURCE_STORAGE_IS_SHARED_VOLUME", 0x0100_02A5, volume::is_shared),
     code("RESOURCE_IS_QUORUM_BLOCKED", 0x0100_02B1, is_quorum_blocked),
-    unsupported("RESOURCE_POOL_GET_DRIVE_INFO", 0x0100_02B5, reasons::NO_DRIVE_LETTERS),
-    unsupported("RESOURCE_NETNAME_SET_PWD_INFOEX", 0x0100_031A, reasons::NO_DIRECTORY_SERVICE),
-    unsupported("RESOURCE_RLUA_SET_PWD_INFOEX", 0x0100_031A, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_POOL_GET_DRIVE_INFO", 0x0100_02B5, reasons::STORAGE_SPACES),
+    unsupported("RESOURCE_NETNAME_SET_PWD_INFOEX", 0x0100_031A, reasons::ACTIVE_DIRECTORY),
+    unsupported("RESOURCE_RLUA_SET_PWD_INFOEX", 0x0100_031A, reasons::LOCAL_ACCOUNTS),
     code("RESOURCE_GET_RELATED_RESOURCE_NAMES", 0x0100_1FAD, related_names),
     code("RESOURCE_GET_STATE_CHANGE_TIME", 0x0100_2D5D, state_change_time),
-    unsupported("RESOURCE_GET_INFRASTRUCTURE_SOFS_BUFFER", 0x0100_2D89, reasons::UNDOCUMENTED),
-    unsupported("RESOURCE_STORAGE_RENAME_SHARED_VOLUME", 0x0100_2DD6, reasons::VOLUME_KEEPS_ITS_NAME),
-    unsupported("RESOURCE_STORAGE_RENAME_SHARED_VOLUME_GUID", 0x0100_2DDA, reasons::VOLUME_KEEPS_ITS_NAME),
+    unsupported("RESOURCE_GET_INFRASTRUCTURE_SOFS_BUFFER", 0x0100_2D89, reasons::CLUSTER_SETS),
+    code("RESOURCE_STORAGE_RENAME_SHARED_VOLUME", 0x0100_2DD6, volume::rename),
+    unsupported("RESOURCE_STORAGE_RENAME_SHARED_VOLUME_GUID", 0x0100_2DDA, reasons::VOLUME_GUIDS),
     code("RESOURCE_GET_NODES_IN_FD", 0x0100_2DE1, fault_domain::nodes),
     code("RESOURCE_SET_COMMON_PROPERTIES", 0x0140_005E, properties::set_common),
     code("RESOURCE_SET_PRIVATE_PROPERTIES", 0x0140_0086, properties::set_private),
     code("RESOURCE_ADD_REGISTRY_CHECKPOINT", 0x0140_00A2, checkpoint::add),
     code("RESOURCE_DELETE_REGISTRY_CHECKPOINT", 0x0140_00A6, checkpoint::delete),
-    unsupported("RESOURCE_ADD_CRYPTO_CHECKPOINT", 0x0140_00AE, reasons::NO_LOCAL_REGISTRY),
-    unsupported("RESOURCE_DELETE_CRYPTO_CHECKPOINT", 0x0140_00B2, reasons::NO_LOCAL_REGISTRY),
-    unsupported("RESOURCE_UPGRADE_DLL", 0x0140_00BA, reasons::REPLACED_AS_FILE),
+    unsupported("RESOURCE_ADD_CRYPTO_CHECKPOINT", 0x0140_00AE, reasons::CRYPTO_API),
+    unsupported("RESOURCE_DELETE_CRYPTO_CHECKPOINT", 0x0140_00B2, reasons::CRYPTO_API),
+    unsupported("RESOURCE_UPGRADE_DLL", 0x0140_00BA, reasons::LOCKED_DLLS),
     code("RESOURCE_ADD_REGISTRY_CHECKPOINT_64BIT", 0x0140_00BE, checkpoint::add),
     code("RESOURCE_ADD_REGISTRY_CHECKPOINT_32BIT", 0x0140_00C2, checkpoint::add),
-    code("RESOURCE_IPADDRESS_RENEW_LEASE", RENEW_LEASE, renew_lease),
-    unsupported("RESOURCE_IPADDRESS_RELEASE_LEASE", 0x0140_01C2, reasons::LEASE_IS_RETAINED),
+    code("RESOURCE_IPADDRESS_RENEW_LEASE", RENEW_LEASE, on_node),
+    code("RESOURCE_IPADDRESS_RELEASE_LEASE", known::RELEASE_LEASE, on_node),
     code("RESOURCE_SET_MAINTENANCE_MODE", 0x0140_01E6, set_maintenance_mode),
-    unsupported("RESOURCE_STORAGE_SET_DRIVELETTER", 0x0140_01EA, reasons::NO_DRIVE_LETTERS),
-    unsupported("RESOURCE_ENABLE_SHARED_VOLUME_DIRECTIO", 0x0140_028A, reasons::VOLUMES_ARE_REDIRECTED),
-    unsupported("RESOURCE_DISABLE_SHARED_VOLUME_DIRECTIO", 0x0140_028E, reasons::VOLUMES_ARE_REDIRECTED),
+    unsupported("RESOURCE_STORAGE_SET_DRIVELETTER", 0x0140_01EA, reasons::DRIVE_LETTERS),
+    unsupported("RESOURCE_ENABLE_SHARED_VOLUME_DIRECTIO", 0x0140_028A, reasons::DIRECT_IO),
+    code("RESOURCE_DISABLE_SHARED_VOLUME_DIRECTIO", 0x0140_028E, volume::redirect),
     code("RESOURCE_SET_CSV_MAINTENANCE_MODE", 0x0140_0296, volume::set_maintenance),
-    code("RESOURCE_SET_SHARED_VOLUME_BACKUP_MODE", SET_BACKUP_MODE, set_backup_mode),
-    unsupported("RESOURCE_STORAGE_GET_SHARED_VOLUME_STATES", 0x0140_02A2, reasons::VOLUMES_BY_COMMAND),
+    code("RESOURCE_SET_SHARED_VOLUME_BACKUP_MODE", SET_BACKUP_MODE, on_node),
+    code("RESOURCE_STORAGE_GET_SHARED_VOLUME_STATES", 0x0140_02A2, volume::states),
     code("RESOURCE_RW_MODIFY_NOOP", 0x0140_02AE, object_info::no_op),
-    unsupported("RESOURCE_ADD_CRYPTO_CHECKPOINT_EX", 0x0140_02D6, reasons::UNDOCUMENTED),
-    unsupported("CLOUD_WITNESS_RESOURCE_UPDATE_TOKEN", 0x0140_20E6, reasons::CLOUD_IN_PROPERTIES),
-    unsupported("RESOURCE_PREPARE_UPGRADE", 0x0140_20EA, reasons::UNDOCUMENTED),
-    unsupported("RESOURCE_UPGRADE_COMPLETED", 0x0140_20EE, reasons::UNDOCUMENTED),
-    unsupported("CLOUD_WITNESS_RESOURCE_UPDATE_KEY", 0x0140_20F6, reasons::CLOUD_IN_PROPERTIES),
-    unsupported("RESOURCE_SET_INFRASTRUCTURE_SOFS_BUFFER", 0x0140_2D8E, reasons::UNDOCUMENTED),
-    unsupported("RESOURCE_SCALEOUT_COMMAND", 0x0140_2D96, reasons::UNDOCUMENTED),
-    unsupported("RESOURCE_SCALEOUT_CONTROL", 0x0140_2D9A, reasons::UNDOCUMENTED),
-    unsupported("RESOURCE_SCALEOUT_GET_CLUSTERS", 0x0140_2D9D, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_ADD_CRYPTO_CHECKPOINT_EX", 0x0140_02D6, reasons::CRYPTO_API),
+    code("CLOUD_WITNESS_RESOURCE_UPDATE_TOKEN", 0x0140_20E6, witness::update_token),
+    notification("RESOURCE_PREPARE_UPGRADE", known::PREPARE_UPGRADE),
+    notification("RESOURCE_UPGRADE_COMPLETED", known::UPGRADE_COMPLETED),
+    code("CLOUD_WITNESS_RESOURCE_UPDATE_KEY", 0x0140_20F6, witness::update_key),
+    unsupported("RESOURCE_SET_INFRASTRUCTURE_SOFS_BUFFER", 0x0140_2D8E, reasons::CLUSTER_SETS),
+    unsupported("RESOURCE_SCALEOUT_COMMAND", 0x0140_2D96, reasons::CLUSTER_SETS),
+    unsupported("RESOURCE_SCALEOUT_CONTROL", 0x0140_2D9A, reasons::CLUSTER_SETS),
+    unsupported("RESOURCE_SCALEOUT_GET_CLUSTERS", 0x0140_2D9D, reasons::CLUSTER_SETS),
     unsupported("RESOURCE_VM_START_MIGRATION", 0x0160_0004, reasons::UNSUPPORTED_IN_WSFC),
     unsupported("RESOURCE_VM_CANCEL_MIGRATION", 0x0160_0008, reasons::UNSUPPORTED_IN_WSFC),
-    unsupported("RESOURCE_NETNAME_CREDS_UPDATED", 0x01C0_018A, reasons::NO_DIRECTORY_SERVICE),
-    unsupported("RESOURCE_FSWITNESS_GET_EPOCH_INFO", 0x0110_005D, reasons::INTERNAL),
-    unsupported("RESOURCE_GET_OPERATION_CONTEXT", 0x0110_20E9, reasons::INTERNAL),
-    unsupported("RESOURCE_VALIDATE_CHANGE_GROUP", 0x0110_2125, reasons::INTERNAL),
-    unsupported("RESOURCE_CHECK_DRAIN_VETO", 0x0110_212D, reasons::INTERNAL),
-    unsupported("RESOURCE_NOTIFY_DRAIN_COMPLETE", 0x0110_2131, reasons::INTERNAL),
-    unsupported("RESOURCE_DELETE", 0x0150_0006, reasons::INTERNAL),
-    unsupported("RESOURCE_INSTALL_NODE", 0x0150_000A, reasons::INTERNAL),
-    unsupported("RESOURCE_EVICT_NODE", 0x0150_000E, reasons::INTERNAL),
-    unsupported("RESOURCE_ADD_DEPENDENCY", 0x0150_0012, reasons::INTERNAL),
-    unsupported("RESOURCE_REMOVE_DEPENDENCY", 0x0150_0016, reasons::INTERNAL),
-    unsupported("RESOURCE_ADD_OWNER", 0x0150_001A, reasons::INTERNAL),
-    unsupported("RESOURCE_REMOVE_OWNER", 0x0150_001E, reasons::INTERNAL),
-    unsupported("RESOURCE_SET_NAME", 0x0150_0026, reasons::INTERNAL),
-    unsupported("RESOURCE_CLUSTER_NAME_CHANGED", 0x0150_002A, reasons::INTERNAL),
-    unsupported("RESOURCE_CLUSTER_VERSION_CHANGED", 0x0150_002E, reasons::INTERNAL),
-    unsupported("RESOURCE_FORCE_QUORUM", 0x0150_0046, reasons::INTERNAL),
-    unsupported("RESOURCE_INITIALIZE", 0x0150_004A, reasons::INTERNAL),
-    unsupported("RESOURCE_STATE_CHANGE_REASON", 0x0150_004E, reasons::INTERNAL),
-    unsupported("RESOURCE_PROVIDER_STATE_CHANGE", 0x0150_0052, reasons::INTERNAL),
-    unsupported("RESOURCE_LEAVING_GROUP", 0x0150_0056, reasons::INTERNAL),
-    unsupported("RESOURCE_JOINING_GROUP", 0x0150_005A, reasons::INTERNAL),
-    unsupported("RESOURCE_FSWITNESS_SET_EPOCH_INFO", 0x0150_0062, reasons::INTERNAL),
-    unsupported("RESOURCE_FSWITNESS_RELEASE_LOCK", 0x0150_0066, reasons::INTERNAL),
-    unsupported("RESOURCE_NETNAME_CREDS_NOTIFYCAM", 0x0150_006A, reasons::INTERNAL),
-    unsupported("RESOURCE_NOTIFY_QUORUM_STATUS", 0x0150_007E, reasons::INTERNAL),
-    unsupported("RESOURCE_UNDELETE", 0x0150_0086, reasons::INTERNAL),
-    unsupported("RESOURCE_NOTIFY_OWNER_CHANGE", 0x0150_2122, reasons::INTERNAL),
+    unsupported("RESOURCE_NETNAME_CREDS_UPDATED", 0x01C0_018A, reasons::ACTIVE_DIRECTORY),
+    unsupported("RESOURCE_FSWITNESS_GET_EPOCH_INFO", 0x0110_005D, reasons::QUORUM_DLLS),
+    unsupported("RESOURCE_GET_OPERATION_CONTEXT", 0x0110_20E9, reasons::RESOURCE_MONITOR),
+    unsupported("RESOURCE_VALIDATE_CHANGE_GROUP", 0x0110_2125, reasons::RESOURCE_MONITOR),
+    notification("RESOURCE_CHECK_DRAIN_VETO", known::CHECK_DRAIN_VETO),
+    notification("RESOURCE_NOTIFY_DRAIN_COMPLETE", known::NOTIFY_DRAIN_COMPLETE),
+    notification("RESOURCE_DELETE", known::DELETE),
+    notification("RESOURCE_INSTALL_NODE", known::INSTALL_NODE),
+    notification("RESOURCE_EVICT_NODE", known::EVICT_NODE),
+    notification("RESOURCE_ADD_DEPENDENCY", known::ADD_DEPENDENCY),
+    notification("RESOURCE_REMOVE_DEPENDENCY", known::REMOVE_DEPENDENCY),
+    notification("RESOURCE_ADD_OWNER", known::ADD_OWNER),
+    notification("RESOURCE_REMOVE_OWNER", known::REMOVE_OWNER),
+    notification("RESOURCE_SET_NAME", known::SET_NAME),
+    notification("RESOURCE_CLUSTER_NAME_CHANGED", known::CLUSTER_NAME_CHANGED),
+    notification("RESOURCE_CLUSTER_VERSION_CHANGED", known::CLUSTER_VERSION_CHANGED),
+    unsupported("RESOURCE_FORCE_QUORUM", 0x0150_0046, reasons::QUORUM_DLLS),
+    notification("RESOURCE_INITIALIZE", known::INITIALIZE),
+    notification("RESOURCE_STATE_CHANGE_REASON", known::STATE_CHANGE_REASON),
+    notification("RESOURCE_PROVIDER_STATE_CHANGE", known::PROVIDER_STATE_CHANGE),
+    notification("RESOURCE_LEAVING_GROUP", known::LEAVING_GROUP),
+    notification("RESOURCE_JOINING_GROUP", known::JOINING_GROUP),
+    unsupported("RESOURCE_FSWITNESS_SET_EPOCH_INFO", 0x0150_0062, reasons::QUORUM_DLLS),
+    unsupported("RESOURCE_FSWITNESS_RELEASE_LOCK", 0x0150_0066, reasons::QUORUM_DLLS),
+    unsupported("RESOURCE_NETNAME_CREDS_NOTIFYCAM", 0x0150_006A, reasons::ACTIVE_DIRECTORY),
+    unsupported("RESOURCE_NOTIFY_QUORUM_STATUS", 0x0150_007E, reasons::QUORUM_DLLS),
+    notification("RESOURCE_UNDELETE", known::UNDELETE),
+    notification("RESOURCE_NOTIFY_OWNER_CHANGE", known::NOTIFY_OWNER_CHANGE),
 ];
 
 /// Sizes of CLUS_MAINTENANCE_MODE_INFO and CLUS_MAINTENANCE_MODE_INFOEX, in bytes.
@@ -194,29 +196,6 @@ fn dns_name(call: &Call<'_>) -> Win32Result<Output> {
     let property = |name: &str| encoding::find_string(&properties, name);
     let fqdn = NetworkNames::read(property).map(|names| names.with_default_domain(server.domain()).fqdn());
     Ok(Output::text(&fqdn.or_else(|| property("DnsName")).unwrap_or_default()))
-}
-
-fn register_dns_records(call: &Call<'_>) -> Win32Result<Output> {
-    forward_to_owner(call, REGISTER_DNS_RECORDS)
-}
-
-fn renew_lease(call: &Call<'_>) -> Win32Result<Output> {
-    forward_to_owner(call, RENEW_LEASE)
-}
-
-fn set_backup_mode(call: &Call<'_>) -> Win32Result<Output> {
-    forward_to_owner(call, SET_BACKUP_MODE)
-}
-
-/// Has the resource's type execute the code on the node where the resource is online. Types that do not know the code
-/// return ERROR_INVALID_FUNCTION.
-fn forward_to_owner(call: &Call<'_>, code: u32) -> Win32Result<Output> {
-    let (resource, input) = (call.name().to_owned(), call.input.to_vec().into());
-    let request = ControlResourceRequest { resource, code, input, ..ControlResourceRequest::default() };
-    match Win32Code(call.change(async |client| client.control_resource(request).await)?.code) {
-        Win32Code::ERROR_SUCCESS => Ok(Output::DONE),
-        code => Err(Fail(code)),
-    }
 }
 
 /// Returns the maintenance mode, in the extended form if the buffer is large enough.

@@ -103,10 +103,11 @@ exported! {
         node.change(async |client, id| { client.resume_node_with(&id, failback).await }).map(|_| Reply::Done)
     }
 
-    /// Removes the node from the cluster and from all owner lists. Its service must be stopped first.
+    /// Removes the node from the cluster and from all owner lists. A running node is drained first, if the others keep
+    /// the quorum.
     fn EvictClusterNode(hnode: HNODE) -> code u32 {
         let node = handle::get::<Node>(hnode)?;
-        node.change(async |client, id| { client.evict_node(&id).await }).map(|_| Reply::Done)
+        node.change(async |client, id| client.drain_and_evict_node(&id, DRAIN_TIMEOUT).await)
     }
 
     /// Like [`EvictClusterNode`], then waits up to `dwtimeout` milliseconds (ten minutes at most) for the machine to
@@ -119,7 +120,7 @@ exported! {
     ) -> code u32 {
         let node = handle::get::<Node>(hnode)?;
         let address = node.query(async |client, id| client.node(&id).await)?.address;
-        node.change(async |client, id| client.evict_node(&id).await)?;
+        node.change(async |client, id| client.drain_and_evict_node(&id, DRAIN_TIMEOUT).await)?;
         let timeout = Duration::from_millis(dwtimeout.into()).min(CLEANUP_TIMEOUT_MAX);
         let cleaned = runtime::block_on(JoiningMachine::wait_until_clean(&address, timeout));
         marshal::put(phrcleanupstatus, cleaned.as_ref().map_or_else(|refusal| hresult(refusal.code), |()| 0));
@@ -127,6 +128,8 @@ exported! {
     }
 }
 
+/// Time that the groups of a running node have to leave it before its eviction is given up.
+pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// Upper limit on the time that an eviction waits for cleanup.
 const CLEANUP_TIMEOUT_MAX: Duration = Duration::from_secs(600);
 

@@ -1,6 +1,7 @@
 //! Converts between the client's property types and WSFC property lists.
 
 use crate::boundary::{Fail, Win32Result};
+use crate::cluster::version::translate_property;
 use crate::ffi::marshal;
 use client::{ObjectKind, PropertyChange, PropertyScope, PropertyView};
 use model::property::{self, Syntax};
@@ -44,7 +45,7 @@ pub fn encode_selected(
             // The value's type is newer than this library.
             continue;
         };
-        let syntax = table_syntax(kind, scope, &view.name).unwrap_or_else(|| value_syntax(&value));
+        let syntax = table_syntax(kind, scope, &view.name);
         let mut property = with_value(&view.name, value, syntax);
         if selection == Selection::Formats {
             let format = property.values[0].format_number();
@@ -77,6 +78,11 @@ pub fn find_string(views: &[PropertyView], name: &str) -> Option<String> {
     }
 }
 
+pub fn find_number(views: &[PropertyView], name: &str) -> Option<u32> {
+    let view = views.iter().find(|view| view.name.eq_ignore_ascii_case(name))?;
+    if let Ok(Value::Dword(number)) = value_from_wire(view.value.clone()?) { Some(number) } else { None }
+}
+
 /// Returns the syntax from the property table, which may be more specific than the value's own type.
 fn table_syntax(kind: ObjectKind, scope: PropertyScope, name: &str) -> Option<Syntax> {
     match (scope, table_kind(kind)) {
@@ -87,8 +93,12 @@ fn table_syntax(kind: ObjectKind, scope: PropertyScope, name: &str) -> Option<Sy
     }
 }
 
-fn with_value(name: &str, value: Value, syntax: Syntax) -> ListedProperty {
-    output_property(name, PropertyValue::from_value(&value, syntax))
+/// Builds a property. `syntax` is that of its row in the property table, if it has one.
+fn with_value(name: &str, value: Value, syntax: Option<Syntax>) -> ListedProperty {
+    match syntax {
+        Some(syntax) => output_property(name, PropertyValue::from_value(&translate_property(name, value), syntax)),
+        None => stored_property(name, &value),
+    }
 }
 
 /// Builds a property as it is returned to callers: an EXPAND_SZ is followed by an EXPANDED_SZ.
@@ -137,8 +147,7 @@ impl ListEncoder<'_> {
         let property = |((name, syntax), value): (&(&str, Option<Syntax>), log::Value)| {
             // Skip a value whose type is newer than this library.
             let value = value_from_wire(value).ok()?;
-            let syntax = syntax.unwrap_or_else(|| value_syntax(&value));
-            Some(with_value(name, value, syntax))
+            Some(with_value(name, value, *syntax))
         };
         encode_property_list(&self.names.iter().zip(values).filter_map(property).collect::<Vec<_>>()).to_vec()
     }

@@ -276,8 +276,7 @@ struct AddressSettings {
 impl AddressSettings {
     fn read(resource: &Resource, properties: &[PropertyView]) -> Win32Result<AddressSettings> {
         let property = |name: &str| encoding::find_string(properties, name).unwrap_or_default();
-        let is_on = |view: &PropertyView| view.value == Some(proto::command::value_to_wire(&model::Value::Dword(1)));
-        let is_leased = properties.iter().any(|view| view.name == "EnableDhcp" && is_on(view));
+        let is_leased = encoding::find_number(properties, "EnableDhcp") == Some(1);
         let mut settings = AddressSettings {
             address: property(if is_leased { "DhcpAddress" } else { "Address" }),
             mask: property(if is_leased { "DhcpSubnetMask" } else { "SubnetMask" }),

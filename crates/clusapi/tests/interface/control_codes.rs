@@ -53,13 +53,12 @@ fn codes_carry_their_object_type() {
 }
 
 #[test]
-fn each_code_has_at_most_one_handler() {
-    for codes in CODES {
-        for code in codes.codes {
-            let same = codes.codes.iter().filter(|other| other.value == code.value);
-            let supported = same.filter(|other| matches!(other.support, Support::Handler(_))).count();
-            assert!(supported <= 1, "{}", code.name);
-        }
+fn names_for_one_code_agree() {
+    let handler =
+        |code: &Code| if let Support::Handler(handler) = code.support { Some(handler as usize) } else { None };
+    for (object_type, code) in rows() {
+        let mut same = rows().filter(|(other_type, other)| (*other_type, other.value) == (object_type, code.value));
+        assert!(same.all(|(_, other)| handler(other) == handler(code)), "{}", code.name);
     }
 }
 
@@ -85,13 +84,22 @@ fn control_codes_page_is_up_to_date() {
 fn page() -> String {
     let is_supported = |code: &Code| matches!(code.support, Support::Handler(_));
     let supported = rows().filter(|(_, code)| is_supported(code)).count();
+    let sent = rows().filter(|(_, code)| code.is_notification()).count();
     let mut page = format!(
         "# Control codes of the C interface\n\n\
-         Made from the tables in `crates/clusapi/src/control/`, which have every code of WSFC; {supported} of {} are supported. A code that is not\n\
-         supported, is unknown or belongs to another kind of object returns ERROR_INVALID_FUNCTION (1). A code with the access *all*\n\
-         returns ERROR_ACCESS_DENIED (5) when the handle is for reading only.\n",
+         Made from the tables in `crates/clusapi/src/control/`, which have every code of WSFC; {supported} of {} are answered, and the cluster\n\
+         sends {sent} to resource libraries. A code that is not answered, is unknown or belongs to another kind of object returns\n\
+         ERROR_INVALID_FUNCTION (1). A code with the access *all* returns ERROR_ACCESS_DENIED (5) when the handle is for reading only.\n\n\
+         The other codes belong to parts of Windows that have no counterpart here:\n\n| part | codes |\n| --- | --- |\n",
         rows().count()
     );
+    let mut missing = BTreeMap::<&str, usize>::new();
+    for (_, code) in rows().filter(|(_, code)| !code.is_notification()) {
+        if let Support::Unsupported(reason) = code.support {
+            *missing.entry(reason).or_default() += 1;
+        }
+    }
+    page.extend(missing.iter().map(|(reason, count)| format!("| {reason} | {count} |\n")));
     for codes in CODES {
         writeln!(
             page,
@@ -103,6 +111,7 @@ fn page() -> String {
             let access = if code.needs_full_access() { "all" } else { "read" };
             let support = match code.support {
                 Support::Handler(_) => "supported".to_owned(),
+                Support::Unsupported(reason) if code.is_notification() => reason.to_owned(),
                 Support::Unsupported(reason) => format!("not supported: {reason}"),
             };
             writeln!(page, "| {} | 0x{:08X} | {access} | {support} |", code.name, code.value)

@@ -46,12 +46,10 @@ pub struct BuiltInType {
     pub subclass: u32,
     /// CLUS_CHAR_* bits.
     pub characteristics: u32,
-    /// The class of provider that the type requires; see [`BuiltInType::needed_provider`].
+    /// The class of provider that the type needs to be of use. It is reported to programs, and not enforced.
     pub required_class: Option<ResourceClass>,
     pub looks_alive_poll_interval_ms: u32,
     pub is_alive_poll_interval_ms: u32,
-    /// The resource also comes online without its required provider, and then only holds its name.
-    pub name_only: bool,
     /// Private properties that can be changed while the resource is online.
     pub reconfigurable: &'static [&'static str],
     /// Control codes that an online resource executes.
@@ -83,7 +81,6 @@ impl BuiltInType {
             required_class: None,
             looks_alive_poll_interval_ms: 5000,
             is_alive_poll_interval_ms: 60_000,
-            name_only: false,
             reconfigurable: &[],
             controls: &[],
             leftover,
@@ -100,12 +97,6 @@ impl BuiltInType {
     /// Returns all private properties that have an effect, including the optional ones.
     pub fn properties(&self) -> impl Iterator<Item = &'static Property> + use<> {
         self.private.iter().chain(self.optional)
-    }
-
-    /// Returns the class of provider that a resource must have before it comes online. A type that only holds its name
-    /// needs none: `Cluster Name` is created with the cluster, before the cluster has an address.
-    pub fn needed_provider(&self) -> Option<ResourceClass> {
-        if self.name_only { None } else { self.required_class }
     }
 }
 

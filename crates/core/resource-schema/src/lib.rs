@@ -6,6 +6,7 @@
 //! Start reading at [`BuiltInType`], then `types/generic_application.rs`.
 
 mod built_in;
+pub mod control_codes;
 pub mod health_properties;
 mod leftover;
 pub mod mount_properties;

@@ -16,14 +16,26 @@ pub struct FileSystem {
 
 /// Returns the file systems on the disk, or none if `blkid` is missing or may not read it.
 pub(crate) fn probe(disk: &Disk) -> Vec<FileSystem> {
+    parse(&export(disk), disk)
+}
+
+/// Returns the output of `blkid -o export` for the disk and its partitions.
+pub(crate) fn export(disk: &Disk) -> String {
     let mut command = Command::new("blkid");
     command.args(["-p", "-o", "export"]).args(disk.devices().map(|device| format!("/dev/{device}")));
     let output = command.stdin(Stdio::null()).stderr(Stdio::null()).output();
-    output.map(|output| parse(&String::from_utf8_lossy(&output.stdout), disk)).unwrap_or_default()
+    output.map(|output| String::from_utf8_lossy(&output.stdout).into_owned()).unwrap_or_default()
+}
+
+/// Returns one value of one device from that output; empty if there is none.
+pub(crate) fn value(text: &str, device: &str, name: &str) -> String {
+    let lines = text.lines().skip_while(|line| line.strip_prefix("DEVNAME=/dev/") != Some(device)).skip(1);
+    let mut pairs = lines.filter_map(|line| line.split_once('=')).take_while(|(key, _)| *key != "DEVNAME");
+    pairs.find(|(key, _)| *key == name).map_or_else(String::new, |(_, value)| value.replace('\\', ""))
 }
 
 /// Parses `blkid -o export`: one paragraph of `NAME=value` lines per device.
-fn parse(text: &str, disk: &Disk) -> Vec<FileSystem> {
+pub(crate) fn parse(text: &str, disk: &Disk) -> Vec<FileSystem> {
     let mut found: Vec<FileSystem> = Vec::new();
     for line in text.lines() {
         let Some((name, value)) = line.split_once('=') else { continue };
@@ -59,6 +71,10 @@ mod tests {
         let text = "DEVNAME=/dev/sdb\nPTUUID=6a\nPTTYPE=gpt\n\nDEVNAME=/dev/sdb2\nLABEL=my\\ data\nUUID=77-1\nTYPE=xfs\nPART_ENTRY_NUMBER=2\n";
         let expected = FileSystem { partition: 2, kind: "xfs".into(), label: "my data".into(), uuid: "77-1".into() };
         assert_eq!(parse(text, &disk), [expected]);
+        assert_eq!(
+            [value(text, "sdb", "PTUUID"), value(text, "sdb", "TYPE"), value(text, "sdb2", "LABEL")],
+            ["6a", "", "my data"]
+        );
         assert_eq!(parse("", &disk), []);
         let whole = parse("DEVNAME=/dev/sdb\nTYPE=ext4\n", &disk);
         assert_eq!((whole[0].partition, whole[0].kind.as_str()), (0, "ext4"));

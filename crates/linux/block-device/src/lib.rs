@@ -17,6 +17,7 @@ mod device;
 mod eligibility;
 mod ioctl;
 mod key;
+mod layout;
 mod mount_users;
 mod mounts;
 pub mod operation;
@@ -30,6 +31,7 @@ pub mod witness_blocks;
 
 pub use blkid::FileSystem;
 pub use key::Key;
+pub use layout::{Layout, Volume};
 pub use mount_users::of as users_of;
 pub use mounts::Mount;
 pub use operation::{DiskExit, DiskOperation, ReleaseMode};

@@ -5,7 +5,7 @@ use crate::eligibility::obstacle;
 use crate::reservation::{DeviceError, Reservations};
 use crate::scsi_block::BlockDevice;
 use crate::witness_blocks::{LABEL_PREFIX, witness_obstacle};
-use crate::{Disk, FileSystem, Key, Machine, blkid};
+use crate::{Disk, FileSystem, Key, Layout, Machine, blkid, layout};
 use serde::{Deserialize, Serialize};
 use std::sync::mpsc::channel;
 use std::thread;
@@ -24,6 +24,8 @@ pub struct ScannedDisk {
     pub holder: Option<Key>,
     /// The reason why the cluster cannot use the disk, as seen from this machine.
     pub obstacle: Option<String>,
+    /// `None` if the disk does not answer.
+    pub layout: Option<Layout>,
 }
 
 impl ScannedDisk {
@@ -66,8 +68,9 @@ fn scan_disk(machine: &Machine, disk: Disk) -> ScannedDisk {
         Err(DeviceError::Io(error)) => (None, None, Some(format!("it cannot be read: {error}"))),
     };
     let obstacle = obstacle.or_else(|| detect_witness(machine, &disk));
-    let file_systems = blkid::probe(&disk);
-    ScannedDisk { disk, file_systems, takes_reservations, holder, obstacle }
+    let export = blkid::export(&disk);
+    let (file_systems, layout) = (blkid::parse(&export, &disk), Some(layout::read(machine, &disk, &export)));
+    ScannedDisk { disk, file_systems, takes_reservations, holder, obstacle, layout }
 }
 
 fn detect_witness(machine: &Machine, disk: &Disk) -> Option<String> {

@@ -7,7 +7,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Unit of the sysfs attribute `size`, regardless of the disk's own sector size.
-const SECTOR_BYTES: u64 = 512;
+pub(crate) const SECTOR_BYTES: u64 = 512;
 /// SCSI device types that are disks: direct access and zoned.
 const DISK_TYPES: [&str; 2] = ["0", "20"];
 /// Device states in which a path can no longer do I/O.
@@ -123,6 +123,16 @@ impl Machine {
         reported.unwrap_or(SECTOR_BYTES as usize)
     }
 
+    pub(crate) fn scsi_address(&self, disk: &Disk) -> Option<[u8; 4]> {
+        let name = names_in(&self.sysfs_path(&disk.name).join("device/scsi_device")).pop()?;
+        name.split(':').map(|number| number.parse().ok()).collect::<Option<Vec<u8>>>()?.try_into().ok()
+    }
+
+    pub(crate) fn has_file_system_errors(&self, device: &str) -> bool {
+        let count = fs::read_to_string(self.root.join("sys/fs/ext4").join(device).join("errors_count"));
+        count.is_ok_and(|count| count.trim() != "0")
+    }
+
     pub fn mounts(&self) -> Vec<Mount> {
         mounts::parse(&fs::read_to_string(self.root.join("proc/self/mountinfo")).unwrap_or_default())
     }
@@ -212,7 +222,7 @@ impl Machine {
     }
 
     /// Reads a sysfs attribute. Returns `None` if it is missing or empty.
-    fn attribute(&self, name: &str, file: &str) -> Option<String> {
+    pub(crate) fn attribute(&self, name: &str, file: &str) -> Option<String> {
         let text = fs::read(self.sysfs_path(name).join(file)).ok()?;
         let text = String::from_utf8_lossy(&text).trim_matches(['\0', ' ', '\n']).to_owned();
         (!text.is_empty()).then_some(text)

@@ -87,6 +87,8 @@ pub(crate) fn call_resource(library: &Library, resource: &Resource, call: u64, c
     // SAFETY: the resource is open, and the buffers live until the call completes.
     let result = unsafe {
         match library.functions.resource_control {
+            // `Open` has failed.
+            _ if id.is_null() => NOT_HANDLED,
             None => NOT_HANDLED,
             Some(Either::First(function)) => function(id, code, input.0, input.1, output.0, output.1, size),
             Some(Either::Later(function)) => {

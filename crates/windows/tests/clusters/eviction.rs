@@ -79,14 +79,6 @@ fn eviction_reports_the_cleanup_result() {
         let code = EvictClusterNodeEx2(node, 0, &mut status, w!("it never answered"));
         assert_eq!(code, ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP.0);
 
-        // An active node cannot be evicted.
-        let n2 = OpenClusterNode(cluster, w!("n2"));
-        for code in [
-            EvictClusterNodeEx(n2, 0, std::ptr::null_mut()),
-            EvictClusterNodeEx2(n2, 0, std::ptr::null_mut(), PCWSTR::null()),
-        ] {
-            assert_eq!(code, ERROR_CANT_EVICT_ACTIVE_NODE.0);
-        }
         let reader = OpenClusterNodeEx(cluster, w!("n2"), GENERIC_READ.0, None);
         assert_eq!(EvictClusterNodeEx(reader, 0, &mut status), ERROR_ACCESS_DENIED.0);
         assert_eq!(EvictClusterNodeEx(HNODE(0), 0, &mut status), ERROR_INVALID_HANDLE.0);
@@ -138,4 +130,33 @@ fn single_node_cannot_be_drained_or_evicted() {
         assert_eq!(SetClusterGroupName(core, w!("Core")), 0);
         assert_eq!(GetClusterNodeState(node), ClusterNodeUp);
     }
+}
+
+#[test]
+fn running_nodes_are_drained_and_evicted_down_to_one() {
+    let services = start_cluster("clusapi-evict-running", 3);
+    let quorate = |arguments: &[&str]| services.text(3, arguments);
+    quorate(&["group", "create", "Web"]);
+    quorate(&["resource", "create", "app", "--group", "Web", "--type", "Generic Application", "CommandLine=sleep 999"]);
+    quorate(&["group", "online", "Web", "--node", "n2"]);
+    assert_eq!(services.refused(3, &["node", "evict", "n2"])["code"], ERROR_CANT_EVICT_ACTIVE_NODE.0);
+    // SAFETY: as above.
+    unsafe {
+        let cluster = OpenCluster(&HSTRING::from(services.socket(1).to_str().expect("text")));
+        let [n1, n2, n3] = [w!("n1"), w!("n2"), w!("n3")].map(|name| OpenClusterNode(cluster, name));
+        let app = OpenClusterResource(cluster, w!("app"));
+        assert_eq!([n1, n3].map(|node| RemoveClusterResourceNode(app, node)), [0; 2]);
+        let pinned = [
+            EvictClusterNode(n2),
+            EvictClusterNodeEx(n2, 0, std::ptr::null_mut()),
+            EvictClusterNodeEx2(n2, 0, std::ptr::null_mut(), PCWSTR::null()),
+        ];
+        assert_eq!((pinned, GetClusterNodeState(n2)), ([ERROR_CANT_EVICT_ACTIVE_NODE.0; 3], ClusterNodeUp));
+        assert_eq!([n1, n3].map(|node| AddClusterResourceNode(app, node)), [0; 2]);
+        // The second one is the node that the program is connected to.
+        assert_eq!([n2, n1].map(|node| EvictClusterNode(node)), [0; 2]);
+    }
+    assert_eq!(services.json(3, &["node", "list"]).as_array().map(Vec::len), Some(1));
+    wait_until("the group runs", || (services.json(3, &["group", "show", "Web"])["state"] == "Online").then_some(()));
+    quorate(&["group", "offline", "Web"]);
 }

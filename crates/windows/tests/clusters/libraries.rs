@@ -26,7 +26,7 @@ fn compile_template(source: &str, compiler: &str, standard: &str) -> PathBuf {
     compile_library(&template(source), compiler, &[standard])
 }
 
-fn compile_library(source: &Path, compiler: &str, options: &[&str]) -> PathBuf {
+pub fn compile_library(source: &Path, compiler: &str, options: &[&str]) -> PathBuf {
     let dir = windows_library_dir(&format!("library-{}", source.file_name().expect("a file").display()));
     let clusapi = Path::new(env!("CARGO_MANIFEST_DIR")).join("../clusapi");
     let library = dir.join("library.so");

@@ -10,5 +10,6 @@ mod access;
 mod eviction;
 mod failures;
 mod libraries;
+mod library_notifications;
 mod memory;
 mod source_compatibility;

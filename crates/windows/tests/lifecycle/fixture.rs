@@ -183,7 +183,7 @@ pub fn create(name: &str, machines: &[String], addresses: &[(&str, u32)], progre
     let mut entries: Vec<CLUSTER_IP_ENTRY> = ips.iter().zip(addresses).map(entry).collect();
     let name = HSTRING::from(name);
     let config = CREATE_CLUSTER_CONFIG {
-        dwVersion: CREATE_CLUSTER_VERSION,
+        dwVersion: CLUSAPI_VERSION,
         lpszClusterName: PCWSTR(name.as_ptr()),
         cNodes: names.len() as u32,
         ppszNodeNames: names.as_ptr(),

@@ -131,6 +131,12 @@ impl State {
         start.is_library_type().then_some((owner, start))
     }
 
+    /// Returns [`State::library_spec_of_type`] for every type that a library implements.
+    pub fn library_types(&self) -> impl Iterator<Item = Start> {
+        let others = self.config.types.values().filter(|it| resource_schema::implementation(&it.name).is_none());
+        others.filter_map(|it| self.library_spec_of_type(&it.name))
+    }
+
     /// Like [`State::library_spec`], for calls about a resource type.
     pub fn library_spec_of_type(&self, type_name: &str) -> Option<Start> {
         let config = self.resolve_type(type_name).ok()?;

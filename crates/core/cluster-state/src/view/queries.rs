@@ -55,6 +55,15 @@ impl State {
         self.clone().apply(self.index + 1, &self.hypothetical_entry(self.time, command.clone().into())).reply
     }
 
+    /// Returns the resources that the command would delete, at once or when they have stopped.
+    pub fn resources_deleted_by(&self, command: &Command) -> Vec<ResourceId> {
+        let mut after = self.clone();
+        after.apply(self.index + 1, &self.hypothetical_entry(self.time, command.clone().into()));
+        let stays =
+            |state: &State, id| state.config.resources.get(id).is_some_and(|it| !state.config.group(it.group).deleting);
+        self.config.resources.keys().filter(|id| stays(self, *id) && !stays(&after, *id)).copied().collect()
+    }
+
     /// Returns how often the resource may still be restarted in place (policies 5.2).
     pub fn restarts_left(&self, resource: ResourceId) -> AttemptsLeft {
         let (Some(config), Some(runtime)) = (self.config.resources.get(&resource), self.resource_runtime(resource))

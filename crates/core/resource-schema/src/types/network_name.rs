@@ -31,7 +31,6 @@ pub const TYPE: BuiltInType = BuiltInType {
         text("VcoContainer", "directory container of the computer object").read_only(),
     ],
     required_class: Some(ResourceClass::Network),
-    name_only: true,
     reconfigurable: &[ALIASES, TTL, REVERSE, ALL_ADDRESSES],
     controls: &[REGISTER_DNS_RECORDS],
     ..BuiltInType::new(NETWORK_NAME, "network-name", LeftoverRule::Always(Leftover::Nothing))

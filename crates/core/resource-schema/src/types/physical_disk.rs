@@ -54,6 +54,9 @@ pub const WITNESS_DISK: &str = "WitnessDisk";
 /// may have owned the disk and may still write to it.
 pub const NODE_IS_SILENT: &str = "NodeIsSilent";
 
+/// Part of the status text of a shared volume while it is in backup mode.
+pub const BACKUP_STATUS: &str = "writes are frozen";
+
 /// Control code that checks the disk now, and fails the resource if the check fails. It is in the range that WSFC
 /// leaves to applications.
 pub const CHECK_DISK: u32 = 0x0120_0001;

@@ -5,6 +5,7 @@ use crate::runtime::display::node_name;
 use block_device::witness_blocks::witness_obstacle;
 use block_device::{DiskOperation, Key, ScannedDisk};
 use cluster_state::State;
+use cluster_state::config::ResourceConfig;
 use model::{Epoch, NodeId, fold};
 use proto::client::{Disk, DiskPath, DisksReply, FileSystem, MissingNode};
 use resource_schema::{DISK_ID, PHYSICAL_DISK};
@@ -23,14 +24,28 @@ const PEER_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Lists the disks of this node.
 pub async fn list_local(node: String) -> DisksReply {
-    match timeout(LOCAL_TIMEOUT, spawn_blocking(scan_disks)).await {
-        Ok(Ok(Ok(seen))) => {
+    match scan().await {
+        Ok(seen) => {
             let disks = seen.into_iter().map(|seen| to_wire(&node, seen)).collect();
             DisksReply { disks, missing: Vec::new() }
         }
-        Ok(Ok(Err(error))) => missing(node, &error.to_string()),
-        Ok(Err(_)) | Err(_) => missing(node, "its disks do not answer"),
+        Err(error) => missing(node, &error.to_string()),
     }
+}
+
+pub(super) async fn scan() -> Result<Vec<ScannedDisk>> {
+    match timeout(LOCAL_TIMEOUT, spawn_blocking(scan_disks)).await {
+        Ok(Ok(scanned)) => scanned,
+        Ok(Err(_)) | Err(_) => Err(Error::other("its disks do not answer")),
+    }
+}
+
+/// Returns the Physical Disk resource that uses the disk with this id.
+pub(super) fn resource_of<'a>(state: &'a State, disk: &str) -> Option<&'a ResourceConfig> {
+    let uses_disk =
+        |id| state.private_sz(id, DISK_ID).is_some_and(|of| !disk.is_empty() && fold::equals(of.trim(), disk));
+    let mut of_type = state.config().resources.values().filter(|resource| resource.type_name == PHYSICAL_DISK);
+    of_type.find(|resource| uses_disk(resource.id)).map(|resource| &**resource)
 }
 
 /// Runs the disk process and reads its one-line output. The process may exit later, because it waits for hung disks.
@@ -130,10 +145,7 @@ fn annotate(state: &State, disk: &mut Disk) {
     let own_witness = state.config().cluster.cluster_group.map(|group| witness_obstacle(&group.to_string()));
     let is_no_obstacle = |path: &&mut DiskPath| own_witness.as_ref() == Some(&path.obstacle);
     disk.paths.iter_mut().filter(is_no_obstacle).for_each(|path| path.obstacle.clear());
-    let uses_disk =
-        |id| state.private_sz(id, DISK_ID).is_some_and(|of| !disk.id.is_empty() && fold::equals(of.trim(), &disk.id));
-    let mut of_type = state.config().resources.values().filter(|resource| resource.type_name == PHYSICAL_DISK);
-    let Some(resource) = of_type.find(|resource| uses_disk(resource.id)) else { return };
+    let Some(resource) = resource_of(state, &disk.id) else { return };
     disk.resource.clone_from(&resource.name);
     let owner = state.group_runtime(resource.group).map(|group| node_name(state, group.owner));
     // On the owner node, the cluster's own use of the disk is not an obstacle.

@@ -3,10 +3,11 @@
 use super::{decode_request_id, unsupported_request};
 use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
+use crate::runtime::published_state::PublishedState;
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::command::{LogCommand, MemberCommand, NewNode, VaultCommand};
-use model::{NodeId, NodeKeys, Reason, Refusal, Requester, Version};
+use model::{NodeId, NodeKeys, Reason, Refusal, Requester, Version, Win32Code};
 use proto::client as wire;
 use wire::change_membership_request::Change;
 
@@ -46,14 +47,35 @@ impl ClientApi {
     }
 
     async fn evict_node(&self, request: model::Request, name: String) -> Result<wire::Membership, Refusal> {
-        let before = self.router.read().await?.state.resolve_node(&name);
-        self.router.execute(request, MemberCommand::Evict { node: name.clone() }.into()).await?;
+        let published = self.router.read().await?;
+        let before = published.state.resolve_node(&name);
+        if let Ok(node) = before {
+            check_vote_is_gone(&published, node)?;
+        }
+        let evicted = self.router.execute(request, MemberCommand::Evict { node: name.clone() }.into()).await;
+        // An evicted node can no longer read, and may learn of its eviction before it gets the reply.
+        if before == Ok(self.me()) && (evicted.is_ok() || !self.router.latest.get().state.has_node(self.me())) {
+            return Ok(membership(&self.router.latest.get().state, self.me()));
+        }
+        evicted?;
         // The eviction has succeeded. The list of remaining nodes is only informational, so a stale state will do.
         let after = self.router.read_after_change().await.unwrap_or_else(|_| self.router.latest.get());
         // The id is unknown if an earlier attempt evicted the node.
         let node = after.state.resolve_node(&name).or(before).unwrap_or(NodeId(0));
         Ok(membership(&after.state, node))
     }
+}
+
+/// Refuses a running node that is about to lose its vote. The state would let it go (policies 12.41), because it does
+/// not know the voters.
+fn check_vote_is_gone(published: &PublishedState, node: NodeId) -> Result<(), Refusal> {
+    let config = &published.state.config().nodes[&node];
+    let votes = published.status.voters.nodes().any(|voter| voter.node == node);
+    if config.may_vote || !votes || published.state.active_incarnation(node).is_none() {
+        return Ok(());
+    }
+    let message = format!("Node {} is running and still has a vote", config.name);
+    Err(Refusal::new(Win32Code::ERROR_CANT_EVICT_ACTIVE_NODE, message).next("quorate node list"))
 }
 
 fn membership(state: &State, node: NodeId) -> wire::Membership {

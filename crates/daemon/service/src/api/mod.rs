@@ -10,8 +10,10 @@ mod backup;
 mod command_limits;
 pub mod disks;
 mod encryption;
+mod library_hooks;
 mod membership;
 mod name_server;
+mod node_controls;
 mod plan;
 mod query;
 pub mod resource_control;
@@ -189,7 +191,7 @@ impl wire::cluster_server::Cluster for ClientApi {
         &self,
         request: Request<wire::ControlResourceRequest>,
     ) -> Reply<wire::ControlResourceReply> {
-        let reply = resource_control::dispatch(&self.router, self.me(), request.into_inner()).await;
+        let reply = resource_control::dispatch(self, request.into_inner()).await;
         reply.map(Response::new).map_err(|refusal| proto::answer::refusal_to_status(&refusal))
     }
 
@@ -250,10 +252,18 @@ impl ClientApi {
         if let Command::Cluster(ClusterCommand::SetWitness { resource }) = &command {
             Box::pin(try_witness(&self.witnesses, &self.router, self.me(), resource)).await?;
         }
-        match only_at_event {
+        let mut told = Vec::new();
+        if library_hooks::applies_to(&command) {
+            told = Box::pin(library_hooks::before(self, &command, only_at_event)).await?;
+        }
+        let result = match only_at_event {
             None => self.execute_registering_agents(request, command).await,
             Some(event) => Box::pin(self.execute_planned(request, event, command)).await,
+        };
+        if result.is_err() && !told.is_empty() {
+            Box::pin(library_hooks::undelete(self, told)).await;
         }
+        result
     }
 
     /// Returns the state to read from. `consistency` is the raw value of the protobuf field.

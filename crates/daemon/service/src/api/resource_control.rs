@@ -1,57 +1,69 @@
-//! The ControlResource RPC: routes a control code to the responsible node, where a resource library or the resource
-//! host (for a built-in type) handles it.
+//! The ControlResource RPC: routes a control code to the responsible node, where a resource library handles it or,
+//! for a built-in type, the resource host or the service.
 
-use crate::router::Router;
+use super::node_controls;
+use crate::api_handle::ClientApi;
 use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use host_proto::host::Start;
 use host_proto::start_to_wire;
 use model::{NodeId, Refusal, ResourceId, Version, Win32Code};
 use proto::client::{ControlResourceReply, ControlResourceRequest};
+use resource_schema::control_codes::is_internal;
 
 /// Maximum input size that a resource host accepts.
 const INPUT_BYTES_MAX: usize = 1024 * 1024;
 
-pub async fn dispatch(
-    router: &Router,
-    me: NodeId,
-    request: ControlResourceRequest,
-) -> Result<ControlResourceReply, Refusal> {
+/// Handles a control code from a client.
+pub async fn dispatch(api: &ClientApi, request: ControlResourceRequest) -> Result<ControlResourceReply, Refusal> {
     // The implementation of a type never changes, so a stale state is enough to see that it has no library.
-    let latest = router.latest.get();
-    if is_built_in(&latest, &request) && !is_handled_by_host(&latest.state, &request) {
+    let latest = api.router.latest.get();
+    let is_for_service = |state| node_controls::handler(state, &request).is_some();
+    if is_built_in(&latest, &request) && !is_handled_by_host(&latest.state, &request) && !is_for_service(&latest.state)
+    {
         return Ok(ControlResourceReply { built_in: true, ..ControlResourceReply::by_default() });
     }
     if request.input.len() > INPUT_BYTES_MAX {
         let message = format!("The input of a control code is limited to {INPUT_BYTES_MAX} bytes");
         return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message));
     }
-    let published = router.read().await?;
+    let published = api.router.read().await?;
     let state = &published.state;
+    let (is_for_host, is_for_service) = (is_handled_by_host(state, &request), is_for_service(state));
+    if is_internal(request.code) && !is_for_host {
+        return Ok(ControlResourceReply::by_default());
+    }
     let (node, request) = if request.resource.is_empty() {
-        (node_for_type(state, me, &request)?, request)
+        (node_for_type(state, api.me(), &request)?, request)
     } else {
         let resource = state.resolve_resource(&request.resource)?;
-        let owner = match is_handled_by_host(state, &request) {
-            true => match state.assignment_for(resource) {
-                Some((owner, _)) => Some(owner),
-                None => {
-                    let code = Win32Code::ERROR_RESOURCE_NOT_ONLINE.number();
-                    return Ok(ControlResourceReply { code, ..ControlResourceReply::by_default() });
-                }
-            },
-            false => state.library_spec(resource).map(|(owner, _)| owner),
-        };
+        if is_for_host && state.assignment_for(resource).is_none() {
+            return Ok(reply_with(Win32Code::ERROR_RESOURCE_NOT_ONLINE));
+        }
+        let owner = state.group_runtime(state.config().resources[&resource].group).map(|group| group.owner);
         (owner, ControlResourceRequest { resource: resource.to_string(), ..request })
     };
-    // A library on a node that is down cannot be called.
-    let Some(node) = node.filter(|node| state.active_incarnation(*node).is_some()) else {
-        return Ok(ControlResourceReply::by_default());
-    };
-    if node == me {
-        return Ok(handle_locally(router, request).await);
+    match node.filter(|node| state.active_incarnation(*node).is_some()) {
+        Some(node) => send_to(api, node, request).await,
+        None if is_for_service => Ok(reply_with(Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE)),
+        // A library on a node that is down cannot be called.
+        None => Ok(ControlResourceReply::by_default()),
     }
-    match router.forwarder.control_resource(node, request).await {
+}
+
+pub(super) fn reply_with(code: Win32Code) -> ControlResourceReply {
+    ControlResourceReply { code: code.number(), ..ControlResourceReply::by_default() }
+}
+
+pub(super) async fn send_to(
+    api: &ClientApi,
+    node: NodeId,
+    request: ControlResourceRequest,
+) -> Result<ControlResourceReply, Refusal> {
+    if node == api.me() {
+        return Ok(handle_locally(api, request).await);
+    }
+    match api.router.forwarder.control_resource(node, request).await {
         Ok(reply) => Ok(reply),
         // That node runs a release without resource libraries.
         Err(status) if status.code() == tonic::Code::Unimplemented => Ok(ControlResourceReply::by_default()),
@@ -64,13 +76,16 @@ pub async fn dispatch(
 
 /// Handles a control code on the chosen node. Its resource host calls the library, and opens it first if the resource
 /// is not running.
-pub async fn handle_locally(router: &Router, request: ControlResourceRequest) -> ControlResourceReply {
-    let mut start = open_parameters(&router.latest.get().state, &request);
-    if start.is_none() {
-        // This node may not have applied a recent creation yet.
-        start = router.read().await.ok().and_then(|published| self::open_parameters(&published.state, &request));
+pub async fn handle_locally(api: &ClientApi, request: ControlResourceRequest) -> ControlResourceReply {
+    let mut published = api.router.latest.get();
+    if open_parameters(&published.state, &request).is_none() {
+        // This node may not have applied a recent change yet.
+        published = api.router.read().await.unwrap_or(published);
     }
-    router.controls.control(&request, start).await
+    match node_controls::handler(&published.state, &request) {
+        Some(handler) => Box::pin(handler.answer(api, &published.state, &request)).await,
+        None => api.router.controls.control(&request, open_parameters(&published.state, &request)).await,
+    }
 }
 
 fn open_parameters(state: &State, request: &ControlResourceRequest) -> Option<Start> {

@@ -4,6 +4,7 @@
 pub(crate) mod controls;
 pub(crate) mod descriptions;
 pub(crate) mod resource_log;
+mod stop_cause;
 
 use crate::heartbeat::Heartbeats;
 use crate::peers::Peers;
@@ -336,11 +337,13 @@ impl Host {
                 resource: id_to_wire(resource),
                 attempt: attempt.0,
                 all_nodes_are_members: all_nodes_are_members(),
+                cause: Some(stop_cause::of(state, resource)),
             }),
             HostCommand::Terminate { resource, attempt } => ToHost::Terminate(wire::Terminate {
                 resource: id_to_wire(resource),
                 attempt: attempt.0,
                 all_nodes_are_members: all_nodes_are_members(),
+                cause: Some(stop_cause::of(state, resource)),
             }),
             HostCommand::Maintain { resource, attempt, on } => {
                 ToHost::Maintain(wire::Maintain { resource: id_to_wire(resource), attempt: attempt.0, on })

@@ -367,6 +367,7 @@ fn spawn_background_tasks(
     runtime.spawn(crate::tasks::systemd_units::watch(api.clone()));
     runtime.spawn(descriptions::submit(api.clone(), described));
     runtime.spawn(crate::tasks::online_changes::watch(api.clone()));
+    runtime.spawn(crate::tasks::library_notifications::watch(api.clone()));
     runtime.spawn(node_loss::watch(api.clone()));
     runtime.spawn(crate::name_resolution::dns_server::watch(api.clone()));
     runtime.spawn(crate::name_resolution::dns_cleanup::watch(api.clone()));

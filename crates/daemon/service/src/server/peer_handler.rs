@@ -94,7 +94,7 @@ impl PeerHandler for PeerRequestHandler {
     }
 
     async fn control_resource(&self, request: ControlResourceRequest) -> ControlResourceReply {
-        api::resource_control::handle_locally(&self.api.router, request).await
+        api::resource_control::handle_locally(&self.api, request).await
     }
 
     async fn carry_volume(

@@ -2,6 +2,7 @@
 //! them.
 
 pub(crate) mod descriptions;
+pub(crate) mod library_notifications;
 pub(crate) mod node_loss;
 pub(crate) mod online_changes;
 pub(crate) mod systemd_units;

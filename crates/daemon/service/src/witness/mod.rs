@@ -18,7 +18,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
-use witness::{AnyWitnessStore, Bucket, Cloud, FileShare, Provider, Secret, SharedDisk, WitnessStoreError};
+use witness::{
+    AnyWitnessStore, Bucket, Cloud, FileShare, Provider, Secret, SharedDisk, WitnessStore, WitnessStoreError,
+};
 
 /// Timeout for a call that someone waits for, which makes a few requests of up to a second each.
 const CALL_TIMEOUT: Duration = Duration::from_secs(8);
@@ -123,25 +125,40 @@ impl WitnessStores {
     }
 
     fn bucket(&self, state: &State, resource: ResourceId) -> Result<Bucket, WitnessStoreError> {
-        let text = |name: &str, default: &str| {
-            let text = state.private_sz(resource, name).filter(|text| !text.is_empty());
-            text.unwrap_or_else(|| default.to_owned())
-        };
         let secret = |name: &str| {
-            let opened = self.vault.decrypt_text(state, resource, &text(name, ""));
+            let opened =
+                self.vault.decrypt_text(state, resource, &state.private_sz(resource, name).unwrap_or_default());
             opened.map_err(|refusal| WitnessStoreError::new(format!("its {name} cannot be read: {}", refusal.message)))
         };
         let token = secret("PrimaryToken")?;
         let secret = if token.is_empty() { Secret::Key(secret("PrimaryKey")?) } else { Secret::Token(token) };
-        let is_s3 = model::fold::equals(&text("Provider", ""), "S3");
-        Ok(Bucket {
-            provider: if is_s3 { Provider::S3 } else { Provider::Azure },
-            account: text("AccountName", ""),
-            name: text("ContainerName", DEFAULT_CONTAINER),
-            endpoint: text("EndpointInfo", ""),
-            region: text("Region", DEFAULT_REGION),
-            secret,
-        })
+        Ok(read_bucket(|name| state.private_sz(resource, name), secret))
+    }
+
+    /// Checks that this node can write to a bucket as a witness needs to.
+    pub async fn try_bucket(&self, bucket: Bucket, cluster: Guid) -> Result<(), WitnessStoreError> {
+        /// No witness that votes has this number.
+        const NUMBER: u32 = 0;
+        let runtime = self.runtime.clone();
+        let check =
+            move || AnyWitnessStore::Cloud(Cloud::new(&bucket, cluster, NUMBER, runtime)?).check_exclusive_create();
+        self.call(NUMBER, check).await
+    }
+}
+
+/// Returns the bucket that the properties of a Cloud Witness name.
+pub fn read_bucket(property: impl Fn(&str) -> Option<String>, secret: Secret) -> Bucket {
+    let text = |name: &str, default: &str| {
+        property(name).filter(|text| !text.is_empty()).unwrap_or_else(|| default.to_owned())
+    };
+    let is_s3 = model::fold::equals(&text("Provider", ""), "S3");
+    Bucket {
+        provider: if is_s3 { Provider::S3 } else { Provider::Azure },
+        account: text("AccountName", ""),
+        name: text("ContainerName", DEFAULT_CONTAINER),
+        endpoint: text("EndpointInfo", ""),
+        region: text("Region", DEFAULT_REGION),
+        secret,
     }
 }
 

@@ -211,6 +211,13 @@ async fn stopped_by_drain(session: &Session<'_>, node: &str) -> Result<Vec<Strin
 }
 
 async fn evict(session: &Session<'_>, node: &str) -> Result<(), Failure> {
+    // The cluster would evict a drained node without a vote, but a mistyped name must not cost a running node.
+    let view = session.client.node(node).await?;
+    if view.state() == model::NodeState::Paused && !view.is_voter {
+        let message = model::message!(StopServiceBeforeEviction { node: view.name, state: view.state() }).to_string();
+        let refused = Failure::refused(model::Win32Code::ERROR_CANT_EVICT_ACTIVE_NODE, message);
+        return Err(refused.next(shell::quorate(&["node", "show", &view.name])));
+    }
     if !session.output.is_json() {
         print_owner_lists(session, node).await?;
     }

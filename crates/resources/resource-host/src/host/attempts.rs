@@ -12,6 +12,7 @@ use crate::monitor::reporter::{AttemptReporter, Status};
 use crate::monitor::{Completion, Monitor, StopCommand};
 use crate::process::attempt::no_lease;
 use crate::storage::checkpoints::Checkpoints;
+use host_proto::host::StopCause;
 use model::{Attempt, Epoch, GroupId, ResourceId, Win32Code};
 use resource_schema::Start;
 use resource_types::Failure;
@@ -20,6 +21,9 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use tokio::sync::mpsc;
 use tokio::task::{JoinSet, spawn_local};
+
+/// eResourceStateChangeReasonShutdown.
+const REASON_SHUTDOWN: u32 = 4;
 
 /// The host's record of the latest attempt of a resource.
 pub(super) struct AttemptRecord {
@@ -154,11 +158,13 @@ impl Host {
         attempt: Attempt,
         command: StopCommand,
         all_nodes_are_members: bool,
+        cause: Option<StopCause>,
     ) {
         match self.records.get(&resource) {
             Some(record) if record.attempt == attempt && record.completion.is_done() => record.reporter.repeat_last(),
             Some(record) if record.attempt == attempt => {
                 record.all_nodes_are_members.set(all_nodes_are_members);
+                record.library.stop_cause.set(cause.unwrap_or_default());
                 // The attempt may finish before it reads this. Its final report is then already on its way.
                 let _ = record.commands.send(command);
             }
@@ -177,6 +183,7 @@ impl Host {
         }
         let mut groups: BTreeMap<GroupId, Vec<_>> = BTreeMap::new();
         for record in self.records.values() {
+            record.library.stop_cause.set(StopCause { reason: REASON_SHUTDOWN, is_deleted: false });
             let stop = (record.start_sequence, record.commands.clone(), Rc::clone(&record.completion));
             groups.entry(record.group).or_default().push(stop);
         }

@@ -335,7 +335,13 @@ impl Host {
             }
             Some(to_host::Message::Stop(stop)) => {
                 let resource = decode::resource_id(&stop.resource)?;
-                self.handle_command(resource, Attempt(stop.attempt), StopCommand::Stop, stop.all_nodes_are_members);
+                self.handle_command(
+                    resource,
+                    Attempt(stop.attempt),
+                    StopCommand::Stop,
+                    stop.all_nodes_are_members,
+                    stop.cause,
+                );
             }
             Some(to_host::Message::Terminate(terminate)) => {
                 let resource = decode::resource_id(&terminate.resource)?;
@@ -344,6 +350,7 @@ impl Host {
                     Attempt(terminate.attempt),
                     StopCommand::Terminate,
                     terminate.all_nodes_are_members,
+                    terminate.cause,
                 );
             }
             Some(to_host::Message::Maintain(maintain)) => {

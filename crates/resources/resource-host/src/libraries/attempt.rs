@@ -2,9 +2,13 @@
 
 use super::link::{Channel, into_result};
 use super::{LibraryHost, LibraryHosts, open_request};
-use host_proto::library::{Entry, SignalledFailure, Status, from_library};
+use bytes::Bytes;
+use host_proto::host::StopCause;
+use host_proto::library::{Control, Entry, SignalledFailure, Status, from_library, to_library};
 use model::Win32Code;
+use model::value_list::dwords;
 use resource_abi::state;
+use resource_schema::control_codes::{DELETE, GET_CHARACTERISTICS, STATE_CHANGE_REASON, characteristic};
 use resource_types::{Call, Context, Failure, ResourceType};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -26,6 +30,7 @@ pub(crate) struct AttemptLibrary {
     /// Whether the library has provided a failure event. `event_signalled` is that event's state.
     has_event: Cell<bool>,
     event_signalled: Cell<bool>,
+    pub(crate) stop_cause: Cell<StopCause>,
 }
 
 /// Implements `ResourceType` by calling into the attempt's library process.
@@ -41,6 +46,7 @@ impl AttemptLibrary {
             is_pending,
             has_event: Cell::new(false),
             event_signalled: Cell::new(false),
+            stop_cause: Cell::default(),
         }
     }
 
@@ -52,12 +58,27 @@ impl AttemptLibrary {
     }
 
     async fn open(&self, context: &Context) -> Result<(), Failure> {
+        let _opening = self.hosts.lock_resource(context.start.resource).await;
         let host = self.hosts.acquire(&context.start);
         *self.host.borrow_mut() = Some(Rc::clone(&host));
         let log = context.log_lines();
         let channel = host.link(&self.hosts, &context.start, &log).await?.open_next_channel(log);
         *self.channel.borrow_mut() = Some(Rc::clone(&channel));
         into_result(channel.call(open_request(&context.start, &context.node)).await?)
+    }
+
+    /// Tells a library that has asked for it why its resource is about to stop.
+    async fn announce_stop(&self) {
+        let (Ok(channel), reason @ 1..) = (self.channel(), self.stop_cause.get().reason) else { return };
+        let announce = async {
+            let answer = send_code(&channel, GET_CHARACTERISTICS, Vec::new()).await;
+            if characteristic::is_set(&answer, characteristic::REQUIRES_STATE_CHANGE_REASON) {
+                // CLUSCTL_RESOURCE_STATE_CHANGE_REASON_STRUCT: its size, its version, and the reason.
+                send_code(&channel, STATE_CHANGE_REASON, dwords(&[12, 1, reason])).await;
+            }
+        };
+        // The stop goes ahead if the library is busy with another call.
+        let _ = timeout(INTERRUPTED_CALL_TIMEOUT, announce).await;
     }
 
     /// Calls `Online` or `Offline`, then follows the library's status reports until the resource reaches the desired
@@ -175,6 +196,7 @@ impl AttemptLibrary {
         if let Ok(channel) = self.channel()
             && !channel.is_hung(limit)
         {
+            self.announce_stop().await;
             // If the process has exited, there is nothing to terminate.
             let _ = channel.call_entry_point(Entry::Terminate).await;
         }
@@ -188,7 +210,12 @@ impl AttemptLibrary {
         if let Some(channel) = channel {
             let close_timeout =
                 if channel.is_idle() || host.shared_by.is_some() { limit } else { INTERRUPTED_CALL_TIMEOUT };
-            let closing = async { !channel.is_hung(limit) && channel.call_entry_point(Entry::Close).await.is_ok() };
+            let closing = async {
+                if self.stop_cause.get().is_deleted && !channel.is_hung(limit) {
+                    send_code(&channel, DELETE, Vec::new()).await;
+                }
+                !channel.is_hung(limit) && channel.call_entry_point(Entry::Close).await.is_ok()
+            };
             closed_cleanly = timeout(close_timeout, closing).await.unwrap_or(false);
             channel.close();
         }
@@ -203,6 +230,12 @@ impl AttemptLibrary {
             self.hosts.release(host, true).await;
         }
     }
+}
+
+/// Sends a control code of the cluster's own. Returns its output, which is empty after any error.
+async fn send_code(channel: &Channel, code: u32, input: Vec<u8>) -> Bytes {
+    let message = to_library::Message::Control(Control { code, input: input.into(), room: 4 });
+    channel.call(message).await.map(|returned| returned.output).unwrap_or_default()
 }
 
 fn is_pending(status: &Status) -> bool {
@@ -240,7 +273,10 @@ impl ResourceType for LibraryResource {
     }
 
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.0.transition(context, Entry::Offline, state::OFFLINE))
+        Box::pin(async {
+            self.0.announce_stop().await;
+            self.0.transition(context, Entry::Offline, state::OFFLINE).await
+        })
     }
 
     fn cancel<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {

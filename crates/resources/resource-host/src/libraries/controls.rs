@@ -30,8 +30,15 @@ pub(crate) async fn control(
 ) -> Controlled {
     let Control { call, code, input, room, .. } = request;
     let message = to_library::Message::Control(library::Control { code, input, room });
+    let lock = match opening.as_ref().filter(|start| start.resource != ResourceId(Guid::default())) {
+        Some(start) => Some(hosts.lock_resource(start.resource).await),
+        None => None,
+    };
     let returned = match (running.map(AttemptLibrary::channel), opening) {
-        (Some(Ok(channel)), _) => channel.call(message).await.ok(),
+        (Some(Ok(channel)), _) => {
+            drop(lock);
+            channel.call(message).await.ok()
+        }
         (_, Some(start)) => hosts.call_detached(&start, message).await,
         _ => None,
     };

@@ -34,7 +34,8 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::rc::{Rc, Weak};
-use tokio::sync::OnceCell;
+use std::sync::Arc;
+use tokio::sync::{Mutex, OnceCell, OwnedMutexGuard};
 
 /// Identifies a shared process by group and case-folded type name.
 type SharingKey = (GroupId, String);
@@ -50,6 +51,7 @@ pub(crate) struct LibraryHosts {
     /// Types whose resources no longer share a process.
     isolated_types: RefCell<BTreeSet<String>>,
     started: Cell<u64>,
+    locks: RefCell<BTreeMap<ResourceId, Arc<Mutex<()>>>>,
 }
 
 /// One library process, which may still be starting.
@@ -64,7 +66,15 @@ pub(crate) struct LibraryHost {
 impl LibraryHosts {
     pub(crate) fn new(starter: Rc<Spawner>, outbox: Rc<Outbox>) -> LibraryHosts {
         let (shared, isolated_types, started) = (RefCell::default(), RefCell::default(), Cell::new(0));
-        LibraryHosts { starter, outbox, shared, isolated_types, started }
+        LibraryHosts { starter, outbox, shared, isolated_types, started, locks: RefCell::default() }
+    }
+
+    /// Keeps a resource from being opened for a control code and for a start at once. A library expects to have it open
+    /// only once on a node.
+    async fn lock_resource(&self, resource: ResourceId) -> OwnedMutexGuard<()> {
+        self.locks.borrow_mut().retain(|_, lock| Arc::strong_count(lock) > 1);
+        let lock = Arc::clone(self.locks.borrow_mut().entry(resource).or_default());
+        lock.lock_owned().await
     }
 
     /// Returns the process for an attempt. The process is launched on first use.

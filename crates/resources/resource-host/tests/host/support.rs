@@ -448,12 +448,18 @@ impl Host {
 
     pub async fn send_stop(&mut self, number: u8, attempt: u64) {
         let resource = Bytes::copy_from_slice(&resource(number).0.0);
-        self.send(to_host::Message::Stop(Stop { resource, attempt, all_nodes_are_members: true })).await;
+        self.send(to_host::Message::Stop(Stop { resource, attempt, all_nodes_are_members: true, cause: None })).await;
     }
 
     pub async fn send_terminate(&mut self, number: u8, attempt: u64) {
         let resource = Bytes::copy_from_slice(&resource(number).0.0);
-        self.send(to_host::Message::Terminate(Terminate { resource, attempt, all_nodes_are_members: true })).await;
+        self.send(to_host::Message::Terminate(Terminate {
+            resource,
+            attempt,
+            all_nodes_are_members: true,
+            cause: None,
+        }))
+        .await;
     }
 
     pub async fn send_maintain(&mut self, number: u8, attempt: u64, on: bool) {

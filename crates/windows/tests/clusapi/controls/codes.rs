@@ -335,11 +335,10 @@ fn upgrade_is_checked_and_cleared() {
 }
 
 #[test]
-fn running_node_cannot_be_removed() {
+fn unknown_node_cannot_be_removed() {
     let target = Target::Cluster(cluster());
     let remove = CLUSCTL_CLUSTER_REMOVE_NODE.number();
     assert_eq!(target.send(remove, &utf16("9")), ERROR_CLUSTER_NODE_NOT_FOUND.0);
-    assert_eq!(target.send(remove, &utf16("3")), ERROR_CANT_EVICT_ACTIVE_NODE.0);
     assert_eq!(target.send(remove, &[]), ERROR_INVALID_PARAMETER.0);
 }
 
@@ -446,4 +445,11 @@ fn as_user_variants_need_a_local_connection() {
         let gone = ERROR_RESOURCE_NOT_AVAILABLE.0;
         assert_eq!(ClusterResourceControlAsUser(resource, None, name, None, 0, None, 0, None), gone);
     }
+}
+
+#[test]
+fn network_name_requires_an_address() {
+    let code = CLUSCTL_RESOURCE_TYPE_GET_REQUIRED_DEPENDENCIES.number();
+    let list = Target::Type(cluster(), w!("Network Name")).query(code, &[]);
+    assert_eq!(numbers(&list), [CLUSPROP_SYNTAX_RESCLASS.0, 4, CLUS_RESCLASS_NETWORK.0.cast_unsigned(), 0]);
 }

@@ -3,3 +3,4 @@
 pub(crate) mod basic;
 pub(crate) mod codes;
 pub(crate) mod common_rules;
+pub(crate) mod on_node;

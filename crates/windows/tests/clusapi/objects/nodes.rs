@@ -44,7 +44,6 @@ fn node_pauses_and_resumes() {
         assert_eq!(GetClusterNodeState(node), ClusterNodePaused);
         assert_eq!(ResumeClusterNode(node), 0);
         assert_eq!(GetClusterNodeState(node), ClusterNodeUp);
-        assert_eq!(EvictClusterNode(node), ERROR_CANT_EVICT_ACTIVE_NODE.0);
     }
 }
 

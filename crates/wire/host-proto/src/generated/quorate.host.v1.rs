@@ -229,6 +229,18 @@ pub struct Stop {
     /// No node is missing, so no earlier owner of a disk can still write to it (leases 25).
     #[prost(bool, tag = "3")]
     pub all_nodes_are_members: bool,
+    #[prost(message, optional, tag = "4")]
+    pub cause: ::core::option::Option<StopCause>,
+}
+/// What a resource library is told about a stop.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StopCause {
+    /// CLUSTER_RESOURCE_STATE_CHANGE_REASON.
+    #[prost(uint32, tag = "1")]
+    pub reason: u32,
+    /// The resource is deleted once it has stopped.
+    #[prost(bool, tag = "2")]
+    pub is_deleted: bool,
 }
 /// Ends the attempt immediately. Answered by Gone; for a finished attempt, the last report is repeated.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -240,6 +252,8 @@ pub struct Terminate {
     /// As in Stop.
     #[prost(bool, tag = "3")]
     pub all_nodes_are_members: bool,
+    #[prost(message, optional, tag = "4")]
+    pub cause: ::core::option::Option<StopCause>,
 }
 /// Turns maintenance mode on or off. While it is on, failed health checks are only reported and the attempt keeps
 /// running. Has no effect on an attempt that has finished or was never started.

@@ -485,6 +485,9 @@ pub struct Resource {
     pub start_ms: ::core::option::Option<u32>,
     #[prost(uint32, optional, tag = "762")]
     pub stop_ms: ::core::option::Option<u32>,
+    /// From functional level 3 on: why its `terminate` keeps failing.
+    #[prost(string, optional, tag = "870")]
+    pub stop_failure: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Recovery {

@@ -48,8 +48,8 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    /// Removes the node and every reference to it in owner lists (policies 12, Evict). The node must be Down and must
-    /// not be the last one.
+    /// Removes the node and every reference to it in owner lists (policies 12, Evict). The node must be Down, or be
+    /// drained and have no vote. It must not be the last one.
     pub(crate) fn evict_node(&mut self, node: &str) -> Result<Reply, Refused> {
         let id = self.state.resolve_node(node)?;
         let name = self.state.config.node(id).name.clone();
@@ -57,6 +57,7 @@ impl Apply<'_> {
             let message = message!(NodeIsTheLast { node: name });
             return Err(Refused::new(Win32Code::ERROR_CLUSTER_EVICT_INVALID_REQUEST, message).next("quorate node list"));
         }
+        self.retire_idle_node(id);
         let state = self.state.runtime.nodes.get(&id).map_or(NodeState::Down, |node| node.state);
         if state != NodeState::Down {
             let message = message!(StopServiceBeforeEviction { node: name, state });

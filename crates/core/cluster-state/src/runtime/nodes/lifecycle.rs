@@ -297,6 +297,20 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
+    /// Ends the incarnation of a paused node that may not vote and runs nothing, so that it can be evicted (policies
+    /// 12.41). Nothing starts on a paused node, so its remaining lease is harmless.
+    pub(crate) fn retire_idle_node(&mut self, node: NodeId) {
+        let state = &*self.state;
+        let is_idle = state.version() >= Version::THIRD
+            && state.node_state(node) == NodeState::Paused
+            && !state.config.node(node).may_vote
+            && state.groups_owned_by(node).into_iter().all(|group| !state.group_may_be_running(group));
+        if is_idle {
+            let end = describe_release(&name_of_node(state, node), ReleaseCause::Stopped);
+            self.end_incarnation(node, end, 0, Some(&[]));
+        }
+    }
+
     /// Validates an eviction and removes the node's runtime state; on success the caller removes its configuration.
     /// Refuses with 5042, with 5939 for the last node, and with 5009 for an active one.
     pub(crate) fn evict_node_runtime(&mut self, node: NodeId) -> Result<Reply, Refused> {

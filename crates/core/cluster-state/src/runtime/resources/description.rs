@@ -1,5 +1,5 @@
 //! Stores what a resource type reports about an online resource: a status text, and problems that do not take it
-//! offline. Also stores why a resource cannot be stopped.
+//! offline. For a resource that is not online, only its read-only properties and the reason why it cannot be stopped.
 
 use crate::apply::Apply;
 use crate::command::Description;
@@ -23,7 +23,10 @@ impl Apply<'_> {
         }
         let id = description.resource;
         if !matches!(self.state.resource(id).state, ResourceState::Online | ResourceState::OnlinePending) {
-            self.record_stop_failure(node, description);
+            if self.state.version() >= Version::THIRD {
+                self.write_read_only_properties(id, &description.properties);
+                self.record_stop_failure(node, description);
+            }
             return Ok(Reply::Done);
         }
         self.write_read_only_properties(id, &description.properties);
@@ -45,8 +48,7 @@ impl Apply<'_> {
     /// Stores why `terminate` has failed. Only the first failure is an event (policies 3.10).
     fn record_stop_failure(&mut self, node: NodeId, description: &Description) {
         let (id, runtime) = (description.resource, self.state.resource(description.resource));
-        if description.code != STOP_FAILED.number() || !runtime.may_be_running || self.state.version() < Version::THIRD
-        {
+        if description.code != STOP_FAILED.number() || !runtime.may_be_running {
             return;
         }
         let (is_first, why) = (runtime.stop_failure.is_none(), description.text.trim_end_matches('.').to_owned());

@@ -6,13 +6,14 @@ use crate::notifications::{object_type, volume_flag};
 use crate::state::State;
 use model::group_type::SHARED_VOLUME as OF_VOLUMES;
 use model::property_list::{ListedProperty, PropertyValue, encode_property_list};
+use model::value_list::wide_array;
 use model::{
     Attempt, GroupId, NodeId, Refused, ResourceId, ResourceState, Value, VolumeState, Win32Code, fold, message,
 };
 use resource_schema::{PHYSICAL_DISK, SHARED_VOLUME, VOLUME_MEMBERS, member_name};
 
-/// Size of a name in WSFC's structures: 260 UTF-16 characters.
-const NAME_BYTES: usize = 520;
+/// Size of a name in WSFC's structures, in UTF-16 units.
+const NAME_UNITS: usize = 260;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SharedVolume {
@@ -61,9 +62,9 @@ impl State {
                 Some(_) => VolumeState::Paused,
                 None => VolumeState::Unavailable,
             };
-            let mut info = [name_bytes(volume), name_bytes(&node.name)].concat();
+            let mut info = [wide_array(volume, NAME_UNITS), wide_array(&node.name, NAME_UNITS)].concat();
             info.extend(state.number().to_le_bytes());
-            info.extend(name_bytes(volume));
+            info.extend(wide_array(volume, NAME_UNITS));
             // Four bytes of padding, and two reason fields that only WSFC uses.
             info.extend([0; 4 + 2 * 8]);
             ListedProperty { name: node.name.clone(), values: vec![PropertyValue::Binary(info.into())] }
@@ -146,13 +147,6 @@ impl State {
         let message = message!(VolumeKeepsItsName { group: self.config.group(group).name });
         Err(Refused::new(Win32Code::ERROR_SPECIAL_GROUP, message))
     }
-}
-
-/// Encodes a name as NUL-padded UTF-16.
-fn name_bytes(name: &str) -> Vec<u8> {
-    let mut bytes: Vec<u8> = name.encode_utf16().flat_map(u16::to_le_bytes).take(NAME_BYTES - 2).collect();
-    bytes.resize(NAME_BYTES, 0);
-    bytes
 }
 
 /// Returns whether the name is valid for a volume, which uses it as a directory name.

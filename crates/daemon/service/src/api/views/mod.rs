@@ -223,7 +223,7 @@ pub fn resource_type(state: &State, kind: &TypeConfig) -> wire::ResourceTypeView
         built_in: built_in.is_some(),
         resource_subclass: built_in.map_or(0, |built_in| built_in.subclass),
         characteristics: kind.characteristics,
-        required_class: built_in.and_then(|built_in| built_in.needed_provider()).map(|class| class.number()),
+        required_class: built_in.and_then(|built_in| built_in.required_class).map(|class| class.number()),
     }
 }
 

@@ -5,6 +5,7 @@ use crate::context::disk::DiskSpec;
 use crate::race::first_of;
 use crate::{Call, Context, Exit, Failure, Process, StatusUpdate};
 use model::{BackupMode, Win32Code, fold};
+use resource_schema::types::physical_disk::BACKUP_STATUS;
 use resource_schema::types::physical_disk::{CHECK_DISK, SHARED_VOLUME, VOLUME_MEMBERS};
 
 /// Default duration of a backup freeze in seconds, the longest that WSFC allows.
@@ -100,7 +101,7 @@ impl ServedVolume {
         // Kill the process of any earlier freeze, which would thaw the volume too soon.
         self.frozen = None;
         self.frozen = Some(context.disks().freeze(context, seconds).await?);
-        let text = format!("{}; writes are frozen for up to {seconds} s for a backup", self.status);
+        let text = format!("{}; {BACKUP_STATUS} for up to {seconds} s for a backup", self.status);
         context.update_status(&StatusUpdate::healthy(text));
         Ok(())
     }

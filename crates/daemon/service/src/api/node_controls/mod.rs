@@ -1,0 +1,79 @@
+//! Control codes of built-in types that need a look at this node's machine: its disks, its files and its network. The
+//! resource need not be online.
+
+mod dhcp;
+mod disk_info;
+mod disks;
+mod validation;
+
+use super::resource_control::reply_with;
+use crate::api_handle::ClientApi;
+use cluster_state::State;
+use model::{ResourceId, Win32Code};
+use proto::client::{ControlResourceReply, ControlResourceRequest};
+use resource_schema::control_codes as code;
+use resource_schema::types::{generic_application, generic_script, ip_address};
+use resource_schema::{CLOUD_WITNESS, FILE_SHARE_WITNESS, PHYSICAL_DISK};
+
+/// The output of a control code, or why there is none.
+type Answer = Result<Vec<u8>, Win32Code>;
+
+#[derive(Clone, Copy)]
+pub(super) enum Handler {
+    Disk(ResourceId),
+    AllDisks,
+    ReleaseLease(ResourceId),
+    File,
+    Directory,
+    Share,
+    Credentials,
+}
+
+/// Returns the handler for a request, if it is one for this module.
+pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option<Handler> {
+    const APPLICATION: &str = generic_application::TYPE.name;
+    const SCRIPT: &str = generic_script::TYPE.name;
+    const ADDRESS: &str = ip_address::IPV4_TYPE.name;
+    if !request.resource.is_empty() {
+        let id = state.resolve_resource(&request.resource).ok()?;
+        return match (resource_schema::find(&state.config().resources[&id].type_name)?.name, request.code) {
+            (PHYSICAL_DISK, code) if disks::RESOURCE_CODES.contains(&code) => Some(Handler::Disk(id)),
+            (ADDRESS, code::RELEASE_LEASE) => Some(Handler::ReleaseLease(id)),
+            _ => None,
+        };
+    }
+    match (resource_schema::find(&request.resource_type)?.name, request.code) {
+        (PHYSICAL_DISK, code) if disks::TYPE_CODES.contains(&code) => Some(Handler::AllDisks),
+        (APPLICATION | SCRIPT, code::VALIDATE_PATH) => Some(Handler::File),
+        (APPLICATION, code::VALIDATE_DIRECTORY) => Some(Handler::Directory),
+        (FILE_SHARE_WITNESS, code::VALIDATE_PATH) => Some(Handler::Share),
+        (CLOUD_WITNESS, code::VALIDATE_CREDENTIALS | code::VALIDATE_CREDENTIALS_WITH_KEY) => Some(Handler::Credentials),
+        _ => None,
+    }
+}
+
+impl Handler {
+    /// Returns the whole output, whatever the size of the caller's buffer.
+    pub(super) async fn answer(
+        self,
+        api: &ClientApi,
+        state: &State,
+        request: &ControlResourceRequest,
+    ) -> ControlResourceReply {
+        let input = &request.input[..];
+        let answer = match self {
+            Handler::Disk(id) => disks::for_resource(state, id, request.code, input).await,
+            Handler::AllDisks => disks::for_type(state, request.code, input).await,
+            Handler::ReleaseLease(id) => dhcp::release_lease(api, state, id).await,
+            Handler::File => validation::file(input).await,
+            Handler::Directory => validation::directory(input).await,
+            Handler::Share => validation::share(input).await,
+            Handler::Credentials => validation::credentials(api, state, input).await,
+        };
+        answer.map_or_else(reply_with, |output| ControlResourceReply {
+            size: output.len() as u32,
+            output: output.into(),
+            ..reply_with(Win32Code::ERROR_SUCCESS)
+        })
+    }
+}
