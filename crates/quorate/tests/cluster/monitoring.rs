@@ -257,6 +257,18 @@ fn mail_alert_is_delivered_and_readable() {
 }
 
 #[test]
+fn plain_webhook_needs_no_certificates() {
+    let dir = tempfile::tempdir().unwrap();
+    let missing = dir.path().join("missing");
+    let variables = [("SSL_CERT_FILE", missing.as_path()), ("SSL_CERT_DIR", &missing)];
+    let dev = DevCluster::start_with(dir.path(), &["--nodes", "1", "--no-demo"], &variables);
+    let (url, bodies) = start_http_receiver("/hook");
+    dev.json(&["alert", "create", "hook", "--webhook", &url]);
+    dev.json(&["alert", "test", "hook"]);
+    assert!(!bodies.lock().unwrap().is_empty());
+}
+
+#[test]
 fn failed_alert_delivery_is_reported() {
     let dir = tempfile::tempdir().unwrap();
     let dev = DevCluster::start(dir.path(), &["--nodes", "1", "--no-demo"]);

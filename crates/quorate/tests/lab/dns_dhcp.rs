@@ -4,6 +4,8 @@
 use crate::fixture::DEADLINE;
 use lab::quorate::{Cluster, GROUP};
 use lab::{Lab, NODES, wait};
+use resource_schema::control_codes::RELEASE_LEASE;
+use resource_schema::types::ip_address::RENEW_LEASE;
 use std::fs;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -13,7 +15,7 @@ const DNS_PORT: &str = "5300";
 const PROBE_PORT: &str = "7790";
 
 /// A server process on the client machine. Killed on drop.
-struct Server(Child);
+pub struct Server(Child);
 
 impl Drop for Server {
     fn drop(&mut self) {
@@ -57,7 +59,7 @@ fn start_bind(lab: &Lab, key: &Path) -> Server {
     Server::start(lab, "named", &["-g", "-c", file.to_str().unwrap()])
 }
 
-fn start_dnsmasq(lab: &Lab) -> Server {
+pub fn start_dnsmasq(lab: &Lab) -> Server {
     let leases = format!("--dhcp-leasefile={}", lab.dir().join("leases").display());
     let range = "--dhcp-range=10.77.0.150,10.77.0.160,255.255.255.0,2m";
     let own = ["--conf-file=/dev/null", "--keep-in-foreground", "--port=0", "--interface=eth0", "--bind-interfaces"];
@@ -122,4 +124,49 @@ fn role_with_dhcp_address_is_registered_in_dns() {
     command(&["group", "delete", GROUP, "--force"]);
     wait::until("the name is gone", DEADLINE, || (dig(&lab, &["shop.example.org"])?.is_empty()).then_some(()));
     assert!(nodes_with_open_probe_port(&lab).is_empty());
+}
+
+/// Returns the result of a control code for the resource `address`.
+fn control_address(socket: &Path, code: u32) -> u32 {
+    let request = client::ControlResourceRequest { resource: "address".into(), code, ..Default::default() };
+    tokio::runtime::Runtime::new().unwrap().block_on(async {
+        let connection = client::Cluster::connect_to(&client::Endpoint::unix(socket)).await.unwrap();
+        connection.client().control_resource(request).await.unwrap().code
+    })
+}
+
+#[test]
+#[ignore = "needs Debian's packages: ./check full ignored"]
+fn lease_outlives_its_server_until_it_is_released() {
+    let lab = Lab::new().unwrap();
+    let server = start_dnsmasq(&lab);
+    let cluster = Cluster::bootstrap(&lab, Path::new(env!("CARGO_BIN_EXE_quorate"))).unwrap();
+    let command = |arguments: &[&str]| cluster.json(&lab, "n1", arguments).unwrap();
+    let has_lease = || command(&["resource", "properties", "address", "--private"]).to_string().contains(SERVER);
+    command(&["group", "create", GROUP]);
+    command(&[
+        "resource",
+        "create",
+        "address",
+        "--group",
+        GROUP,
+        "--type",
+        "IP Address",
+        "EnableDhcp=1",
+        "Network=eth0",
+    ]);
+    command(&["group", "online", GROUP, "--node", "n1"]);
+    wait::until("the lease is stored", DEADLINE, || has_lease().then_some(()));
+    drop(server);
+    command(&["group", "move", GROUP, "n2"]);
+    assert_eq!(cluster.owner(&lab).as_deref(), Some("n2"));
+
+    let _server = start_dnsmasq(&lab);
+    let socket = cluster.socket(lab.node("n1"));
+    wait::until("the server renews it", DEADLINE, || (control_address(&socket, RENEW_LEASE) == 0).then_some(()));
+    assert_eq!(control_address(&socket, RELEASE_LEASE), model::Win32Code::ERROR_RESOURCE_ONLINE.number());
+    command(&["group", "offline", GROUP]);
+    assert_eq!((control_address(&socket, RELEASE_LEASE), has_lease()), (0, false));
+    let is_released = || fs::read_to_string(lab.dir().join("leases")).ok().filter(String::is_empty);
+    wait::until("the server has it back", DEADLINE, is_released);
 }

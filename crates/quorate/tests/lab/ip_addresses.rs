@@ -233,3 +233,21 @@ fn create_address_group(fixture: &RoleFixture, owner: &str, addresses: &[SocketA
         json(&["group", "move", "Many", owner]);
     }
 }
+
+#[test]
+fn address_outlasts_the_terminate_of_its_dependent() {
+    let Some(fixture) = start_fixture(None, Address::Resource) else { return };
+    let json = |arguments: &[&str]| fixture.cluster.json(&fixture.lab, "n1", arguments).unwrap();
+    let [script, seen] = ["route.sh", "seen"].map(|name| fixture.lab.dir().join(name));
+    lab::write_script(&script, &format!("#!/bin/sh\n[ $1 != terminate ] || ip -o addr show >> {}\n", seen.display()));
+    let path = format!("ScriptFilepath={}", script.display());
+    json(&["resource", "create", "Route", "--group", GROUP, "--type", "Generic Script", &path, "Leftover=service"]);
+    json(&["resource", "depend", "Route", "--add", ADDRESS]);
+    json(&["resource", "online", "Route"]);
+    let owner = fixture.settle();
+    fixture.lab.node(&owner).kill_at_once(|process| fixture.cluster.is_service(process));
+    wait::until("only another node has the address", DEADLINE, || {
+        matches!(holders(&fixture.lab, "10.77.0.100")[..], [holder] if holder != owner).then_some(())
+    });
+    assert!(std::fs::read_to_string(seen).unwrap().contains(" 10.77.0.100/"));
+}

@@ -110,3 +110,31 @@ fn smb_copy_of_100_mb_survives_failover() {
         eprintln!("{} copies, after at most {max_tries} tries each", copied.load(Ordering::Relaxed));
     });
 }
+
+#[test]
+#[ignore = "needs Debian's packages: ./check full ignored"]
+fn bad_option_fails_only_its_own_share_at_a_dhcp_address() {
+    let lab = Lab::new().unwrap();
+    let _server = crate::dns_dhcp::start_dnsmasq(&lab);
+    let cluster = Cluster::bootstrap(&lab, Path::new(env!("CARGO_BIN_EXE_quorate"))).unwrap();
+    let command = |arguments: &[&str]| cluster.json(&lab, "n1", arguments);
+    let create = |more: &[&str]| command(&[&["resource", "create", "--group", GROUP], more].concat()).unwrap();
+    add_user(&lab);
+    command(&["group", "create", GROUP]).unwrap();
+    create(&["address", "--type", "IP Address", "EnableDhcp=1", "Network=eth0"]);
+    let start_share = |name: &str, option: &str| {
+        let (share, options) = (format!("ShareName={name}"), format!("Options={option}"));
+        create(&[name, "--type", "File Share", &share, &format!("Path={}", lab.dir().display()), &options]);
+        command(&["resource", "depend", name, "--add", "address"]).unwrap();
+        command(&["resource", "online", name])
+    };
+    start_share("Good", "valid users = root").unwrap();
+    for (name, option, culprit) in [("Value", "browseable = none", "none"), ("Name", "valid user = root", "valid user")]
+    {
+        let error = start_share(name, option).expect_err(option).0;
+        assert!(error.contains("Samba does not accept") && error.contains(culprit), "{error}");
+    }
+    drop(command(&["group", "move", GROUP]));
+    let is_online = || (command(&["resource", "show", "Good"]).ok()?["state"] == "Online").then_some(());
+    wait::until("the good share is served again", DEADLINE, is_online);
+}

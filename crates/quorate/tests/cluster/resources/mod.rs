@@ -7,3 +7,4 @@ pub(crate) mod group_dependencies;
 pub(crate) mod maintenance_mode;
 pub(crate) mod network_names;
 pub(crate) mod ocf_agents;
+pub(crate) mod ocf_failures;

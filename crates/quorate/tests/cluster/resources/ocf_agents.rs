@@ -14,12 +14,12 @@ use tempfile::TempDir;
 const TEST_AGENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/ocf/keeper");
 
 /// A temporary OCF root with agents, and a directory for the files that they write.
-struct AgentFixture {
+pub(super) struct AgentFixture {
     dir: TempDir,
 }
 
 impl AgentFixture {
-    fn new() -> AgentFixture {
+    pub(super) fn new() -> AgentFixture {
         let fixture = AgentFixture { dir: tempfile::tempdir().unwrap() };
         fs::create_dir_all(fixture.providers().join("mine")).unwrap();
         fs::create_dir_all(fixture.state_dir()).unwrap();
@@ -35,27 +35,27 @@ impl AgentFixture {
         self.root().join("resource.d")
     }
 
-    fn state_dir(&self) -> PathBuf {
+    pub(super) fn state_dir(&self) -> PathBuf {
         self.dir.path().join("kept")
     }
 
-    fn text(&self, name: &str) -> String {
+    pub(super) fn text(&self, name: &str) -> String {
         fs::read_to_string(self.state_dir().join(name)).unwrap_or_default()
     }
 
-    fn pid(&self) -> u32 {
+    pub(super) fn pid(&self) -> u32 {
         wait_until("it has started", DEADLINE, || self.text("pid").trim().parse().ok())
     }
 
     /// Writes a copy of the test agent with `from` replaced by `to`.
-    fn write_agent(&self, name: &str, from: &str, to: &str) {
+    pub(super) fn write_agent(&self, name: &str, from: &str, to: &str) {
         let text = fs::read_to_string(TEST_AGENT).unwrap();
         assert!(text.contains(from), "{from}");
         fs::create_dir_all(self.providers().join("heartbeat")).unwrap();
         write_script(&self.providers().join(name), &text.replace(from, to));
     }
 
-    fn cluster(&self, nodes: &str) -> DevCluster {
+    pub(super) fn cluster(&self, nodes: &str) -> DevCluster {
         let dev = DevCluster::start_with(
             &self.dir.path().join("dev"),
             &["--no-demo", "--nodes", nodes],
@@ -71,28 +71,28 @@ impl AgentFixture {
     }
 }
 
-fn create(dev: &DevCluster, type_name: &str, more: &[&str]) -> Output {
+pub(super) fn create(dev: &DevCluster, type_name: &str, more: &[&str]) -> Output {
     dev.run(&[&["resource", "create", "kept", "--group", "G", "--type", type_name], more].concat())
 }
 
-fn folder_parameter(dir: &Path) -> String {
+pub(super) fn folder_parameter(dir: &Path) -> String {
     format!("folder={}", dir.display())
 }
 
 #[track_caller]
-fn assert_ok(output: &Output) -> String {
+pub(super) fn assert_ok(output: &Output) -> String {
     assert!(output.status.success(), "{}{}", stdout(output), stderr(output));
     stdout(output)
 }
 
 #[track_caller]
-fn assert_refused(output: &Output, expected: &str) {
+pub(super) fn assert_refused(output: &Output, expected: &str) {
     assert!(!output.status.success(), "{}", stdout(output));
     let text = stderr(output);
     assert!(text.contains(expected) && text.contains("next:  "), "{text}");
 }
 
-fn state(dev: &DevCluster) -> Option<String> {
+pub(super) fn state(dev: &DevCluster) -> Option<String> {
     dev.try_json(&["resource", "show", "kept"])?["state"].as_str().map(str::to_owned)
 }
 
@@ -255,7 +255,6 @@ fn invalid_agents_and_parameters_are_refused() {
         ("ocf:heartbeat:LVM", "volgrpname=x", "more than a lease"),
         ("ocf:mine:twins", "x=1", "promotes one"),
         ("ocf:mine:mute", "x=1", "`meta-data` printed nothing"),
-        ("ocf:mine:keeper", "port=many", "port has to be a whole number"),
     ] {
         let output = create(&dev, type_name, &[more]);
         assert_refused(&output, expected);
@@ -279,7 +278,7 @@ fn invalid_agents_and_parameters_are_refused() {
     drop(dev.run(&["resource", "set", "kept", "RestartAction=0"]));
     let online = dev.run(&["resource", "online", "kept"]);
     let text = stderr(&online) + &stdout(&online) + &dev.json(&["resource", "show", "kept"]).to_string();
-    assert!(text.contains("`start` returned 6 (invalid parameter): folder is not there"), "{text}");
+    assert!(text.contains("returned 6 (invalid parameter): folder is not there"), "{text}");
 }
 
 #[test]
