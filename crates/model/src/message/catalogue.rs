@@ -414,6 +414,9 @@ events! {
     868 "A resource is restarted after a pause. This does not count as a failure."
         "A resource of its group needs `terminate` or has Freezable=0, or the node cannot use cgroups."
         "Nothing. `quorate validate` shows whether the node can use cgroups.";
+    871 "A resource cannot be stopped, so no node starts it."
+        "Its `stop` or `terminate` keeps failing, for example because of a wrong parameter."
+        "Fix the cause, or stop it by hand and run `quorate resource confirm-stopped RESOURCE`.";
 }
 
 #[cfg(test)]
