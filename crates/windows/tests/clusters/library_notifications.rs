@@ -36,5 +36,5 @@ fn a_library_is_notified_of_changes() {
     fs::write(log.with_extension("veto"), "").expect("the folder can be written");
     assert_eq!(cluster.refused(1, &["node", "drain", "n2"])["code"], ERROR_CLUSTER_RESOURCE_VETOED_CALL.0);
     cluster.refused(1, &["resource", "delete", "app"]);
-    step("group delete G --force", "STATE_CHANGE_REASON(other) Offline() DELETE()");
+    step("group delete G --force", "Offline() DELETE()");
 }

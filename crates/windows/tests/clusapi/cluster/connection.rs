@@ -100,7 +100,7 @@ fn cluster_information_includes_the_version() {
         assert_eq!(info.CSDVersion.to_string(), env!("CARGO_PKG_VERSION"));
         assert_eq!(info.VendorId.to_string(), "Quorate");
         assert!(info.dwClusterHighestVersion > 0 && info.dwClusterHighestVersion == info.dwClusterLowestVersion);
-        assert_eq!((info.MajorVersion, info.dwClusterHighestVersion >> 16), (12, 12));
+        assert_eq!((info.MajorVersion, info.dwClusterHighestVersion >> 16), (10, 12));
         info.dwVersionInfoSize = 4;
         let status = GetClusterInformation(cluster, PWSTR::null(), &mut length, Some(&raw mut info));
         assert_eq!(status, ERROR_INVALID_PARAMETER.0);

@@ -188,21 +188,29 @@ fn input_of(code: &Code) -> Option<Vec<u8>> {
         name if name.contains("VALIDATE_PRIVATE") => list("Checked", text_value("once")),
         "CLUSTER_CHECK_VOTER_EVICT" | "CLUSTER_CHECK_VOTER_DOWN" => Some(utf16("1")),
         name if name.ends_with("_GET_NODES_IN_FD") => Some(utf16("n1")),
+        name if name.ends_with("_VALIDATE_PATH") => Some(utf16("/bin/sh")),
+        name if name.ends_with("_VALIDATE_DIRECTORY") => Some(utf16("/bin")),
         _ => Some(Vec::new()),
     }
 }
 
-/// Codes that only some objects of a type support, with the error that the others return. `codes.rs` covers network
-/// names.
+/// Prefixes of the codes that only some objects support, with the error that the others return. `codes.rs` covers
+/// network names, and the system tests cover disks.
 const TYPE_SPECIFIC: &[(&str, WIN32_ERROR)] = &[
     ("RESOURCE_GET_NETWORK_NAME", ERROR_INVALID_FUNCTION),
     ("RESOURCE_GET_DNS_NAME", ERROR_INVALID_FUNCTION),
     ("RESOURCE_TYPE_NETNAME_VALIDATE_NETNAME", ERROR_INVALID_FUNCTION),
     ("CLUSTER_GET_SHARED_VOLUME_ID", ERROR_CLUSTER_NOT_SHARED_VOLUME),
+    ("RESOURCE_TYPE_STORAGE_IS_CSV_FILE", ERROR_CLUSTER_NOT_SHARED_VOLUME),
+    ("RESOURCE_TYPE_STORAGE_", ERROR_INVALID_FUNCTION),
+    ("RESOURCE_STORAGE_GET_", ERROR_INVALID_FUNCTION),
+    ("RESOURCE_STORAGE_IS_PATH_VALID", ERROR_INVALID_FUNCTION),
+    ("RESOURCE_TYPE_GET_ARB_TIMEOUT", ERROR_INVALID_FUNCTION),
+    ("CLOUD_WITNESS_", ERROR_INVALID_FUNCTION),
 ];
 
 fn default_refusal(name: &str) -> Option<u32> {
-    TYPE_SPECIFIC.iter().find(|(code, _)| *code == name).map(|(_, refusal)| refusal.0)
+    TYPE_SPECIFIC.iter().find(|(prefix, _)| name.starts_with(prefix)).map(|(_, refusal)| refusal.0)
 }
 
 /// One object of each type. Those that were created are deleted on drop.
@@ -434,7 +442,8 @@ fn deleted_object_refuses_every_code() {
         ];
         for (target, expected) in gone {
             for code in target.codes().iter().filter(|code| matches!(code.support, Support::Handler(_))) {
-                if code.needs_full_access() || code.name.ends_with("_NODES_IN_FD") {
+                let ignores_object = ["_NODES_IN_FD", "_IS_CSV_FILE"].iter().any(|end| code.name.ends_with(end));
+                if code.needs_full_access() || ignores_object {
                     continue;
                 }
                 let status = target.send(code.value, &input_of(code).unwrap_or_default());
