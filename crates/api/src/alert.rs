@@ -21,6 +21,9 @@ pub const DELIVERIES: &str = "AlertDeliveries";
 pub const TOLD: &str = "Told";
 /// Value of a key below [`DELIVERIES`]: the most recent deliveries, oldest first.
 pub const LOG: &str = "Log";
+/// Values of a key below [`DELIVERIES`]: events between these times, in milliseconds since 1970, are not delivered.
+pub const SILENCED_FROM: &str = "SilencedFrom";
+pub const SILENCED_UNTIL: &str = "SilencedUntil";
 /// Value that requests a test message. The caller waits until the service has deleted it.
 pub const TEST: &str = "Test";
 /// Value of [`DELIVERIES`] itself: the incarnation of the service that is delivering alerts. Any other service waits
@@ -33,17 +36,17 @@ pub const DELIVERY_LOG_MAX: usize = 50;
 pub const DEFAULT_RATE_LIMIT: u32 = 10;
 pub const WINDOW_MS: u64 = 600_000;
 
-const ENABLED: &str = "Enabled";
-const ON: &str = "On";
-const ABOUT: &str = "About";
-const RATE_LIMIT: &str = "AtMost";
-const COMMAND: &str = "Command";
-const USER: &str = "User";
+pub const ENABLED: &str = "Enabled";
+pub const ON: &str = "On";
+pub const ABOUT: &str = "About";
+pub const RATE_LIMIT: &str = "AtMost";
+pub const COMMAND: &str = "Command";
+pub const USER: &str = "User";
 const WEBHOOK: &str = "Webhook";
-const HOST: &str = "Host";
+pub const HOST: &str = "Host";
 const SECRET: &str = "Secret";
-const TEXT_ONLY: &str = "TextOnly";
-const MAIL: &str = "Mail";
+pub const TEXT_ONLY: &str = "TextOnly";
+pub const MAIL: &str = "Mail";
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Alert {

@@ -88,7 +88,7 @@ pub fn changed_objects(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
 }
 
 /// Compares two versions of one object. `class` is empty for the root.
-fn changed_object(class: &str, old: Option<&Key>, new: Option<&Key>) -> Option<ChangedObject> {
+pub(crate) fn changed_object(class: &str, old: Option<&Key>, new: Option<&Key>) -> Option<ChangedObject> {
     let key = new.or(old)?;
     let fate = match (old, new) {
         (None, _) => Fate::Made,

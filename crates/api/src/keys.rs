@@ -287,6 +287,9 @@ fn class_of(part: &str) -> Option<&'static str> {
     CLASSES.iter().chain(RESERVED_CLASSES).find(|class| fold::equals(class, part)).copied()
 }
 
+/// Group property: the names of the nodes on which it never runs.
+pub const FORBIDDEN_NODES: &str = "ForbiddenNodes";
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -10,6 +10,9 @@ pub mod history;
 pub mod keys;
 pub mod name_server;
 pub mod new_ids;
+mod operation;
+pub mod record;
+pub mod rolling_update;
 pub mod sealed;
 pub mod stored;
 

@@ -22,8 +22,10 @@ pub fn renumbered(hive: &Hive, old: &[String], mut new_id: impl FnMut() -> Guid)
     let ids: BTreeMap<Folded, String> = old.iter().map(|id| (fold(id), new_id().to_string())).collect();
     let mut builder = HiveBuilder::new(hive.root().last_write(), hive.root().security().cloned());
     for (path, key) in hive.walk() {
-        let is_object_key =
-            CLASSES.iter().any(|class| model::hive::below(&path, class).is_some_and(|rest| !rest.is_empty()));
+        let is_object_key = CLASSES
+            .iter()
+            .chain([&crate::alert::ALERTS])
+            .any(|class| model::hive::below(&path, class).is_some_and(|rest| !rest.is_empty()));
         if !path.is_empty() {
             let path = if is_object_key { replace_ids(&path, &ids) } else { path };
             builder.key(&path, key.last_write(), key.security().cloned()).expect("the keys are those of a hive");

@@ -1,6 +1,7 @@
 //! File checkpoints: files that move with a resource. The owner saves them to the cluster database when they change,
 //! and the next owner restores them before the resource starts.
 
+use crate::hive::KEY_NAME_UNITS;
 use bytes::Bytes;
 
 /// Maximum size of one file. Every change to it goes through the log of every node.
@@ -41,4 +42,23 @@ pub struct SavedFile {
     pub path: String,
     /// The new content, or the reason why it cannot be saved.
     pub image: Result<FileImage, String>,
+}
+
+/// Returns the reason why `path` is invalid, if it is. A file's path must be usable as the name of a key.
+pub fn path_error(path: &str) -> Option<String> {
+    let is_plain = |part: &str| !matches!(part, "" | "." | "..");
+    match path {
+        "" => Some("it is empty".into()),
+        _ if !path.starts_with('/') => None,
+        _ if !path[1..].split('/').all(is_plain) => {
+            Some("it must be the absolute path of a file, without . or ..".into())
+        }
+        _ if path.contains('\\') || path.contains(char::is_control) => {
+            Some("it contains a backslash or a control character".into())
+        }
+        _ if path.encode_utf16().count() > KEY_NAME_UNITS => {
+            Some(format!("it has more than {KEY_NAME_UNITS} characters"))
+        }
+        _ => None,
+    }
 }

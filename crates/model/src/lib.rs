@@ -31,6 +31,7 @@ pub mod property_list;
 pub mod refusal;
 pub mod release;
 pub mod request;
+pub mod secret;
 pub mod security;
 pub mod state;
 pub mod subnet;

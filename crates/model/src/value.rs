@@ -26,6 +26,23 @@ impl From<u32> for Value {
 }
 
 impl Value {
+    /// Returns the strings in the value: one, those of a list, or none.
+    pub fn texts(&self) -> &[String] {
+        match self {
+            Value::Sz(text) | Value::ExpandSz(text) => std::slice::from_ref(text),
+            Value::MultiSz(list) => list,
+            _ => &[],
+        }
+    }
+
+    pub fn texts_mut(&mut self) -> &mut [String] {
+        match self {
+            Value::Sz(text) | Value::ExpandSz(text) => std::slice::from_mut(text),
+            Value::MultiSz(list) => list,
+            _ => &mut [],
+        }
+    }
+
     /// The REG_* number.
     pub fn type_number(&self) -> u32 {
         match self {

@@ -417,6 +417,12 @@ events! {
     871 "A resource cannot be stopped, so no node starts it."
         "Its `stop` or `terminate` keeps failing, for example because of a wrong parameter."
         "Fix the cause, or stop it by hand and run `quorate resource confirm-stopped RESOURCE`.";
+    874 "An alert, a secret or a checkpoint was created, changed or deleted."
+        "Somebody has asked for it."
+        "Nothing. `quorate history` shows the change, and `quorate revert` undoes it.";
+    875 "The cluster was rebuilt from a backup."
+        "An administrator ran `quorate cluster rebuild` after all machines were lost."
+        "Add the other nodes again, set the witness, and review `quorate access list`.";
 }
 
 #[cfg(test)]

@@ -11,6 +11,7 @@
 mod argument;
 mod catalogue;
 mod deprecated;
+mod redaction;
 mod refused;
 mod table;
 mod table_macro;
@@ -89,7 +90,7 @@ impl From<MessageKind> for Message {
 
 impl fmt::Display for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
+        redaction::without_passwords(&self.0).as_ref().unwrap_or(&self.0).fmt(f)
     }
 }
 

@@ -639,4 +639,8 @@ message_table! {
     869 FrozenOnIsolatedOwner { node } "it is frozen until its isolated owner {node} returns";
     870 NodeHasReleased { node } "{node} reported that nothing runs there any more";
     871 ResourceCannotBeStopped { resource node why next } "Resource \"{resource}\" cannot be stopped on {node}: {why}. No node starts it until a retry succeeds, or until you have stopped it by hand and run: {next}";
+    872 IsForbidden { group } "is forbidden for group \"{group}\"";
+    873 GroupRunsOnForbiddenNode { group node } "Group \"{group}\" runs on {node}, and has to leave it first";
+    874 RecordWasChanged { kind name how } "The {kind} \"{name}\" was {how}.";
+    875 ClusterWasRebuilt { node } "The cluster was rebuilt from a backup on {node}. Changes since that backup are lost.";
 }

@@ -25,6 +25,14 @@ impl Rights {
     /// CLUSAPI_CHANGE_ACCESS
     pub const CHANGE: Rights = Rights(2);
     pub const ALL: Rights = Rights(3);
+    /// Reading, and starting, stopping, moving and draining. WSFC has no such right, and earlier releases take it for
+    /// [`Rights::READ`].
+    pub const OPERATE: Rights = Rights(0x4001);
+
+    /// Like [`Rights::contains`], but whoever may change the cluster may operate it too.
+    pub fn allows(self, required: Rights) -> bool {
+        self.contains(required) || required == Rights::OPERATE && self.contains(Rights::CHANGE)
+    }
 
     pub fn contains(self, others: Rights) -> bool {
         self.0 & others.0 == others.0
@@ -37,7 +45,10 @@ impl Rights {
 
     /// Converts an access mask, ignoring all other bits.
     pub fn from_bits(bits: u32) -> Rights {
-        Rights(bits & Rights::ALL.0)
+        match bits & (Rights::ALL.0 | Rights::OPERATE.0) {
+            bits if bits == Rights::OPERATE.0 => Rights::OPERATE,
+            bits => Rights(bits & Rights::ALL.0),
+        }
     }
 }
 
@@ -45,7 +56,7 @@ impl BitOr for Rights {
     type Output = Rights;
 
     fn bitor(self, other: Rights) -> Rights {
-        Rights(self.0 | other.0)
+        Rights::from_bits(self.0 | other.0)
     }
 }
 
@@ -53,7 +64,8 @@ impl Sub for Rights {
     type Output = Rights;
 
     fn sub(self, other: Rights) -> Rights {
-        Rights(self.0 & !other.0)
+        let operate = if other.contains(Rights::CHANGE) { Rights::OPERATE.0 & !Rights::READ.0 } else { 0 };
+        Rights::from_bits(self.0 & !other.0 & !operate)
     }
 }
 
@@ -63,6 +75,7 @@ impl fmt::Display for Rights {
             Rights::READ => "read",
             Rights::CHANGE => "change",
             Rights::ALL => "full",
+            Rights::OPERATE => "operate",
             _ => "none",
         })
     }

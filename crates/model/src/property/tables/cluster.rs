@@ -142,6 +142,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         Any,
         "id of the node that loses its vote first when votes split evenly; 0 for none",
     ),
+    dword("MaintenanceMode", 0, SWITCH, "ignore failed health checks, and recover no failed resource").since(3),
     dword("MaximumParallelMigrations", 1, Any, "maximum number of concurrent live migrations"),
     dword("MessageBufferLength", 50, Within(1, 1000), "messages that a node buffers for a slow receiver"),
     dword("MinimumNeverPreemptPriority", 3000, Within(0, 4999), "groups of this priority or above are never preempted"),

@@ -41,6 +41,7 @@ pub(in crate::property) const GROUP: &[Property] = &[
         "maximum number of failovers within FailoverPeriod; 0xFFFFFFFF for the number of nodes minus one",
     ),
     dword("FaultDomain", 0, Any, "fault domain index in an availability set"),
+    list("ForbiddenNodes", "names of the nodes on which the group never runs").since(3),
     dword("GroupStartDelay", 0, Within(0, 1_800_000), "delay before the group is brought online").unit("ms"),
     dword("GroupType", 9999, Any, "what the group is for (CLUSGROUP_TYPE)").read_only(),
     dword("LockedFromMoving", 0, SWITCH, "refuse requests to move the group; it still fails over"),

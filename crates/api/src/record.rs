@@ -1,0 +1,87 @@
+//! Records: the parts of the configuration that are plain keys of the database instead of objects. Clients write them
+//! with registry commands. From functional level 3 on, they are in the history and can be part of a transaction.
+
+use crate::alert::ALERTS;
+use crate::command::{BatchStep, Command, RegistryCommand};
+use crate::history::{ChangedObject, changed_object};
+use crate::keys::{FILE_CHECKPOINTS, REGISTRY_CHECKPOINTS, RESOURCES};
+use model::fold::equals;
+use model::hive::{Hive, Key, diff_subkeys, join};
+
+/// Key with one subkey for each secret.
+pub const SECRETS: &str = "ClusterSecrets";
+/// Value of a secret's key: the secret, [sealed](crate::sealed) for the cluster name resource.
+pub const SECRET_VALUE: &str = "Value";
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RecordKind {
+    Alert,
+    Secret,
+    FileCheckpoint,
+    /// The list of a resource's checkpointed keys.
+    KeyCheckpoints,
+}
+
+impl RecordKind {
+    /// Returns the kind of the record whose key this is.
+    pub fn of(path: &str) -> Option<RecordKind> {
+        let mut parts = path.split('\\').filter(|part| !part.is_empty());
+        match (parts.next()?, parts.next()?, parts.next(), parts.count()) {
+            (class, _, None, _) if equals(class, ALERTS) => Some(RecordKind::Alert),
+            (class, _, None, _) if equals(class, SECRETS) => Some(RecordKind::Secret),
+            (class, ..) if !equals(class, RESOURCES) => None,
+            (_, _, Some(list), 1) if equals(list, FILE_CHECKPOINTS) => Some(RecordKind::FileCheckpoint),
+            (_, _, Some(list), 0) if equals(list, REGISTRY_CHECKPOINTS) => Some(RecordKind::KeyCheckpoints),
+            _ => None,
+        }
+    }
+
+    pub fn name(self) -> &'static str {
+        match self {
+            RecordKind::Alert => "alert",
+            RecordKind::Secret => "secret",
+            RecordKind::FileCheckpoint => "checkpoint",
+            RecordKind::KeyCheckpoints => "checkpoint list",
+        }
+    }
+}
+
+/// Returns the id of the resource that a key belongs to.
+pub fn resource_of(path: &str) -> Option<&str> {
+    path.strip_prefix(RESOURCES)?.strip_prefix('\\')?.split('\\').next()
+}
+
+pub fn changes_a_record(command: &Command) -> bool {
+    let Command::Registry(command) = command else { return false };
+    let is_record = |path: &str| RecordKind::of(path).is_some() || equals(path, ALERTS) || equals(path, SECRETS);
+    match command {
+        RegistryCommand::CreateKey { path }
+        | RegistryCommand::DeleteKey { path, .. }
+        | RegistryCommand::SetValue { path, .. }
+        | RegistryCommand::DeleteValue { path, .. } => is_record(path),
+        RegistryCommand::Batch { root, steps } => {
+            let selects_record = |step: &BatchStep| match step {
+                BatchStep::CreateKey { path } | BatchStep::DeleteKey { path } => is_record(&join(root, path)),
+                _ => false,
+            };
+            is_record(root) || steps.iter().any(selects_record)
+        }
+        RegistryCommand::SetSecurity { .. } => false,
+    }
+}
+
+/// Returns the records that differ between two versions of the database.
+pub fn changed_records(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
+    let below = |parent: &str| -> Vec<ChangedObject> {
+        let pairs = diff_subkeys(before.key(parent), after.key(parent));
+        pairs.into_iter().filter_map(|(old, new)| changed_object(parent, old, new)).collect()
+    };
+    let mut changed = [below(ALERTS), below(SECRETS)].concat();
+    for (old, new) in diff_subkeys(before.key(RESOURCES), after.key(RESOURCES)) {
+        let resource = join(RESOURCES, new.or(old).map_or("", Key::name));
+        changed.extend(below(&join(&resource, FILE_CHECKPOINTS)));
+        let [old, new] = [old, new].map(|key| key?.subkey(REGISTRY_CHECKPOINTS));
+        changed.extend(changed_object(&resource, old, new));
+    }
+    changed
+}

@@ -1,0 +1,97 @@
+//! References to secrets in properties, `${secret:NAME}`, and the passwords that are recognised by a property's name.
+
+use crate::Value;
+
+/// What is shown in place of a secret.
+pub const MASK: &str = "(secret)";
+pub const NAME_BYTES_MAX: usize = 128;
+/// Half of what the kernel allows for one environment variable.
+pub const VALUE_BYTES_MAX: usize = 64 * 1024;
+const PREFIX: &str = "${secret:";
+const SENSITIVE_WORDS: &[&str] =
+    &["password", "passwd", "passphrase", "secret", "token", "privatekey", "primarykey", "accesskey", "apikey"];
+
+/// A name begins with a letter, so that a shell's `${secret:-default}` and `${secret:0:3}` are no references.
+pub fn is_valid_name(name: &str) -> bool {
+    name.len() <= NAME_BYTES_MAX
+        && name.starts_with(|c: char| c.is_ascii_alphabetic())
+        && name.bytes().all(|c| c.is_ascii_alphanumeric() || b"_-.".contains(&c))
+}
+
+pub fn reference(name: &str) -> String {
+    format!("{PREFIX}{name}}}")
+}
+
+/// Returns the names of the secrets that a text refers to.
+pub fn references(text: &str) -> impl Iterator<Item = &str> {
+    text.split(PREFIX).skip(1).filter_map(split_name).map(|(name, _)| name)
+}
+
+fn split_name(after_prefix: &str) -> Option<(&str, &str)> {
+    after_prefix.split_once('}').filter(|(name, _)| is_valid_name(name))
+}
+
+/// Replaces each reference with its value. A reference inside a value stays as it is.
+pub fn expand<E>(text: &str, mut value_of: impl FnMut(&str) -> Result<String, E>) -> Result<String, E> {
+    let mut parts = text.split(PREFIX);
+    let mut expanded = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        match split_name(part) {
+            Some((name, rest)) => expanded.extend([&value_of(name)?, rest]),
+            None => expanded.extend([PREFIX, part]),
+        }
+    }
+    Ok(expanded)
+}
+
+pub fn has_sensitive_name(name: &str) -> bool {
+    let letters: String = name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase()).collect();
+    SENSITIVE_WORDS.iter().any(|word| letters.contains(word))
+}
+
+/// Returns whether a text is a password, going by its name. A reference alone reveals nothing.
+pub fn is_password(name: &str, text: &str) -> bool {
+    let is_reference = text.strip_prefix(PREFIX).and_then(split_name).is_some_and(|(_, rest)| rest.is_empty());
+    !text.is_empty() && !is_reference && has_sensitive_name(name)
+}
+
+/// Splits a `NAME=VALUE` whose value is a password.
+pub fn password_variable(item: &str) -> Option<(&str, &str)> {
+    item.split_once('=').filter(|(name, value)| is_variable_name(name) && is_password(name, value))
+}
+
+pub fn is_variable_name(name: &str) -> bool {
+    !name.is_empty() && name.bytes().all(|c| c.is_ascii_alphanumeric() || c == b'_')
+}
+
+pub fn mask_variable(item: &str) -> String {
+    password_variable(item).map_or_else(|| item.to_owned(), |(name, _)| format!("{name}={MASK}"))
+}
+
+/// Returns a property's value for display: without its strings, if they are passwords.
+pub fn masked(name: &str, value: &Value) -> Value {
+    let mut value = value.clone();
+    value.texts_mut().iter_mut().filter(|text| is_password(name, text)).for_each(|text| *text = MASK.into());
+    value
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_well_formed_references_are_expanded() {
+        let expanded = |text| expand(text, |name| Ok::<_, ()>(format!("<{name}${{secret:x}}>"))).unwrap();
+        assert_eq!(expanded("a${secret:db.pw}b${secret:${secret:c}"), "a<db.pw${secret:x}>b${secret:<c${secret:x}>");
+        for text in ["${secret:-default}", "${secret:0:3}", "${secret:}", "${secret:open", "$secret"] {
+            assert_eq!((expanded(text).as_str(), references(text).count()), (text, 0));
+        }
+    }
+
+    #[test]
+    fn references_are_no_passwords() {
+        assert!(is_password("DB_Pass-word", "x") && is_password("token", "x${secret:a}"));
+        assert!(!is_password("Password", "${secret:a}") && !is_password("User", "x"));
+        assert_eq!(["API_KEY=a=b", "A=token"].map(mask_variable), ["API_KEY=(secret)", "A=token"]);
+    }
+}
