@@ -25,6 +25,8 @@ mod storage;
 
 /// Alert definitions: which events are reported, and through which channel.
 pub use api::alert::{About, Alert, Choice, Delivery, Topic, Way};
+/// The state of a rolling update.
+pub use api::rolling_update::{UpdateRun, UpdateStep};
 pub use cluster::Object;
 pub use cluster::name_server::{DnsKey, DnsServer};
 pub use cluster::witness::{CloudPlace, CloudSecret};
@@ -42,6 +44,7 @@ pub use query::items::{Items, ItemsQuery};
 pub use query::{EventsQuery, ReadResult};
 pub use security::access::{account_name, account_sid};
 pub use security::encryption::CryptContainer;
+pub use security::secret::SecretInfo;
 pub use security::token::{AccessToken, AccountNames};
 pub use storage::disk::{DiskPurpose, NewDisk, find_disk};
 pub use storage::drbd::CurrentCopy;

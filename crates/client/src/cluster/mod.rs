@@ -1,6 +1,7 @@
 //! Cluster-wide operations (rename, upgrade, shutdown), and setting properties on any kind of object.
 
 pub(crate) mod name_server;
+mod rolling_update;
 pub(crate) mod web_page;
 pub(crate) mod witness;
 
@@ -65,6 +66,16 @@ impl<'a> Object<'a> {
 }
 
 impl Client {
+    /// Refuses below a functional level. `needs` begins the sentence: "Secrets need".
+    pub(crate) async fn require_level(&self, version: model::Version, needs: &str) -> Result<(), Refusal> {
+        if self.cluster().await?.functional_level >= version.level.into() {
+            return Ok(());
+        }
+        let message = format!("{needs} functional level {}", version.level);
+        Err(Refusal::new(model::Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message)
+            .next("quorate cluster upgrade --check"))
+    }
+
     /// Renames the cluster.
     pub async fn rename_cluster(&self, name: &str) -> Result<(), Refusal> {
         self.execute_done(Command::Cluster(ClusterCommand::Rename { name: name.into() })).await

@@ -66,7 +66,8 @@ impl Client {
     async fn retire_witness(&self, old: WitnessView, timeout: Duration) -> Result<(), Refusal> {
         let disk = self.resource(&old.resource).await?;
         if disk.type_name != DISK {
-            self.remove_core_resource(&old.resource, timeout).await;
+            // A resource that is not the witness has no effect.
+            drop(self.remove_core_resource(&old.resource, timeout).await);
             return Ok(());
         }
         let storage = self.available_storage().await?;
@@ -194,7 +195,8 @@ impl Client {
             _ => refusal,
         })?;
         if let Err(refusal) = self.set_witness(&id).await {
-            self.remove_core_resource(&id, timeout).await;
+            // A resource that is not the witness has no effect.
+            drop(self.remove_core_resource(&id, timeout).await);
             return Err(refusal);
         }
         // The old witness votes until the new one does, so it still needs its resource.

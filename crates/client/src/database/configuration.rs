@@ -16,8 +16,8 @@ use proto::history::{Change, change_from_wire};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// Depth of object keys below the root: class, object, private properties.
-const DEPTH: u32 = 3;
+/// Depth of object keys below the root: class, object, private properties or checkpoints, checkpointed file.
+const DEPTH: u32 = 4;
 /// Delay before retrying while there is no leader.
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -34,7 +34,11 @@ impl Client {
     /// Returns a consistent snapshot of the cluster's objects as the database stores them, without timestamps, security
     /// descriptors or application data.
     pub async fn configuration(&self) -> Result<Hive, Refusal> {
-        let only = keys::CLASSES.iter().chain([&keys::PARAMETERS]).map(ToString::to_string).collect();
+        let only = keys::CLASSES
+            .iter()
+            .chain(&[keys::PARAMETERS, api::alert::ALERTS, api::record::SECRETS])
+            .map(ToString::to_string)
+            .collect();
         let keys = self.query_key_tree(KeyTreeQuery { path: String::new(), depth: DEPTH, only }).await?;
         let mut hive = HiveBuilder::new(WallTime::default(), None);
         for key in keys {

@@ -6,7 +6,8 @@ use crate::database::registry::Key;
 use api::keys::{
     FILE_CHECKPOINTS, FILE_CONTENT, FILE_GROUP, FILE_MODE, FILE_OWNER, FILE_PROBLEM, REGISTRY_CHECKPOINTS, RESOURCES,
 };
-use model::hive::{KEY_NAME_UNITS, join};
+use model::checkpoint::path_error;
+use model::hive::join;
 use model::{Refusal, Value, Version, Win32Code, fold, shell_word};
 
 /// A file or database key that is checkpointed for a resource.
@@ -124,7 +125,7 @@ impl Client {
         Ok(join(RESOURCES, &self.resource(resource).await?.id))
     }
 
-    async fn key_tree_if_any(&self, path: &str) -> Result<Vec<Key>, Refusal> {
+    pub(crate) async fn key_tree_if_any(&self, path: &str) -> Result<Vec<Key>, Refusal> {
         match self.key_tree(path, 1).await {
             Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => Ok(Vec::new()),
             result => result,
@@ -142,25 +143,6 @@ fn contains_path(existing: &[Checkpoint], path: &str) -> bool {
 
 fn list_command(resource: &str) -> String {
     format!("quorate resource checkpoint {} --list", shell_word(resource))
-}
-
-/// Returns the reason why `path` is invalid, if it is. A file's path must be usable as the name of a key.
-fn path_error(path: &str) -> Option<String> {
-    let is_plain = |part: &str| !matches!(part, "" | "." | "..");
-    match path {
-        "" => Some("it is empty".into()),
-        _ if !is_file(path) => None,
-        _ if !path[1..].split('/').all(is_plain) => {
-            Some("it must be the absolute path of a file, without . or ..".into())
-        }
-        _ if path.contains('\\') || path.contains(char::is_control) => {
-            Some("it contains a backslash or a control character".into())
-        }
-        _ if path.encode_utf16().count() > KEY_NAME_UNITS => {
-            Some(format!("it has more than {KEY_NAME_UNITS} characters"))
-        }
-        _ => None,
-    }
 }
 
 fn file_checkpoint(key: &Key) -> Checkpoint {
@@ -186,6 +168,7 @@ fn file_checkpoint(key: &Key) -> Checkpoint {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use model::hive::KEY_NAME_UNITS;
 
     #[test]
     fn file_path_must_be_absolute_and_normalized() {

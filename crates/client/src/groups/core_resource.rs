@@ -33,7 +33,8 @@ impl Client {
         match self.configure_core_resource(&id, spec, timeout).await {
             Ok(()) => Ok(id),
             Err(refusal) => {
-                self.remove_core_resource(&id, timeout).await;
+                // The first error is the one to report, and `quorate resource list` shows a leftover.
+                drop(self.remove_core_resource(&id, timeout).await);
                 Err(refusal)
             }
         }
@@ -73,12 +74,15 @@ impl Client {
         Ok(sealed::to_text(&self.encrypt(&container, secret.as_bytes()).await?))
     }
 
-    /// Takes the resource offline and deletes it. Errors are ignored, because a leftover resource is harmless.
-    pub(crate) async fn remove_core_resource(&self, resource: &str, timeout: Duration) {
-        drop(self.offline_resource_with(resource, OfflineResourceFlags::default()).await);
-        let is_settled = |state: ResourceState| matches!(state, ResourceState::Offline | ResourceState::Failed);
-        if self.wait_for_resource(resource, |resource| is_settled(resource.state()), timeout).await.is_ok() {
-            drop(self.delete_resource(resource).await);
+    /// Takes the resource offline and deletes it.
+    pub(crate) async fn remove_core_resource(&self, resource: &str, timeout: Duration) -> Result<(), Refusal> {
+        match self.offline_resource_with(resource, OfflineResourceFlags::default()).await {
+            Err(refusal) if refusal.code == Win32Code::ERROR_ACCESS_DENIED => return Err(refusal),
+            // It may be failed or stopping already. Otherwise the wait times out.
+            _ => {}
         }
+        let is_settled = |state: ResourceState| matches!(state, ResourceState::Offline | ResourceState::Failed);
+        self.wait_for_resource(resource, |resource| is_settled(resource.state()), timeout).await?;
+        self.delete_resource(resource).await.map(drop)
     }
 }

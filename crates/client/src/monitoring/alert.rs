@@ -6,11 +6,13 @@ use crate::query::unexpected;
 use crate::request::new_guid;
 use crate::{Client, EventsQuery};
 use api::alert::{ALERTS, Alert, Delivery, LOG, TEST, TOLD, Way, deliveries_path, fault_id, host_of, path};
+use api::alert::{SILENCED_FROM, SILENCED_UNTIL};
 use api::{keys, sealed};
 use model::name::check_key_name;
 use model::{Refusal, Value, Version, Win32Code, fold, shell_word};
 use proto::command::types::BatchStep;
 use std::time::Duration;
+use std::time::SystemTime;
 use tokio::time::{Instant, sleep};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -92,6 +94,33 @@ impl Client {
         Ok(())
     }
 
+    /// Drops the alert's messages about what happens from now until `time` has passed. Zero ends a silence.
+    pub async fn silence_alert(&self, name: &str, time: Duration) -> Result<(), Refusal> {
+        self.require_level(Version::THIRD, "Silencing an alert needs").await?;
+        let (name, now) = (self.alert(name).await?.name, SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default());
+        let set = |name: &str, time: Duration| BatchStep::SetValue {
+            name: name.into(),
+            value: Value::Qword(time.as_millis().try_into().unwrap_or(u64::MAX)),
+        };
+        let mut steps = vec![BatchStep::CreateKey { path: deliveries_path(&name) }];
+        // A silence keeps its start, or the next leader would deliver what it has dropped.
+        if self.alert_silence(&name).await?.is_none() {
+            if time.is_zero() {
+                return Ok(());
+            }
+            steps.push(set(SILENCED_FROM, now));
+        }
+        steps.push(set(SILENCED_UNTIL, now.saturating_add(time)));
+        self.batch("", steps).await
+    }
+
+    /// Returns when the alert's silence ends, if it is silenced.
+    pub async fn alert_silence(&self, name: &str) -> Result<Option<SystemTime>, Refusal> {
+        let keys = self.key_tree_if_any(&deliveries_path(name)).await?;
+        let Some(Value::Qword(ms)) = keys.first().and_then(|key| value(key, SILENCED_UNTIL)) else { return Ok(None) };
+        Ok(Some(SystemTime::UNIX_EPOCH + Duration::from_millis(ms)).filter(|until| *until > SystemTime::now()))
+    }
+
     /// Returns the alert's delivery log, oldest entry first.
     pub async fn alert_log(&self, name: &str) -> Result<Vec<Delivery>, Refusal> {
         match self.key(&deliveries_path(name)).await {
@@ -139,18 +168,18 @@ impl Client {
         if let Way::Webhook { url, host, secret, .. } = &mut alert.way {
             if sealed::from_text(url).is_none() {
                 *host = host_of(url).map_err(|why| invalid_delivery(&why))?;
-                *url = self.seal_for_alert(url).await?;
+                *url = self.seal_for_cluster(url).await?;
             }
             if !secret.is_empty() && sealed::from_text(secret).is_none() {
-                *secret = self.seal_for_alert(secret).await?;
+                *secret = self.seal_for_cluster(secret).await?;
             }
         }
         Ok(alert)
     }
 
-    /// Encrypts `text` so that only the services can read it. Alerts have no resource of their own, so this uses a key
+    /// Encrypts `text` so that only the services can read it. Alerts and secrets have no resource, so this uses a key
     /// container of the cluster name resource, which every cluster has.
-    async fn seal_for_alert(&self, text: &str) -> Result<String, Refusal> {
+    pub(crate) async fn seal_for_cluster(&self, text: &str) -> Result<String, Refusal> {
         let Value::Sz(resource) = self.value("", keys::CLUSTER_NAME_RESOURCE).await? else { return Err(unexpected()) };
         self.seal(&resource, text).await
     }

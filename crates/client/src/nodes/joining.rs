@@ -40,13 +40,26 @@ impl Client {
     /// Creates a single-node cluster on the connected service's machine. An empty `node_name` selects the host name.
     /// `address` may be empty if the machine has only one address.
     pub async fn create_cluster(&self, name: &str, node_name: &str, address: &str) -> Result<CreatedCluster, Refusal> {
+        let (cluster_name, node_name, address) = (name.into(), node_name.into(), address.into());
+        self.send_create(CreateClusterRequest { cluster_name, node_name, address, ..Default::default() }).await
+    }
+
+    /// Like [`Client::create_cluster`], but rebuilds a cluster from a backup. The machine becomes the node whose
+    /// `node.key` is given; both files are absolute paths on that machine. Groups that were online start, so no machine
+    /// of the old cluster may be running.
+    pub async fn rebuild_cluster(
+        &self,
+        backup_file: &str,
+        key_file: &str,
+        address: &str,
+    ) -> Result<CreatedCluster, Refusal> {
+        let (backup_file, key_file, address) = (backup_file.into(), key_file.into(), address.into());
+        self.send_create(CreateClusterRequest { backup_file, key_file, address, ..Default::default() }).await
+    }
+
+    async fn send_create(&self, mut request: CreateClusterRequest) -> Result<CreatedCluster, Refusal> {
         use create_cluster_reply::Reply;
-        let request = CreateClusterRequest {
-            instance: Bytes::copy_from_slice(&new_guid().0),
-            cluster_name: name.into(),
-            node_name: node_name.into(),
-            address: address.into(),
-        };
+        request.instance = Bytes::copy_from_slice(&new_guid().0);
         let call = |channel| {
             let request = request.clone();
             async move { SetupClient::new(channel).create_cluster(request).await }

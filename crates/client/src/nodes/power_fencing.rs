@@ -27,7 +27,7 @@ impl Client {
         };
         self.create_core_resource(spec, timeout).await?;
         for resource in old {
-            self.remove_core_resource(&resource, timeout).await;
+            self.remove_core_resource(&resource, timeout).await?;
         }
         Ok(())
     }
@@ -37,7 +37,7 @@ impl Client {
         let node = self.node(node).await?.name;
         let old = self.power_agents_of(&node).await?;
         for resource in &old {
-            self.remove_core_resource(resource, timeout).await;
+            self.remove_core_resource(resource, timeout).await?;
         }
         Ok(!old.is_empty())
     }

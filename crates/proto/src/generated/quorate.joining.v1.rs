@@ -44,6 +44,12 @@ pub struct CreateClusterRequest {
     /// Where other nodes will reach this one: an IP address, with an optional port. Empty: the machine's only address.
     #[prost(string, tag = "4")]
     pub address: ::prost::alloc::string::String,
+    /// Absolute paths on this machine. If set, the cluster is rebuilt from this backup, and the machine becomes the node
+    /// whose key this was. The names stay empty, so that a release without these fields refuses the request.
+    #[prost(string, tag = "5")]
+    pub backup_file: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub key_file: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CreateClusterReply {

@@ -65,9 +65,16 @@ impl Client {
     /// repeated.
     pub async fn restore(&self, file: &[u8], force: bool) -> Result<Restored, Refusal> {
         let (target, current) = (parse_backup(file)?, parse_backup(&self.backup().await?)?);
-        if target.instance != current.instance {
-            let message = format!("This is a backup of another cluster, {}", target.cluster_name);
-            return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate cluster show"));
+        // The instance changes when quorum is forced or the cluster is rebuilt, but the ids of its objects do not.
+        let origin = |backup: &Backup| backup.hive.value("", api::keys::CLUSTER_NAME_RESOURCE).cloned();
+        if target.instance != current.instance && origin(&target) != origin(&current) {
+            let message = format!(
+                "This is a backup of another cluster, {}, which can be rebuilt on a machine that is not a node",
+                target.cluster_name
+            );
+            return Err(
+                Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate cluster rebuild FILE --help")
+            );
         }
         let difference = objects::Difference::between(&current.hive, &target.hive);
         if !force {

@@ -25,6 +25,7 @@ const SKIPPED_KEYS: &[&str] = &[
     keys::NETWORKS,
     keys::NETWORK_INTERFACES,
     api::alert::DELIVERIES,
+    api::rolling_update::KEY,
 ];
 /// Root values that are not restored, because they describe the cluster's identity and state rather than its settings.
 /// This includes the access list, because an old one would grant rights that have been revoked.
@@ -38,6 +39,7 @@ const SKIPPED_ROOT_VALUES: &[&str] = &[
     keys::UPGRADE_VERSION,
     keys::UPGRADE_IN_PROGRESS,
     keys::FIX_QUORUM,
+    keys::MAINTENANCE_MODE,
     keys::LEFT_BEHIND,
     keys::QUORUM_RESOURCE,
     keys::WITNESS_PLACES,
