@@ -117,7 +117,7 @@ impl Apply<'_> {
         if let Some(result) = self.check_not_destroyed(command) {
             return Some(result);
         }
-        if let Err(refused) = self.check_token() {
+        if let Err(refused) = self.check_token(command) {
             return Some(Err(refused));
         }
         match command {
@@ -139,12 +139,16 @@ impl Apply<'_> {
 
     /// Refuses with ERROR_ACCESS_DENIED if the token was revoked while its request was in flight (policies 20.5). Local
     /// users are checked by their node's service, because only it knows their groups.
-    fn check_token(&self) -> Result<(), Refused> {
+    fn check_token(&self, command: &LogCommand) -> Result<(), Refused> {
         let requester = self.requester.as_ref().filter(|_| self.state.version() >= Version::THIRD);
         let account = requester.and_then(|requester| requester.account.parse::<Sid>().ok()?.account());
         let Some(key @ Account::Key(_)) = account else { return Ok(()) };
         let list = self.state.config.cluster.access.as_deref();
-        match list.is_some_and(|list| list.rights_of_key(key).contains(Rights::CHANGE)) {
+        let required = match command {
+            LogCommand::Client(command) | LogCommand::Planned { command, .. } => command.required_rights(),
+            _ => Rights::CHANGE,
+        };
+        match list.is_some_and(|list| list.rights_of_key(key).allows(required)) {
             true => Ok(()),
             false => {
                 Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, message!(TokenIsRevoked)).next("quorate access list"))

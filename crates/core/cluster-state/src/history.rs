@@ -3,11 +3,14 @@
 
 use crate::apply::Apply;
 use crate::command::Command;
+use crate::outcome::Level;
 use crate::outcome::Reply;
 use crate::state::State;
 use api::history::{Change, ChangedObject, Fate, changed_objects};
-use api::keys::{self, PathKind};
+use api::keys;
+use api::record::{self, RecordKind, changed_records};
 use imbl::Vector;
+use model::message;
 use model::{GroupId, Hive, Refused, ResourceId, Version};
 use std::sync::Arc;
 
@@ -17,6 +20,8 @@ pub const CHANGES_MAX: usize = 1_000;
 const HISTORY_BYTES_MAX: usize = 16 << 20;
 /// Maximum size of one change. A larger one is stored without its values.
 const CHANGE_BYTES_MAX: usize = 4 << 20;
+/// Maximum number of records in one change that get an event, so that it does not evict older events.
+const RECORD_EVENTS_MAX: usize = 100;
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct History {
@@ -43,6 +48,12 @@ impl History {
 
     fn push(&mut self, mut change: Change) {
         if change.size() > CHANGE_BYTES_MAX {
+            // Without the contents of files, the change can still be reverted.
+            let files =
+                change.objects.iter_mut().filter(|it| RecordKind::of(&it.path) == Some(RecordKind::FileCheckpoint));
+            files.for_each(|file| file.values = Vec::new());
+        }
+        if change.size() > CHANGE_BYTES_MAX {
             change.is_cut = true;
             change.objects.iter_mut().for_each(|object| object.values = Vec::new());
         }
@@ -56,6 +67,10 @@ impl History {
 }
 
 impl State {
+    pub(crate) fn is_record_change(&self, command: &Command) -> bool {
+        self.version() >= Version::THIRD && record::changes_a_record(command)
+    }
+
     pub fn history(&self) -> &History {
         &self.history
     }
@@ -64,7 +79,9 @@ impl State {
 impl Apply<'_> {
     /// Executes a client command and records its configuration changes in the history.
     pub(crate) fn apply_with_history(&mut self, command: &Command) -> Result<Reply, Refused> {
-        if self.state.version() < Version::SECOND || !command.is_configuration() {
+        if self.state.version() < Version::SECOND
+            || !(command.is_configuration() || self.state.is_record_change(command))
+        {
             return self.apply_client_command(command);
         }
         let (before, deleting) = (self.state.hive.clone(), self.state.config.deleting.clone());
@@ -72,8 +89,29 @@ impl Apply<'_> {
         let gone: Vec<GroupId> =
             self.state.config.deleting.iter().filter(|id| !deleting.contains(*id)).copied().collect();
         let after = if gone.is_empty() { self.state.hive.clone() } else { self.state.hive_without(&gone) };
-        self.push_history(changed_objects(&before, &after));
+        let mut changed = changed_objects(&before, &after);
+        if self.state.version() >= Version::THIRD {
+            let records = changed_records(&before, &after);
+            records.iter().take(RECORD_EVENTS_MAX).for_each(|record| self.announce_record(record));
+            changed.extend(records);
+        }
+        self.push_history(changed);
         Ok(reply)
+    }
+
+    fn announce_record(&mut self, record: &ChangedObject) {
+        let kind = RecordKind::of(&record.path).map_or("", RecordKind::name);
+        let how = match record.fate {
+            Fate::Made => "created",
+            Fate::Changed => "changed",
+            Fate::Deleted => "deleted",
+        };
+        let (cluster, text) =
+            (self.state.subject(&keys::Object::Cluster), message!(RecordWasChanged { kind, name: record.name, how }));
+        self.record(Level::Information, cluster, "policies 29.5", text, Vec::new());
+        if RecordKind::of(&record.path) == Some(RecordKind::Secret) {
+            self.state.users_of_secret(&record.name).into_iter().for_each(|resource| self.require_restart(resource));
+        }
     }
 
     fn push_history(&mut self, mut objects: Vec<ChangedObject>) {
@@ -109,11 +147,13 @@ impl State {
 
     /// Returns the name of a changed resource's group; empty for other objects and for deleted resources.
     fn group_of(&self, object: &ChangedObject) -> String {
-        let PathKind::Object { class: keys::RESOURCES, key } = keys::classify_path(&object.path) else {
+        let Some(key) = record::resource_of(&object.path) else {
             return String::new();
         };
         let resource = key.parse::<ResourceId>().ok().and_then(|id| self.config.resources.get(&id));
-        let group = resource.filter(|_| object.fate != Fate::Deleted).map(|resource| self.config.group(resource.group));
+        let group = resource
+            .filter(|_| object.fate != Fate::Deleted || RecordKind::of(&object.path).is_some())
+            .map(|resource| self.config.group(resource.group));
         group.map(|group| group.name.clone()).unwrap_or_default()
     }
 }

@@ -1,5 +1,14 @@
 //! WSFC's control codes that a node's service answers or sends, without their prefixes.
 
+// Our own codes, in the range that WSFC leaves to resource types.
+/// Input: the name of a signal, in UTF-8.
+pub const SEND_SIGNAL: u32 = 0x0160_1006;
+pub const RUN_TASK: u32 = 0x0160_100A;
+/// Output: bytes of memory, microseconds of CPU time and the number of processes, as three 64-bit numbers.
+pub const GET_USAGE: u32 = 0x0120_100D;
+/// Output: the end of the node's log, in UTF-8.
+pub const GET_SERVICE_LOG: u32 = 0x0220_1012;
+
 // Questions to built-in types that only a node can answer.
 pub const GET_DISK_INFO: u32 = 0x0100_0191;
 pub const GET_DISK_INFO_EX: u32 = 0x0100_01F1;

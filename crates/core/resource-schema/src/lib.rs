@@ -13,6 +13,7 @@ pub mod mount_properties;
 mod name_error;
 mod network_names;
 pub mod ocf;
+mod secrets;
 mod start;
 pub mod types;
 
@@ -20,6 +21,7 @@ pub use built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass, find, implementati
 pub use leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
 pub use name_error::NameError;
 pub use network_names::{NetworkNames, aliases};
+pub use secrets::{Secrets, is_command_line};
 pub use start::Start;
 pub use types::BUILT_IN_TYPES;
 pub use types::cloud_witness::CLOUD_WITNESS;

@@ -54,6 +54,8 @@ impl DiskDirectory {
             move |source| StorageError::Io { path, operation, source }
         };
         create_durably(&path).map_err(io_error("Creating"))?;
+        // The log has every property. A file system without permissions refuses this, and still works.
+        drop(std::fs::set_permissions(&path, std::os::unix::fs::PermissionsExt::from_mode(0o700)));
         let lock = OpenOptions::new().create(true).truncate(false).write(true).open(path.join(LOCK));
         let lock = lock.map_err(io_error("Opening the lock in"))?;
         DiskDirectory::locked(path, lock)

@@ -20,7 +20,12 @@ use std::sync::Arc;
 use tokio::sync::{Mutex, broadcast, watch};
 
 /// The latest validation result, and its time.
-pub type ValidationCache = Arc<Mutex<Option<(BootTime, ValidateReply)>>>;
+#[derive(Clone, Default)]
+pub struct ValidationCache {
+    /// Locked while a validation runs.
+    pub time: Arc<Mutex<Option<BootTime>>>,
+    pub reply: watch::Sender<ValidateReply>,
+}
 
 /// The volumes that this node could not mount, with the reasons.
 pub type MissingVolumes = Arc<watch::Sender<BTreeMap<ResourceId, String>>>;

@@ -15,8 +15,8 @@
 //! 2. Connections to other nodes and to the resource host: [`heartbeat`], [`peers`], [`host`].
 //! 3. Parts of the handle that requests and tasks share, and that handle: [`router`], [`vault`], [`access`],
 //!    [`witness`], [`planner`], [`web_login`], [`api_handle`].
-//! 4. Features: [`name_resolution`], [`power_fencing`], [`validate`], [`volumes`], [`live_migration`], [`alerts`],
-//!    [`metrics`], [`tasks`].
+//! 4. Features: [`name_resolution`], [`power_fencing`], [`alerts`], [`validate`], [`volumes`], [`live_migration`],
+//!    [`metrics`], [`rolling_update`], [`tasks`].
 //! 5. Entry points: [`web`], [`api`], [`event_loop`], [`server`].
 //! 6. Wiring: [`lifecycle`], and `fake` for tests.
 //!
@@ -42,6 +42,7 @@ mod name_resolution;
 mod peers;
 mod planner;
 mod power_fencing;
+mod rolling_update;
 mod router;
 mod runtime;
 mod secrets;
@@ -63,6 +64,7 @@ pub use lifecycle::run::run;
 pub use lifecycle::setup::{ResetOutcome, StartOptions, reset};
 pub use name_resolution::hosts_file::forget as forget_names;
 pub use settings::Settings;
+pub use system::files::write_atomically;
 pub use system::logging::LogFormat;
 pub use web::WebSession;
 pub use web_login::Page;

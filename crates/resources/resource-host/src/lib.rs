@@ -41,6 +41,7 @@ pub use lease::clock::boot_now;
 pub use lease::watchdog::VARIABLE as WATCHDOG;
 pub use process::cgroup::check as check_cgroups;
 pub use process::procfs::{own_children, own_descendants};
+pub use process::usage::{Usage, usage};
 pub use subcommands::{disk_command, installed_program};
 
 use std::process::ExitCode;

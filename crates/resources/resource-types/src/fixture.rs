@@ -26,5 +26,6 @@ pub(crate) fn start(type_name: &str, properties: &[(&str, Value)]) -> Start {
         continues: false,
         freezable: false,
         is_takeover: false,
+        secrets: Default::default(),
     }
 }

@@ -20,6 +20,7 @@ pub mod ocf;
 pub mod placeholder;
 mod race;
 pub mod types;
+mod validation;
 
 pub use context::address::{
     AddressLease, AddressSpec, Addresses, DhcpLeaseInfo, DhcpLeaseSpec, NetworkChoice, ServedAddress,
@@ -36,6 +37,7 @@ pub use context::system_service::{HeldCgroup, RunningService, ServiceSpec, Syste
 pub use context::{Capabilities, Context, NodeIdentity, Reporter, resource_directory};
 pub use exec::command_line::{CommandLineError, split_command_line};
 pub use types::{Constructor, DrbdReplicas, MACHINE_MEMORY, MACHINE_MIGRATION, constructor};
+pub use validation::{Requirement, check_property, requirements};
 
 use model::{Value, Win32Code};
 use std::pin::Pin;

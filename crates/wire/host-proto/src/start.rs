@@ -7,7 +7,7 @@ use proto::DecodeError;
 use proto::checkpoint::{image_from_wire, image_to_wire};
 use proto::command::{value_from_wire, value_to_wire};
 use proto::error::{decode_all, decode_guid, encode_guid, required};
-use resource_schema::{NetworkNames, Start};
+use resource_schema::{NetworkNames, Secrets, Start};
 
 pub fn start_to_wire(start: &Start) -> wire::Start {
     let property =
@@ -37,6 +37,8 @@ pub fn start_to_wire(start: &Start) -> wire::Start {
         continues: start.continues,
         freezable: start.freezable,
         is_takeover: start.is_takeover,
+        secrets: start.secrets.values.clone(),
+        secret_error: start.secrets.error.clone(),
     }
 }
 
@@ -78,6 +80,7 @@ pub fn start_from_wire(start: wire::Start) -> Result<Start, DecodeError> {
         continues: start.continues,
         freezable: start.freezable,
         is_takeover: start.is_takeover,
+        secrets: Secrets { values: start.secrets, error: start.secret_error },
     })
 }
 
@@ -126,6 +129,7 @@ mod tests {
             continues: true,
             freezable: true,
             is_takeover: true,
+            secrets: Secrets { values: vec!["a".into()], error: "b".into() },
         };
         let wire = start_to_wire(&start);
         assert_eq!(start_from_wire(wire.clone()), Ok(start));

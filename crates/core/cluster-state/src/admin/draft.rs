@@ -282,6 +282,7 @@ impl Apply<'_> {
     pub(crate) fn commit(&mut self, draft: Draft) -> ChangesByObject {
         let Draft { hive, deferred, now, touched, mut registry, properties } = draft;
         let ignored = self.state.config.cluster.ignore_persistent_state_on_startup;
+        let was_in_maintenance = self.state.config.cluster.in_maintenance;
         match deferred {
             None => {
                 self.state.hive = hive;
@@ -304,6 +305,9 @@ impl Apply<'_> {
         self.update_lease_lengths();
         if self.state.config.cluster.ignore_persistent_state_on_startup != ignored {
             self.startup_settings_changed();
+        }
+        if self.state.config.cluster.in_maintenance != was_in_maintenance {
+            self.cluster_maintenance_changed();
         }
         properties
     }

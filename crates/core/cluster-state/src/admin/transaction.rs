@@ -4,6 +4,7 @@
 //! back. The state is a few shared pointers, so saving it is cheap.
 
 use crate::apply::Apply;
+use crate::command::RegistryCommand;
 use crate::command::{
     AffinityCommand, Command, FaultDomainCommand, GroupCommand, GroupSetCommand, ResourceCommand, ResourceTypeCommand,
     Transaction,
@@ -26,7 +27,9 @@ impl Apply<'_> {
             let message = message!(ChangedMeanwhile { change: latest });
             return Err(Refused::new(Win32Code::ERROR_REVISION_MISMATCH, message).next("quorate history"));
         }
-        if let Some(index) = steps.iter().position(|step| !step.is_step()) {
+        let is_batch = |step: &Command| matches!(step, Command::Registry(RegistryCommand::Batch { .. }));
+        let is_allowed = |step: &Command| step.is_step() || self.state.is_record_change(step) && !is_batch(step);
+        if let Some(index) = steps.iter().position(|step| !is_allowed(step)) {
             return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message!(IsNoStep)).of_step(index));
         }
         let before = self.state.clone();

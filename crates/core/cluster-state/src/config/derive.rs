@@ -147,6 +147,8 @@ impl Config {
             freeze_timeout_ms: if version >= Version::THIRD { u64::from(freeze_timeout_s) * 1_000 } else { 0 },
             resiliency_default_period_s: reader.number(table, "ResiliencyDefaultPeriod")?,
             forced_quorum: reader.flag(table, keys::FIX_QUORUM)?,
+            in_maintenance: version >= Version::THIRD
+                && reader.key.value(keys::MAINTENANCE_MODE) == Some(&Value::Dword(1)),
             destroyed: reader.dword(keys::DESTROYED)?.unwrap_or(0) != 0,
             access: reader.access_list()?.map(Arc::new),
         });
@@ -217,6 +219,12 @@ impl Config {
             depends_on: reader.group_providers()?,
             depends_on_set: reader.parsed(keys::DEPENDS_ON_SET)?,
             anti_affinity: reader.class_names()?,
+            // Below functional level 3, this name can have a value of any type.
+            forbidden_nodes: reader
+                .key
+                .value(keys::FORBIDDEN_NODES)
+                .map(|names| names.texts().to_vec())
+                .unwrap_or_default(),
             preferred_site: reader.text("PreferredSite")?.unwrap_or_default(),
             // Placeholders, overwritten from the numeric properties below.
             persistent_online: false,

@@ -121,6 +121,8 @@ pub struct ClusterConfig {
     pub resiliency_default_period_s: u32,
     /// FixQuorum: the cluster runs without a majority of its votes.
     pub forced_quorum: bool,
+    /// All resources are treated as in maintenance mode (policies 4.16).
+    pub in_maintenance: bool,
     /// The cluster was destroyed (policies 19.14).
     pub destroyed: bool,
     /// Access control list (ACL) for reading and changing the cluster; `None` if there is none.
@@ -190,6 +192,8 @@ pub struct GroupConfig {
     pub resiliency_period_s: Option<u32>,
     /// Requests to move the group are refused (policies 10, locked mode).
     pub locked_from_moving: bool,
+    /// Names of the nodes on which it never runs.
+    pub forbidden_nodes: Vec<String>,
     /// AutoFailbackType 1: the group may fail back to its preferred nodes (policies 7).
     pub failback_allowed: bool,
     /// Hours in which failback is allowed; `None` = any hour.

@@ -73,6 +73,7 @@ impl ResourceRuntime {
             status_code: 0,
             status_text: None,
             stop_failure: None,
+            needs_restart: false,
             durations: Durations::default(),
         }
     }

@@ -344,6 +344,8 @@ pub struct ResourceRuntime {
     pub status_text: Option<Message>,
     /// Why `terminate` keeps failing (policies 3.10). Cleared when nothing of the attempt is left.
     pub stop_failure: Option<String>,
+    /// The current attempt was started with properties that have changed since.
+    pub needs_restart: bool,
     /// Durations of the last start and stop.
     pub durations: Durations,
 }

@@ -21,7 +21,7 @@ impl Apply<'_> {
         let inputs_before = allocation_inputs(resource);
         change(resource);
         if !resource.may_be_running {
-            resource.stop_failure = None;
+            (resource.stop_failure, resource.needs_restart) = (None, false);
         }
         let state_changed = resource.state != state;
         if state_changed {
@@ -48,7 +48,7 @@ impl Apply<'_> {
         }
     }
 
-    pub(super) fn change_group(&mut self, id: GroupId, change: impl FnOnce(&mut GroupRuntime)) {
+    pub(crate) fn change_group(&mut self, id: GroupId, change: impl FnOnce(&mut GroupRuntime)) {
         let now = LastMove { at: self.state.time, wall: self.state.wall };
         let slot = self.state.runtime.groups.get_mut(&id);
         let group = Arc::make_mut(slot.unwrap_or_else(|| panic!("{id:?} has no runtime part")));

@@ -40,6 +40,7 @@ impl State {
         if self.has_operation_in_progress(group)
             || config.failback_allowed
             || config.deleting
+            || !config.forbidden_nodes.is_empty()
             || !self.config.group_dependencies.is_empty()
         {
             return false;

@@ -19,6 +19,11 @@ impl State {
         let mut causes: BTreeMap<&String, &Message> = BTreeMap::new();
         for event in about.filter(|event| !event.text.is_settings_change()) {
             match event.text.id() {
+                MessageKind::GroupIsOnline { .. }
+                    if causes.get(&event.subject.id).is_some_and(|text| stated(text).is_some()) =>
+                {
+                    causes.insert(&event.subject.id, &event.text);
+                }
                 // "Is online" is not a cause, but it is all that is known about a group that started with the cluster.
                 MessageKind::GroupIsOnline { .. } => drop(causes.entry(&event.subject.id).or_insert(&event.text)),
                 // "Is offline" must not replace the request that caused it.
@@ -47,7 +52,9 @@ impl State {
         }
         let is_unhealthy = matches!(state, GroupState::Failed | GroupState::PartialOnline);
         let part = if is_unhealthy { self.unhealthy_resource(group) } else { None };
-        let recorded = part.or_else(|| causes.0.get(&group.to_string()).cloned());
+        let recorded = part.or_else(|| {
+            causes.0.get(&group.to_string()).filter(|text| stated(text).is_none_or(|stated| stated == state)).cloned()
+        });
         let never = || (state == GroupState::Offline).then(|| message!(NobodyBroughtItOnline));
         recorded.or_else(never).map(|cause| cause.to_string()).unwrap_or_default()
     }
@@ -105,6 +112,17 @@ impl State {
     fn last_event_time(&self, kind: ObjectKind, id: &str, is_match: impl Fn(&MessageKind) -> bool) -> Option<WallTime> {
         let about = |event: &&Event| event.subject.kind == kind && event.subject.id == id;
         self.events.iter().rev().filter(about).find(|event| is_match(event.text.id())).map(|event| event.wall)
+    }
+}
+
+/// Returns the state that a message says its group is in.
+fn stated(text: &Message) -> Option<GroupState> {
+    match text.id() {
+        MessageKind::GroupIsOnline { .. } => Some(GroupState::Online),
+        MessageKind::GroupIsOffline { .. } => Some(GroupState::Offline),
+        MessageKind::GroupIsPartialOnline { .. } => Some(GroupState::PartialOnline),
+        MessageKind::GroupIsFailed { .. } => Some(GroupState::Failed),
+        _ => None,
     }
 }
 

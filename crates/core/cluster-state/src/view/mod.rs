@@ -105,7 +105,7 @@ impl State {
             group_epoch: group.epoch,
             attempt: runtime.attempt,
             demand: runtime.demand(),
-            in_maintenance: config.in_maintenance,
+            in_maintenance: config.in_maintenance || self.config.cluster.in_maintenance,
             starts_elsewhere: self.terminate_limit_ms(resource) > 0,
         };
         Some((group.owner, assignment))
@@ -121,6 +121,11 @@ impl State {
     /// Like [`State::start_spec`], but also for an attempt that is being stopped.
     pub fn attempt_spec(&self, resource: ResourceId) -> Option<Start> {
         self.assignment_for(resource).map(|(owner, assignment)| self.build_start_spec(owner, &assignment))
+    }
+
+    /// Returns the properties and settings with which the resource would start now.
+    pub fn next_start_spec(&self, resource: ResourceId) -> Option<Start> {
+        self.latest_attempt(resource).map(|(owner, assignment)| self.build_start_spec(owner, &assignment))
     }
 
     /// Returns the resource's owner and what the host there needs to call the resource's library while it is offline.
@@ -139,6 +144,11 @@ impl State {
 
     /// Like [`State::library_spec`], for calls about a resource type.
     pub fn library_spec_of_type(&self, type_name: &str) -> Option<Start> {
+        self.spec_of_type(type_name).filter(Start::is_library_type)
+    }
+
+    /// Returns a start specification that names only the type.
+    pub fn spec_of_type(&self, type_name: &str) -> Option<Start> {
         let config = self.resolve_type(type_name).ok()?;
         let start = Start {
             resource: ResourceId(Guid::default()),
@@ -161,8 +171,9 @@ impl State {
             continues: false,
             freezable: false,
             is_takeover: false,
+            secrets: Default::default(),
         };
-        start.is_library_type().then_some(start)
+        Some(start)
     }
 
     /// Returns the start specification that the resource would have on this node in this attempt.
@@ -200,6 +211,7 @@ impl State {
             continues: self.resumes_migration(resource, assignment.attempt, owner),
             freezable: self.is_freezable(resource),
             is_takeover: self.is_takeover(resource),
+            secrets: Default::default(),
         }
     }
 

@@ -55,10 +55,17 @@ impl State {
         self.clone().apply(self.index + 1, &self.hypothetical_entry(self.time, command.clone().into())).reply
     }
 
-    /// Returns the resources that the command would delete, at once or when they have stopped.
-    pub fn resources_deleted_by(&self, command: &Command) -> Vec<ResourceId> {
+    /// Returns the state right after the command, or after its refusal.
+    #[must_use]
+    pub fn after(&self, command: &Command) -> State {
         let mut after = self.clone();
         after.apply(self.index + 1, &self.hypothetical_entry(self.time, command.clone().into()));
+        after
+    }
+
+    /// Returns the resources that the command would delete, at once or when they have stopped.
+    pub fn resources_deleted_by(&self, command: &Command) -> Vec<ResourceId> {
+        let after = self.after(command);
         let stays =
             |state: &State, id| state.config.resources.get(id).is_some_and(|it| !state.config.group(it.group).deleting);
         self.config.resources.keys().filter(|id| stays(self, *id) && !stays(&after, *id)).copied().collect()

@@ -58,6 +58,7 @@ mod tests {
                 continues: false,
                 freezable: false,
                 is_takeover: false,
+                secrets: Default::default(),
             };
             adapt(&mut start);
             start.type_name

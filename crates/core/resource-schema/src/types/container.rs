@@ -10,6 +10,7 @@ pub const TYPE: BuiltInType = BuiltInType {
     private: &[
         text("Command", "the command and its arguments; if empty, the image's default"),
         text("Engine", "podman or docker; if empty, the first of these that is installed on the node"),
+        super::generic_application::ENVIRONMENT.since(3),
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
         text("Image", "the image: docker.io/library/nginx:1.27").required(),

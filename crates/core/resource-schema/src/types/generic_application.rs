@@ -9,13 +9,15 @@ use model::property::{Property, Range};
 pub const TYPE: BuiltInType = BuiltInType {
     private: &[
         text("CommandLine", "the program and its arguments").required(),
+        CPU_LIMIT,
         text("CurrentDirectory", "the working directory of the program").required(),
-        list("Environment", "NAME=value strings that are added to the environment of the program"),
+        ENVIRONMENT,
         GROUP,
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
         dword("InteractWithDesktop", 0, SWITCH, "kept for old clients; has no effect"),
         LIMITS,
+        MEMORY_LIMIT,
         SHELL,
         STARTUP_TIME,
         text(STOP_SIGNAL, "the signal that asks the program to stop: SIGINT, SIGQUIT ...; if empty, SIGTERM").since(2),
@@ -29,6 +31,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         "how long the program may take to exit after StopSignal before it gets SIGKILL",
     )
     .unit("ms")],
+    controls: &[crate::control_codes::SEND_SIGNAL],
     ..BuiltInType::new("Generic Application", "generic-application", LeftoverRule::Always(Leftover::Nothing))
 };
 
@@ -36,6 +39,24 @@ pub const STOP_SIGNAL: &str = "StopSignal";
 pub const TERMINATE_DELAY: &str = "TerminateDelay";
 pub const TERMINATE_DELAY_MS: u32 = 5_000;
 
+pub const ENVIRONMENT: Property =
+    list("Environment", "NAME=value strings that are added to the environment of the program");
+pub const CPU_LIMIT: Property = dword(
+    "CpuLimit",
+    0,
+    Range::Any,
+    "the CPU time that its processes may use together: 100 for one core, 0 for no limit",
+)
+.unit("%")
+.since(3);
+pub const MEMORY_LIMIT: Property = dword(
+    "MemoryLimit",
+    0,
+    Range::Any,
+    "the memory that its processes may use together before one is killed; 0 for no limit",
+)
+.unit("MB")
+.since(3);
 pub const GROUP: Property =
     text("Group", "the group that the program runs as; if empty, the primary group of User").since(2);
 pub const LIMITS: Property =

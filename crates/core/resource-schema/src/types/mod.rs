@@ -16,6 +16,7 @@ pub mod ip_address;
 pub mod network_name;
 pub mod physical_disk;
 pub mod power_agent;
+pub mod scheduled_task;
 pub mod virtual_machine;
 
 use crate::built_in::BuiltInType;
@@ -35,6 +36,7 @@ pub const BUILT_IN_TYPES: &[BuiltInType] = &[
     network_name::TYPE,
     physical_disk::TYPE,
     power_agent::TYPE,
+    scheduled_task::TYPE,
     virtual_machine::TYPE,
 ];
 

@@ -35,8 +35,12 @@ const RESOURCE_LOG_PATH: &str = "/quorate.client.v1.Cluster/ResourceLog";
 const RPC_PATH_PREFIX: &str = "/quorate.client.v1.Cluster/";
 
 fn required_rights(path: &str) -> Rights {
-    let call = path.strip_prefix(RPC_PATH_PREFIX);
-    if call.is_some_and(|call| READ_ONLY_RPCS.contains(&call)) { Rights::READ } else { Rights::CHANGE }
+    match path.strip_prefix(RPC_PATH_PREFIX) {
+        Some(call) if READ_ONLY_RPCS.contains(&call) => Rights::READ,
+        // The handler checks the rights for the command itself.
+        Some("Execute") => Rights::OPERATE,
+        _ => Rights::CHANGE,
+    }
 }
 
 /// Tower layer that wraps a service in [`Authorize`].
@@ -96,7 +100,7 @@ where
         let mut inner = std::mem::replace(&mut self.inner, clone);
         Box::pin(async move {
             let path = request.uri().path().to_owned();
-            if required == Rights::CHANGE
+            if required != Rights::READ
                 && path != RESOURCE_LOG_PATH
                 && let Err(refusal) = access.check_linearizable(&principal, required).await
             {
@@ -166,7 +170,7 @@ mod tests {
         }
         let of = |call: &str| required_rights(&format!("{RPC_PATH_PREFIX}{call}"));
         let changing: Vec<&str> = calls.into_iter().filter(|call| of(call) == Rights::CHANGE).collect();
-        let known = "Execute Encrypt Decrypt RotateKey Backup ResourceLog ControlResource TransferLeader HandOver TryNameServer \
+        let known = "Encrypt Decrypt RotateKey Backup ResourceLog ControlResource TransferLeader HandOver TryNameServer \
                      ChangeMembership";
         assert_eq!(changing.join(" "), known);
         assert_eq!(of("Query"), Rights::READ);

@@ -100,7 +100,7 @@ impl Access {
     /// Returns all rights of `principal` if they include `required`; otherwise fails with ERROR_ACCESS_DENIED.
     pub fn check(&self, principal: &Principal, required: Rights) -> Result<Rights, Refusal> {
         let rights = self.rights(principal);
-        if rights.contains(required) { Ok(rights) } else { Err(access_denied(principal, required)) }
+        if rights.allows(required) { Ok(rights) } else { Err(access_denied(principal, required)) }
     }
 
     /// Like [`Access::check`], but after a quorum read: a partitioned node may not know about a revocation yet.

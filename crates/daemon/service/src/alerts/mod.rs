@@ -105,7 +105,11 @@ impl AlertDispatcher {
         let progress = Progress::load(state, &alert.name);
         let new = || AlertQueue { backlog: Backlog::new(progress.last_delivered, state), in_flight: false };
         let queue = self.queues.entry(alert.name.clone()).or_insert_with(new);
-        queue.backlog.enqueue_new_events(state, |event| alert.enabled && filter::matches_event(&alert, state, event));
+        queue.backlog.enqueue_new_events(state, |event| {
+            alert.enabled
+                && filter::matches_event(&alert, state, event)
+                && !progress::is_silenced(state, &alert.name, event.wall)
+        });
         if queue.in_flight {
             return;
         }

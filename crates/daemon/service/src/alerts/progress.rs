@@ -56,6 +56,12 @@ impl Progress {
     }
 }
 
+pub fn is_silenced(state: &State, name: &str, at: WallTime) -> bool {
+    let times = [api::alert::SILENCED_FROM, api::alert::SILENCED_UNTIL]
+        .map(|time| state.hive().value(&deliveries_path(name), time));
+    matches!(times, [Some(Value::Qword(from)), Some(Value::Qword(until))] if (from..until).contains(&&at.0))
+}
+
 fn log_lines(state: &State, name: &str) -> Vec<String> {
     match state.hive().value(&deliveries_path(name), LOG) {
         Some(Value::MultiSz(lines)) => lines.clone(),

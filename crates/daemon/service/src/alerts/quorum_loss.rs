@@ -66,7 +66,11 @@ fn describe_loss(api: &ClientApi, published: &PublishedState, reachable: &[NodeI
 }
 
 fn notify_all(api: &ClientApi, published: &Arc<PublishedState>, level: Level, text: &str) {
-    for alert in configured_alerts(&published.state, &mut String::new()).into_iter().filter(covers_quorum) {
+    let is_audible =
+        |alert: &Alert| !super::progress::is_silenced(&published.state, &alert.name, crate::system::clock::wall_time());
+    for alert in
+        configured_alerts(&published.state, &mut String::new()).into_iter().filter(covers_quorum).filter(is_audible)
+    {
         let message = Message::new(published, &api.settings.node_name, &alert.name, level, text);
         tokio::spawn(deliver_with_retries(api.clone(), published.clone(), alert, message));
     }

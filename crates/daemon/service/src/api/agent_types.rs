@@ -53,6 +53,24 @@ impl ClientApi {
         self.router.execute(request, command.into()).await
     }
 
+    /// Returns the state with the agent types that executing the command would register.
+    pub(super) async fn with_agent_types(&self, state: &State, command: &Command) -> Result<State, Refusal> {
+        let steps = if let Command::Transaction(transaction) = command {
+            &transaction.steps[..]
+        } else {
+            std::slice::from_ref(command)
+        };
+        let mut state = state.clone();
+        for step in steps.iter().filter(|step| matches!(step, Command::Resource(_))) {
+            if let Some(type_name) = agent_type(step).filter(|name| state.resolve_type(name).is_err())
+                && let Some(definition) = self.read_agent_metadata(type_name, step).await?
+            {
+                state = state.after(&create_type_command(type_name, &definition));
+            }
+        }
+        Ok(state)
+    }
+
     /// Creates the resource type for an agent and stores its metadata.
     async fn register_agent_type(
         &self,

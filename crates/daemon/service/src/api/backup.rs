@@ -2,7 +2,6 @@
 
 use super::Streaming;
 use crate::runtime::published_state::PublishedState;
-use proto::backup::{Backup, encode_backup};
 use proto::client::BackupChunk;
 use std::sync::Arc;
 use tokio::sync::mpsc;
@@ -16,15 +15,7 @@ const CHUNKS_BUFFERED: usize = 4;
 pub fn stream(published: Arc<PublishedState>) -> Streaming<BackupChunk> {
     let (sender, receiver) = mpsc::channel(CHUNKS_BUFFERED);
     tokio::task::spawn_blocking(move || {
-        let state = &published.state;
-        let cluster = &state.config().cluster;
-        let file = bytes::Bytes::from(encode_backup(&Backup {
-            cluster_name: cluster.name.clone(),
-            instance: cluster.instance,
-            index: state.index(),
-            taken: state.wall(),
-            hive: state.hive().clone(),
-        }));
+        let file = bytes::Bytes::from(crate::tasks::backups::encode(&published.state));
         for at in (0..file.len()).step_by(CHUNK_BYTES) {
             let data = file.slice(at..file.len().min(at + CHUNK_BYTES));
             if sender.blocking_send(Ok(BackupChunk { data })).is_err() {

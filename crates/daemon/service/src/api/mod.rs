@@ -18,6 +18,7 @@ mod plan;
 mod query;
 pub mod resource_control;
 pub mod resource_log;
+mod value_checks;
 mod views;
 mod watch_stream;
 
@@ -53,8 +54,10 @@ type Streaming<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 #[tonic::async_trait]
 impl wire::cluster_server::Cluster for ClientApi {
     async fn execute(&self, request: Request<wire::ExecuteRequest>) -> Reply<wire::ExecuteReply> {
-        let requester = self.requester(&request).map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
-        let result = self.execute_checked(request.into_inner(), requester).await;
+        let requester =
+            self.requester(&request, Rights::OPERATE).map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
+        let principal = principal_of(request.extensions());
+        let result = self.execute_checked(request.into_inner(), &principal, requester).await;
         Ok(Response::new(proto::answer::answer_to_wire(&result)))
     }
 
@@ -231,7 +234,8 @@ impl wire::cluster_server::Cluster for ClientApi {
         request: Request<wire::ChangeMembershipRequest>,
     ) -> Reply<wire::ChangeMembershipReply> {
         use wire::change_membership_reply::Reply as Wire;
-        let requester = self.requester(&request).map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
+        let requester =
+            self.requester(&request, Rights::CHANGE).map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
         let reply = match self.change_nodes(request.into_inner(), requester).await {
             Ok(membership) => Wire::Changed(membership),
             Err(refusal) => Wire::Refusal((&refusal).into()),
@@ -245,10 +249,15 @@ impl ClientApi {
     async fn execute_checked(
         &self,
         request: wire::ExecuteRequest,
+        principal: &Principal,
         requester: Option<Requester>,
     ) -> Result<outcome::Reply, Refusal> {
         let only_at_event = request.only_at_event;
         let (request, command) = decode_execute(request, requester)?;
+        Access::new(self.router.clone()).check(principal, command.required_rights())?;
+        if value_checks::applies_to(&command) {
+            value_checks::check(&Box::pin(self.router.read()).await?.state, &command)?;
+        }
         if let Command::Cluster(ClusterCommand::SetWitness { resource }) = &command {
             Box::pin(try_witness(&self.witnesses, &self.router, self.me(), resource)).await?;
         }
@@ -276,9 +285,9 @@ impl ClientApi {
 
     /// Returns the requester of a change. Checks the rights again, because a caller can delay the body of a call that
     /// was already authorized.
-    fn requester<T>(&self, request: &Request<T>) -> Result<Option<Requester>, Refusal> {
+    fn requester<T>(&self, request: &Request<T>, required: Rights) -> Result<Option<Requester>, Refusal> {
         let principal = principal_of(request.extensions());
-        Access::new(self.router.clone()).check(&principal, Rights::CHANGE)?;
+        Access::new(self.router.clone()).check(&principal, required)?;
         let machine = match (&principal, request.remote_addr()) {
             (Principal::Network, Some(address)) => address.ip().to_string(),
             (Principal::Remote { from: Some(from), .. }, _) => from.to_string(),
@@ -311,7 +320,7 @@ impl ClientApi {
         wire::LocalStatus {
             node_id: settings.node_id,
             node_name: settings.node_name.clone(),
-            cluster_name: settings.cluster.name.clone(),
+            cluster_name: if state.is_formed() { &state.config().cluster.name } else { &settings.cluster.name }.clone(),
             cluster_instance: settings.cluster.instance.clone(),
             pid: std::process::id(),
             incarnation: self.incarnation.to_string(),

@@ -2,7 +2,7 @@
 //! current.
 
 use super::agent_parameters::check_agent_parameters;
-use super::{decode_command, query, unsupported_request, views};
+use super::{decode_command, unsupported_request, views};
 use crate::api_handle::ClientApi;
 use crate::planner::failure_detection_ms;
 use crate::runtime::display::node_name;
@@ -24,6 +24,11 @@ impl ClientApi {
     /// Returns the state to answer a query from: the current one, or the result of the request's hypothetical steps.
     pub(super) async fn state_for_query(&self, request: &wire::QueryRequest) -> Result<Arc<PublishedState>, Refusal> {
         let published = self.published(request.consistency).await?;
+        if let Some(Query::Check(check)) = request.query.as_ref().filter(|_| request.supposed.is_empty()) {
+            let state =
+                Box::pin(self.with_agent_types(&published.state, &decode_command(check.command.clone())?)).await?;
+            return Ok(Arc::new(PublishedState { state, ..(*published).clone() }));
+        }
         if request.supposed.is_empty() || is_plan(request) {
             return Ok(published);
         }
@@ -58,7 +63,7 @@ impl ClientApi {
         let lost = lost_nodes(published, &supposed)?;
         let plan = self.dry_run(published, supposed).await?;
         let mut view = plan_view(&published.state, &plan);
-        if !query::has_quorum_without(published, &lost) {
+        if !published.has_quorum_without(&lost) {
             view.quorum_lost = true;
             view.groups =
                 published.state.quorum_loss_changes().iter().map(|group| group_view(&plan.state, group)).collect();
@@ -96,6 +101,7 @@ fn decode_step(state: &State, supposition: wire::Supposition) -> Result<PlanStep
         Supposed::Command(command) => {
             let mut command = decode_command(Some(command))?;
             check_agent_parameters(state, &mut command)?;
+            super::value_checks::check(state, &command)?;
             PlanStep::Client(command)
         }
         Supposed::Evict(node) => PlanStep::Evict(node),
@@ -135,7 +141,7 @@ fn plan_view(before: &State, plan: &DryRun) -> wire::PlanView {
 
 fn loss_view(published: &PublishedState, loss: &NodeLoss) -> wire::LossView {
     let state = &published.state;
-    let quorum_lost = !query::has_quorum_without(published, &BTreeSet::from([loss.node]));
+    let quorum_lost = !published.has_quorum_without(&BTreeSet::from([loss.node]));
     let stops = if quorum_lost { &state.quorum_loss_changes() } else { &loss.stops };
     wire::LossView {
         node: node_name(state, loss.node),

@@ -83,7 +83,10 @@ impl Shell for EventLoop {
         self.peers.forward_proposal(self.node.leader(), command);
     }
 
-    fn command_host(&mut self, command: HostCommand) {
+    fn command_host(&mut self, mut command: HostCommand) {
+        if let HostCommand::Start(start) = &mut command {
+            self.vault.resolve_secrets(self.node.state(), start);
+        }
         self.host.send(command, self.node.state());
     }
 
@@ -128,6 +131,13 @@ impl Shell for EventLoop {
 }
 
 impl EventLoop {
+    pub(super) fn change_resource(&self, mut start: resource_schema::Start) {
+        self.vault.resolve_secrets(self.node.state(), &mut start);
+        if start.secrets.error.is_empty() {
+            self.host.send_change(&start);
+        }
+    }
+
     fn apply_members(&mut self, members: MembersView) -> MembersUpdate {
         self.update_timing(&members);
         self.tick = Duration::from_millis(timing::tick_ms(members.lease_ms));

@@ -76,6 +76,7 @@ pub struct EventLoop {
     pub extra_listeners: ExtraListeners,
     pub keys: PeerKeys,
     pub host: Host,
+    pub vault: std::sync::Arc<crate::vault::Vault>,
     pub publisher: Publisher,
     pub witness: WitnessCaller,
     pub notifications: broadcast::Sender<StepUpdates>,
@@ -233,7 +234,7 @@ impl EventLoop {
                 }
             }
             Event::HostFinished(released) => self.handle_host_finished(now, released),
-            Event::ResourceChanged(start) => self.host.send_change(&start),
+            Event::ResourceChanged(start) => self.change_resource(*start),
             Event::NameServer(server) => self.host.set_name_server(server),
             Event::HostExited => self.handle_host_exited(now),
             Event::PeerReturned(node) => self.peers.reconnect(node),

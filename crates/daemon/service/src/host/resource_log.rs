@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{ErrorKind, Result, Write as _};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -167,7 +168,7 @@ impl LogFileWriter {
 
 fn append(dir: &Path, resource: ResourceId, text: &str) -> Result<()> {
     let path = current_path(dir, resource);
-    let open = || File::options().create(true).append(true).open(&path);
+    let open = || File::options().create(true).append(true).mode(0o600).open(&path);
     let mut file = match open() {
         Err(error) if error.kind() == ErrorKind::NotFound => {
             std::fs::create_dir_all(dir)?;

@@ -96,7 +96,7 @@ fn exchange(one: &Path, other: &Path) -> std::io::Result<()> {
     File::open(one.parent().unwrap_or(one))?.sync_all()
 }
 
-fn write_log(
+pub(super) fn write_log(
     path: &Path,
     settings_file: &Path,
     settings: &Settings,

@@ -317,6 +317,7 @@ fn start(
         peers,
         extra_listeners,
         keys,
+        vault,
         host,
         publisher,
         notifications,
@@ -369,6 +370,8 @@ fn spawn_background_tasks(
     runtime.spawn(crate::tasks::online_changes::watch(api.clone()));
     runtime.spawn(crate::tasks::library_notifications::watch(api.clone()));
     runtime.spawn(node_loss::watch(api.clone()));
+    runtime.spawn(crate::tasks::backups::watch(api.clone()));
+    runtime.spawn(crate::rolling_update::watch(api.clone()));
     runtime.spawn(crate::name_resolution::dns_server::watch(api.clone()));
     runtime.spawn(crate::name_resolution::dns_cleanup::watch(api.clone()));
     runtime.spawn(crate::name_resolution::hosts_file::watch(api.clone()));

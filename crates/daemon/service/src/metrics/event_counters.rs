@@ -11,7 +11,6 @@ use cluster_state::State;
 use cluster_state::outcome::{Event, Level};
 use cluster_state::runtime::Phase;
 use model::message::MessageKind;
-use model::{GroupId, ResourceId};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -103,20 +102,28 @@ impl EventCounters {
                 samples.add(&[name], self.events[level as usize]);
             }
         });
-        // Objects that have been deleted have no name and are skipped.
-        let group = |id: &str| Some(state.config().groups.get(&id.parse::<GroupId>().ok()?)?.name.clone());
-        let resource = |id: &str| Some(state.config().resources.get(&id.parse::<ResourceId>().ok()?)?.name.clone());
+        // Every object has a sample from the start, or Prometheus would not see its first event as an increase.
+        let count = |counts: &Counts, id: String| counts.get(&id).copied().unwrap_or(0);
         text.add(&of::FAILOVERS, |samples| {
-            let named = self.failovers.iter().filter_map(|(id, count)| Some((group(id)?, count)));
-            named.for_each(|(name, count)| samples.add(&[&name], count));
+            state
+                .config()
+                .groups
+                .values()
+                .for_each(|it| samples.add(&[&it.name], count(&self.failovers, it.id.to_string())));
         });
         for (metric, counts) in [(&of::FAILURES, &self.failures), (&of::RESTARTS, &self.restarts)] {
             text.add(metric, |samples| {
-                let named = counts.iter().filter_map(|(id, count)| Some((resource(id)?, count)));
-                named.for_each(|(name, count)| samples.add(&[&name], count));
+                state
+                    .config()
+                    .resources
+                    .values()
+                    .for_each(|it| samples.add(&[&it.name], count(counts, it.id.to_string())));
             });
         }
         text.add(&of::GAP, |samples| {
+            for cause in ["move", "node"].into_iter().filter(|cause| !self.gaps.contains_key(&(cause, "total"))) {
+                samples.add_histogram(&[cause, "total"], &Histogram::new(LONG_BUCKETS_S));
+            }
             self.gaps.iter().for_each(|((cause, phase), gap)| samples.add_histogram(&[cause, phase], gap));
         });
     }

@@ -3,6 +3,8 @@
 use cluster_state::State;
 use consensus::io::Status;
 use model::NodeId;
+use model::VoterId;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use tokio::sync::watch;
 
@@ -15,6 +17,21 @@ pub struct PublishedState {
 }
 
 impl PublishedState {
+    /// Returns true if the remaining voters have a majority when all nodes in `lost` fail at once.
+    pub fn has_quorum_without(&self, lost: &BTreeSet<NodeId>) -> bool {
+        let is_present = |node: &NodeId| !lost.contains(node) && self.state.active_incarnation(*node).is_some();
+        let present = self.votes().filter(|node| node.as_ref().is_none_or(is_present)).count();
+        lost.is_empty() || 2 * present > self.votes().count()
+    }
+
+    /// Returns the owner of each vote; `None` stands for the witness.
+    pub fn votes(&self) -> impl Iterator<Item = Option<NodeId>> + '_ {
+        self.status.voters.voters.iter().map(|voter: &VoterId| match voter.second_of() {
+            Some(of) => Some(of.node),
+            None => Some(voter.node).filter(|_| !voter.is_extra()),
+        })
+    }
+
     /// Returns whether `node` is the leader as far as this node knows. It may be partitioned: see
     /// [`crate::api_handle::ClientApi::is_confirmed_leader`].
     pub fn is_led_by(&self, node: NodeId) -> bool {

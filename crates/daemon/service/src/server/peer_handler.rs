@@ -5,7 +5,6 @@ use crate::api_handle::ClientApi;
 use crate::heartbeat::raft_beats::RaftBeats;
 use crate::live_migration::LiveMigrations;
 use crate::runtime::event::{Event, EventSender};
-use crate::validate::Machine;
 use crate::volumes::Volumes;
 use cluster_state::command::{LogCommand, MemberCommand, VaultCommand};
 use cluster_state::outcome::Reply;
@@ -74,9 +73,7 @@ impl PeerHandler for PeerRequestHandler {
     }
 
     async fn validate(&self, request: ValidateRequest) -> ValidateReply {
-        Machine::of(&self.api.settings, &self.api.router.latest.get(), &self.api.witnesses)
-            .validate(request.only_facts)
-            .await
+        self.api.validate(ValidateRequest { alone: true, ..request }).await
     }
 
     async fn find_witness(&self, request: FindWitnessRequest) -> FindWitnessReply {

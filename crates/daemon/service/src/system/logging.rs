@@ -3,8 +3,11 @@
 
 use crate::system::journald::Journal;
 use crate::system::log_queue::LogQueue;
+use std::collections::VecDeque;
 use std::io::Write;
 use std::sync::OnceLock;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
 use tracing::Level;
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt;
@@ -16,6 +19,11 @@ pub enum LogFormat {
     Json,
 }
 
+const RECENT_BYTES_MAX: usize = 1 << 20;
+const JOURNAL_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The end of what went to standard error, which cannot be read back.
+static RECENT: Mutex<VecDeque<u8>> = Mutex::new(VecDeque::new());
 static QUEUE: OnceLock<LogQueue> = OnceLock::new();
 
 /// Installs the process-wide logger. A second call has no effect.
@@ -26,6 +34,25 @@ pub fn start(format: LogFormat) {
 /// Waits a moment for queued lines. Call this before the process exits or is replaced.
 pub fn flush() {
     QUEUE.get().into_iter().for_each(LogQueue::drain);
+}
+
+fn write_line(line: &[u8]) {
+    drop(std::io::stderr().write_all(line));
+    let mut recent = RECENT.lock().unwrap_or_else(PoisonError::into_inner);
+    let excess = (recent.len() + line.len()).saturating_sub(RECENT_BYTES_MAX).min(recent.len());
+    recent.drain(..excess);
+    recent.extend(line);
+}
+
+/// Returns the end of this node's log. That of the journal includes earlier incarnations.
+pub async fn recent_lines() -> Option<Vec<u8>> {
+    let recent = Vec::from(RECENT.lock().unwrap_or_else(PoisonError::into_inner).clone());
+    if !recent.is_empty() {
+        return Some(recent);
+    }
+    let journalctl = ["journalctl", "--unit=quorate", "--lines=5000", "--output=short-iso-precise"];
+    let lines = super::subprocess::capture(&journalctl, Vec::new(), JOURNAL_TIMEOUT).await?.into_bytes();
+    Some(lines[lines.len().saturating_sub(RECENT_BYTES_MAX)..].to_vec())
 }
 
 fn install(format: LogFormat) -> LogQueue {
@@ -39,7 +66,7 @@ fn install(format: LogFormat) -> LogQueue {
         drop(registry.with(journal).try_init());
         return queue;
     }
-    let queue = LogQueue::start(|line| drop(std::io::stderr().write_all(line)));
+    let queue = LogQueue::start(write_line);
     let writer = queue.clone();
     let lines = tracing_subscriber::fmt::layer().with_writer(move || writer.clone()).with_target(false);
     drop(match format {

@@ -133,6 +133,16 @@ fn describe_failure(ProgramExit { status, stderr, .. }: &ProgramExit) -> String 
     }
 }
 
+/// Runs a program, and returns its standard output, whatever its exit status. Returns `None` if it cannot be started or
+/// does not end in time.
+pub async fn capture(args: &[&str], input: Vec<u8>, limit: Duration) -> Option<String> {
+    let mut command = Command::new(args.first()?);
+    command.args(&args[1..]).current_dir("/").stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
+    let mut child = command.kill_on_drop(true).spawn().ok()?;
+    let running = async { tokio::join!(write_input(child.stdin.take(), input), child.wait_with_output()).1 };
+    Some(String::from_utf8_lossy(&timeout(limit, running).await.ok()?.ok()?.stdout).into_owned())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

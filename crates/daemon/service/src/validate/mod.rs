@@ -5,9 +5,11 @@
 //! fixed ([`hourly`]).
 
 mod cluster;
+mod degraded;
 mod hourly;
 mod leftovers;
 mod machine;
+mod requirements;
 mod watchdog;
 
 pub use hourly::watch;
@@ -26,6 +28,9 @@ const PEER_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Lifetime of a cached result. Each validation writes to every node's disk, so frequent requests share one.
 const CACHE_TTL_MS: u64 = 60_000;
+/// Time after which the previous result is returned. A witness that hangs makes every validation slow, and must still
+/// show in `quorate status`.
+const REFRESH_WAIT: Duration = Duration::from_millis(1_200);
 
 /// Another node's report about its machine, with timing.
 struct PeerReport {
@@ -42,16 +47,16 @@ impl ClientApi {
     /// waiting.
     pub async fn validate_cached(&self) -> ValidateReply {
         let api = self.clone();
-        let task = tokio::spawn(async move {
-            let mut last = api.last_validation.lock().await;
-            if let Some((_, reply)) = last.as_ref().filter(|(at, _)| boot_time() < at.plus_ms(CACHE_TTL_MS)) {
-                return reply.clone();
+        let refresh = tokio::spawn(async move {
+            let mut validated_at = api.last_validation.time.lock().await;
+            if validated_at.is_none_or(|at| boot_time() >= at.plus_ms(CACHE_TTL_MS)) {
+                api.last_validation.reply.send_replace(api.run_validation(ValidateRequest::default()).await);
+                *validated_at = Some(boot_time());
             }
-            let reply = api.run_validation(ValidateRequest::default()).await;
-            *last = Some((boot_time(), reply.clone()));
-            reply
         });
-        self.with_losses(task.await.unwrap_or_default()).await
+        drop(timeout(REFRESH_WAIT, refresh).await);
+        let reply = self.last_validation.reply.borrow().clone();
+        self.with_losses(reply).await
     }
 
     pub async fn validate(&self, request: ValidateRequest) -> ValidateReply {
@@ -60,16 +65,18 @@ impl ClientApi {
         }
         // Fence agents are not part of the cached validation, because each check logs in to a controller.
         let (mut reply, agents) = tokio::join!(self.run_validation(request), crate::power_fencing::validate(self));
+        self.last_validation.reply.send_replace(reply.clone());
         reply.findings.extend(agents);
         self.with_losses(reply).await
     }
 
-    /// Adds findings on what the loss of a node would stop. These are never cached, because nodes join and groups move
-    /// while a result is reused.
+    /// Adds findings on what is degraded and what the loss of a node would stop. These are never cached, because
+    /// they change while a result is reused.
     async fn with_losses(&self, mut reply: ValidateReply) -> ValidateReply {
         let published = self.router.latest.get();
         let losses = self.foresight.losses(&published.state).await;
         reply.findings.extend(planner::findings(&published.state, &losses));
+        reply.findings.extend(degraded::findings(&published.state, wall_time()));
         reply
     }
 
@@ -77,6 +84,9 @@ impl ClientApi {
         let published = self.router.latest.get();
         let machine = Machine::of(&self.settings, &published, &self.witnesses);
         let mut reply = machine.validate(request.only_facts).await;
+        if !request.only_facts {
+            reply.findings.extend(requirements::findings(&published.state, self.me()).await);
+        }
         if request.alone {
             return reply;
         }

@@ -33,7 +33,7 @@ pub(super) struct AttemptRecord {
     epoch: Epoch,
     pub(super) attempt: Attempt,
     commands: mpsc::UnboundedSender<StopCommand>,
-    reporter: Rc<AttemptReporter>,
+    pub(super) reporter: Rc<AttemptReporter>,
     pub(super) completion: Rc<Completion>,
     maintenance: Rc<Maintenance>,
     all_nodes_are_members: Rc<Cell<bool>>,

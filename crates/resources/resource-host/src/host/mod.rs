@@ -362,6 +362,7 @@ impl Host {
                 let start = start_from_wire(start)?;
                 if let Some(record) = self.records.get(&start.resource).filter(|known| known.attempt == start.attempt) {
                     record.checkpoints.set_files(&start.checkpoints);
+                    record.reporter.add_secrets(&start.secrets);
                     record.property_updates.publish(start.properties);
                 }
             }

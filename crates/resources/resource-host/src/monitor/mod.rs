@@ -6,6 +6,7 @@ pub(crate) mod context_factory;
 pub(crate) mod controls;
 pub(crate) mod maintenance;
 pub(crate) mod property_updates;
+mod record_cipher;
 pub(crate) mod reporter;
 pub(crate) mod slow_wait;
 pub(crate) mod stop_retry;
@@ -210,6 +211,11 @@ impl Monitor {
     }
 
     async fn run_type(&mut self, resource_type: &mut dyn ResourceType) {
+        if !self.context.start.secrets.error.is_empty() {
+            let failure =
+                Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, &self.context.start.secrets.error);
+            return self.reporter.report_failed(&failure, true);
+        }
         let limit = self.context.start.call_timeout();
         let restored = timeout(limit, self.checkpoints.restore(&self.reporter)).await;
         if let Err(error) = restored.unwrap_or(Err(RestoreError::TimedOut)) {

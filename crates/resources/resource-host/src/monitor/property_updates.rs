@@ -49,6 +49,7 @@ impl Monitor {
         }
         let previous = std::mem::replace(&mut self.context.start.properties, properties);
         let Err(error) = self.call(resource_type, EntryPoint::Change).await else {
+            self.context.start.secrets = self.reporter.secrets();
             self.record_properties().await;
             return Ok(());
         };

@@ -8,6 +8,7 @@ use model::{Attempt, Epoch, ResourceId, Value};
 use proto::checkpoint::saved_to_wire;
 use proto::command::value_to_wire;
 use proto::log::{Nothing, ResourceReport, resource_report};
+use resource_schema::Secrets;
 use resource_schema::Start;
 use resource_types::{Failure, Reporter, StatusUpdate, Stream};
 use std::cell::{Cell, RefCell};
@@ -64,11 +65,30 @@ pub(crate) struct AttemptReporter {
     is_handed_over: Cell<bool>,
     locked: Cell<bool>,
     lines: RefCell<LineRateLimiter>,
+    secrets: RefCell<Secrets>,
 }
 
 impl AttemptReporter {
     pub(crate) fn new(outbox: Rc<Outbox>, start: &Start) -> AttemptReporter {
-        AttemptReporter::for_attempt(outbox, start.resource, start.epoch, start.attempt)
+        let reporter = AttemptReporter::for_attempt(outbox, start.resource, start.epoch, start.attempt);
+        reporter.add_secrets(&start.secrets);
+        reporter
+    }
+
+    /// Keeps these secrets, too, out of everything that is reported.
+    pub(crate) fn add_secrets(&self, secrets: &Secrets) {
+        let known = &mut self.secrets.borrow_mut().values;
+        known.extend_from_slice(&secrets.values);
+        known.sort_unstable();
+        known.dedup();
+    }
+
+    pub(crate) fn secrets(&self) -> Secrets {
+        self.secrets.borrow().clone()
+    }
+
+    pub(crate) fn redact(&self, text: &str) -> String {
+        self.secrets.borrow().redact(text)
     }
 
     pub(crate) fn for_attempt(
@@ -91,6 +111,7 @@ impl AttemptReporter {
             is_handed_over: Cell::new(false),
             locked: Cell::new(false),
             lines: RefCell::new(LineRateLimiter::full()),
+            secrets: RefCell::default(),
         }
     }
 
@@ -130,7 +151,7 @@ impl AttemptReporter {
             attempt: self.attempt,
             sequence: self.sequence.get(),
             code,
-            message: truncate(message).to_owned(),
+            message: truncate(&self.redact(message)).to_owned(),
             seen_ms: 0,
             started_ms: 0,
             status: Some(status),
@@ -158,7 +179,7 @@ impl AttemptReporter {
             Stream::Stdout => host::Stream::Stdout,
             Stream::Stderr => host::Stream::Stderr,
         };
-        self.outbox.log(&self.resource, stream, line);
+        self.outbox.log(&self.resource, stream, &self.redact(line));
     }
 }
 
@@ -189,7 +210,7 @@ impl Reporter for AttemptReporter {
         self.outbox.send(from_host::Message::Described(Described {
             resource: self.resource.clone(),
             attempt: self.attempt,
-            text: truncate(text).to_owned(),
+            text: truncate(&self.redact(text)).to_owned(),
             code: code.number(),
             properties: properties.iter().map(property).collect(),
         }));

@@ -6,6 +6,7 @@
 //! nothing of it is left. The host calls `terminate` for all records when it releases (leases 8). If it could not, the
 //! next host does so before its node joins (leases 10).
 
+use super::record_cipher;
 use crate::monitor::context_factory::ContextFactory;
 use crate::monitor::reporter::AttemptReporter;
 use crate::outbox::Outbox;
@@ -19,6 +20,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{self, Write};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
@@ -75,7 +77,10 @@ impl Terminations {
         let mut bytes = start_sequence.to_be_bytes().to_vec();
         bytes.extend(start_to_wire(start).encode_to_vec());
         // A hung disk must not block the host.
-        tokio::task::spawn_blocking(move || write_durably(&path, &bytes)).await.map_err(io::Error::other)??;
+        let (directory, has_secrets) = (self.directory.clone(), !start.secrets.values.is_empty());
+        let write =
+            move || write_durably(&path, &if has_secrets { record_cipher::encrypt(&directory, bytes)? } else { bytes });
+        tokio::task::spawn_blocking(write).await.map_err(io::Error::other)??;
         self.records.borrow_mut().insert(start.resource, TerminationRecord { start_sequence, start: start.clone() });
         Ok(())
     }
@@ -183,7 +188,7 @@ impl Terminations {
                 self.delete_record(resource);
                 return true;
             }
-            Ok(Err(failure)) => failure.message,
+            Ok(Err(failure)) => reporter.redact(&failure.message),
             Err(_) => format!("it did not return within {} ms", limit.as_millis()),
         };
         self.outbox.log_host(&format!(
@@ -194,11 +199,11 @@ impl Terminations {
 }
 
 /// Writes a file atomically and durably.
-fn write_durably(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub(super) fn write_durably(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let directory = path.parent().expect("a note lies in its directory");
     fs::create_dir_all(directory)?;
     let new = path.with_extension("new");
-    let mut file = File::create(&new)?;
+    let mut file = File::options().write(true).create(true).truncate(true).mode(0o600).open(&new)?;
     file.write_all(bytes)?;
     file.sync_all()?;
     fs::rename(&new, path)?;
@@ -217,11 +222,16 @@ fn read_records(directory: &Path) -> io::Result<BTreeMap<ResourceId, Termination
         let path = entry?.path();
         // Skip temporary files: if a record was never completed, `online` was never called.
         if path.extension().is_none() {
-            let record = decode_record(&fs::read(&path)?).ok_or_else(|| {
-                let message =
-                    format!("{} cannot be read: it records a resource that must be terminated first", path.display());
-                io::Error::new(io::ErrorKind::InvalidData, message)
-            })?;
+            let record = record_cipher::decrypt(directory, fs::read(&path)?)
+                .as_deref()
+                .and_then(decode_record)
+                .ok_or_else(|| {
+                    let message = format!(
+                        "{} cannot be read: it records a resource that must be terminated first",
+                        path.display()
+                    );
+                    io::Error::new(io::ErrorKind::InvalidData, message)
+                })?;
             records.insert(record.start.resource, record);
         }
     }

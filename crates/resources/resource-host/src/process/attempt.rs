@@ -1,6 +1,7 @@
 //! Starts the processes of an attempt: only under the lease, registered with the guard, and in the attempt's cgroup if
 //! there is one.
 
+use super::quota::QuotaCgroups;
 use crate::lease::Lease;
 use crate::monitor::check_schedule::{InFlightCounter, ReadDelay};
 use crate::process::cgroup::Cgroup;
@@ -13,6 +14,7 @@ use crate::process::procfs;
 use crate::process::shared_programs::{Membership, MembershipHandle, SharedPrograms};
 use crate::process::subreaper::link::{POLL_INTERVAL_MIN, ProgramRun, Subreaper};
 use model::Win32Code;
+use resource_types::context::process::Quota;
 use resource_types::context::process::{LineReceiver, RunResult, Signal, Stream};
 use resource_types::{Call, Exit, Failure, NodeIdentity, Process, ProcessCommand, Processes};
 use resource_types::{SharedProgram, SharedProgramSpec};
@@ -59,6 +61,9 @@ pub(crate) struct AttemptProcesses {
     policy: SpawnPolicy,
     /// Exists from the first start until the attempt's processes are gone.
     cgroup: RefCell<Option<Cgroup>>,
+    quota: Cell<Quota>,
+    /// Exists as long as `cgroup`, once the quota is in force.
+    quota_cgroups: RefCell<Option<QuotaCgroups>>,
     /// Set during a health check.
     read_delay: Cell<Option<ReadDelay>>,
     /// The attempt's memberships in shared programs of its group.
@@ -67,8 +72,8 @@ pub(crate) struct AttemptProcesses {
 
 impl AttemptProcesses {
     pub(crate) fn new(spawner: Rc<Spawner>, owner: Owner, policy: SpawnPolicy) -> AttemptProcesses {
-        let (cgroup, read_delay, memberships) = Default::default();
-        AttemptProcesses { spawner, owner, policy, cgroup, read_delay, memberships }
+        let (cgroup, quota, quota_cgroups, read_delay, memberships) = Default::default();
+        AttemptProcesses { spawner, owner, policy, cgroup, quota, quota_cgroups, read_delay, memberships }
     }
 
     /// Sets the read delay for programs started from now on. They run immediately, but their events are read only after
@@ -85,6 +90,25 @@ impl AttemptProcesses {
         let cgroup = self.cgroup.borrow().clone();
         self.spawner.children.kill_attempt(self.owner, cgroup.as_ref()).await;
         self.cgroup.take();
+        self.quota_cgroups.take();
+    }
+
+    /// Encodes a job that runs in the attempt's cgroups, under its quota.
+    fn encode_job(&self, command: &ProcessCommand) -> Result<Vec<u8>, Failure> {
+        let (cgroup, mut limited) = (self.cgroup.borrow(), self.quota_cgroups.borrow_mut());
+        if limited.is_none() && self.quota.get() != Quota::default() {
+            *limited = Some(QuotaCgroups::enforce(self.quota.get(), cgroup.as_ref(), self.owner.resource).map_err(
+                |error| {
+                    Failure::new(
+                        Win32Code::ERROR_RESMON_CREATE_FAILED,
+                        format!("this node cannot limit its memory or CPU time: {error}"),
+                    )
+                },
+            )?);
+        }
+        let cgroups: Vec<_> =
+            cgroup.iter().map(Cgroup::path).chain(limited.iter().flat_map(QuotaCgroups::paths)).collect();
+        Ok(job::encode(command, self.spawner.file_limit, &cgroups))
     }
 
     fn ensure_cgroup(&self) -> Result<(), Failure> {
@@ -112,7 +136,7 @@ impl AttemptProcesses {
     ) -> Result<Box<dyn Process>, Failure> {
         self.require_lease()?;
         self.ensure_cgroup()?;
-        let job = job::encode(&command, self.spawner.file_limit, self.cgroup.borrow().as_ref().map(Cgroup::path));
+        let job = self.encode_job(&command)?;
         // Free this now, so that the next check of a batch reuses the memory while it is still in the CPU cache.
         command.environment = Vec::new();
         let spawn_failure = |error: io::Error| {
@@ -155,6 +179,14 @@ impl Processes for AttemptProcesses {
         Box::pin(async move { tokio::time::timeout(limit, running).await.ok() })
     }
 
+    fn set_quota(&self, quota: Quota) {
+        self.quota.set(quota);
+    }
+
+    fn sleep(&self, time: Duration) -> Call<'static, ()> {
+        Box::pin(tokio::time::sleep(time))
+    }
+
     fn share(&self, request: SharedProgramSpec) -> Call<'_, Result<Box<dyn SharedProgram>, Failure>> {
         Box::pin(async {
             let membership = self.spawner.shared.membership_for(self.owner.resource, &request.configuration);
@@ -182,6 +214,12 @@ fn exec_failure(command: &ProcessCommand, step: ExecStep, error: &io::Error) -> 
     };
     match step {
         ExecStep::Run => Failure::new(code, format!("`{program}` cannot be run: {error}")),
+        ExecStep::FindInterpreter => {
+            Failure::new(code, format!("`{program}` cannot be run: the interpreter that it names is missing"))
+        }
+        ExecStep::WindowsLineEnds => {
+            Failure::new(code, format!("`{program}` cannot be run: it has Windows line ends, which dos2unix removes"))
+        }
         ExecStep::EnterCgroup => Failure::new(code, format!("`{program}` cannot enter its cgroup: {error}")),
         ExecStep::EnterDirectory => {
             let message = format!("CurrentDirectory {}: {error}", command.directory.display());
@@ -261,6 +299,16 @@ impl Process for HostedProcess {
 
     fn is_gone(&self) -> bool {
         self.run.is_gone()
+    }
+
+    fn signal(&self, signal: Signal) -> bool {
+        // The program leads its group, so both have one id.
+        let target = self
+            .run
+            .group()
+            .filter(|_| !self.run.is_gone())
+            .zip(rustix::process::Signal::from_named_raw(signal.number()));
+        target.is_some_and(|(pid, signal)| rustix::process::kill_process(pid, signal).is_ok())
     }
 
     fn signal_group(&self, signal: Signal) {

@@ -14,6 +14,9 @@ use std::path::{Path, PathBuf};
 /// File name of the journal in the state directory. It has one path per line.
 pub(crate) const JOURNAL: &str = "resource-host.cgroups";
 
+/// The child of the own cgroup to which the processes of the service move when a resource needs a quota.
+pub(super) const SERVICE_LEAF: &str = "quorate.processes";
+
 /// Checks that this process can create cgroups.
 pub fn check() -> io::Result<()> {
     Ok(access(own_directory()?.join("cgroup.procs"), Access::WRITE_OK)?)
@@ -149,7 +152,8 @@ fn create_directory(path: &Path) -> io::Result<()> {
 /// Returns the directory of this process's cgroup.
 fn own_directory() -> io::Result<PathBuf> {
     let memberships = fs::read_to_string("/proc/self/cgroup")?;
-    directory_of(Path::new(memberships.lines().find_map(|line| line.strip_prefix("0::")).ok_or_else(no_hierarchy)?))
+    let own = Path::new(memberships.lines().find_map(|line| line.strip_prefix("0::")).ok_or_else(no_hierarchy)?);
+    directory_of(own.parent().filter(|_| own.ends_with(SERVICE_LEAF)).unwrap_or(own))
 }
 
 /// Returns the directory for a cgroup path such as `/system.slice/web.service`.

@@ -13,9 +13,11 @@ use rustix::process::{Pid, Resource, Rlimit, Signal, getppid, getrlimit, set_par
 use std::convert::Infallible;
 use std::ffi::OsStr;
 use std::fs::File;
+use std::io::Read;
 use std::io::{self, Write};
 use std::os::fd::OwnedFd;
 use std::os::unix::process::CommandExt;
+use std::path::Path;
 use std::process::Command;
 
 /// Size of an error report, which is written atomically: the [`ExecStep`], then the errno in little endian.
@@ -31,6 +33,10 @@ pub(crate) enum ExecStep {
     BecomeGroup = 5,
     BecomeUser = 6,
     EnterDirectory = 7,
+    /// The program exists, but not the interpreter that it names.
+    FindInterpreter = 8,
+    /// The same, because the first line ends with a carriage return.
+    WindowsLineEnds = 9,
 }
 
 impl ExecStep {
@@ -42,6 +48,8 @@ impl ExecStep {
             5 => ExecStep::BecomeGroup,
             6 => ExecStep::BecomeUser,
             7 => ExecStep::EnterDirectory,
+            8 => ExecStep::FindInterpreter,
+            9 => ExecStep::WindowsLineEnds,
             _ => ExecStep::Prepare,
         }
     }
@@ -68,7 +76,7 @@ fn exec_job(job: &[u8], output: &[OwnedFd; 2], parent: Pid) -> Result<Infallible
     die_with_parent(parent).map_err(at(ExecStep::Prepare))?;
     let job = job::decode(job).ok_or((ExecStep::Prepare, Errno::INVAL.into()))?;
     prepare(&job, output).map_err(at(ExecStep::Prepare))?;
-    if let Some(cgroup) = &job.cgroup {
+    for cgroup in &job.cgroups {
         cgroup::enter(cgroup).map_err(at(ExecStep::EnterCgroup))?;
     }
     std::env::set_current_dir(&job.directory).map_err(at(ExecStep::EnterDirectory))?;
@@ -86,7 +94,30 @@ fn exec_job(job: &[u8], output: &[OwnedFd; 2], parent: Pid) -> Result<Infallible
             command.env(name, value);
         }
     }
-    Err((ExecStep::Run, command.exec()))
+    if has_windows_line_ends(&job.program) {
+        return Err((ExecStep::WindowsLineEnds, Errno::NOENT.into()));
+    }
+    let error = command.exec();
+    let lacks_interpreter =
+        error.kind() == io::ErrorKind::NotFound && is_path(&job.program) && Path::new(&job.program).exists();
+    Err((if lacks_interpreter { ExecStep::FindInterpreter } else { ExecStep::Run }, error))
+}
+
+fn is_path(program: &OsStr) -> bool {
+    program.as_encoded_bytes().contains(&b'/')
+}
+
+/// Returns whether a carriage return would become part of the interpreter's name. After an option it may be harmless.
+fn has_windows_line_ends(program: &OsStr) -> bool {
+    let mut start = [0; 128];
+    if !is_path(program) || File::open(program).and_then(|mut file| file.read(&mut start)).is_err() {
+        return false;
+    }
+    let line = start.split(|byte| *byte == b'\n').next().unwrap_or_default();
+    line.starts_with(b"#!")
+        && line.ends_with(b"\r")
+        && !line.ends_with(b" \r")
+        && !line.windows(2).any(|pair| pair == b" -")
 }
 
 fn is_set(command: &Command, name: &str) -> bool {

@@ -18,7 +18,8 @@ pub(crate) const JOB: u8 = 0;
 pub(crate) struct Job {
     /// Soft limit for open files. The host has raised its own.
     pub(crate) file_limit: Option<u64>,
-    pub(crate) cgroup: Option<PathBuf>,
+    /// At most one in each hierarchy.
+    pub(crate) cgroups: Vec<PathBuf>,
     pub(crate) directory: PathBuf,
     pub(crate) identity: Identity,
     /// Added to the environment inherited from the host.
@@ -29,14 +30,15 @@ pub(crate) struct Job {
 
 /// Encodes a job, starting with [`JOB`]. It is not passed as arguments, so that searching for an application by its
 /// command line finds only the application.
-pub(crate) fn encode(command: &ProcessCommand, file_limit: Option<u64>, cgroup: Option<&Path>) -> Vec<u8> {
+pub(crate) fn encode(command: &ProcessCommand, file_limit: Option<u64>, cgroups: &[&Path]) -> Vec<u8> {
     let mut bytes = vec![JOB, 0, 0, 0, 0];
     let mut put = |field: &[u8]| {
         bytes.extend_from_slice(&length(field.len()));
         bytes.extend_from_slice(field);
     };
     put(file_limit.map(|limit| limit.to_string()).unwrap_or_default().as_bytes());
-    put(cgroup.map_or(&[], |cgroup| cgroup.as_os_str().as_bytes()));
+    cgroups.iter().for_each(|cgroup| put(cgroup.as_os_str().as_bytes()));
+    put(&[]);
     put(command.directory.as_os_str().as_bytes());
     identity::to_fields(&command.identity).iter().for_each(|field| put(field.as_bytes()));
     put(command.environment.len().to_string().as_bytes());
@@ -69,14 +71,14 @@ pub(crate) fn read(host: &mut impl Read) -> Result<Vec<u8>> {
 pub(crate) fn decode(body: &[u8]) -> Option<Job> {
     let mut fields = Fields(body);
     let file_limit = fields.next()?.to_str()?.parse().ok();
-    let cgroup = Some(fields.next()?).filter(|path| !path.is_empty()).map(PathBuf::from);
+    let cgroups = fields.by_ref().take_while(|path| !path.is_empty()).map(PathBuf::from).collect();
     let directory = fields.next()?.into();
     let identity = identity::from_fields(&mut fields)?;
     let count: usize = fields.next()?.to_str()?.parse().ok()?;
     let environment = (0..count).map(|_| Some((fields.next()?, fields.next()?))).collect::<Option<_>>()?;
     Some(Job {
         file_limit,
-        cgroup,
+        cgroups,
         directory,
         identity,
         environment,
@@ -167,11 +169,11 @@ mod tests {
             identity: identity.clone(),
         };
         for (file_limit, cgroup) in [(Some(1024), Some(Path::new("/sys/fs/cgroup/x"))), (None, None)] {
-            let bytes = encode(&command, file_limit, cgroup);
+            let bytes = encode(&command, file_limit, cgroup.as_slice());
             assert_eq!(bytes[0], JOB);
             let expected = Job {
                 file_limit,
-                cgroup: cgroup.map(Path::to_owned),
+                cgroups: Vec::from_iter(cgroup.map(Path::to_owned)),
                 directory: "/a b".into(),
                 identity: identity.clone(),
                 environment: vec![("NAME".into(), "a=b".into()), ("EMPTY".into(), OsString::new())],

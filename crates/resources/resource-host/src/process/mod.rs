@@ -12,6 +12,8 @@ pub(crate) mod inherited_env;
 pub(crate) mod job;
 pub(crate) mod output;
 pub(crate) mod procfs;
+mod quota;
 pub(crate) mod shared_programs;
 pub(crate) mod subreaper;
 pub(crate) mod sweep;
+pub(crate) mod usage;

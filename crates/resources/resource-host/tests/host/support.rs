@@ -258,7 +258,7 @@ pub fn start(number: u8, attempt: u64, type_name: &str, properties: &[(&str, Val
         checkpoints: Vec::new(),
         continues: false,
         freezable: true,
-        is_takeover: false,
+        ..Start::default()
     }
 }
 

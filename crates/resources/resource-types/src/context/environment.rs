@@ -101,6 +101,7 @@ mod tests {
             continues: false,
             freezable: false,
             is_takeover: false,
+            secrets: Default::default(),
         };
         let node = NodeIdentity {
             id: NodeId(2),

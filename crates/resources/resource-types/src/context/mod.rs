@@ -155,6 +155,11 @@ impl Context {
         self.capabilities.processes.share(spec)
     }
 
+    /// Returns the capability to run processes, for work that outlasts one call.
+    pub(crate) fn processes(&self) -> Rc<dyn Processes> {
+        Rc::clone(&self.capabilities.processes)
+    }
+
     /// Returns the capability to serve client addresses.
     pub fn addresses(&self) -> &dyn Addresses {
         self.capabilities.addresses.as_ref()

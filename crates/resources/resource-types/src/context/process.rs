@@ -48,6 +48,14 @@ pub struct Identity {
     pub host_name: String,
 }
 
+/// Limits for all processes of an attempt. 0 means no limit.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct Quota {
+    pub memory_mb: u32,
+    /// Hundredths of a core.
+    pub cpu_percent: u32,
+}
+
 /// A finished process with its exit, or the reason why it could not be started.
 pub type RunResult = Result<(Box<dyn Process>, Exit), Failure>;
 
@@ -58,6 +66,12 @@ pub trait Processes {
 
     /// Runs a program to completion. After `timeout`, kills it and returns `None`.
     fn run(&self, command: ProcessCommand, timeout: Duration) -> Call<'_, Option<RunResult>>;
+
+    /// Limits the memory and CPU time that the programs started from now on use together.
+    fn set_quota(&self, quota: Quota);
+
+    /// Waits, as between two runs of a program.
+    fn sleep(&self, time: Duration) -> Call<'static, ()>;
 
     /// Joins a program that is shared with other resources of the group, and starts it if it is not running.
     fn share(&self, spec: SharedProgramSpec) -> Call<'_, Result<Box<dyn SharedProgram>, Failure>>;
@@ -77,6 +91,9 @@ pub trait Process {
 
     /// Returns true if the process and all its descendants have exited.
     fn is_gone(&self) -> bool;
+
+    /// Signals only the process itself. Returns false if it has exited.
+    fn signal(&self, signal: Signal) -> bool;
 
     /// Signals every process in the group. Does nothing if none is left.
     fn signal_group(&self, signal: Signal);

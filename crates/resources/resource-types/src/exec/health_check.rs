@@ -117,6 +117,10 @@ impl Health {
 }
 
 /// Parses the HealthCheck property. Returns `None` if it is empty.
+pub(crate) fn check_syntax(text: &str) -> Result<(), ConfigError> {
+    parse(text).map(drop)
+}
+
 fn parse(text: &str) -> Result<Option<HealthCheck>, ConfigError> {
     let text = text.trim();
     let scheme = text.split_once("://").map(|(scheme, _)| scheme.to_ascii_lowercase());

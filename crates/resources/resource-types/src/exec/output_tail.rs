@@ -4,6 +4,20 @@ use crate::context::process::{LineReceiver, Stream};
 use std::cell::RefCell;
 use std::rc::Rc;
 
+/// An error that is followed by more lines than this is taken for one that the process has survived.
+const LINES_AFTER_ERROR_MAX: usize = 20;
+const ERROR_WORDS: [&str; 8] = ["fatal", "panic", "emerg", "alert", "crit", "critical", "error", "exception"];
+
+/// Recognises a log level or the name of an exception: `FATAL`, `[emerg]`, `level=error`, `ValueError:`.
+fn is_error(line: &str) -> bool {
+    line.split_whitespace().any(|token| {
+        let word = token.trim_start_matches("level=").trim_matches(['[', ']', ':']);
+        let is_marked = word != token || word.bytes().all(|c| c.is_ascii_uppercase());
+        let is_exception = token.ends_with("Error:") || token.ends_with("Exception:");
+        is_exception || is_marked && ERROR_WORDS.iter().any(|known| known.eq_ignore_ascii_case(word))
+    })
+}
+
 /// The last non-blank line of each output stream. Clones share the same state.
 #[derive(Clone, Default)]
 pub(crate) struct OutputTail(Rc<LastLines>);
@@ -12,6 +26,8 @@ pub(crate) struct OutputTail(Rc<LastLines>);
 struct LastLines {
     stdout: RefCell<String>,
     stderr: RefCell<String>,
+    /// The latest line that reports an error, and the number of lines after it.
+    error: RefCell<Option<(String, usize)>>,
 }
 
 impl OutputTail {
@@ -22,14 +38,26 @@ impl OutputTail {
             let stored = if stream == Stream::Stderr { &last_lines.stderr } else { &last_lines.stdout };
             if !line.trim().is_empty() {
                 line.trim_end().clone_into(&mut stored.borrow_mut());
+                last_lines.error.replace_with(|known| match known.take() {
+                    _ if is_error(line) => Some((line.trim_end().to_owned(), 0)),
+                    known => {
+                        known.map(|(error, age)| (error, age + 1)).filter(|(_, age)| *age <= LINES_AFTER_ERROR_MAX)
+                    }
+                });
             }
             next(stream, line);
         })
     }
 
-    /// Returns the last line of stderr, or of stdout if stderr is empty.
-    pub(crate) fn last_line(&self) -> String {
-        let stderr = self.stderr();
+    /// Returns a recent error, or else the last line of stderr.
+    pub(crate) fn error(&self) -> String {
+        self.0.error.borrow().as_ref().map_or_else(|| self.stderr(), |(error, _)| error.clone())
+    }
+
+    /// Returns the line that most likely says why the process failed: a recent error, or else the last line of stderr
+    /// or stdout. Many servers end with a farewell that is the same for every cause.
+    pub(crate) fn cause(&self) -> String {
+        let stderr = self.error();
         if stderr.is_empty() { self.stdout() } else { stderr }
     }
 
@@ -47,14 +75,28 @@ mod tests {
     use super::*;
 
     #[test]
+    fn error_counts_more_than_the_farewell() {
+        for error in
+            ["12:00 [7] FATAL:  could not load pg_hba.conf", "nginx: [emerg] bind() failed", "java.io.IOException: x"]
+        {
+            let tail = OutputTail::default();
+            let receive = tail.record(Rc::new(|_, _| {}));
+            [error, "see the error log", "shut down"].into_iter().for_each(|line| receive(Stream::Stderr, line));
+            assert_eq!(tail.cause(), error);
+            (0..LINES_AFTER_ERROR_MAX).for_each(|_| receive(Stream::Stderr, "serving"));
+            assert_eq!(tail.cause(), "serving");
+        }
+    }
+
+    #[test]
     fn stderr_takes_precedence_and_blank_lines_are_ignored() {
         let tail = OutputTail::default();
         let lines = tail.record(Rc::new(|_, _| {}));
         lines(Stream::Stdout, "started ");
-        assert_eq!(tail.last_line(), "started");
+        assert_eq!(tail.cause(), "started");
         lines(Stream::Stderr, "the port is in use");
         lines(Stream::Stderr, "  ");
         lines(Stream::Stdout, "bye");
-        assert_eq!((tail.last_line(), tail.stdout()), ("the port is in use".into(), "bye".into()));
+        assert_eq!((tail.cause(), tail.stdout()), ("the port is in use".into(), "bye".into()));
     }
 }

@@ -3,9 +3,11 @@
 
 use crate::config_error::ConfigError;
 use crate::context::Context;
+use crate::context::process::Quota;
 use crate::context::process::{Identity, LineReceiver, ProcessCommand};
 use crate::context::resource_limit::ResourceLimit;
 use crate::exec::command_line::{CommandLineError, split_command_line};
+use resource_schema::types::generic_application::{CPU_LIMIT, MEMORY_LIMIT};
 use resource_schema::types::generic_application::{GROUP, LIMITS, SHELL, USER};
 use std::path::PathBuf;
 
@@ -19,7 +21,7 @@ pub(crate) struct ProcessSettings {
 }
 
 impl ProcessSettings {
-    /// Reads the properties. Creates the resource's own directory if no other is set.
+    /// Reads the properties and sets the quota. Creates the resource's own directory if no other is set.
     pub(crate) fn read(context: &Context) -> Result<ProcessSettings, ConfigError> {
         let start = &context.start;
         let given = start.text("CurrentDirectory");
@@ -46,13 +48,11 @@ impl ProcessSettings {
         };
         let mut environment = context.environment();
         environment.extend(network_variables);
-        for item in start.list("Environment") {
-            let (name, value) =
-                item.split_once('=').filter(|(name, _)| !name.is_empty() && !item.contains('\0')).ok_or_else(|| {
-                    ConfigError::invalid(format!("Environment contains `{item}`, which is not NAME=VALUE"))
-                })?;
-            environment.push((name.to_owned(), value.to_owned()));
-        }
+        environment.extend(parse_variables(start.list("Environment"))?);
+        context.processes().set_quota(Quota {
+            memory_mb: start.dword(MEMORY_LIMIT.name, 0),
+            cpu_percent: start.dword(CPU_LIMIT.name, 0),
+        });
         Ok(ProcessSettings { directory, environment, identity, shell: start.text(SHELL.name).trim().to_owned() })
     }
 
@@ -77,6 +77,14 @@ impl ProcessSettings {
             identity: self.identity.clone(),
         }
     }
+}
+
+pub(crate) fn parse_variables(items: &[String]) -> Result<Vec<(String, String)>, ConfigError> {
+    let parse = |item: &String| match item.split_once('=') {
+        Some((name, value)) if !name.is_empty() && !item.contains('\0') => Ok((name.to_owned(), value.to_owned())),
+        _ => Err(ConfigError::invalid(format!("Environment contains `{item}`, which is not NAME=VALUE"))),
+    };
+    items.iter().map(parse).collect()
 }
 
 #[cfg(test)]

@@ -46,7 +46,7 @@ pub(crate) async fn try_run(
     };
     process.signal_group(Signal::KILL);
     process.output_received().await;
-    Some(match tail.last_line() {
+    Some(match tail.cause() {
         _ if exit.success() => Ok(tail.stdout()),
         last_line => Err(CommandError::Exited { program, exit, last_line }),
     })

@@ -176,7 +176,7 @@ impl OcfAgent {
             process.signal_group(Signal::KILL);
             process.wait_for_group(KILL_TIMEOUT).await;
         }
-        let reason = exit_reason.take().unwrap_or_else(|| tail.stderr().trim_start().to_owned());
+        let reason = exit_reason.take().unwrap_or_else(|| tail.error().trim_start().to_owned());
         Ok(ActionResult { exit, reason })
     }
 

@@ -119,8 +119,19 @@ impl Container {
         let parent = format!("--cgroup-parent={parent}");
         let mut args = vec!["run", "--rm", "--restart=no", "--name", &self.name, &parent];
         args.extend(variables.flat_map(|name| ["--env", name]));
+        // A variable with a secret goes through the engine's environment, to keep it off the command line.
+        let (plain, secret): (Vec<_>, Vec<_>) = context
+            .start
+            .list("Environment")
+            .iter()
+            .cloned()
+            .partition(|item| context.start.secrets.redact(item) == *item);
+        let secret = crate::exec::process_settings::parse_variables(&secret)?;
+        args.extend(plain.iter().chain(secret.iter().map(|(name, _)| name)).flat_map(|item| ["--env", item]));
         args.extend(self.run_args.iter().map(String::as_str));
-        let mut process = context.start_process(self.command(context, &args, lines)).await?;
+        let mut command = self.command(context, &args, lines);
+        command.environment.extend(secret);
+        let mut process = context.start_process(command).await?;
         self.needs_removal = true;
         self.wait_until_running(context, process.as_mut(), group.as_ref()).await?;
         let check = async |line: &str, limit| self.run_check(context, line, limit).await;
@@ -213,7 +224,7 @@ fn failed(reason: impl ToString) -> Failure {
 
 async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &OutputTail) -> Failure {
     process.output_received().await;
-    match output_tail.last_line() {
+    match output_tail.cause() {
         line if line.is_empty() => failed(format!("the container {exit}")),
         line => failed(format!("the container {exit}: {line}")),
     }
@@ -231,7 +242,7 @@ fn find_engine(named: &str) -> Result<String, ConfigError> {
     found.map(str::to_owned).ok_or_else(|| ConfigError::NotInstalled(engines.join(" and no ")))
 }
 
-fn check_options(options: &[String]) -> Result<(), ConfigError> {
+pub(crate) fn check_options(options: &[String]) -> Result<(), ConfigError> {
     for option in options {
         let name = option.split_once('=').map_or(option.as_str(), |(name, _)| name);
         // Several flags may be combined in one argument: -dit.

@@ -36,12 +36,7 @@ impl GenericApplication {
         let argv = self.settings.argv(start.text("CommandLine"));
         self.argv = argv.map_err(|source| ConfigError::CommandLine { property: "CommandLine", source })?;
         self.health = Health::read(start)?;
-        self.stop_signal = match start.text(STOP_SIGNAL) {
-            "" => None,
-            text => Some(Signal::parse(text).ok_or_else(|| {
-                ConfigError::invalid(format!("StopSignal `{text}` is not a signal that stops a program"))
-            })?),
-        };
+        self.stop_signal = parse_stop_signal(start.text(STOP_SIGNAL))?;
         Ok(())
     }
 
@@ -95,6 +90,15 @@ impl GenericApplication {
     }
 }
 
+pub(crate) fn parse_stop_signal(text: &str) -> Result<Option<Signal>, ConfigError> {
+    match Signal::parse(text) {
+        None if !text.is_empty() => {
+            Err(ConfigError::invalid(format!("StopSignal `{text}` is not a signal that stops a program")))
+        }
+        signal => Ok(signal),
+    }
+}
+
 /// Runs the command of a health check with the application's own settings.
 async fn run_check(
     context: &Context,
@@ -107,7 +111,7 @@ async fn run_check(
     Ok(())
 }
 
-/// Builds the failure for an application that has exited, including its last line of output.
+/// Builds the failure for an application that has exited, with the line of its output that explains it.
 async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &OutputTail) -> Failure {
     let is_in_background = exit.success() && process.leftover_count().await > 0;
     // Kill the group, so that no process holds the output pipes open.
@@ -117,7 +121,7 @@ async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &Outpu
     if is_in_background {
         message.push_str(" and kept running in the background, but has to stay in the foreground");
     }
-    match output_tail.last_line() {
+    match output_tail.cause() {
         line if line.is_empty() => {}
         line => message.extend([": ", &line]),
     }
@@ -170,6 +174,19 @@ impl ResourceType for GenericApplication {
             let exit = process.exited().await;
             exit_failure(process.as_mut(), exit, output_tail).await
         }))
+    }
+
+    fn control<'a>(&'a mut self, context: &'a Context, _code: u32, input: &'a [u8]) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async {
+            let signal = Signal::parse(&String::from_utf8_lossy(input));
+            let signal =
+                signal.ok_or_else(|| Failure::new(Win32Code::ERROR_INVALID_PARAMETER, "there is no such signal"))?;
+            if !self.process.as_ref().is_some_and(|process| process.signal(signal)) {
+                return Err(Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the application has exited"));
+            }
+            context.log(crate::Stream::Host, &format!("it was sent {signal} on request"));
+            Ok(())
+        })
     }
 
     fn needs_looks_alive(&self) -> bool {

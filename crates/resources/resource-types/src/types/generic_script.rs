@@ -73,7 +73,7 @@ impl GenericScript {
         if exit.success() {
             return Ok(());
         }
-        let reason = tail.stderr();
+        let reason = tail.error();
         let message = if reason.is_empty() { format!("`{entry}` {exit}") } else { reason };
         Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message))
     }

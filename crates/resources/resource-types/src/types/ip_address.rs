@@ -172,11 +172,42 @@ fn read_spec(read: ReadAddress, start: &Start) -> Result<AddressSpec, Failure> {
     if address.is_unspecified() || address.is_loopback() || address.is_multicast() {
         return Err(configuration_error(format!("Address is {address}, which no client can reach")));
     }
+    prefix.map_or(Ok(()), |prefix| check_host_address(address, prefix))?;
     let network = match start.text("Network") {
         "" => NetworkChoice::BySubnet,
         name => NetworkChoice::Named(name.to_owned()),
     };
     Ok(AddressSpec { address, prefix, network, outside_subnet: start.dword("OverrideAddressMatch", 0) == 1 })
+}
+
+/// Refuses the first and the last address of an IPv4 subnet. Those of two addresses have neither (RFC 3021).
+fn check_host_address(address: IpAddr, prefix: u8) -> Result<(), Failure> {
+    let IpAddr::V4(v4) = address else { return Ok(()) };
+    let host_bits = u32::MAX.checked_shr(prefix.into()).unwrap_or(0);
+    let kind = match u32::from(v4) & host_bits {
+        _ if v4.is_broadcast() => "broadcast",
+        _ if prefix > 30 => return Ok(()),
+        0 => "network",
+        host if host == host_bits => "broadcast",
+        _ => return Ok(()),
+    };
+    Err(configuration_error(format!(
+        "Address is {address}, the {kind} address of its /{prefix} subnet, which no client can reach"
+    )))
+}
+
+/// Checks the address and the mask, as far as they are set. Without a mask, that of one of `subnets` applies.
+pub(crate) fn check_address(start: &Start, subnets: &[model::Subnet]) -> Result<(), Failure> {
+    if !start.text("SubnetMask").is_empty() && start.dword("EnableDhcp", 0) == 0 {
+        prefix_length(parse(start, "SubnetMask", "an IPv4 mask")?)?;
+    }
+    if start.text("Address").is_empty() || start.dword("EnableDhcp", 0) == 1 {
+        return Ok(());
+    }
+    let is_ipv4 = start.type_name.eq_ignore_ascii_case(resource_schema::types::ip_address::IPV4_TYPE.name);
+    let AddressSpec { address, prefix, .. } = read_spec(if is_ipv4 { read_ipv4 } else { read_ipv6 }, start)?;
+    let own = subnets.iter().filter(|subnet| subnet.contains(address)).map(|subnet| subnet.prefix).max();
+    check_host_address(address, prefix.or(own).unwrap_or(32))
 }
 
 fn read_ipv4(start: &Start) -> Result<AddressAndPrefix, Failure> {
@@ -326,6 +357,7 @@ mod tests {
             continues: false,
             freezable: false,
             is_takeover: false,
+            secrets: Default::default(),
         }
     }
 

@@ -2,17 +2,18 @@
 //! row in the table.
 
 mod cloud_witness;
-mod container;
+pub(crate) mod container;
 mod drbd;
 mod file_share;
 mod file_share_witness;
-mod generic_application;
+pub(crate) mod generic_application;
 mod generic_script;
 mod generic_service;
-mod ip_address;
+pub(crate) mod ip_address;
 mod network_name;
 mod physical_disk;
 mod power_agent;
+pub(crate) mod scheduled_task;
 pub mod virtual_machine;
 
 use crate::{ResourceType, ocf};
@@ -39,6 +40,7 @@ const CONSTRUCTORS: &[(&str, Constructor)] = &[
     (schema::network_name::TYPE.implementation, network_name::create),
     (schema::physical_disk::TYPE.implementation, physical_disk::create),
     (schema::power_agent::TYPE.implementation, power_agent::create),
+    (schema::scheduled_task::TYPE.implementation, scheduled_task::create),
     (schema::virtual_machine::TYPE.implementation, virtual_machine::create),
     (resource_schema::ocf::TYPE.implementation, ocf::create),
 ];

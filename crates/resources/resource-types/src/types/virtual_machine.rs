@@ -207,7 +207,7 @@ fn has_status(reply: &str, status: &str) -> bool {
 
 async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &OutputTail) -> Failure {
     process.output_received().await;
-    let message = match output_tail.last_line() {
+    let message = match output_tail.cause() {
         _ if exit.success() => "the machine was shut down from inside".to_owned(),
         line if line.is_empty() => format!("QEMU {exit}"),
         line => format!("QEMU {exit}: {line}"),

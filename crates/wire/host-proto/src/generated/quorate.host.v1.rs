@@ -188,6 +188,12 @@ pub struct Start {
     /// The group was online on another node a moment ago.
     #[prost(bool, tag = "861")]
     pub is_takeover: bool,
+    /// The secrets that the properties contain, which the host keeps out of logs and reports.
+    #[prost(string, repeated, tag = "880")]
+    pub secrets: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// If not empty, the start fails with this text, because a secret is not available.
+    #[prost(string, tag = "881")]
+    pub secret_error: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Checkpoint {

@@ -488,6 +488,9 @@ pub struct Resource {
     /// From functional level 3 on: why its `terminate` keeps failing.
     #[prost(string, optional, tag = "870")]
     pub stop_failure: ::core::option::Option<::prost::alloc::string::String>,
+    /// From functional level 3 on: its properties have changed since its start.
+    #[prost(bool, tag = "871")]
+    pub needs_restart: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Recovery {

@@ -9,5 +9,6 @@ pub(crate) mod health_faults;
 pub(crate) mod node;
 pub(crate) mod node_address;
 pub(crate) mod owner_positions;
+mod rebuild;
 pub(crate) mod upgrade;
 pub(crate) mod witness;

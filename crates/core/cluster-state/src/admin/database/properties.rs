@@ -41,7 +41,7 @@ impl Apply<'_> {
         self.state.check_rules(&mut draft)?;
         let reply = self.state.reply_for_change(&object, scope, &changed);
         if let (Reply::Stored, Object::Resource(resource)) = (&reply, &object) {
-            self.to_restart.insert(*resource);
+            self.require_restart(*resource);
         }
         self.commit_and_record(draft);
         Ok(reply)
@@ -78,6 +78,9 @@ impl State {
         check_row(row, value, next)?;
         if let Object::GroupSet(id) = object {
             self.check_set_property(*id, row.name, value)?;
+        }
+        if let (Object::Group(id), keys::FORBIDDEN_NODES) = (object, row.name) {
+            self.check_forbidden_nodes(*id, value.map_or(&[], Value::texts))?;
         }
         match row.name {
             "PreferredSite" => self.check_preferred_site(value)?,

@@ -83,6 +83,27 @@ impl State {
     pub fn possible_owners_of_group(&self, group: GroupId) -> Vec<NodeId> {
         let can_run_all =
             |node: &NodeId| self.resources_of(group).iter().all(|id| self.possible_owners(*id).contains(node));
-        self.config.nodes.keys().copied().filter(can_run_all).collect()
+        self.config
+            .nodes
+            .keys()
+            .copied()
+            .filter(can_run_all)
+            .filter(|node| self.forbidden(group, *node).is_none())
+            .collect()
+    }
+
+    /// Checks that each newly forbidden node exists, and does not run the group (policies 9.52).
+    pub(crate) fn check_forbidden_nodes(&self, id: GroupId, names: &[String]) -> Result<(), Refused> {
+        let group = self.config.group(id);
+        let is_running =
+            group.resources.iter().any(|id| self.resource_runtime(*id).is_some_and(|it| it.may_be_running));
+        for name in names.iter().filter(|name| !group.forbidden_nodes.contains(name)) {
+            if Some(self.resolve_node(name)?) == self.group_runtime(id).map(|group| group.owner) && is_running {
+                let message = message!(GroupRunsOnForbiddenNode { group: group.name, node: name });
+                let next = self.suggest_move_or(id, crate::next_command::group_command("offline", &group.name));
+                return Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(next));
+            }
+        }
+        Ok(())
     }
 }

@@ -453,6 +453,10 @@ const DEFAULT_OWNER_RULE: &str = "policies 9.14";
 impl State {
     /// Returns how long groups wait for a preferred node.
     fn preferred_wait_ms(&self, is_recovery: bool) -> u64 {
+        // Forced quorum means that the other nodes will not come back.
+        if self.config.cluster.forced_quorum && self.version() >= Version::THIRD {
+            return 0;
+        }
         let wait_ms = u64::from(self.config.cluster.group_wait_delay_s) * 1_000;
         if is_recovery { wait_ms.min(RECOVERY_WAIT_MS) } else { wait_ms }
     }

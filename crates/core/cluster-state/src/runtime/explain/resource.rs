@@ -56,9 +56,9 @@ impl State {
         let mut found: Vec<Statement> =
             waiting.iter().map(|waiting| self.wait_statement(config.group, waiting)).collect();
         found.extend(self.resource_obstacle(id));
-        if config.in_maintenance && runtime.recovery != Recovery::AfterMaintenance {
+        if self.ignores_failures(id) && runtime.recovery != Recovery::AfterMaintenance {
             let text = "It is in maintenance mode: its health checks are ignored, and it is not recovered.";
-            let next = format!("{} off", resource_command("maintenance", &config.name));
+            let next = self.end_maintenance_command(id);
             found.push(Statement::new(text).with_rule("policies 4.12").next(next));
         }
         found.extend(self.missing_on_nodes(config.group));
@@ -107,7 +107,7 @@ impl State {
         let config = self.config.resource(id);
         let (name, owner) = (&config.name, self.group(config.group).owner);
         let next = match runtime.recovery {
-            Recovery::AfterMaintenance => Some(format!("{} off", resource_command("maintenance", name))),
+            Recovery::AfterMaintenance => Some(self.end_maintenance_command(config.id)),
             // Starting it again would fail the same way.
             _ if runtime.status_code == Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR.number() => {
                 Some(format!("{} --private", resource_command("properties", name)))

@@ -232,7 +232,7 @@ pub(crate) fn suggest_for_obstacle(obstacle: &Unsuitable, node: &str) -> String 
         Unsuitable::Paused => node_command("resume", node),
         Unsuitable::NotPossibleOwner(resource) => resource_command("owners", resource),
         Unsuitable::TypeNotInstalled(of_type) => type_command("show", of_type),
-        Unsuitable::AntiAffinity { group, .. } => group_command("show", group),
+        Unsuitable::Forbidden(group) | Unsuitable::AntiAffinity { group, .. } => group_command("show", group),
         Unsuitable::Affinity { rule, .. } => affinity_command("show", rule),
         Unsuitable::Companion { .. } => "quorate affinity list".into(),
         Unsuitable::LacksCapacity { .. } => node_command("properties", node),

@@ -37,7 +37,7 @@ impl Apply<'_> {
     pub(crate) fn move_cut_off_addresses(&mut self) {
         for (id, network) in self.state.cut_off_addresses() {
             let config = self.state.config.resource(id).clone();
-            let in_maintenance = |id: &ResourceId| self.state.config.resource(*id).in_maintenance;
+            let in_maintenance = |id: &ResourceId| self.state.ignores_failures(*id);
             let stays = self.state.resources_of(config.group).iter().any(in_maintenance)
                 || !self.state.may_fail_over_for_network(&config)
                 || !self.state.is_recoverable(id);

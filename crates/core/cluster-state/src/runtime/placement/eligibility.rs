@@ -15,6 +15,8 @@ pub enum Unsuitable {
     Stopping,
     /// The node is not a possible owner of the named resource.
     NotPossibleOwner(String),
+    /// The node is among the ForbiddenNodes of the named group.
+    Forbidden(String),
     /// The node is not a possible owner of the named resource type.
     TypeNotInstalled(String),
     /// The node has another group of the same anti-affinity class, and anti-affinity is enforced.
@@ -51,6 +53,7 @@ impl Unsuitable {
             Unsuitable::Paused => message!(IsPaused),
             Unsuitable::Stopping => message!(IsAboutToStop),
             Unsuitable::NotPossibleOwner(resource) => message!(IsNotPossibleOwner { resource }),
+            Unsuitable::Forbidden(group) => message!(IsForbidden { group }),
             Unsuitable::TypeNotInstalled(name) => message!(LacksResourceType { of_type: name }),
             Unsuitable::AntiAffinity { class, group } => {
                 message!(HasAntiAffineGroup { group, class })
@@ -69,7 +72,7 @@ impl Unsuitable {
     /// (policies 10.4).
     pub fn is_temporary(&self) -> bool {
         match self {
-            Unsuitable::NotPossibleOwner(_) | Unsuitable::TypeNotInstalled(_) => false,
+            Unsuitable::NotPossibleOwner(_) | Unsuitable::Forbidden(_) | Unsuitable::TypeNotInstalled(_) => false,
             Unsuitable::Companion { why, .. } => why.is_temporary(),
             Unsuitable::Down
             | Unsuitable::Paused
@@ -90,6 +93,7 @@ impl Unsuitable {
             Unsuitable::NotPossibleOwner(_)
             | Unsuitable::TypeNotInstalled(_)
             | Unsuitable::AntiAffinity { .. }
+            | Unsuitable::Forbidden(_)
             | Unsuitable::LacksCapacity { .. } => Win32Code::ERROR_NODE_CANT_HOST_RESOURCE,
         }
     }
@@ -99,6 +103,7 @@ impl Unsuitable {
         match self {
             Unsuitable::Down | Unsuitable::Paused | Unsuitable::Stopping => "policies 9.5",
             Unsuitable::NotPossibleOwner(_) | Unsuitable::TypeNotInstalled(_) => "policies 9.16",
+            Unsuitable::Forbidden(_) => "policies 9.52",
             Unsuitable::AntiAffinity { .. } => "policies 9.25",
             Unsuitable::Affinity { .. } | Unsuitable::Companion { .. } => "policies 9.36",
             Unsuitable::LacksCapacity { .. } => "policies 9.22",
@@ -137,11 +142,20 @@ impl State {
 
     /// Checks only the possible owners. A group may run only where all of its resources may.
     pub(in crate::runtime) fn not_possible_owner(&self, group: GroupId, node: NodeId) -> Option<Unsuitable> {
+        if let forbidden @ Some(_) = self.forbidden(group, node) {
+            return forbidden;
+        }
         if self.config.demands.get(&group).is_none_or(|demands| demands.restricted == 0) {
             return None;
         }
         let group = self.config.groups.get(&group)?;
         group.resources.iter().find_map(|resource| self.config.resource(*resource).unsuitable(node))
+    }
+
+    pub(crate) fn forbidden(&self, group: GroupId, node: NodeId) -> Option<Unsuitable> {
+        let group = self.config.groups.get(&group).filter(|group| !group.forbidden_nodes.is_empty())?;
+        let is_listed = group.forbidden_nodes.iter().any(|name| self.resolve_node(name).is_ok_and(|id| id == node));
+        (is_listed && self.version() >= model::Version::THIRD).then(|| Unsuitable::Forbidden(group.name.clone()))
     }
 
     pub(in crate::runtime) fn node_state(&self, node: NodeId) -> NodeState {

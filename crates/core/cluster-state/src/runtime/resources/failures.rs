@@ -53,7 +53,7 @@ impl Apply<'_> {
     /// dependents that need it, and recovery runs if it should be online (policies 5).
     pub(crate) fn resource_failed(&mut self, id: ResourceId, failure: ObservedFailure) {
         self.mark_failed(id, &failure);
-        self.recover(id, &failure, self.state.config.resource(id).in_maintenance);
+        self.recover(id, &failure, self.state.ignores_failures(id));
     }
 
     /// Runs recovery for a Failed resource. With `defer`, recovery waits for the end of maintenance mode (policies

@@ -13,6 +13,7 @@ use crate::next_command::resource_command;
 use crate::notifications::resource_flag;
 use crate::outcome::{Level, Reply};
 use crate::runtime::events::{name_of_node, name_of_resource};
+use crate::state::State;
 use model::Message;
 use model::{Refused, ResourceId, ResourceState, message};
 
@@ -46,10 +47,18 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
+    /// Tells every resource host that the cluster's maintenance mode has changed (policies 4.16).
+    pub(crate) fn cluster_maintenance_changed(&mut self) {
+        for id in self.state.runtime.resources.keys().copied().collect::<Vec<_>>() {
+            self.change_resource(id, |_| {});
+            self.run_deferred_recovery(id);
+        }
+    }
+
     /// Runs the recovery that was deferred during maintenance mode, if any.
     fn run_deferred_recovery(&mut self, id: ResourceId) {
         let resource = self.state.resource(id);
-        if resource.recovery != Recovery::AfterMaintenance {
+        if resource.recovery != Recovery::AfterMaintenance || self.state.ignores_failures(id) {
             return;
         }
         let failure = ObservedFailure {
@@ -67,7 +76,7 @@ impl Apply<'_> {
     /// Defers the recovery of a failed resource until maintenance mode ends.
     pub(crate) fn defer_recovery(&mut self, config: &ResourceConfig, what: &Message) {
         self.change_resource(config.id, |resource| resource.recovery = Recovery::AfterMaintenance);
-        let end = format!("{} off", resource_command("maintenance", &config.name));
+        let end = self.state.end_maintenance_command(config.id);
         let text = message!(FailedInMaintenance { what, end });
         self.record_resource(Level::Warning, config.id, "policies 4.13", text, Vec::new());
         self.mark_dependents_blocked(config);
@@ -78,7 +87,7 @@ impl Apply<'_> {
     pub(crate) fn health_changed(&mut self, report: &ResourceReport, good: bool) {
         let id = report.resource;
         let config = self.state.config.resource(id);
-        if !config.in_maintenance || self.state.resource(id).state != ResourceState::Online {
+        if !self.state.ignores_failures(id) || self.state.resource(id).state != ResourceState::Online {
             return;
         }
         let (name, node) = (&config.name, name_of_node(self.state, self.state.group(config.group).owner));
@@ -94,5 +103,19 @@ impl Apply<'_> {
             }
         };
         self.record_resource(level, id, "policies 4.11", text, Vec::new());
+    }
+}
+
+impl State {
+    /// Returns whether the resource, or the whole cluster, is in maintenance mode.
+    pub(crate) fn ignores_failures(&self, id: ResourceId) -> bool {
+        self.config.cluster.in_maintenance || self.config.resource(id).in_maintenance
+    }
+
+    pub(crate) fn end_maintenance_command(&self, id: ResourceId) -> String {
+        match self.config.cluster.in_maintenance {
+            true => "quorate cluster maintenance off".into(),
+            false => format!("{} off", resource_command("maintenance", &self.config.resource(id).name)),
+        }
     }
 }

@@ -6,6 +6,7 @@ pub(crate) mod description;
 pub(crate) mod durations;
 pub(crate) mod failures;
 pub(crate) mod maintenance;
+mod pending_restart;
 pub mod recovery;
 pub(crate) mod reports;
 pub(crate) mod requests;

@@ -207,7 +207,7 @@ impl State {
             }
         }
         let group = &self.config.group(config.group).name;
-        if let Some(obstacle) = config.unsuitable(owner) {
+        if let Some(obstacle) = config.unsuitable(owner).or_else(|| self.forbidden(config.group, owner)) {
             let message = message!(ResourceCannotRunThere { resource: name, node, obstacle: obstacle.describe() });
             let next = self.suggest_move_or(config.group, suggest_for_obstacle(&obstacle, &node));
             return Err(Refused::new(Win32Code::ERROR_HOST_NODE_NOT_RESOURCE_OWNER, message).next(next));

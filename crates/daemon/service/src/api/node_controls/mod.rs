@@ -27,6 +27,8 @@ pub(super) enum Handler {
     Directory,
     Share,
     Credentials,
+    Usage(ResourceId),
+    ServiceLog,
 }
 
 /// Returns the handler for a request, if it is one for this module.
@@ -36,6 +38,9 @@ pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option
     const ADDRESS: &str = ip_address::IPV4_TYPE.name;
     if !request.resource.is_empty() {
         let id = state.resolve_resource(&request.resource).ok()?;
+        if request.code == code::GET_USAGE && state.library_spec(id).is_none() {
+            return Some(Handler::Usage(id));
+        }
         return match (resource_schema::find(&state.config().resources[&id].type_name)?.name, request.code) {
             (PHYSICAL_DISK, code) if disks::RESOURCE_CODES.contains(&code) => Some(Handler::Disk(id)),
             (ADDRESS, code::RELEASE_LEASE) => Some(Handler::ReleaseLease(id)),
@@ -45,6 +50,7 @@ pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option
     match (resource_schema::find(&request.resource_type)?.name, request.code) {
         (PHYSICAL_DISK, code) if disks::TYPE_CODES.contains(&code) => Some(Handler::AllDisks),
         (APPLICATION | SCRIPT, code::VALIDATE_PATH) => Some(Handler::File),
+        (APPLICATION, code::GET_SERVICE_LOG) => Some(Handler::ServiceLog),
         (APPLICATION, code::VALIDATE_DIRECTORY) => Some(Handler::Directory),
         (FILE_SHARE_WITNESS, code::VALIDATE_PATH) => Some(Handler::Share),
         (CLOUD_WITNESS, code::VALIDATE_CREDENTIALS | code::VALIDATE_CREDENTIALS_WITH_KEY) => Some(Handler::Credentials),
@@ -65,6 +71,8 @@ impl Handler {
             Handler::Disk(id) => disks::for_resource(state, id, request.code, input).await,
             Handler::AllDisks => disks::for_type(state, request.code, input).await,
             Handler::ReleaseLease(id) => dhcp::release_lease(api, state, id).await,
+            Handler::Usage(id) => usage(api, id).await,
+            Handler::ServiceLog => crate::system::logging::recent_lines().await.ok_or(Win32Code::ERROR_NOT_READY),
             Handler::File => validation::file(input).await,
             Handler::Directory => validation::directory(input).await,
             Handler::Share => validation::share(input).await,
@@ -76,4 +84,11 @@ impl Handler {
             ..reply_with(Win32Code::ERROR_SUCCESS)
         })
     }
+}
+
+async fn usage(api: &ClientApi, resource: ResourceId) -> Answer {
+    let state_dir = api.settings.state_dir.clone();
+    let measured = tokio::task::spawn_blocking(move || resource_host::usage(&state_dir, resource)).await;
+    let usage = measured.ok().flatten().ok_or(Win32Code::ERROR_NOT_SUPPORTED)?;
+    Ok([usage.memory_bytes, usage.cpu_us, usage.processes].map(u64::to_le_bytes).concat())
 }

@@ -18,10 +18,9 @@ use model::ObjectKind;
 use model::Value;
 use model::hive::Key;
 use model::property::{Access, Property, Syntax, default_value};
-use model::{NodeId, Refusal, VoterId, Win32Code, shell_word};
+use model::{NodeId, Refusal, Win32Code, shell_word};
 use proto::client as wire;
 use proto::command::{scope_from_wire, value_to_wire};
-use std::collections::BTreeSet;
 use wire::query_reply::Result as Found;
 use wire::query_request::Query;
 
@@ -284,7 +283,9 @@ fn read_batch(state: &State, request: wire::ReadBatchQuery) -> Result<wire::Read
 
 /// Returns the reply that the command would get, without executing it.
 fn check(state: &State, request: wire::CheckQuery) -> Result<wire::Accepted, Refusal> {
-    let command = super::decode_command(request.command)?;
+    let mut command = super::decode_command(request.command)?;
+    super::agent_parameters::check_agent_parameters(state, &mut command)?;
+    super::value_checks::check(state, &command)?;
     let reply = state.would_reply(&command).ok_or_else(unsupported_query)??;
     Ok(proto::answer::accepted_to_wire(&reply))
 }
@@ -295,27 +296,12 @@ fn keeps_quorum(published: &PublishedState, request: &wire::VoterQuery) -> Resul
     let state = &published.state;
     let lost = request.node.as_deref().map(|name| state.resolve_node(name)).transpose()?;
     let votes: Vec<Option<NodeId>> =
-        votes(published).filter(|node| !request.evicted || node.is_none() || *node != lost).collect();
+        published.votes().filter(|node| !request.evicted || node.is_none() || *node != lost).collect();
     let present = votes.iter().filter(|node| match node {
         None => request.node.is_some(),
         Some(node) => Some(*node) != lost && state.active_incarnation(*node).is_some(),
     });
     Ok(2 * present.count() > votes.len())
-}
-
-/// Returns true if the remaining voters have a majority when all nodes in `lost` fail at once.
-pub fn has_quorum_without(published: &PublishedState, lost: &BTreeSet<NodeId>) -> bool {
-    let is_present = |node: &NodeId| !lost.contains(node) && published.state.active_incarnation(*node).is_some();
-    let present = votes(published).filter(|node| node.as_ref().is_none_or(is_present)).count();
-    lost.is_empty() || 2 * present > votes(published).count()
-}
-
-/// Returns the owner of each vote; `None` stands for the witness.
-fn votes(published: &PublishedState) -> impl Iterator<Item = Option<NodeId>> + '_ {
-    published.status.voters.voters.iter().map(|voter: &VoterId| match voter.second_of() {
-        Some(of) => Some(of.node),
-        None => Some(voter.node).filter(|_| !voter.is_extra()),
-    })
 }
 
 fn key_not_found(path: &str) -> Refusal {

@@ -133,6 +133,9 @@ impl UnconfiguredMachine {
         let instance: [u8; 16] = request.instance.as_ref().try_into().map_err(|_| {
             Refusal::new(Win32Code::ERROR_INVALID_DATA, "The instance of the cluster is not 16 bytes long")
         })?;
+        if !request.backup_file.is_empty() {
+            return self.rebuild(&request, Guid(instance));
+        }
         let node_name = if request.node_name.is_empty() { default_node_name()? } else { request.node_name };
         let address = self.own_address(&request.address, &request.cluster_name)?;
         let node = NodeAddress { id: 1, name: node_name, storage: 1, address: address.to_string(), keys: None };
@@ -184,7 +187,7 @@ impl UnconfiguredMachine {
         Ok(self.settings(&me, address, cluster))
     }
 
-    fn settings(&self, node: &NodeAddress, address: SocketAddr, cluster: ClusterSettings) -> Settings {
+    pub(super) fn settings(&self, node: &NodeAddress, address: SocketAddr, cluster: ClusterSettings) -> Settings {
         Settings {
             node_id: node.id,
             node_name: node.name.clone(),
@@ -201,8 +204,15 @@ impl UnconfiguredMachine {
 
     fn write(&self, settings: &Settings) -> Result<(), Refusal> {
         let file = &self.options.settings;
-        let written = crate::lifecycle::log_loss::announce_new_node(file, settings).and_then(|()| settings.save(file));
-        written.map_err(|error| io_refusal(&format!("{} cannot be written", file.display()), &error))?;
+        let announced = crate::lifecycle::log_loss::announce_new_node(file, settings);
+        announced.map_err(|error| io_refusal(&format!("{} cannot be written", file.display()), &error))?;
+        self.save(settings)
+    }
+
+    /// Saves the settings, with which the service then continues as a node.
+    pub(super) fn save(&self, settings: &Settings) -> Result<(), Refusal> {
+        let file = &self.options.settings;
+        settings.save(file).map_err(|error| io_refusal(&format!("{} cannot be written", file.display()), &error))?;
         let (node, cluster) = (&settings.node_name, &settings.cluster.name);
         tracing::info!("this machine was made node {node} of cluster {cluster}");
         self.configured.send_replace(true);
@@ -211,7 +221,7 @@ impl UnconfiguredMachine {
 
     /// Returns the address at which other nodes reach this one: the requested one if it can be bound here, or the
     /// machine's only address if none was given.
-    fn own_address(&self, requested: &str, cluster: &str) -> Result<SocketAddr, Refusal> {
+    pub(super) fn own_address(&self, requested: &str, cluster: &str) -> Result<SocketAddr, Refusal> {
         let with_port = |ip| SocketAddr::new(ip, self.listen.port());
         let own = own_addresses()?;
         let list = || own.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
@@ -287,7 +297,7 @@ fn is_link_local(ip: &IpAddr) -> bool {
     }
 }
 
-fn io_refusal(context: &str, error: &std::io::Error) -> Refusal {
+pub(super) fn io_refusal(context: &str, error: &std::io::Error) -> Refusal {
     Refusal::new(Win32Code::ERROR_NODE_CANNOT_BE_CLUSTERED, format!("{context}: {error}"))
         .next("systemctl status quorate")
 }

@@ -7,6 +7,7 @@
 mod grpc;
 mod join_code;
 mod machine;
+mod rebuild;
 mod reset;
 mod unconfigured_cluster;
 

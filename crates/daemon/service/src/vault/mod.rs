@@ -7,6 +7,10 @@
 //!
 //! Out of scope: cluster decisions, networking.
 
+mod references;
+
+pub use references::{no_such_secret, refuse_in_command_line};
+
 use crate::peers::new_request_id;
 use crate::router::Router;
 use crate::secrets::NodeSecret;
@@ -160,6 +164,14 @@ impl Vault {
     /// Returns a private text property of a resource, decrypted if necessary ([`api::sealed`]). Works without quorum,
     /// because secrets that keep the cluster alive are needed exactly then.
     pub fn decrypt_text(&self, state: &State, resource: ResourceId, text: &str) -> Result<String, Refusal> {
+        let plain = self.unseal(state, resource, text)?;
+        if state.version() < Version::THIRD {
+            return Ok(plain);
+        }
+        model::secret::expand(&plain, |name| self.secret_value(state, name))
+    }
+
+    fn unseal(&self, state: &State, resource: ResourceId, text: &str) -> Result<String, Refusal> {
         let Some(data) = sealed::from_text(text) else { return Ok(text.to_owned()) };
         let resource = resource.to_string();
         let plaintext =

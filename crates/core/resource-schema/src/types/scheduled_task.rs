@@ -1,0 +1,35 @@
+//! `Scheduled Task`: a command that runs at set times, on the owner of its group.
+
+use super::generic_application::{CPU_LIMIT, ENVIRONMENT, GROUP, LIMITS, MEMORY_LIMIT, SHELL, USER};
+use crate::built_in::BuiltInType;
+use crate::leftover::{Leftover, LeftoverRule};
+use model::Version;
+use model::property::Range;
+use model::property::row::{dword, list, text};
+
+pub const TYPE: BuiltInType = BuiltInType {
+    level: Version::THIRD.level,
+    private: &[
+        text("CommandLine", "the program and its arguments").required(),
+        CPU_LIMIT,
+        text("CurrentDirectory", "the working directory of the program"),
+        ENVIRONMENT,
+        GROUP,
+        list(LAST_RESULTS, "the latest runs, oldest first: start time, node and result").read_only(),
+        LIMITS,
+        MEMORY_LIMIT,
+        dword(RUN_TIMEOUT, 0, Range::Any, "how long a run may take before it is killed; 0 for no limit").unit("s"),
+        text(SCHEDULE, "when it runs, as in a crontab, in the time zone of its node: 30 2 * * *, @hourly").required(),
+        SHELL,
+        USER,
+    ],
+    controls: &[crate::control_codes::RUN_TASK],
+    ..BuiltInType::new("Scheduled Task", "scheduled-task", LeftoverRule::Always(Leftover::Nothing))
+};
+
+pub const SCHEDULE: &str = "Schedule";
+pub const RUN_TIMEOUT: &str = "RunTimeout";
+pub const LAST_RESULTS: &str = "LastResults";
+/// Results of a run. Any other text says why it has failed.
+pub const RUNNING: &str = "running";
+pub const SUCCEEDED: &str = "succeeded";

@@ -1,0 +1,93 @@
+//! Refuses private properties that can work on no node, and the deletion of a secret that is in use. The state machine
+//! does not, because nodes of different releases would disagree.
+
+use crate::vault::{no_such_secret, refuse_in_command_line};
+use api::record::{RecordKind, SECRETS};
+use cluster_state::State;
+use cluster_state::command::{
+    Command, PropertyChange, PropertyScope, RegistryCommand, ResourceCommand, ResourceTypeCommand,
+};
+use model::fold::{Folded, fold};
+use model::hive::join;
+use model::{Refusal, Value, Version, Win32Code, secret, shell_word};
+use resource_schema::Start;
+use std::collections::BTreeMap;
+
+pub(super) fn applies_to(command: &Command) -> bool {
+    match command {
+        Command::Resource(ResourceCommand::SetProperties { scope, .. })
+        | Command::ResourceType(ResourceTypeCommand::SetProperties { scope, .. }) => *scope == PropertyScope::Private,
+        Command::Registry(RegistryCommand::DeleteKey { path, .. }) => RecordKind::of(path) == Some(RecordKind::Secret),
+        Command::Transaction(transaction) => transaction.steps.iter().any(applies_to),
+        _ => false,
+    }
+}
+
+pub(super) fn check(state: &State, command: &Command) -> Result<(), Refusal> {
+    let mut created = BTreeMap::new();
+    let Command::Transaction(transaction) = command else { return check_step(state, &created, command) };
+    for (index, step) in transaction.steps.iter().enumerate() {
+        if let Command::Resource(ResourceCommand::Create { id, name, type_name, .. }) = step {
+            created.extend([fold(name), fold(&id.to_string())].map(|key| (key, type_name.as_str())));
+        }
+        check_step(state, &created, step).map_err(|refusal| refusal.of_step(index))?;
+    }
+    Ok(())
+}
+
+/// `created` has the types of the resources that earlier steps create. Unknown objects are left to the state machine.
+fn check_step(state: &State, created: &BTreeMap<Folded, &str>, step: &Command) -> Result<(), Refusal> {
+    let (start, changes) = match step {
+        _ if !applies_to(step) => return Ok(()),
+        Command::Resource(ResourceCommand::SetProperties { resource, changes, .. }) => {
+            match created.get(&fold(resource)) {
+                Some(type_name) => (state.spec_of_type(type_name), changes),
+                None => (state.resolve_resource(resource).ok().and_then(|id| state.next_start_spec(id)), changes),
+            }
+        }
+        Command::ResourceType(ResourceTypeCommand::SetProperties { type_name, changes, .. }) => {
+            (state.spec_of_type(type_name), changes)
+        }
+        Command::Registry(RegistryCommand::DeleteKey { path, .. }) => return check_unused(state, path),
+        _ => return Ok(()),
+    };
+    if state.version() >= Version::THIRD {
+        let type_name = start.as_ref().map_or("", |start| &start.type_name);
+        changes.iter().try_for_each(|change| check_references(state, type_name, change))?;
+    }
+    start.map_or(Ok(()), |start| check_values(state, start, changes))
+}
+
+fn check_values(state: &State, mut start: Start, changes: &[PropertyChange]) -> Result<(), Refusal> {
+    let changed: BTreeMap<Folded, &PropertyChange> =
+        changes.iter().map(|change| (fold(&change.name), change)).collect();
+    start.properties.retain(|(name, _)| !changed.contains_key(&fold(name)));
+    start.properties.extend(changed.values().filter_map(|change| Some((change.name.clone(), change.value.clone()?))));
+    let subnets: Vec<_> = state.config().networks.values().map(|network| network.subnet).collect();
+    changed.values().try_for_each(|change| resource_types::check_property(&start, &change.name, &subnets)).map_err(
+        |failure| {
+            let next = format!("quorate resource-type properties {} --private", shell_word(&start.type_name));
+            Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, model::name::truncate(&failure.message, 1_000)).next(next)
+        },
+    )
+}
+
+fn check_references(state: &State, type_name: &str, change: &PropertyChange) -> Result<(), Refusal> {
+    for name in change.value.iter().flat_map(Value::texts).flat_map(|text| secret::references(text)) {
+        refuse_in_command_line(type_name, &change.name, name)?;
+        state.hive().key(&join(SECRETS, name)).ok_or_else(|| no_such_secret(name))?;
+    }
+    Ok(())
+}
+
+fn check_unused(state: &State, path: &str) -> Result<(), Refusal> {
+    let Some(name) = state.hive().key(path).map(|key| key.name()) else { return Ok(()) };
+    let Some(user) = state.users_of_secret(name).first().map(|id| &state.config().resources[id].name) else {
+        return Ok(());
+    };
+    let refusal = Refusal::new(
+        Win32Code::ERROR_DEPENDENT_RESOURCE_EXISTS,
+        format!("Resource \"{user}\" uses the secret \"{name}\""),
+    );
+    Err(refusal.next(format!("quorate resource properties {} --private", shell_word(user))))
+}

@@ -1,0 +1,115 @@
+//! Runs the command of one step at most once. An update may replace or restart this very service, so the command runs
+//! apart from it, and leaves its output and exit status in files.
+
+use super::decision::{Decision, missing_node};
+use crate::api_handle::ClientApi;
+use api::rolling_update::{UpdateRun, UpdateStep};
+use cluster_state::State;
+use model::NodeId;
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+const DIRECTORY: &str = "updates";
+/// Runs the file `command` of the directory that the script is in.
+const WRAPPER: &str = r#"job=${0%/*}; cd /
+/bin/sh "$job/command" >"$job/output" 2>&1 </dev/null
+echo $? >"$job/status.new" && mv "$job/status.new" "$job/status"
+"#;
+/// A shell reports a command that a signal has ended with this status plus the signal's number.
+const SIGNALLED: u8 = 128;
+
+pub(super) struct Job {
+    directory: PathBuf,
+    node: NodeId,
+    node_name: String,
+    incarnation: String,
+}
+
+impl Job {
+    pub(super) fn new(api: &ClientApi, run: &UpdateRun) -> Job {
+        let name = format!("{}-{}", run.revision, run.step.name());
+        let directory = api.settings.state_dir.join(DIRECTORY).join(&api.settings.cluster.instance).join(name);
+        Job {
+            directory,
+            node: api.me(),
+            node_name: api.settings.node_name.clone(),
+            incarnation: api.incarnation.to_string(),
+        }
+    }
+
+    pub(super) fn poll(&self, command: &str, step: UpdateStep, state: &State) -> Decision {
+        let Some(started_by) = self.read("started") else {
+            return self
+                .obstacle(step, state)
+                .or_else(|| Some(format!("its command cannot be started: {}", self.start(command).err()?)))
+                .map_or(Decision::Wait, Decision::Fail);
+        };
+        let has_booted = !started_by.starts_with(&boot_id());
+        let status = self.read("status").and_then(|status| status.trim().parse::<u8>().ok());
+        match (step, status) {
+            (UpdateStep::Reboot, _) if has_booted => Decision::Advance,
+            // Another command may restart no more than the service or its container.
+            (UpdateStep::Reboot, _)
+                if command != UpdateRun::DEFAULT_REBOOT && !started_by.ends_with(&self.incarnation) =>
+            {
+                Decision::Advance
+            }
+            (UpdateStep::Reboot, Some(0 | SIGNALLED..)) => Decision::Wait,
+            (_, None) if has_booted => Decision::Fail("the machine restarted before its command had ended".into()),
+            (_, None) => Decision::Wait,
+            (_, Some(0)) => Decision::Advance,
+            (UpdateStep::Update, Some(status)) => Decision::Retry(self.describe_failure(status)),
+            (_, Some(status)) => Decision::Fail(self.describe_failure(status)),
+        }
+    }
+
+    /// Returns what has changed since the node was checked and drained, which can be an hour ago.
+    fn obstacle(&self, step: UpdateStep, state: &State) -> Option<String> {
+        let is_resumed = || (!state.config().nodes[&self.node].paused).then(|| "somebody has resumed it".into());
+        missing_node(state).or_else(is_resumed).filter(|_| matches!(step, UpdateStep::Update | UpdateStep::Reboot))
+    }
+
+    fn read(&self, file: &str) -> Option<String> {
+        fs::read(self.directory.join(file)).ok().map(|bytes| String::from_utf8_lossy(&bytes).into_owned())
+    }
+
+    fn describe_failure(&self, status: u8) -> String {
+        let output = self.read("output").unwrap_or_default();
+        let last =
+            model::name::truncate(output.lines().rfind(|line| !line.trim().is_empty()).unwrap_or("no output"), 200);
+        format!("its command ended with exit status {status} ({last}); see {}", self.directory.join("output").display())
+    }
+
+    fn start(&self, command: &str) -> io::Result<()> {
+        fs::DirBuilder::new().recursive(true).mode(0o700).create(&self.directory)?;
+        let directory = self.directory.canonicalize()?;
+        fs::write(directory.join("command"), command)?;
+        fs::write(directory.join("run"), WRAPPER)?;
+        // Durable before the command starts, or a reboot would repeat it.
+        let mut started = File::create_new(directory.join("started"))?;
+        write!(started, "{} {}", boot_id(), self.incarnation).and_then(|()| started.sync_all())?;
+        directory.ancestors().take(4).try_for_each(|directory| File::open(directory)?.sync_all())?;
+
+        let has_systemd = rustix::process::getppid().is_some_and(|parent| parent.is_init())
+            && Path::new("/run/systemd/system").exists();
+        let launcher: &[&str] = if has_systemd && rustix::process::geteuid().is_root() {
+            &["systemd-run", "--quiet", "--collect"]
+        } else {
+            &["setsid", "--fork"]
+        };
+        let mut launch = Command::new(launcher[0]);
+        launch
+            .args(&launcher[1..])
+            .args(["env", &format!("QUORATE_NODE={}", self.node_name), "/bin/sh"])
+            .arg(directory.join("run"));
+        let status = launch.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).status()?;
+        if status.success() { Ok(()) } else { Err(io::Error::other(format!("{} ended with {status}", launcher[0]))) }
+    }
+}
+
+fn boot_id() -> String {
+    fs::read_to_string("/proc/sys/kernel/random/boot_id").unwrap_or_default()
+}

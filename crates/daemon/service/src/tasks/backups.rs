@@ -1,0 +1,79 @@
+//! Automatic backups: every node keeps one file for each of the last days, and keeps that of today up to date.
+
+use crate::api_handle::ClientApi;
+use crate::system::files::write_atomically;
+use cluster_state::State;
+use proto::backup::{Backup, encode_backup};
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+use std::{fs, io};
+use tokio::time::{Instant, sleep};
+
+const DIRECTORY: &str = "backups";
+const EXTENSION: &str = "backup";
+const FILES_KEPT: usize = 14;
+const POLL_INTERVAL: Duration = Duration::from_secs(10);
+/// Interval for what is no event, such as the data of applications.
+const REFRESH_INTERVAL: Duration = Duration::from_secs(3_600);
+/// The pause after a backup is this many times as long as the backup took, so a large one leaves the disk to the log.
+const PAUSE_FACTOR: u32 = 200;
+
+pub fn encode(state: &State) -> Vec<u8> {
+    let (cluster, hive) = (&state.config().cluster, state.hive().clone());
+    encode_backup(&Backup {
+        cluster_name: cluster.name.clone(),
+        instance: cluster.instance,
+        index: state.index(),
+        taken: state.wall(),
+        hive,
+    })
+}
+
+/// Writes backups until the service exits.
+pub async fn watch(api: ClientApi) {
+    let mut last: Option<(u64, Instant)> = None;
+    loop {
+        sleep(POLL_INTERVAL).await;
+        let state = api.router.latest.get().state.clone();
+        let is_current = last.is_some_and(|(event, at)| event == state.next_event() && at.elapsed() < REFRESH_INTERVAL);
+        // A node that is still catching up would replace a backup with an older one.
+        if is_current || state.active_incarnation(api.me()) != Some(api.incarnation) {
+            continue;
+        }
+        let (directory, started) = (api.settings.state_dir.join(DIRECTORY), Instant::now());
+        last = Some((state.next_event(), started));
+        let name = format!("{}-{}", jiff::Timestamp::now().strftime("%Y-%m-%d"), state.config().cluster.instance);
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(move || store(&directory, &name, &encode(&state))).await {
+            tracing::warn!(%error, "the automatic backup cannot be written");
+        }
+        sleep((started.elapsed() * PAUSE_FACTOR).min(REFRESH_INTERVAL)).await;
+    }
+}
+
+fn store(directory: &Path, name: &str, backup: &[u8]) -> io::Result<()> {
+    fs::DirBuilder::new().recursive(true).mode(0o700).create(directory)?;
+    let newest = directory.join(name).with_extension(EXTENSION);
+    write_atomically(&newest, backup, 0o600)?;
+    // Files that an administrator has put here have other names.
+    let is_automatic =
+        |path: &PathBuf| path.extension() == newest.extension() && path.as_os_str().len() == newest.as_os_str().len();
+    let paths = fs::read_dir(directory)?.flatten().map(|entry| entry.path());
+    let mut older: Vec<PathBuf> = paths.filter(|path| is_automatic(path) && *path != newest).collect();
+    older.sort();
+    older.iter().rev().skip(FILES_KEPT - 1).try_for_each(fs::remove_file)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_oldest_automatic_backups_are_deleted() {
+        let dir = tempfile::tempdir().unwrap();
+        fs::write(dir.path().join("0-mine.backup"), "").unwrap();
+        (10..30).for_each(|day| store(dir.path(), &format!("2026-01-{day}"), b"x").unwrap());
+        let exists = |name| dir.path().join(name).with_extension(EXTENSION).exists();
+        assert_eq!(["0-mine", "2026-01-15", "2026-01-16", "2026-01-29"].map(exists), [true, false, true, true]);
+    }
+}

@@ -1,0 +1,64 @@
+//! Replaces references to secrets with their values, as the last step before properties go to the resource host.
+
+use super::Vault;
+use api::record::{SECRET_VALUE, SECRETS};
+use cluster_state::State;
+use model::hive::join;
+use model::secret::{expand, is_password, password_variable, reference};
+use model::{Refusal, Value, Version, Win32Code};
+use resource_schema::{Start, is_command_line};
+
+/// A shorter value of a property such as TokenCount would mask every occurrence of a digit or a word.
+const GUESSED_PASSWORD_BYTES_MIN: usize = 6;
+
+impl Vault {
+    /// Resolves the references, and lists what the host must keep out of its reports. If a secret is not available, the
+    /// start fails with the reason.
+    pub fn resolve_secrets(&self, state: &State, start: &mut Start) {
+        if state.version() < Version::THIRD {
+            return;
+        }
+        let secrets = &mut start.secrets;
+        for (property, value) in &mut start.properties {
+            for text in value.texts_mut() {
+                let guessed = if is_password(property, text) {
+                    Some(&text[..])
+                } else {
+                    password_variable(text).map(|(_, value)| value)
+                };
+                secrets.values.extend(guessed.filter(|it| it.len() >= GUESSED_PASSWORD_BYTES_MIN).map(str::to_owned));
+                let resolve = |name: &str| {
+                    refuse_in_command_line(&start.type_name, property, name)?;
+                    self.secret_value(state, name).inspect(|value| secrets.values.push(value.clone()))
+                };
+                match expand(text, resolve) {
+                    Ok(expanded) => *text = expanded,
+                    Err(refusal) => secrets.error = refusal.message,
+                }
+            }
+        }
+    }
+
+    pub(super) fn secret_value(&self, state: &State, name: &str) -> Result<String, Refusal> {
+        match (state.hive().value(&join(SECRETS, name), SECRET_VALUE), state.config().cluster.cluster_name_resource) {
+            (Some(Value::Sz(sealed)), Some(owner)) => self.unseal(state, owner, sealed),
+            _ => Err(no_such_secret(name)),
+        }
+    }
+}
+
+pub fn no_such_secret(name: &str) -> Refusal {
+    Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, format!("There is no secret \"{name}\""))
+        .next(format!("quorate secret set {name}"))
+}
+
+pub fn refuse_in_command_line(type_name: &str, property: &str, name: &str) -> Result<(), Refusal> {
+    if !is_command_line(type_name, property) {
+        return Ok(());
+    }
+    let message = format!(
+        "{property} becomes a command line, which every user of the node can see; pass {} in Environment instead",
+        reference(name)
+    );
+    Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate secret --help"))
+}

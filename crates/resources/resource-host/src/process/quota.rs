@@ -1,0 +1,87 @@
+//! Limits the memory and CPU time of an attempt, with the controllers of cgroup v2 or, where they are bound to
+//! hierarchies of their own, of v1 (`cgroups(7)`).
+
+use super::cgroup::{Cgroup, SERVICE_LEAF};
+use model::ResourceId;
+use resource_types::context::process::Quota;
+use rustix::io::Errno;
+use rustix::process::Pid;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+const V1_ROOT: &str = "/sys/fs/cgroup";
+/// One percent of the kernel's default period of 100 ms.
+const CPU_PERCENT_US: u64 = 1_000;
+/// Attempts to empty a cgroup whose processes may be forking.
+const MOVE_ATTEMPTS: usize = 10;
+
+/// The v1 cgroups that the attempt's processes have to enter too. They are removed on drop.
+#[derive(Default)]
+pub(super) struct QuotaCgroups(Vec<PathBuf>);
+
+impl QuotaCgroups {
+    pub(super) fn enforce(quota: Quota, own: Option<&Cgroup>, resource: ResourceId) -> io::Result<QuotaCgroups> {
+        let limits = [
+            ("memory", "memory.max", "memory.limit_in_bytes", u64::from(quota.memory_mb) << 20),
+            ("cpu", "cpu.max", "cpu.cfs_quota_us", u64::from(quota.cpu_percent) * CPU_PERCENT_US),
+        ];
+        let mut cgroups = QuotaCgroups::default();
+        for (controller, v2_file, v1_file, limit) in limits.into_iter().filter(|(.., limit)| *limit > 0) {
+            if let Some(parent) = v1_directory(controller)? {
+                let path = parent.join(format!("quorate-{resource}"));
+                fs::create_dir_all(&path)?;
+                cgroups.0.push(path.clone());
+                fs::write(path.join(v1_file), limit.to_string())?;
+            } else {
+                let own = own.ok_or_else(|| io::Error::other("the service has no cgroup of its own"))?.path();
+                // First for the service's cgroup, then for that of the incarnation.
+                ["../..", ".."]
+                    .into_iter()
+                    .try_for_each(|above| enable(&own.join(above).canonicalize()?, controller))?;
+                fs::write(own.join(v2_file), limit.to_string())?;
+            }
+        }
+        Ok(cgroups)
+    }
+
+    pub(super) fn paths(&self) -> impl Iterator<Item = &Path> {
+        self.0.iter().map(PathBuf::as_path)
+    }
+}
+
+impl Drop for QuotaCgroups {
+    fn drop(&mut self) {
+        // One that stays is used again by the resource's next start.
+        self.0.iter().for_each(|path| drop(fs::remove_dir(path)));
+    }
+}
+
+/// Returns the cgroup of this process in the controller's v1 hierarchy, if it has one.
+fn v1_directory(controller: &str) -> io::Result<Option<PathBuf>> {
+    Ok(fs::read_to_string("/proc/self/cgroup")?.lines().find_map(|line| {
+        let (controllers, path) = line.split_once(':')?.1.split_once(":/")?;
+        let root = Path::new(V1_ROOT).join(controller);
+        // A container may see only its own part of the hierarchy.
+        let own = Some(root.join(path)).filter(|own| own.exists()).unwrap_or(root);
+        (controllers.split(',').any(|name| name == controller) && own.join("cgroup.procs").exists()).then_some(own)
+    }))
+}
+
+/// Enables a controller for the children of a cgroup, which must then have no processes itself. Only those of a systemd
+/// service are moved away: in any other cgroup, they may not be ours.
+fn enable(path: &Path, controller: &str) -> io::Result<()> {
+    let cgroup = Cgroup::at(path.to_owned());
+    let is_root = !path.join("cgroup.type").exists();
+    for _ in 0..MOVE_ATTEMPTS {
+        let processes = cgroup.processes()?;
+        if processes.is_empty() || is_root {
+            return fs::write(path.join("cgroup.subtree_control"), format!("+{controller}"));
+        }
+        if path.extension().is_none_or(|extension| extension != "service") {
+            return Err(io::Error::other("that needs a service which systemd runs with Delegate=yes"));
+        }
+        let leaf = cgroup.create_child(SERVICE_LEAF)?;
+        processes.into_iter().filter_map(Pid::from_raw).try_for_each(|pid| leaf.adopt(pid))?;
+    }
+    Err(Errno::BUSY.into())
+}

@@ -1,0 +1,170 @@
+//! `Scheduled Task`: runs a command at set times while the resource is online. Like every resource it is online on at
+//! most one node, so runs never overlap. A time that passes during a run or a failover is skipped.
+
+use crate::config_error::ConfigError;
+use crate::context::process::Signal;
+use crate::exec::output_tail::OutputTail;
+use crate::exec::process_settings::ProcessSettings;
+use crate::{Call, Context, Failure, ResourceType, StatusUpdate};
+use chrono::{DateTime, Local, SecondsFormat, SubsecRound};
+use croner::Cron;
+use model::name::truncate;
+use model::{Value, Win32Code};
+use resource_schema::types::scheduled_task::{LAST_RESULTS, RUN_TIMEOUT, RUNNING, SCHEDULE, SUCCEEDED};
+use std::time::Duration;
+
+const RESULTS_MAX: usize = 10;
+const RESULT_CHARS_MAX: usize = 300;
+/// Interval between looks at the wall clock, which can be set at any time.
+const CLOCK_INTERVAL: Duration = Duration::from_secs(10);
+
+pub(super) fn create() -> Box<dyn ResourceType> {
+    Box::<ScheduledTask>::default()
+}
+
+#[derive(Default)]
+struct ScheduledTask {
+    argv: Vec<String>,
+    settings: ProcessSettings,
+    schedule: Option<Cron>,
+    due: Option<DateTime<Local>>,
+    /// The current run. It is kept here, because the host may drop the future of `watch_failure` at any time.
+    run: Option<Call<'static, Result<(), String>>>,
+    results: Vec<String>,
+}
+
+pub(crate) fn parse_schedule(text: &str) -> Result<Cron, ConfigError> {
+    let invalid = |why| ConfigError::invalid(format!("Schedule `{text}` names no time, as `30 2 * * *` would: {why}"));
+    let schedule: Cron = text.parse().map_err(invalid)?;
+    schedule.find_next_occurrence(&Local::now(), false).map_err(invalid)?;
+    Ok(schedule)
+}
+
+impl ScheduledTask {
+    fn read_properties(&mut self, context: &Context) -> Result<(), ConfigError> {
+        self.settings = ProcessSettings::read(context)?;
+        let argv = self.settings.argv(context.start.text("CommandLine"));
+        self.argv = argv.map_err(|source| ConfigError::CommandLine { property: "CommandLine", source })?;
+        self.schedule = Some(parse_schedule(context.start.text(SCHEDULE))?);
+        self.results = context.start.list(LAST_RESULTS).to_vec();
+        Ok(())
+    }
+
+    fn start_run(&mut self, context: &Context) {
+        let tail = OutputTail::default();
+        let command = self.settings.command(&self.argv, tail.record(context.log_lines()));
+        let (processes, seconds) = (context.processes(), context.start.dword(RUN_TIMEOUT, 0));
+        let timeout = if seconds == 0 { Duration::MAX } else { Duration::from_secs(seconds.into()) };
+        self.run = Some(Box::pin(async move {
+            let ended = processes.run(command, timeout).await.ok_or_else(|| format!("was killed after {seconds} s"))?;
+            let (mut process, exit) = ended.map_err(|failure| format!("did not start: {failure}"))?;
+            process.signal_group(Signal::KILL);
+            process.output_received().await;
+            if exit.success() { Ok(()) } else { Err(format!("{exit}: {}", tail.cause()).trim_end_matches(": ").into()) }
+        }));
+        self.results.push(format!(
+            "{} {} {RUNNING}",
+            Local::now().to_rfc3339_opts(SecondsFormat::Millis, true),
+            context.node.name
+        ));
+        self.results.drain(..self.results.len().saturating_sub(RESULTS_MAX));
+        self.report(context, "it is running");
+    }
+
+    /// Stores the result of the run that is listed as running, if there is one, and plans the next.
+    fn end_run(&mut self, context: &Context, result: &str) {
+        self.run = None;
+        if let Some(last) = self.results.last_mut().filter(|last| result_of(last) == Some(RUNNING)) {
+            last.replace_range(
+                last.len() - RUNNING.len()..,
+                &truncate(&context.start.secrets.redact(result), RESULT_CHARS_MAX),
+            );
+        }
+        // This node's clock may be behind that of the node which made the last run.
+        let last_start = self.results.last().and_then(|last| last.split(' ').next()?.parse::<DateTime<Local>>().ok());
+        let after = Local::now().max(last_start.unwrap_or_default()).trunc_subsecs(0);
+        self.due = self.schedule.as_ref().and_then(|schedule| schedule.find_next_occurrence(&after, false).ok());
+        self.report(
+            context,
+            &self.due.map_or("no further run is scheduled".into(), |due| format!("next run at {due}")),
+        );
+    }
+
+    fn report(&self, context: &Context, text: &str) {
+        let status = match self.results.iter().filter_map(|run| result_of(run)).rfind(|result| *result != RUNNING) {
+            None | Some(SUCCEEDED) => StatusUpdate::healthy(text),
+            Some(why) => StatusUpdate::problem(Win32Code::ERROR_PROCESS_ABORTED, format!("its last run {why}; {text}")),
+        };
+        context.update_status(&StatusUpdate {
+            properties: vec![(LAST_RESULTS, Value::MultiSz(self.results.clone()))],
+            ..status
+        });
+    }
+
+    /// Never returns: a failed run does not fail the resource.
+    async fn follow_schedule(&mut self, context: &Context) -> Failure {
+        loop {
+            if let Some(run) = &mut self.run {
+                let result = run.await;
+                self.end_run(context, result.err().as_deref().unwrap_or(SUCCEEDED));
+            }
+            match self.due.map_or(Ok(Duration::MAX), |due| (due - Local::now()).to_std()) {
+                Ok(remaining) => context.processes().sleep(remaining.min(CLOCK_INTERVAL)).await,
+                Err(_) => self.start_run(context),
+            }
+        }
+    }
+}
+
+fn result_of(run: &str) -> Option<&str> {
+    run.splitn(3, ' ').nth(2)
+}
+
+impl ResourceType for ScheduledTask {
+    fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async { self.read_properties(context).map_err(Failure::from) })
+    }
+
+    fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async {
+            self.end_run(context, "was interrupted");
+            Ok(())
+        })
+    }
+
+    fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        self.terminate(context)
+    }
+
+    /// Dropping the run kills its processes.
+    fn terminate<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        self.run = None;
+        Box::pin(async { Ok(()) })
+    }
+
+    fn looks_alive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async { Ok(()) })
+    }
+
+    fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        self.looks_alive(context)
+    }
+
+    fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()> {
+        Box::pin(async { drop(std::fs::remove_dir(context.resource_directory())) })
+    }
+
+    fn watch_failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
+        Some(Box::pin(self.follow_schedule(context)))
+    }
+
+    fn control<'a>(&'a mut self, context: &'a Context, _code: u32, _input: &'a [u8]) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async {
+            if self.run.is_some() {
+                return Err(Failure::new(Win32Code::ERROR_SERVICE_ALREADY_RUNNING, "it is already running"));
+            }
+            self.start_run(context);
+            Ok(())
+        })
+    }
+}

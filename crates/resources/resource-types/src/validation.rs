@@ -1,0 +1,89 @@
+//! Checks a resource without starting it: for values that can work on no node, and for what it needs on a node.
+
+use crate::Failure;
+use crate::config_error::ConfigError;
+use crate::context::resource_limit::ResourceLimit;
+use crate::exec::command_line::split_command_line;
+use crate::exec::{health_check, process_settings};
+use crate::types::{container, generic_application, ip_address, scheduled_task};
+use model::{Subnet, property, secret};
+use resource_schema::ocf::AgentName;
+use resource_schema::{ADDRESS_TYPES, Start, check_service_name};
+
+/// Checks one property with the parser that a start would use. An empty one passes, because properties can be set in any
+/// order. `subnets` are the cluster's networks.
+pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(), Failure> {
+    let Some(known) = resource_schema::find(&start.type_name) else { return Ok(()) };
+    let Some(name) = property::find(known.private, name).map(|row| row.name) else { return Ok(()) };
+    let text = start.text(name);
+    if start.list(name).is_empty() || secret::references(text).next().is_some() {
+        return Ok(());
+    }
+    let words = || split_command_line(text).map_err(|source| ConfigError::CommandLine { property: name, source });
+    match (known.implementation, name) {
+        (_, "Address" | "SubnetMask") if ADDRESS_TYPES.contains(&known.name) => {
+            ip_address::check_address(start, subnets)?
+        }
+        (_, "StopSignal") => drop(generic_application::parse_stop_signal(text)?),
+        (_, "HealthCheck") => health_check::check_syntax(text)?,
+        (_, "Environment") => drop(process_settings::parse_variables(start.list(name))?),
+        (_, "Schedule") => drop(scheduled_task::parse_schedule(text)?),
+        (_, "ServiceName") => drop(check_service_name(text).map_err(ConfigError::from)?),
+        (_, "Limits") => {
+            for limit in start.list(name).iter().filter(|limit| !limit.trim().is_empty()) {
+                limit.parse::<ResourceLimit>().map_err(ConfigError::from)?;
+            }
+        }
+        ("container", "Options") => container::check_options(&words()?)?,
+        ("container", "Command") | ("virtual-machine", "Options") => drop(words()?),
+        (_, "CommandLine") if start.text("Shell").is_empty() && text.contains(['"', '\'']) => drop(words()?),
+        _ => {}
+    }
+    Ok(())
+}
+
+/// Something that a node must have for a resource to start there.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Requirement {
+    /// `program`, `agent`, `directory`, `file`, `user`, `group` or `unit`.
+    pub kind: &'static str,
+    pub name: String,
+}
+
+pub fn requirements(start: &Start) -> Vec<Requirement> {
+    let of = |kind, property: &str| (kind, start.text(property).trim().to_owned());
+    let all = match resource_schema::find(&start.type_name).map(|known| known.implementation) {
+        Some("generic-application" | "scheduled-task") => {
+            let first_word = split_command_line(start.text("CommandLine")).ok().map(|mut words| words.swap_remove(0));
+            let program = if start.text("Shell").is_empty() {
+                ("program", first_word.unwrap_or_default())
+            } else {
+                of("program", "Shell")
+            };
+            vec![program, of("directory", "CurrentDirectory"), of("user", "User"), of("group", "Group")]
+        }
+        Some("generic-script") => vec![of("program", "ScriptFilepath")],
+        Some("generic-service") => vec![of("unit", "ServiceName")],
+        Some("container") => vec![of("program", "Engine")],
+        Some("file-share") => vec![of("directory", "Path")],
+        Some("virtual-machine") => vec![of("file", "Image")],
+        Some(_) => Vec::new(),
+        None => match AgentName::parse(&start.type_name) {
+            Ok(agent) => vec![("agent", agent.path().display().to_string())],
+            Err(_) => {
+                Vec::from_iter(start.implementation.starts_with('/').then(|| ("file", start.implementation.clone())))
+            }
+        },
+    };
+    // A relative path, or a program in a PATH of the resource's own, is only resolved at the start.
+    let has_own_path = start.list("Environment").iter().any(|variable| variable.starts_with("PATH="));
+    let can_be_checked = |(kind, name): &(&str, String)| {
+        let is_resolved = name.starts_with('/') || !(name.contains('/') || *kind == "program" && has_own_path);
+        is_resolved
+            && !name.is_empty()
+            && !name.contains(['\n', '\0'])
+            && name.parse::<u32>().is_err()
+            && secret::references(name).next().is_none()
+    };
+    all.into_iter().filter(can_be_checked).map(|(kind, name)| Requirement { kind, name }).collect()
+}
