@@ -12,6 +12,8 @@ pub(crate) enum Exit {
     Success,
     /// The cluster refused the request, or this program did on its behalf.
     Refused,
+    /// The request was accepted and has changed something, but was not met.
+    Failed,
     /// Invalid command-line usage.
     Usage,
     /// No service responded.
@@ -28,7 +30,7 @@ impl Exit {
     pub(crate) fn code(self) -> ExitCode {
         ExitCode::from(match self {
             Exit::Success => 0,
-            Exit::Refused | Exit::CheckFailed => 1,
+            Exit::Refused | Exit::Failed | Exit::CheckFailed => 1,
             Exit::Usage => 2,
             Exit::Unreachable => 3,
             Exit::Unknown => 4,
@@ -51,7 +53,8 @@ pub(crate) struct FailureView<'a> {
     pub(crate) name: &'a str,
     pub(crate) message: &'a str,
     pub(crate) next: &'a str,
-    /// `refused`: the operation was certainly not executed. `unknown`: it may have been, or may still be.
+    /// `refused`: the operation was not executed. `failed`: it was, in whole or in part, without the intended result.
+    /// `unknown`: it may have been, or may still be.
     pub(crate) outcome: &'static str,
 }
 
@@ -59,6 +62,17 @@ impl Failure {
     /// Creates an error for a request that cannot be executed.
     pub(crate) fn refused(code: Win32Code, message: impl Into<String>) -> Failure {
         Failure { exit: Exit::Refused, refusal: Refusal::new(code, message) }
+    }
+
+    /// Creates an error for a request that was executed without the intended result.
+    pub(crate) fn failed(code: Win32Code, message: impl Into<String>) -> Failure {
+        Failure { exit: Exit::Failed, refusal: Refusal::new(code, message) }
+    }
+
+    /// Marks a refusal that has come after part of the command was executed.
+    #[must_use]
+    pub(crate) fn after_changes(self) -> Failure {
+        if self.exit == Exit::Refused { Failure { exit: Exit::Failed, ..self } } else { self }
     }
 
     /// Creates an error for an invalid command line.
@@ -100,7 +114,11 @@ impl Failure {
             name: self.refusal.code.name(),
             message: &self.refusal.message,
             next: &self.refusal.next,
-            outcome: if self.exit == Exit::Unknown { "unknown" } else { "refused" },
+            outcome: match self.exit {
+                Exit::Unknown => "unknown",
+                Exit::Failed => "failed",
+                _ => "refused",
+            },
         }
     }
 }

@@ -3,6 +3,7 @@
 use crate::args::Format;
 use crate::exit_status::Failure;
 use crate::render::Page;
+use crate::render::printable;
 use serde::Serialize;
 use std::cell::RefCell;
 use std::io::{IsTerminal, Write};
@@ -117,8 +118,12 @@ impl Output {
         }
     }
 
-    /// Prints a human-readable line to stderr.
+    /// Prints human-readable lines to stderr.
     pub(crate) fn note(&self, text: &str) {
+        text.split('\n').for_each(|line| self.print_error(&printable(line)));
+    }
+
+    fn print_error(&self, text: &str) {
         if let Sink::Stdout { .. } = self.sink {
             let _ = writeln!(std::io::stderr().lock(), "{text}");
         }
@@ -132,7 +137,7 @@ impl Output {
     /// Prints `warning` and asks the user whether to continue.
     pub(crate) fn confirm(&self, warning: &str) -> bool {
         let mut stderr = std::io::stderr().lock();
-        let _ = write!(stderr, "{warning}.\nContinue? [y/N] ").and_then(|()| stderr.flush());
+        let _ = write!(stderr, "{}.\nContinue? [y/N] ", printable(warning)).and_then(|()| stderr.flush());
         let mut answer = String::new();
         let read = std::io::stdin().read_line(&mut answer);
         read.is_ok() && matches!(answer.trim().to_lowercase().as_str(), "y" | "yes")
@@ -141,10 +146,10 @@ impl Output {
     /// Prints a warning to stderr.
     pub(crate) fn warn(&self, text: &str) {
         if self.is_json() {
-            self.note(&serde_json::json!({ "warning": text }).to_string());
+            self.print_error(&serde_json::json!({ "warning": text }).to_string());
         } else {
             let (on, off) = if self.error_colour { ("\x1b[1;33m", "\x1b[0m") } else { ("", "") };
-            self.note(&format!("{on}warning:{off} {text}"));
+            self.print_error(&format!("{on}warning:{off} {}", printable(text)));
         }
     }
 
@@ -155,7 +160,7 @@ impl Output {
         } else {
             failure_text(failure, self.error_colour)
         };
-        self.note(&text);
+        self.print_error(&text);
     }
 }
 
@@ -170,12 +175,12 @@ fn columns(terminal: bool) -> Option<usize> {
 fn failure_text(failure: &Failure, colour: bool) -> String {
     let refusal = &failure.refusal;
     let (on, off) = if colour { ("\x1b[1;31m", "\x1b[0m") } else { ("", "") };
-    let sentence = refusal.message.trim_end_matches('.');
+    let sentence = printable(refusal.message.trim_end_matches('.'));
     let stop = if sentence.ends_with('?') { "" } else { "." };
     let mut text = format!("{on}error:{off} {sentence}{stop} ({} {})", refusal.code.number(), refusal.code.name());
     if !refusal.next.is_empty() {
         text.push_str("\nnext:  ");
-        text.push_str(&refusal.next);
+        text.push_str(&printable(&refusal.next));
     }
     text
 }

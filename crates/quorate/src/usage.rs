@@ -46,6 +46,14 @@ const FOREIGN_COMMANDS: &[(&str, &str)] = &[
     ("drain", "node drain"),
     ("node standby", "node drain"),
     ("standby", "node drain"),
+    ("node reboot", "node drain"),
+    ("node restart", "node drain"),
+    ("node shutdown", "node drain"),
+    ("cluster reboot", "cluster update"),
+    ("cluster restart", "cluster update"),
+    ("invoke-caurun", "cluster update"),
+    ("resource reload", "resource signal"),
+    ("get-clusterlog", "report"),
     ("node maintenance", "node drain"),
     ("suspend-clusternode", "node drain"),
     ("node unstandby", "node resume"),
@@ -138,6 +146,10 @@ const FOREIGN_COMMANDS: &[(&str, &str)] = &[
     ("alert remove", "alert delete"),
 ];
 
+/// Commands that are never suggested merely because they are spelled like what was typed.
+const DESTRUCTIVE_COMMANDS: [&str; 7] =
+    ["reset", "destroy", "evict", "force", "restore", "confirm-off", "confirm-stopped"];
+
 /// Suggests the equivalent of another tool's command.
 fn suggest_equivalent(args: &[String]) -> Option<Failure> {
     let words: Vec<&str> = args.iter().map(String::as_str).take_while(|word| !word.starts_with('-')).collect();
@@ -162,7 +174,15 @@ fn from_clap_report(clap_report: &str, args: &[String]) -> Failure {
     let (complaint, rest) = clap_report.split_once("\n\nUsage:").unwrap_or((clap_report, ""));
     let complaint = complaint.strip_prefix("error: ").unwrap_or(complaint);
     let complaint = complaint.split("\n\nFor more information").next().unwrap_or_default();
-    let sentence = complaint.split_whitespace().collect::<Vec<_>>().join(" ");
+    let is_harmful = |tip: &&str| {
+        tip.contains("similar") && DESTRUCTIVE_COMMANDS.iter().any(|name| tip.contains(&format!("'{name}'")))
+    };
+    let sentence = complaint
+        .lines()
+        .filter(|line| !is_harmful(line))
+        .flat_map(str::split_whitespace)
+        .collect::<Vec<_>>()
+        .join(" ");
     let usage = rest.lines().next().unwrap_or_default();
     let command: Vec<&str> =
         usage.split_whitespace().take_while(|word| !word.starts_with(['<', '[', '-', '.'])).collect();

@@ -2,6 +2,7 @@
 
 use crate::commands::Session;
 use crate::exit_status::Failure;
+use crate::render::printable;
 use crate::shell;
 use crate::view::{GroupView, ResourceView};
 use indicatif::{ProgressBar, ProgressStyle};
@@ -23,6 +24,8 @@ pub(crate) enum GroupGoal {
     Offline,
     /// Owned by another node (the given one, if any), and in the same state as before.
     Moved(Option<String>),
+    /// Running as before, wherever that is.
+    RunningAgain,
     /// No operation is pending.
     Settled,
 }
@@ -40,7 +43,7 @@ impl GroupGoal {
     /// Returns the progress message, such as `Moving Web to n2`.
     pub(crate) fn progress_message(&self, group: &str) -> String {
         match self {
-            GroupGoal::Online(None) => format!("Starting {group}"),
+            GroupGoal::Online(None) | GroupGoal::RunningAgain => format!("Starting {group}"),
             GroupGoal::Online(Some(node)) => format!("Starting {group} on {node}"),
             GroupGoal::Offline => format!("Stopping {group}"),
             GroupGoal::Moved(None) => format!("Moving {group} to another node"),
@@ -51,7 +54,7 @@ impl GroupGoal {
 
     fn verb(&self) -> &'static str {
         match self {
-            GroupGoal::Online(_) => "come online",
+            GroupGoal::Online(_) | GroupGoal::RunningAgain => "come online",
             GroupGoal::Offline => "go offline",
             GroupGoal::Moved(_) => "move",
             GroupGoal::Settled => "settle",
@@ -61,6 +64,9 @@ impl GroupGoal {
     fn is_reached(&self, before: &client::GroupView, now: &client::GroupView) -> bool {
         match self {
             GroupGoal::Online(_) => now.state() == GroupState::Online,
+            GroupGoal::RunningAgain => {
+                [GroupState::Online, before.state()].contains(&now.state()) && (before.unwell || !now.unwell)
+            }
             GroupGoal::Offline => now.state() == GroupState::Offline,
             GroupGoal::Settled => now.state() != GroupState::Pending,
             // A group that was not running before the move is not expected to run after it.
@@ -129,12 +135,64 @@ pub(crate) async fn group(
     progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Group", &before.name, goal.verb()))?;
     if goal.is_reached(&before, &now) {
-        return Ok(now);
+        return check_owner(&before, now, goal);
     }
     let view = GroupView::from(now);
     let reason = view.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
     let message = format!("Group {} did not {}; {}{reason}", view.name, goal.verb(), group_state(&view));
     Err(unexpected_state(&view.state, message).next(shell::quorate(&["group", "show", &view.name])))
+}
+
+/// Fails if the group has ended up on another node than the one it was sent to, as after a failed start there.
+fn check_owner(
+    before: &client::GroupView,
+    now: client::GroupView,
+    goal: &GroupGoal,
+) -> Result<client::GroupView, Failure> {
+    let target = match goal {
+        GroupGoal::Moved(Some(node)) | GroupGoal::Online(Some(node))
+            if !now.owner.eq_ignore_ascii_case(node) && now.owner_id.to_string() != *node =>
+        {
+            node
+        }
+        GroupGoal::Moved(None) if now.owner_id == before.owner_id => "another node",
+        _ => return Ok(now),
+    };
+    let message = format!(
+        "Group {} does not run on {target}; {}: {}",
+        now.name,
+        state_on(&now.state, Some(&now.owner)),
+        now.reason
+    );
+    Err(Failure::failed(Win32Code::ERROR_RESOURCE_FAILED, message)
+        .next(shell::quorate(&["events", "--for", &now.name])))
+}
+
+/// Waits until groups that were moved along with a node run again.
+pub(crate) async fn running_again(session: &Session<'_>, groups: Vec<client::GroupView>) -> Result<(), Failure> {
+    let quiet = Session { client: session.client.clone(), output: &session.output.muted(), global: session.global };
+    for before in groups {
+        match group(&quiet, before, &GroupGoal::RunningAgain).await {
+            Err(failure) if failure.refusal.code != Win32Code::ERROR_GROUP_NOT_FOUND => return Err(failure),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Repeats a query until it has a result. Returns `None` after `--timeout`.
+pub(crate) async fn poll<T>(
+    session: &Session<'_>,
+    query: impl AsyncFn() -> Result<Option<T>, Failure>,
+) -> Result<Option<T>, Failure> {
+    let started = Instant::now();
+    loop {
+        let result = query().await?;
+        if result.is_some() || started.elapsed() >= session.global.timeout {
+            return Ok(result);
+        }
+        tokio::time::sleep(TICK).await;
+    }
 }
 
 /// Waits until the resource reaches its goal. Otherwise fails with the state that it ended up in.
@@ -162,7 +220,7 @@ pub(crate) async fn resource(
     let message = format!("Resource {} did not {}; {}{reason}", view.name, goal.verb(), resource_state(&view));
     let provider_failed = Win32Code::ERROR_CLUSTER_RESOURCE_PROVIDER_FAILED;
     if view.status_code == provider_failed.number() {
-        return Err(Failure::refused(provider_failed, message).next(shell::quorate(&["group", "show", &view.group])));
+        return Err(Failure::failed(provider_failed, message).next(shell::quorate(&["group", "show", &view.group])));
     }
     Err(unexpected_state(&view.state, message).next(shell::quorate(&["resource", "show", &view.name])))
 }
@@ -216,7 +274,7 @@ pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client:
         return Ok(now);
     }
     let message = format!("The drain of node {} failed; still on the node: {}", now.name, now.groups.join(", "));
-    Err(Failure::refused(Win32Code(now.drain_error_code), message).next(shell::quorate(&[
+    Err(Failure::failed(Win32Code(now.drain_error_code), message).next(shell::quorate(&[
         "events",
         "--for",
         &format!("node:{}", now.name),
@@ -243,11 +301,11 @@ pub(crate) async fn group_deleted(session: &Session<'_>, name: &str, id: &str) -
 pub(crate) fn group_sentence(view: &GroupView) -> String {
     let url = view.url.as_deref().map_or(String::new(), |url| format!(": {url}"));
     let url = if view.state == GroupState::Online.name() { url } else { String::new() };
-    format!("{} {}{url}", view.name, group_state(view).trim_start_matches("it "))
+    printable(&format!("{} {}{url}", view.name, group_state(view).trim_start_matches("it "))).into_owned()
 }
 
 pub(crate) fn resource_sentence(view: &ResourceView) -> String {
-    format!("{} {}", view.name, resource_state(view).trim_start_matches("it "))
+    format!("{} {}", printable(&view.name), resource_state(view).trim_start_matches("it "))
 }
 
 fn group_state(view: &GroupView) -> String {
@@ -268,7 +326,7 @@ fn unexpected_state(state: &str, message: String) -> Failure {
     } else {
         Win32Code::ERROR_INVALID_STATE
     };
-    Failure::refused(code, message)
+    Failure::failed(code, message)
 }
 
 fn timed_out(refusal: model::Refusal, kind: &str, name: &str, verb: &str) -> Failure {
@@ -318,14 +376,14 @@ impl Progress {
             return Progress { bar: None };
         }
         let style = ProgressStyle::with_template("{spinner} {msg} ({elapsed})").expect("the template is fixed");
-        let bar = ProgressBar::new_spinner().with_style(style).with_message(sentence.to_owned());
+        let bar = ProgressBar::new_spinner().with_style(style).with_message(printable(sentence).into_owned());
         bar.enable_steady_tick(TICK);
         Progress { bar: Some(bar) }
     }
 
     fn show(&self, state: &str) {
         if let Some(bar) = &self.bar {
-            bar.set_message(state.to_owned());
+            bar.set_message(printable(state).into_owned());
         }
     }
 

@@ -86,7 +86,7 @@ function problem({ kind, name, state: now, cause }, show) {
         'li',
         { key: `${kind} ${name}` },
         state(now),
-        h('strong', null, ` ${kind === 'health' ? '' : kind} ${name}`),
+        h('strong', null, ` ${['health', 'degraded'].includes(kind) ? '' : kind} ${name}`),
         cause && `: ${cause}`,
         canBeExplained &&
             h(

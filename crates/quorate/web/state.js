@@ -18,6 +18,8 @@ class Cluster {
     quorum = null;
     /** Problems that belong to neither a group nor a node. @type {Problem[]} */
     problems = [];
+    /** Lost redundancy, which validation has found. @type {Problem[]} */
+    degraded = [];
     /** @type {Network[]} */
     networks = [];
     /** @type {Interface[]} */
@@ -72,8 +74,10 @@ export function take(line) {
     for (const id of line.gone_nodes ?? []) coming.nodes.delete(id);
     takeGroups(line);
     if (line.events) coming.events = [...line.events.toReversed(), ...coming.events].slice(0, EVENTS_MAX);
+    if (line.name && coming.service) coming.service.cluster = line.name;
     coming.quorum = line.quorum ?? coming.quorum;
     coming.problems = line.problems ?? coming.problems;
+    coming.degraded = line.degraded ?? coming.degraded;
     coming.networks = line.networks ?? coming.networks;
     coming.interfaces = line.interfaces ?? coming.interfaces;
     coming.findings = line.findings ?? coming.findings;
@@ -129,7 +133,7 @@ export const findNode = name =>
 export function problems() {
     if (!cluster.complete) return [];
     const of = (/** @type {Iterable<Standing>} */ all) => [...all].flatMap(({ problem }) => problem ?? []);
-    return [...of(cluster.nodes.values()), ...of(groupsByName()), ...cluster.problems];
+    return [...of(cluster.nodes.values()), ...of(groupsByName()), ...cluster.problems, ...cluster.degraded];
 }
 
 /** What an administrator has paused, locked or put into maintenance mode. */
@@ -146,5 +150,5 @@ export function held() {
     return [...all.flatMap(it => it.held ?? []), ...maintained];
 }
 
-/** The right to change the cluster: CLUSAPI_CHANGE_ACCESS. */
-export const mayChange = () => ((cluster.service?.access ?? 0) & 2) !== 0;
+/** CLUSAPI_CHANGE_ACCESS or the right `operate`. The service refuses what an operator may not do. */
+export const mayChange = () => ((cluster.service?.access ?? 0) & 0x4002) !== 0;

@@ -216,6 +216,8 @@ interface Line {
     events?: ClusterEvent[];
     quorum?: Quorum;
     problems?: Problem[];
+    degraded?: Problem[];
+    name?: string;
     networks?: Network[];
     interfaces?: Interface[];
     findings?: Finding[];

@@ -9,9 +9,11 @@ use crate::writer::Tree;
 use api::command::PropertyScope;
 use api::history::{ChangedObject, ChangedValue, Fate, changed_objects, name_of};
 use api::keys;
+use api::record::{RecordKind, changed_records, resource_of};
 use model::fold::fold;
 use model::hive::join;
 use model::name::truncate;
+use model::secret::{MASK, mask_variable};
 use model::{Hive, Value, property};
 use serde_json::Value as Json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -61,13 +63,18 @@ pub struct DisplayedValue {
 /// resources.
 pub fn difference(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
     let mut objects = changed_objects(before, after);
+    objects.extend(changed_records(before, after));
     let groups = [after, before].map(|hive| (hive, groups_of_resources(hive)));
     for object in &mut objects {
-        let (keys::RESOURCES, key) = class_and_key(&object.path) else { continue };
+        let Some(key) = resource_of(&object.path) else { continue };
         let name = |(hive, group_of): &(&Hive, _)| group_name(hive, group_of, key);
         object.group = groups.iter().find_map(name).unwrap_or_default();
     }
     objects
+}
+
+pub(crate) fn kind_name(path: &str) -> &'static str {
+    RecordKind::of(path).map_or_else(|| kind_of(class_and_key(path).0).name(), RecordKind::name)
 }
 
 fn group_name(hive: &Hive, group_of: &BTreeMap<String, String>, resource: &str) -> Option<String> {
@@ -108,11 +115,12 @@ impl<'a> DiffFormatter<'a> {
             created_or_deleted.map(|object| class_and_key(&object.path).1).collect();
         let diff = objects.iter().map(|object| {
             let (class, _) = class_and_key(&object.path);
-            let values = object.values.iter().filter(|_| object.fate != Fate::Deleted);
+            let is_file = RecordKind::of(&object.path) == Some(RecordKind::FileCheckpoint);
+            let values = object.values.iter().filter(|_| object.fate != Fate::Deleted && !is_file);
             let values =
                 values.filter_map(|value| self.describe_value(class, object, value, &created_or_deleted)).collect();
             let (name, group) = (object.name.clone(), object.group.clone());
-            (object, ObjectDiff { kind: kind_of(class).name(), name, group, fate: object.fate, values })
+            (object, ObjectDiff { kind: kind_name(&object.path), name, group, fate: object.fate, values })
         });
         // Omit an object if all of its changed values are hidden.
         let is_visible = |(object, diff): &(&ChangedObject, ObjectDiff)| {
@@ -122,7 +130,12 @@ impl<'a> DiffFormatter<'a> {
         // Sort by name, because ids are random and mean nothing to the reader.
         diff.sort_by_cached_key(|(object, diff)| {
             let class = class_and_key(&object.path).0;
-            (keys::CLASSES.iter().position(|schema| *schema == class), fold(&diff.group), fold(&diff.name))
+            (
+                RecordKind::of(&object.path).is_some(),
+                keys::CLASSES.iter().position(|schema| *schema == class),
+                fold(&diff.group),
+                fold(&diff.name),
+            )
         });
         diff.into_iter().map(|(_, diff)| diff).collect()
     }
@@ -189,15 +202,17 @@ impl<'a> DiffFormatter<'a> {
                 }
                 _ => None,
             };
-            let value = value.as_ref().or(default.as_ref())?;
+            let mut value = value.clone().or(default)?;
+            value.texts_mut().iter_mut().for_each(|text| *text = mask_variable(text));
             match is_hidden {
-                true => Some(DisplayedValue { text: "(secret)".into(), json: Json::from("(secret)") }),
-                false => Some(display_value(&write(value, resolved.expected).0)),
+                true => Some(DisplayedValue { text: MASK.into(), json: Json::from(MASK) }),
+                false => Some(display_value(&write(&value, resolved.expected).0)),
             }
         };
         let before = if object.fate == Fate::Made { None } else { side(&value.before) };
         let after = side(&value.after);
-        (is_hidden || before != after).then(|| ValueDiff { name: resolved.name.clone(), before, after })
+        let is_masked = after.as_ref().is_some_and(|shown| shown.json.to_string().contains(MASK));
+        (is_hidden || is_masked || before != after).then(|| ValueDiff { name: resolved.name.clone(), before, after })
     }
 }
 

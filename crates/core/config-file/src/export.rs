@@ -1,8 +1,10 @@
 //! Exports the configuration as a file, sorted by name and without ids or runtime state.
 
+use crate::file_format::{ALERT, ALERT_VALUES, FieldType};
 use crate::file_format::{API_VERSION, SCOPE_CLUSTER, VERSION_FIELD};
 use crate::properties::PropertySchema;
 use crate::relations;
+use crate::stored;
 use crate::stored::{NameIndex, is_core_group, list, number, objects, text};
 use crate::value::write;
 use crate::writer::{Entries, Tree, to_yaml};
@@ -11,11 +13,12 @@ use api::keys;
 use model::fold::{equals, fold};
 use model::hive::{Key, join};
 use model::{Hive, Refusal, Win32Code, near_name, shell_word};
+use model::{ObjectKind, Value};
 use std::collections::BTreeSet;
 
 const HEADER: [&str; 2] = [
     "Read by \"quorate apply\" and \"quorate diff\".",
-    "Passwords and other secrets are not in this file: each cluster keeps its own.",
+    "Left out: the values of secrets, and properties whose names suggest a password.",
 ];
 
 /// The object classes at the top level of a file, with their section names.
@@ -44,11 +47,14 @@ pub fn export(hive: &Hive, names: &[String]) -> Result<Exported, Refusal> {
     for name in names {
         chosen.extend(find_objects(hive, name)?);
     }
-    let exporter = Exporter { hive, names: NameIndex::of(hive) };
+    let exporter = Exporter { hive, names: NameIndex::of(hive), is_whole_cluster: names.is_empty() };
     let mut file = Entries::default();
     file.push(VERSION_FIELD, Tree::Text(API_VERSION.into()));
     if names.is_empty() {
         file.push("scope", Tree::Text(SCOPE_CLUSTER.into()));
+        let mut cluster = Entries::default();
+        push_properties(&mut cluster, PropertySchema::of(ObjectKind::Cluster), hive.root());
+        file.push("cluster", Tree::Map(cluster));
     }
     for (class, section) in CLASSES {
         let is_selected = |key: &&Key| match names.is_empty() {
@@ -57,6 +63,9 @@ pub fn export(hive: &Hive, names: &[String]) -> Result<Exported, Refusal> {
         };
         let selected: Vec<&Key> = objects(hive, class).filter(is_selected).collect();
         file.push_non_empty(section, exporter.objects(class, selected));
+    }
+    if names.is_empty() {
+        file.push("alerts", exporter.alerts());
     }
     Ok(Exported(file))
 }
@@ -96,6 +105,7 @@ fn find_objects(hive: &Hive, name: &str) -> Result<Vec<String>, Refusal> {
 struct Exporter<'a> {
     hive: &'a Hive,
     names: NameIndex,
+    is_whole_cluster: bool,
 }
 
 impl Exporter<'_> {
@@ -116,6 +126,13 @@ impl Exporter<'_> {
         for relation in relations::of_class(class).filter(|relation| !is_group || relation.value != keys::CONTAINS) {
             entries.push_non_empty(relation.field, relation.tree(key.value(relation.value), &self.names));
         }
+        // A copy of one group must not start beside its original, and a stale file must not stop anything.
+        if is_group && self.is_whole_cluster && stored::is_online(key) {
+            entries.push("online", Tree::Bool(true));
+        }
+        if class == keys::RESOURCES {
+            entries.push_non_empty("checkpoints", Tree::texts(stored::checkpoints(key)));
+        }
         if class == keys::FAULT_DOMAINS {
             entries.push_non_empty("nodes", self.nodes_in(key.name()));
         }
@@ -127,6 +144,29 @@ impl Exporter<'_> {
             entries.push("resources", self.objects(keys::RESOURCES, members));
         }
         entries
+    }
+
+    fn alerts(&self) -> Tree {
+        let by_name = |text: &String| match stored::split_object(text) {
+            Some((class, id)) => format!("{}:{}", stored::kind_of(class).name(), self.names.name(class, id)),
+            None => text.clone(),
+        };
+        let mut alerts = Entries::default();
+        for key in objects(self.hive, api::alert::ALERTS) {
+            let mut entries = Entries::default();
+            for (field, name) in ALERT.iter().zip(ALERT_VALUES) {
+                let tree = match (field.field_type, key.value(name)) {
+                    (FieldType::Bool, Some(Value::Dword(on))) => Tree::Bool(*on != 0),
+                    (FieldType::Number, Some(Value::Dword(number))) => Tree::Number((*number).into()),
+                    (FieldType::Names, Some(value)) => Tree::texts(value.texts().iter().map(by_name)),
+                    (FieldType::Text, Some(value)) => Tree::Text(value.texts().concat()),
+                    _ => continue,
+                };
+                entries.push(field.name, tree);
+            }
+            alerts.push(key.name(), Tree::Map(entries));
+        }
+        Tree::Map(alerts)
     }
 
     fn nodes_in(&self, domain: &str) -> Tree {

@@ -5,6 +5,7 @@ use crate::properties::is_property;
 use crate::yaml_parser::{Content, Key, Node};
 use model::fold::{Folded, fold};
 use model::name::shorten;
+use model::property::parse_switch;
 use model::{ObjectKind, near_name};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -28,6 +29,9 @@ pub(crate) enum FieldType {
     /// One of these strings.
     OneOf(&'static [&'static str]),
     Bool,
+    Number,
+    /// A mapping with these keys.
+    Object(ObjectKind, &'static [Field]),
     Names,
     /// A list whose items are names, or lists of alternative names.
     Dependencies,
@@ -52,6 +56,7 @@ pub(crate) const FILE: &[Field] = &[
         FieldType::OneOf(&[SCOPE_CLUSTER]),
         "the file describes the whole cluster: with --prune, objects that are not in it are deleted",
     ),
+    field("cluster", FieldType::Object(ObjectKind::Cluster, CLUSTER), "the settings of the cluster itself"),
     field("faultDomains", FieldType::Objects(ObjectKind::FaultDomain, FAULT_DOMAIN), "sites, racks and chassis"),
     field("groups", FieldType::Objects(ObjectKind::Group, GROUP), "groups with their resources"),
     field("groupSets", FieldType::Objects(ObjectKind::GroupSet, GROUP_SET), "groups that start before or after others"),
@@ -60,7 +65,28 @@ pub(crate) const FILE: &[Field] = &[
         FieldType::Objects(ObjectKind::AffinityRule, AFFINITY_RULE),
         "groups that run together or apart",
     ),
+    field("alerts", FieldType::Objects(ObjectKind::Cluster, ALERT), "who is notified of which events"),
 ];
+
+pub(crate) const CLUSTER: &[Field] = &[PROPERTIES, PRIVATE_PROPERTIES];
+
+pub(crate) const ALERT: &[Field] = &[
+    field("events", FieldType::Names, "event keywords or numbers, as for --on"),
+    field("objects", FieldType::Names, "only events about these objects, as KIND:NAME"),
+    field("enabled", FieldType::Bool, "whether messages are sent"),
+    field("atMost", FieldType::Number, "the maximum number of messages in ten minutes"),
+    field("command", FieldType::Text, "the command that gets the message"),
+    field("user", FieldType::Text, "the user who runs the command"),
+    field("mail", FieldType::Names, "the email addresses that get the message"),
+    field("webhookHost", FieldType::Text, "marks a webhook, whose URL is a secret and is set with quorate alert"),
+    field("textOnly", FieldType::Bool, "whether the webhook gets only the text"),
+];
+
+/// The values that store the fields of [`ALERT`], in the same order.
+pub(crate) const ALERT_VALUES: [&str; ALERT.len()] = {
+    use api::alert::*;
+    [ON, ABOUT, ENABLED, RATE_LIMIT, COMMAND, USER, MAIL, HOST, TEXT_ONLY]
+};
 
 pub(crate) const FAULT_DOMAIN: &[Field] = &[
     field("type", FieldType::OneOf(&["site", "rack", "chassis"]), "the kind of fault domain; it cannot be changed"),
@@ -72,6 +98,7 @@ pub(crate) const FAULT_DOMAIN: &[Field] = &[
 
 pub(crate) const GROUP: &[Field] = &[
     field("type", FieldType::Text, "the purpose of the group, such as FileServer; it cannot be changed"),
+    field("online", FieldType::Bool, "whether it is brought online or offline; if omitted, it stays as it is"),
     field("preferredOwners", FieldType::Names, "nodes in order of preference"),
     field("dependsOn", FieldType::Names, "groups after which it starts"),
     field("dependsOnSet", FieldType::Text, "the group set after which it starts"),
@@ -82,6 +109,7 @@ pub(crate) const GROUP: &[Field] = &[
 
 pub(crate) const RESOURCE: &[Field] = &[
     field("type", FieldType::Text, "the resource type; it cannot be changed"),
+    field("checkpoints", FieldType::Names, "the files and database keys that move with it"),
     field("possibleOwners", FieldType::Names, "the nodes on which it may run; all nodes if omitted"),
     field(
         "dependsOn",
@@ -208,6 +236,13 @@ pub(crate) fn list<'a>(node: &'a Node, what: &str) -> Result<Vec<(&'a str, Posit
         Content::List(items) => items.iter().map(|item| Ok((text(item, what)?, item.position))).collect(),
         Content::Map(_) => Err(ConfigFileError::new(node.position, format!("{what} must be a list of strings"))),
     }
+}
+
+pub(crate) fn switch(node: &Node, what: &str) -> Result<bool, ConfigFileError> {
+    let text = text(node, what)?;
+    parse_switch(text).ok_or_else(|| {
+        ConfigFileError::new(node.position, format!("{what} must be yes or no, not {:?}", shorten(text)))
+    })
 }
 
 #[cfg(test)]

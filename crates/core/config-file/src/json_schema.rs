@@ -36,6 +36,8 @@ fn field_schema(field: &Field, kind: ObjectKind) -> Json {
         FieldType::Text => json!({ "type": ["string", "number", "null"] }),
         FieldType::OneOf(texts) => json!({ "enum": texts }),
         FieldType::Bool => json!({ "type": "boolean" }),
+        FieldType::Number => json!({ "type": "integer" }),
+        FieldType::Object(of, fields) => object_schema(fields, of),
         FieldType::Names => names_schema(),
         FieldType::Dependencies => json!({ "type": ["array", "string", "null"], "items": names_schema() }),
         FieldType::Objects(of, fields) => {

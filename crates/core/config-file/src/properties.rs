@@ -10,6 +10,7 @@ use api::sealed;
 use model::fold::equals;
 use model::hive::{Key, join};
 use model::property::{self, Access, Property};
+use model::secret;
 use model::{Hive, ObjectKind, Value, near_name};
 use resource_schema::BuiltInType;
 use resource_schema::ocf::AgentName;
@@ -18,15 +19,13 @@ use resource_schema::ocf::AgentName;
 const NOT_IN_FILES: &[(ObjectKind, &[&str])] = &[
     (ObjectKind::Group, &["FaultDomain", "UpdateDomain", "CCFEpoch", "CCFEpochHigh"]),
     (ObjectKind::GroupSet, &["Name"]),
+    // A stale file must not grant rights that have been revoked.
+    (ObjectKind::Cluster, &[model::security::access::PROPERTY]),
     (ObjectKind::AffinityRule, &["RuleType", "Enabled"]),
 ];
 
 /// Properties that inherit a value while they are unset, so that setting them to their default makes a difference.
 const INHERITED: &[&str] = &["PendingTimeout", "DeadlockTimeout"];
-
-/// Substrings that mark the name of a private property as a secret.
-const SECRET_NAME_PARTS: &[&str] =
-    &["password", "passwd", "passphrase", "secret", "token", "privatekey", "primarykey", "accesskey", "apikey"];
 
 /// The type of a value for which the file gives no explicit type.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -165,7 +164,7 @@ impl<'a> PropertySchema<'a> {
         for (name, value) in key.subkey(PARAMETERS).into_iter().flat_map(Key::values) {
             let resolved = self.find_private(name);
             let is_read_only = matches!(resolved.expected, ExpectedType::Row(row) if row.access == Access::ReadOnly);
-            if is_read_only {
+            if is_read_only || self.kind == ObjectKind::Cluster && equals(name, model::health::PROPERTY) {
                 continue;
             }
             if is_secret(name, value) {
@@ -206,9 +205,12 @@ pub(crate) fn is_property(name: &str) -> bool {
 
 /// Returns whether a property is a secret: its value is encrypted, or its name suggests one.
 pub(crate) fn is_secret(name: &str, value: &Value) -> bool {
-    let letters: String = name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase()).collect();
     let is_sealed = matches!(value, Value::Sz(text) if sealed::from_text(text).is_some());
-    is_sealed || SECRET_NAME_PARTS.iter().any(|secret| letters.contains(secret))
+    is_sealed
+        || match value.texts() {
+            [] => secret::has_sensitive_name(name),
+            texts => texts.iter().any(|text| secret::is_password(name, text)),
+        }
 }
 
 #[cfg(test)]

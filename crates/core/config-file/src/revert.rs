@@ -4,12 +4,14 @@
 //! conflicting change. Later additions to the same list, such as another resource in a group, are preserved.
 
 use crate::diff::is_default;
+use crate::diff::kind_name;
 use crate::relations;
 use crate::stored::{NameIndex, class_and_key, kind_of, list, objects};
 use api::command::PropertyScope;
 use api::history::{Change, ChangedObject, ChangedValue, Fate, name_of};
 use api::keys::{self, PARAMETERS};
 use api::new_ids::renumbered;
+use api::record::{RecordKind, resource_of};
 use model::hive::join;
 use model::name::shorten;
 use model::{Guid, Hive, Refusal, Value, WallTime, Win32Code};
@@ -56,8 +58,8 @@ pub fn revert_change(
     reverter.check_dependents(&change.objects)?;
     let deleted = change.objects.iter().filter(|object| object.fate == Fate::Deleted);
     let ids = deleted.map(|object| class_and_key(&object.path));
-    // Affinity rules and resource types are keyed by name.
-    let ids = ids.filter(|(class, _)| ![keys::AFFINITY_RULES, keys::RESOURCE_TYPES].contains(class));
+    // Records, affinity rules and resource types are keyed by name.
+    let ids = ids.filter(|(class, _)| !["", keys::AFFINITY_RULES, keys::RESOURCE_TYPES].contains(class));
     let ids: Vec<String> = ids.map(|(_, key)| key.to_owned()).collect();
     Ok(renumbered(&reverter.hive, &ids, new_id))
 }
@@ -74,7 +76,13 @@ struct Reverter<'a> {
 impl Reverter<'_> {
     fn recreate(&mut self, object: &ChangedObject) -> Result<(), Refusal> {
         let (class, key) = class_and_key(&object.path);
-        if let Some(existing_id) = self.names.id(class, &object.name) {
+        let is_record = RecordKind::of(&object.path).is_some();
+        let resource = resource_of(&object.path).map(|id| join(keys::RESOURCES, id));
+        if let Some(resource) = resource.filter(|resource| is_record && self.hive.key(resource).is_none()) {
+            return Err(self.deleted_since(&resource, &object.name));
+        }
+        let record = self.current.key(&object.path).filter(|_| is_record).map(|record| record.name());
+        if let Some(existing_id) = self.names.id(class, &object.name).or(record) {
             // Ids are never reused, so the same id means the same object. Rules and types are keyed by name instead.
             let is_named = [keys::AFFINITY_RULES, keys::RESOURCE_TYPES].contains(&class);
             let how = if existing_id == key && !is_named { "is still being deleted" } else { "was created again" };
@@ -86,7 +94,7 @@ impl Reverter<'_> {
     }
 
     fn delete_created(&mut self, object: &ChangedObject) -> Result<(), Refusal> {
-        if self.current.key(&object.path).is_none() {
+        if self.hive.key(&object.path).is_none() {
             return Ok(());
         }
         let later = self.later.iter().flat_map(|change| &change.objects).filter(|other| other.path == object.path);
@@ -153,7 +161,8 @@ impl Reverter<'_> {
     /// Checks that no remaining object refers to a deleted one, and that no deleted group contains a remaining
     /// resource.
     fn check_dependents(&self, changed: &[ChangedObject]) -> Result<(), Refusal> {
-        let created = changed.iter().filter(|object| object.fate == Fate::Made);
+        let created =
+            changed.iter().filter(|object| object.fate == Fate::Made && RecordKind::of(&object.path).is_none());
         let gone: BTreeMap<&str, &ChangedObject> = created
             .filter(|it| self.current.key(&it.path).is_some())
             .map(|it| (class_and_key(&it.path).1, it))
@@ -193,7 +202,7 @@ impl Reverter<'_> {
         };
         let message = format!(
             "The {} \"{}\" was deleted{by}, and change {} cannot be reverted without it",
-            kind_of(class_and_key(path).0).name(),
+            kind_name(path),
             shorten(&name),
             self.number
         );
@@ -286,7 +295,7 @@ fn revert_members(current: Option<&Value>, value: &ChangedValue) -> Vec<String> 
 
 /// Formats an object's kind and name for use within a sentence.
 fn describe_object(object: &ChangedObject) -> String {
-    format!("the {} \"{}\"", kind_of(class_and_key(&object.path).0).name(), shorten(&object.name))
+    format!("the {} \"{}\"", kind_name(&object.path), shorten(&object.name))
 }
 
 fn revert_command(number: u64) -> String {

@@ -136,3 +136,25 @@ impl NameIndex {
         self.0.get(class).into_iter().flat_map(|index| index.names.values()).map(String::as_str)
     }
 }
+
+/// Returns whether a group is meant to be online.
+pub(crate) fn is_online(group: &Key) -> bool {
+    number(group, "PersistentState") != 0
+}
+
+/// Returns the checkpoints of a resource: files, then keys.
+pub(crate) fn checkpoints(resource: &Key) -> Vec<&str> {
+    let files = resource.subkey(keys::FILE_CHECKPOINTS).into_iter().flat_map(Key::subkeys).map(Key::name);
+    files
+        .chain(resource.subkey(keys::REGISTRY_CHECKPOINTS).into_iter().flat_map(Key::values).map(|(path, _)| path))
+        .collect()
+}
+
+/// Splits an alert's `KIND:OBJECT`, and returns the class for the kind.
+pub(crate) fn split_object(text: &str) -> Option<(&'static str, &str)> {
+    let (kind, object) = text.split_once(':')?;
+    Some((
+        keys::CLASSES.iter().find(|class| kind_of(class).name().eq_ignore_ascii_case(&kind.replace('-', " ")))?,
+        object,
+    ))
+}

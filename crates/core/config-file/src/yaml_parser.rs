@@ -9,8 +9,10 @@ use std::sync::Arc;
 
 /// Maximum nesting depth. A valid configuration needs at most seven levels.
 const DEPTH_MAX: usize = 32;
-/// Maximum number of nodes after expanding aliases. Without it, a few lines could expand to billions.
-const NODES_MAX: usize = 5_000_000;
+/// Maximum size of everything that aliases repeat. Without it, a few lines could fill the memory.
+const ALIAS_MIB_MAX: usize = 64;
+/// What a node counts for, besides its text.
+const NODE_BYTES: usize = 16;
 /// The YAML merge key, which imports the entries of other mappings.
 const MERGE: &str = "<<";
 
@@ -18,8 +20,8 @@ const MERGE: &str = "<<";
 pub(crate) struct Node {
     pub(crate) position: Position,
     pub(crate) content: Content,
-    /// Number of nodes in this subtree, with aliases expanded.
-    node_count: usize,
+    /// Size of this subtree, with aliases expanded.
+    bytes: usize,
 }
 
 #[derive(Clone, Debug)]
@@ -116,6 +118,8 @@ struct Reader {
     open: Vec<OpenCollection>,
     /// The anchored nodes that aliases can refer to.
     anchors: BTreeMap<usize, Arc<Node>>,
+    /// Total size of the aliases so far.
+    alias_bytes: usize,
 }
 
 struct OpenCollection {
@@ -143,8 +147,9 @@ impl Reader {
                 "a second document begins here, but a configuration must be a single document",
             )),
             Event::Scalar(text, style, anchor, _) => {
+                let bytes = NODE_BYTES + text.len();
                 let content = Content::Scalar { text: text.into_owned(), is_plain: style == ScalarStyle::Plain };
-                self.add_node(Node { position, content, node_count: 1 }, anchor)
+                self.add_node(Node { position, content, bytes }, anchor)
             }
             Event::SequenceStart(anchor, _) => self.open_collection(position, anchor, OpenContent::List(Vec::new())),
             Event::MappingStart(anchor, _) => {
@@ -157,7 +162,14 @@ impl Reader {
                 self.add_node(open.close()?, anchor)
             }
             Event::Alias(anchor) => match self.anchors.get(&anchor).cloned() {
-                Some(node) => self.add_shared_node(node, position),
+                Some(node) if self.alias_bytes + node.bytes > ALIAS_MIB_MAX << 20 => Err(ConfigFileError::new(
+                    position,
+                    format!("aliases repeat too much here: the limit is {ALIAS_MIB_MAX} MiB"),
+                )),
+                Some(node) => {
+                    self.alias_bytes += node.bytes;
+                    self.add_shared_node(node, position)
+                }
                 None => Err(ConfigFileError::new(position, "this alias refers to a value that contains it")),
             },
             _ => Ok(()),
@@ -212,15 +224,15 @@ impl OpenCollection {
             OpenContent::List(items) => Content::List(items),
             OpenContent::Map { entries, merged, .. } => Content::Map(with_merged(entries, merged)?),
         };
-        let node_count = 1 + match &content {
-            Content::Scalar { .. } => 0,
-            Content::List(items) => items.iter().map(|item| item.node_count).sum::<usize>(),
-            Content::Map(entries) => entries.iter().map(|(_, value)| 1 + value.node_count).sum(),
-        };
-        if node_count > NODES_MAX {
-            return Err(ConfigFileError::new(self.position, "aliases repeat too much here"));
-        }
-        Ok(Node { position: self.position, content, node_count })
+        let bytes = NODE_BYTES
+            + match &content {
+                Content::Scalar { .. } => 0,
+                Content::List(items) => items.iter().map(|item| item.bytes).sum::<usize>(),
+                Content::Map(entries) => {
+                    entries.iter().map(|(key, value)| NODE_BYTES + key.text.len() + value.bytes).sum()
+                }
+            };
+        Ok(Node { position: self.position, content, bytes })
     }
 }
 
@@ -233,7 +245,6 @@ fn with_merged(
         return Ok(entries);
     }
     let mut known: BTreeSet<Folded> = entries.iter().map(|(key, _)| fold(&key.text)).collect();
-    let mut seen = 0;
     for node in merged {
         let sources = match &node.content {
             Content::List(items) => items.clone(),
@@ -246,10 +257,6 @@ fn with_merged(
                     "<< merges the entries of a mapping, but this is not a mapping",
                 ));
             };
-            seen += 1 + source_entries.len();
-            if seen > NODES_MAX {
-                return Err(ConfigFileError::new(source.position, "aliases repeat too much here"));
-            }
             entries.extend(source_entries.iter().filter(|(key, _)| known.insert(fold(&key.text))).cloned());
         }
     }

@@ -63,6 +63,8 @@ pub(crate) struct AccountName {
 pub(crate) enum GrantedRights {
     /// View everything, including the cluster database
     Read,
+    /// Also start, stop, restart and move groups and resources, and pause, drain and resume nodes
+    Operate,
     /// Change everything; this includes running any program as root on every node
     Full,
 }
@@ -71,6 +73,7 @@ impl GrantedRights {
     pub(crate) fn rights(self) -> Rights {
         match self {
             GrantedRights::Read => Rights::READ,
+            GrantedRights::Operate => Rights::OPERATE,
             GrantedRights::Full => Rights::ALL,
         }
     }

@@ -17,8 +17,11 @@ pub(crate) struct Export {
 #[derive(Args, Debug)]
 pub(crate) struct Apply {
     /// A file in the format of `quorate export`, or - for standard input
-    #[arg(required_unless_present = "schema")]
+    #[arg(required_unless_present_any = ["schema", "filename"])]
     pub(crate) file: Option<PathBuf>,
+    /// Same as the FILE argument
+    #[arg(short, long, alias = "file", value_name = "FILE", conflicts_with_all = ["file", "schema"])]
+    pub(crate) filename: Option<PathBuf>,
     /// Show what would change and whether the cluster would accept it, without changing anything
     #[arg(long)]
     pub(crate) dry_run: bool,
@@ -37,7 +40,11 @@ pub(crate) struct Apply {
 #[command(after_help = "Exit status: 0 no differences, 1 differences, 2 invalid file or usage, 3 cluster unreachable.")]
 pub(crate) struct Diff {
     /// A file in the format of `quorate export`, or - for standard input
-    pub(crate) file: PathBuf,
+    #[arg(required_unless_present = "filename")]
+    pub(crate) file: Option<PathBuf>,
+    /// Same as the FILE argument
+    #[arg(short, long, alias = "file", value_name = "FILE", conflicts_with = "file")]
+    pub(crate) filename: Option<PathBuf>,
     /// Compare as if the file were applied with --prune
     #[arg(long)]
     pub(crate) prune: bool,

@@ -10,6 +10,7 @@ pub(crate) mod monitoring;
 pub(crate) mod plan;
 pub(crate) mod properties;
 pub(crate) mod property_help;
+pub(crate) mod secret;
 pub(crate) mod storage;
 pub(crate) mod topology;
 mod value_error;
@@ -32,7 +33,7 @@ Examples:
   quorate group set Web FailoverThreshold=2
   quorate events --follow                  watch what happens, and why
 
-Exit status: 0 success, 1 refused, 2 usage error, 3 cluster unreachable, 4 outcome unknown.";
+Exit status: 0 success, 1 refused or failed, 2 usage error, 3 unreachable, 4 outcome unknown.";
 
 const STYLES: Styles = Styles::styled()
     .header(AnsiColor::Green.on_default().bold())
@@ -145,6 +146,9 @@ pub(crate) enum Command {
     /// Create a role: a group with everything it needs, in one command
     #[command(subcommand)]
     Role(workloads::role::RoleCommand),
+    /// Manage scheduled tasks: commands that run at set times, once in the cluster
+    #[command(subcommand)]
+    Task(workloads::task::TaskCommand),
     /// Manage affinity rules, which keep groups together or apart
     #[command(subcommand)]
     Affinity(workloads::affinity::AffinityCommand),
@@ -169,6 +173,11 @@ pub(crate) enum Command {
     /// Control who may read or change the cluster
     #[command(subcommand)]
     Access(access::AccessCommand),
+    /// Manage secrets: passwords and keys that only the resources which refer to them get
+    ///
+    /// Refer to a secret as ${secret:NAME} in a private property, such as Environment='PGPASSWORD=${secret:db}'.
+    #[command(subcommand)]
+    Secret(secret::SecretCommand),
     /// Manage votes and the witness, or force quorum without a majority
     #[command(subcommand)]
     Quorum(topology::quorum::QuorumCommand),
@@ -178,7 +187,7 @@ pub(crate) enum Command {
     /// Manage alerts: who is notified of which events, and how
     #[command(subcommand)]
     Alert(monitoring::alert::AlertCommand),
-    /// Export the configuration as a file: groups with their resources and properties, affinity rules and fault domains
+    /// Export the configuration as a file: groups, resources, rules, alerts and the settings of the cluster
     Export(configuration::Export),
     /// Change the cluster to match a file; if any part is refused, nothing changes
     Apply(configuration::Apply),
@@ -212,6 +221,23 @@ pub(crate) enum Command {
         /// Exit with status 0 only if no problems are found
         #[arg(long)]
         check: bool,
+    },
+    /// Wait until a group, resource or node is in a state, or until everything runs as expected
+    Wait {
+        /// Names, IDs or KIND:NAME [default: the whole cluster, as `status --check` sees it]
+        #[arg(value_name = "OBJECT")]
+        objects: Vec<String>,
+        /// State to wait for, such as offline or paused [default: online, and up for a node]
+        #[arg(long = "for", visible_alias = "state", value_name = "STATE", requires = "objects")]
+        state: Option<String>,
+        /// Also wait until this node is the owner
+        #[arg(long, value_name = "NODE", requires = "objects")]
+        on: Option<String>,
+    },
+    /// Write one archive with the status, events, configuration and logs of all nodes, without secrets
+    Report {
+        /// File to write [default: quorate-report-TIME.tar.gz]
+        file: Option<PathBuf>,
     },
     /// Print a one-time URL that logs a browser in to the web page
     ///
@@ -247,6 +273,7 @@ fn parse_duration(text: &str) -> Result<Duration, ValueError> {
         "" | "s" => 1000,
         "m" => 60_000,
         "h" => 3_600_000,
+        "d" => 86_400_000,
         unit => return Err(ValueError::TimeUnit(unit.to_owned())),
     };
     Ok(Duration::from_millis(number.saturating_mul(unit_ms)))

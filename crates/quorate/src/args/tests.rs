@@ -16,7 +16,7 @@ fn duration_defaults_to_seconds() {
     assert_eq!(parse_duration("500ms"), Ok(Duration::from_millis(500)));
     assert_eq!(parse_duration("7"), Ok(Duration::from_secs(7)));
     assert_eq!(parse_duration("2m"), Ok(Duration::from_secs(120)));
-    for bad in ["", "s", "-1", "3d", "1.5s"] {
+    for bad in ["", "s", "-1", "3w", "1.5s"] {
         assert!(parse_duration(bad).is_err(), "{bad}");
     }
 }

@@ -17,7 +17,7 @@ pub(crate) enum ValueError {
     PrefixLength { max: u8 },
     #[error("{text:?} is not a duration such as 30s, 500ms or 5m")]
     Duration { text: String, source: ParseIntError },
-    #[error("{0:?} is not a time unit; use ms, s, m or h")]
+    #[error("{0:?} is not a time unit; use ms, s, m, h or d")]
     TimeUnit(String),
     #[error("the property name before the = is missing")]
     MissingPropertyName,

@@ -5,7 +5,6 @@
 //! recomputed.
 
 use super::Session;
-use super::topology::cluster;
 use crate::args::configuration::{Apply, ChangeSelector, Diff, Export, History, Revert};
 use crate::exit_status::{Exit, Failure};
 use crate::input::text_file;
@@ -13,10 +12,13 @@ use crate::output::Output;
 use crate::render;
 use crate::shell;
 use crate::view::{ChangeView, ConfigurationView};
+use crate::wait::{self, GroupGoal};
 use client::{Change, Command, Refusal, Reply, Win32Code};
+use config_file::{DesiredConfig, DisplayedValue, ValueDiff};
 use config_file::{
     DiffFormatter, ObjectDiff, PlannedCommand, Position, desired_config, difference, plan_steps, revert_change,
 };
+use model::GroupState;
 use model::{Guid, Hive, NodeId, fold};
 use proto::command::types::{ResourceCommand, Transaction};
 use resource_schema::ocf::AgentName;
@@ -35,7 +37,7 @@ pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<(), Fa
     let exported = config_file::export(&session.client.configuration().await?, &args.names)?;
     match args.file {
         Some(file) => {
-            let written = cluster::write_atomically(&file, exported.to_yaml().as_bytes());
+            let written = service::write_atomically(&file, exported.to_yaml().as_bytes(), 0o666);
             written.map_err(|error| Failure::io("Cannot write the configuration", &error))?;
             session.report_done(Reply::Done, format!("Exported the configuration to {}", file.display()));
         }
@@ -45,7 +47,7 @@ pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<(), Fa
 }
 
 pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<(), Failure> {
-    let file = args.file.expect("only --schema does without");
+    let file = args.file.or(args.filename).expect("only --schema does without");
     let source = Source::read(file, args.prune)?;
     apply_source(session, &source, args.dry_run).await
 }
@@ -53,7 +55,7 @@ pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<(), Fail
 /// Exit status 1 means that there are differences, so refusals exit with the usage status instead.
 pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<(), Failure> {
     let found = async {
-        let source = Source::read(args.file, args.prune)?;
+        let source = Source::read(args.file.or(args.filename).expect("one is required"), args.prune)?;
         let plan = source.plan(session).await?;
         let message = match plan.changes.len() {
             0 => format!("No differences: {}", source.describe_no_difference()),
@@ -155,6 +157,8 @@ struct ApplyPlan {
     /// Positions of the objects in the file, by key path.
     positions: BTreeMap<String, Position>,
     unpruned: usize,
+    /// The groups to bring online or offline after the steps.
+    group_states: BTreeMap<String, bool>,
 }
 
 impl Source {
@@ -170,12 +174,15 @@ impl Source {
         };
         let current = session.client.configuration().await?;
         let owner = NodeId(session.client.status().await?.node_id);
-        let (target, positions, unpruned) = self.target(&current, &changes)?;
+        let DesiredConfig { hive: target, positions, unpruned, group_states, warnings } =
+            self.target(&current, &changes)?;
+        warnings.iter().for_each(|warning| session.output.warn(warning));
         let objects = difference(&current, &target);
         let mut describer = DiffFormatter::new(&target);
         describer.add_names(&objects);
         Ok(ApplyPlan {
-            changes: describer.describe(&objects),
+            changes: with_group_states(describer.describe(&objects), &group_states),
+            group_states,
             steps: plan_steps(&current, &target, owner, &mut new_id),
             base_change: changes.last().map_or(0, |change| change.number),
             positions,
@@ -183,15 +190,14 @@ impl Source {
         })
     }
 
-    fn target(&self, current: &Hive, changes: &[Change]) -> Result<(Hive, BTreeMap<String, Position>, usize), Failure> {
+    fn target(&self, current: &Hive, changes: &[Change]) -> Result<DesiredConfig, Failure> {
         match self {
-            Source::Change(number) => Ok((revert_change(current, changes, *number, &mut new_id)?, BTreeMap::new(), 0)),
+            Source::Change(number) => Ok(revert_change(current, changes, *number, &mut new_id)?.into()),
             Source::File { name, text, prune } => {
-                let file = desired_config(current, text, *prune, &mut new_id).map_err(|problem| {
+                desired_config(current, text, *prune, &mut new_id).map_err(|problem| {
                     let message = format!("{}, {problem}", display_name(name));
                     Failure::refused(Win32Code::ERROR_INVALID_DATA, message).next("quorate export")
-                })?;
-                Ok((file.hive, file.positions, file.unpruned))
+                })
             }
         }
     }
@@ -257,6 +263,7 @@ async fn apply_source(session: &Session<'_>, source: &Source, dry_run: bool) -> 
         }
         printed = Some(plan.changes.clone());
         let commands: Vec<Command> = plan.steps.iter().map(|step| step.command.clone()).collect();
+        confirm_takeovers(session, source, &plan, dry_run).await?;
         if dry_run {
             return check_transaction(session, source, &plan, commands).await;
         }
@@ -274,6 +281,8 @@ async fn apply_source(session: &Session<'_>, source: &Source, dry_run: bool) -> 
                         Reply::Stored => Win32Code::ERROR_RESOURCE_PROPERTIES_STORED,
                     });
                 view.change = number;
+                set_group_states(session, &plan.group_states).await.map_err(Failure::after_changes)?;
+                view.offline_groups = new_offline_groups(session, &plan).await?;
                 view.to_restart = done.change.map(|change| change.to_restart).unwrap_or_default();
                 session.output.print_result(&view, |_| render::configuration_page(&view));
                 return Ok(());
@@ -282,6 +291,92 @@ async fn apply_source(session: &Session<'_>, source: &Source, dry_run: bool) -> 
             Err(refusal) => return Err(source.explain_refusal(session, &plan, refusal)),
         }
     }
+}
+
+/// Adds the groups that are started or stopped to the description of the changes.
+fn with_group_states(mut changes: Vec<ObjectDiff>, states: &BTreeMap<String, bool>) -> Vec<ObjectDiff> {
+    let shown = |online: bool| Some(DisplayedValue { text: online.to_string(), json: online.into() });
+    let value = |online: bool| ValueDiff { name: "online".into(), before: shown(!online), after: shown(online) };
+    let mut states = states.clone();
+    for group in changes.iter_mut().filter(|change| change.kind == "group") {
+        group.values.extend(states.remove(&group.name).map(value));
+    }
+    let only_state = |(name, online)| ObjectDiff {
+        kind: "group",
+        name,
+        group: String::new(),
+        fate: client::Fate::Changed,
+        values: vec![value(online)],
+    };
+    changes.extend(states.into_iter().map(only_state));
+    changes
+}
+
+/// Requests all states before it waits for any, because groups may depend on each other.
+async fn set_group_states(session: &Session<'_>, states: &BTreeMap<String, bool>) -> Result<(), Failure> {
+    let mut pending = Vec::new();
+    for (name, online) in states {
+        let before = session.client.group(name).await?;
+        let (reply, goal) = match online {
+            true => (session.client.online_group(name, None).await?, GroupGoal::Online(None)),
+            false => (session.client.offline_group(name).await?, GroupGoal::Offline),
+        };
+        pending.extend((reply == Reply::Pending && !session.global.no_wait).then_some((before, goal)));
+    }
+    for (before, goal) in pending {
+        wait::group(session, before, &goal).await?;
+    }
+    Ok(())
+}
+
+async fn new_offline_groups(session: &Session<'_>, plan: &ApplyPlan) -> Result<Vec<String>, Failure> {
+    let created = plan.changes.iter().filter(|it| it.kind == "group" && it.fate == client::Fate::Made);
+    let mut names: Vec<String> =
+        created.map(|it| it.name.clone()).filter(|name| !plan.group_states.contains_key(name)).collect();
+    // A new group runs only if it has taken resources from another one.
+    for (_, group) in moved_resources(plan) {
+        let group = session.client.group(group).await?;
+        names.retain(|name| *name != group.name || group.state() == GroupState::Offline);
+    }
+    Ok(names)
+}
+
+/// Returns the IDs of the resources that change their group, each with that of the new group.
+fn moved_resources(plan: &ApplyPlan) -> impl Iterator<Item = (&String, &String)> {
+    plan.steps.iter().filter_map(|step| match &step.command {
+        Command::Resource(ResourceCommand::ChangeGroup { resource, group }) => Some((resource, group)),
+        _ => None,
+    })
+}
+
+/// Asks before running resources leave a group that the file does not name, as in a copy of an export in which only the
+/// group was renamed.
+async fn confirm_takeovers(
+    session: &Session<'_>,
+    source: &Source,
+    plan: &ApplyPlan,
+    dry_run: bool,
+) -> Result<(), Failure> {
+    let mut taken = Vec::new();
+    for (id, _) in moved_resources(plan).filter(|_| matches!(source, Source::File { .. })) {
+        let resource = session.client.resource(id).await?;
+        if resource.state() != model::ResourceState::Offline
+            && !plan.positions.contains_key(&format!("Groups\\{}", resource.group_id))
+        {
+            taken.push(format!("{} from {}", resource.name, resource.group));
+        }
+    }
+    let warning = format!(
+        "this takes running resources out of their groups ({}); a copy needs new names for its resources",
+        taken.join(", ")
+    );
+    match session.output.is_interactive() && !dry_run {
+        _ if taken.is_empty() => {}
+        false => session.output.warn(&warning),
+        true if session.output.confirm(&warning) => {}
+        true => return Err(Failure::refused(Win32Code::ERROR_CANCELLED, "Nothing was changed")),
+    }
+    Ok(())
 }
 
 /// Checks whether the cluster would accept the transaction.
@@ -297,7 +392,7 @@ async fn check_transaction(
     };
     let command = Command::Transaction(Transaction { steps, seen: None });
     match session.client.check(&command).await {
-        // An OCF agent's resource type is registered only on first use.
+        // An earlier release does not know the resource type of an OCF agent before its first use.
         Err(refusal)
             if refusal.code == Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND
                 && refusal.step().and_then(|step| plan.steps.get(step)).is_some_and(is_agent) => {}

@@ -62,11 +62,18 @@ fn set_value_steps(path: String, name: String, value: Value) -> Vec<BatchStep> {
     if path.is_empty() { vec![set] } else { vec![BatchStep::CreateKey { path }, set] }
 }
 
+/// Masks the passwords among private properties. Only `db get KEY NAME`, which asks for one, prints it.
+fn listed_values(key: &client::Key) -> Vec<ValueView> {
+    let has_properties = key.path.trim_end_matches('\\').to_ascii_lowercase().ends_with("parameters");
+    let shown = |name, value: &Value| if has_properties { model::secret::masked(name, value) } else { value.clone() };
+    key.values.iter().map(|(name, value)| ValueView::new(name.clone(), &shown(name, value))).collect()
+}
+
 fn key_view(key: client::Key) -> KeyView {
     KeyView {
+        values: listed_values(&key),
         path: key.path,
         keys: key.keys,
-        values: key.values.into_iter().map(|(name, value)| ValueView::new(name, &value)).collect(),
         last_write: key.last_write,
         own_security: key.security.is_some(),
     }
@@ -79,7 +86,7 @@ fn tree(name: String, keys: Vec<client::Key>) -> TreeView {
     for key in keys {
         let depth = path_depth(&key.path) - root_depth;
         close_below(&mut open, depth);
-        let values = key.values.iter().map(|(name, value)| ValueView::new(name.clone(), value)).collect();
+        let values = listed_values(&key);
         if depth == 0 {
             open[0].values = values;
         } else {

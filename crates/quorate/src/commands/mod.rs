@@ -8,6 +8,8 @@ mod db_batch;
 pub(crate) mod monitoring;
 mod plan;
 mod properties;
+mod secret;
+mod several;
 pub(crate) mod storage;
 pub(crate) mod topology;
 mod web;
@@ -56,42 +58,50 @@ pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<
         let (global, output) = planner.command_context();
         let session = Session { client, output, global };
         session.warn_if_stale(&command).await;
-        let result = match command {
-            Command::Cluster(command) => topology::cluster::run(&session, command).await,
-            Command::Node(command) => topology::node::run(&session, command).await,
-            Command::Group(command) => workloads::group::run(&session, command).await,
-            Command::GroupSet(command) => workloads::group_set::run(&session, command).await,
-            Command::Resource(command) => workloads::resource::run(&session, command).await,
-            Command::ResourceType(command) => workloads::resource_type::run(&session, command).await,
-            Command::Role(command) => workloads::role::run(&session, command).await,
-            Command::Affinity(command) => workloads::affinity::run(&session, command).await,
-            Command::FaultDomain(command) => topology::fault_domain::run(&session, command).await,
-            Command::Network(command) => topology::network::run(&session, command).await,
-            Command::Disk(command) => storage::disk::run(&session, command).await,
-            Command::Volume(command) => storage::volume::run(&session, command).await,
-            Command::Drbd(command) => storage::drbd::run(&session, command).await,
-            Command::Db(command) => db::run(&session, command).await,
-            Command::Access(command) => access::run(&session, command).await,
-            Command::Quorum(command) => topology::quorum::run(&session, command).await,
-            Command::Health(command) => monitoring::health::run(&session, command).await,
-            Command::Alert(command) => monitoring::alert::run(&session, command).await,
-            Command::Export(export) => configuration::export(&session, export).await,
-            Command::Apply(apply) => configuration::apply(&session, apply).await,
-            Command::Diff(diff) => configuration::diff(&session, diff).await,
-            Command::History(history) => configuration::history(&session, history).await,
-            Command::Revert(revert) => configuration::revert(&session, revert).await,
-            Command::Events(events) => monitoring::events::run(&session, events).await,
-            Command::Explain(args) => monitoring::explain::run(&session, args).await,
-            Command::Plan(command) => plan::run(&session, command).await,
-            Command::Validate { check } => monitoring::status::validate(&session, check).await,
-            Command::Status { check } => monitoring::status::cluster_status(&session, check).await,
-            Command::Web => web::run(&session).await,
-            other => unreachable!("{other:?} needs no cluster"),
-        };
+        let result = dispatch(&session, command).await;
         let result = planner.report_plan(&session.client, result).await;
         result.map_err(|failure| failure.in_view_of_changes(&session.client))
     });
     result.map_err(|failure| if failure.refusal.next.is_empty() { failure.next(default_next) } else { failure })
+}
+
+async fn dispatch(session: &Session<'_>, command: Command) -> Result<(), Failure> {
+    match command {
+        Command::Cluster(command) => topology::cluster::run(session, command).await,
+        Command::Node(command) => topology::node::run(session, command).await,
+        Command::Group(command) => workloads::group::run(session, command).await,
+        Command::GroupSet(command) => workloads::group_set::run(session, command).await,
+        Command::Resource(command) => workloads::resource::run(session, command).await,
+        Command::ResourceType(command) => workloads::resource_type::run(session, command).await,
+        Command::Role(command) => workloads::role::run(session, command).await,
+        Command::Affinity(command) => workloads::affinity::run(session, command).await,
+        Command::FaultDomain(command) => topology::fault_domain::run(session, command).await,
+        Command::Network(command) => topology::network::run(session, command).await,
+        Command::Disk(command) => storage::disk::run(session, command).await,
+        Command::Volume(command) => storage::volume::run(session, command).await,
+        Command::Drbd(command) => storage::drbd::run(session, command).await,
+        Command::Db(command) => db::run(session, command).await,
+        Command::Access(command) => access::run(session, command).await,
+        Command::Quorum(command) => topology::quorum::run(session, command).await,
+        Command::Health(command) => monitoring::health::run(session, command).await,
+        Command::Alert(command) => monitoring::alert::run(session, command).await,
+        Command::Export(export) => configuration::export(session, export).await,
+        Command::Apply(apply) => configuration::apply(session, apply).await,
+        Command::Diff(diff) => configuration::diff(session, diff).await,
+        Command::History(history) => configuration::history(session, history).await,
+        Command::Revert(revert) => configuration::revert(session, revert).await,
+        Command::Events(events) => monitoring::events::run(session, events).await,
+        Command::Explain(args) => monitoring::explain::run(session, args).await,
+        Command::Plan(command) => plan::run(session, command).await,
+        Command::Validate { check } => monitoring::status::validate(session, check).await,
+        Command::Status { check } => monitoring::status::cluster_status(session, check).await,
+        Command::Secret(command) => secret::run(session, command).await,
+        Command::Task(command) => workloads::task::run(session, command).await,
+        Command::Wait { objects, state, on } => monitoring::wait::run(session, &objects, state, on).await,
+        Command::Report { file } => monitoring::report::run(session, file).await,
+        Command::Web => web::run(session).await,
+        other => unreachable!("{other:?} needs no cluster"),
+    }
 }
 
 /// Runs the commands that need no cluster, or that report to programs in their own format even when the cluster is
@@ -132,6 +142,8 @@ fn default_next_command(command: &Command) -> &'static str {
         Command::Disk(_) => "quorate disk list",
         Command::Volume(_) => "quorate volume list",
         Command::Drbd(_) => "quorate resource list",
+        Command::Secret(_) => "quorate secret list",
+        Command::Task(_) => "quorate task list",
         Command::Db(_) => "quorate db tree",
         Command::Access(_) => "quorate access list",
         Command::Quorum(_) => "quorate quorum show",
@@ -200,6 +212,6 @@ impl Session<'_> {
             }
         };
         let view = DoneView::new(code, message);
-        self.output.print_result(&view, |_| view.message.clone());
+        self.output.print_result(&view, |_| render::printable(&view.message).into_owned());
     }
 }

@@ -100,8 +100,11 @@ fn can_be_planned(command: &Command) -> bool {
         | Command::FaultDomain(_)
         | Command::Network(_)
         | Command::Quorum(QuorumCommand::Set(_))
-        | Command::Cluster(ClusterCommand::Set { .. }) => true,
-        Command::Resource(command) => !matches!(command, ResourceCommand::Log { .. }),
+        | Command::Cluster(ClusterCommand::Set { .. } | ClusterCommand::Maintenance { .. }) => true,
+        Command::Resource(command) => !matches!(
+            command,
+            ResourceCommand::Log { .. } | ResourceCommand::Signal { .. } | ResourceCommand::ConfirmStopped { .. }
+        ),
         Command::ResourceType(command) => {
             !matches!(command, ResourceTypeCommand::Test { .. } | ResourceTypeCommand::List { .. })
         }

@@ -17,6 +17,9 @@ pub(crate) fn parse(name: &str, syntax: Syntax, texts: &[&str]) -> Result<Value,
     Ok(match syntax {
         Syntax::Sz => Value::Sz(single()?.to_owned()),
         Syntax::ExpandSz => Value::ExpandSz(single()?.to_owned()),
+        Syntax::MultiSz if name.eq_ignore_ascii_case("Environment") => {
+            Value::MultiSz(texts.iter().flat_map(|text| variables(text)).collect())
+        }
         Syntax::MultiSz => Value::MultiSz(texts.iter().flat_map(|text| items(text)).collect()),
         Syntax::Dword => Value::Dword(dword(name, single()?)?),
         Syntax::Qword => Value::Qword(qword(name, single()?)?),
@@ -70,7 +73,27 @@ pub(crate) fn display(value: &Value) -> String {
     }
 }
 
+/// Splits a list of `NAME=VALUE`. A comma that no further variable follows is part of the value.
+fn variables(text: &str) -> Vec<String> {
+    let mut variables: Vec<String> = Vec::new();
+    for part in split_at_commas(text) {
+        let is_variable = part
+            .trim_start()
+            .split_once('=')
+            .is_some_and(|(name, _)| !name.is_empty() && !name.contains(['/', '?', ' ']));
+        match variables.last_mut().filter(|_| !is_variable) {
+            Some(last) => last.extend([",", &part]),
+            None => variables.push(part),
+        }
+    }
+    variables.iter().map(|variable| variable.trim().to_owned()).collect()
+}
+
 fn items(text: &str) -> Vec<String> {
+    split_at_commas(text).iter().map(|item| item.trim().to_owned()).collect()
+}
+
+fn split_at_commas(text: &str) -> Vec<String> {
     if text.is_empty() {
         return Vec::new();
     }
@@ -84,7 +107,7 @@ fn items(text: &str) -> Vec<String> {
             other => item.push(other),
         }
     }
-    items.into_iter().map(|item| item.trim().to_owned()).collect()
+    items
 }
 
 /// Parses a DWORD in decimal or 0x hexadecimal. As in the WSFC reference, -1 means the maximum.

@@ -10,3 +10,15 @@ pub(crate) fn access_list(page: &Page, entries: &[AccessEntryView]) -> String {
     };
     table(page, &columns, &entries.iter().map(row).collect::<Vec<_>>())
 }
+
+pub(crate) fn secret_list(page: &Page, secrets: &[client::SecretInfo]) -> String {
+    let row = |secret: &client::SecretInfo| {
+        vec![Cell::new(&secret.name), Cell::new(super::monitoring::event::short_time(&secret.changed))]
+    };
+    let rows: Vec<_> = secrets.iter().map(row).collect();
+    if rows.is_empty() {
+        "No secrets.".into()
+    } else {
+        table(page, &[Column::name("SECRET"), Column::fixed("CHANGED (UTC)")], &rows)
+    }
+}

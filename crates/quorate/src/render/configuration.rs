@@ -39,17 +39,14 @@ pub(crate) fn configuration_page(view: &ConfigurationView) -> String {
         let command = shell::quorate(&["resource", "restart", resource]);
         let _ = writeln!(text, "{} must be restarted for the change to take effect: {command}", printable(resource));
     }
-    let applied = view.change.map_or(&[][..], |_| &view.objects);
-    let groups = applied.iter().filter(|object| object.fate == "made" && object.kind == "group");
-    let groups: Vec<&str> = groups.map(|group| group.name.as_str()).collect();
-    match groups.as_slice() {
+    match view.offline_groups.as_slice() {
         [] => {}
         [group] => {
             let command = shell::quorate(&["group", "online", group]);
             let _ = writeln!(text, "{} was created offline; to start it: {command}", printable(group));
         }
         groups => {
-            let command = shell::quorate(&["group", "online", groups[0]]);
+            let command = shell::quorate(&["group", "online", &groups[0]]);
             let _ = writeln!(text, "{} groups were created offline; to start the first: {command}", groups.len());
         }
     }
@@ -129,6 +126,7 @@ mod tests {
         let mut view = ConfigurationView::new("Applied change 3", &sample_changes(), 2);
         view.change = Some(3);
         view.to_restart = vec!["page".into()];
+        view.offline_groups = vec!["My Web".into()];
         assert_eq!(
             changed_objects(&view.objects),
             "+ group My Web\n    Priority: 3000\n~ resource page in DB\n    Description: none -> x\n- group set all\n"

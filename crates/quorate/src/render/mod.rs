@@ -14,6 +14,7 @@ pub(crate) mod topology;
 pub(crate) mod workloads;
 
 pub(crate) use access::access_list;
+pub(crate) use access::secret_list;
 pub(crate) use configuration::{changed_objects, configuration_page, history_page};
 pub(crate) use database::{key_page, tree_page, value_page};
 pub(crate) use monitoring::alert::{alert_list, alert_page, delivery_list};
@@ -28,6 +29,7 @@ pub(crate) use property::property_list;
 pub(crate) use storage::disk::disk_list;
 pub(crate) use storage::volume::volume_list;
 pub(crate) use table::{Cell, Column, Page, key_values, table};
+pub(crate) use text::printable;
 pub(crate) use topology::cluster::{cluster_page, status_page};
 pub(crate) use topology::dns::name_server_page;
 pub(crate) use topology::network::{network_interface_list, network_interface_page, network_list, network_page};
@@ -41,6 +43,7 @@ pub(crate) use workloads::resource::{
     agent_list, log_line, resource_list, resource_page, resource_type_list, resource_type_page,
 };
 pub(crate) use workloads::role::role_plan_page;
+pub(crate) use workloads::task::{task_list, task_page};
 
 /// Joins names for one cell.
 fn names(list: &[String]) -> String {

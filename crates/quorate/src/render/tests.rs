@@ -109,6 +109,7 @@ fn a_pipe_has_one_whole_line_for_each_object() {
 #[test]
 fn one_group_with_its_resources() {
     let detail = GroupDetailView {
+        forbidden_nodes: Vec::new(),
         group: group("Web", "Online", "n2", "It was moved from n1 by request"),
         resource_details: vec![
             resource("Web Server", "Web", "Online", "the process 4711 runs since 2026-01-31 12:00:00, all is well"),
@@ -127,7 +128,7 @@ fn resources_of_long_names_everywhere() {
     let text = resource_list(&PAGE, &resources);
     check_width(&text);
     let [resource, ..] = resources.clone();
-    check_width(&resource_page(&PAGE, &ResourceDetailView { resource, last_words: Vec::new() }));
+    check_width(&resource_page(&PAGE, &ResourceDetailView { usage: None, resource, last_words: Vec::new() }));
     assert_snapshot!(resource_list(&PAGE, &resources[1..]));
 }
 
@@ -167,10 +168,10 @@ fn events_are_told_to_the_end() {
         ..wire::EventView::default()
     };
     let event = EventView::new(event, &client::AccountNames::default());
-    let text = events_page(&PAGE, std::slice::from_ref(&event));
+    let text = events_page(&PAGE, std::slice::from_ref(&event), &jiff::tz::TimeZone::UTC);
     check_width(&text);
     assert_snapshot!(text);
-    assert!(!event_page(&PAGE, &event).contains("TIME"));
+    assert!(!event_page(&PAGE, &event, &jiff::tz::TimeZone::UTC).contains("TIME"));
 }
 
 #[test]

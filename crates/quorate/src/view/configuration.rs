@@ -21,13 +21,25 @@ pub(crate) struct ConfigurationView {
     pub(crate) to_restart: Vec<String>,
     /// Number of settings and objects that the file omits and that were kept.
     pub(crate) left: usize,
+    /// New groups that have yet to be started.
+    #[serde(skip)]
+    pub(crate) offline_groups: Vec<String>,
 }
 
 impl ConfigurationView {
     pub(crate) fn new(message: impl Into<String>, changed_objects: &[ObjectDiff], left: usize) -> ConfigurationView {
         let (code, objects) = (Win32Code::ERROR_SUCCESS, changed_objects.iter().map(ChangedObjectView::from).collect());
         let (message, change, to_restart) = (message.into(), None, Vec::new());
-        ConfigurationView { code: code.number(), name: code.name(), message, change, objects, to_restart, left }
+        ConfigurationView {
+            code: code.number(),
+            name: code.name(),
+            message,
+            change,
+            objects,
+            to_restart,
+            left,
+            offline_groups: Vec::new(),
+        }
     }
 
     pub(crate) fn with_code(mut self, code: Win32Code) -> ConfigurationView {

@@ -30,12 +30,15 @@ pub(crate) use topology::dns::{NameServerView, RegisteredNameView};
 pub(crate) use topology::network::{NetworkInterfaceView, NetworkView};
 pub(crate) use topology::node::{JoinCodeView, NodeView};
 pub(crate) use topology::quorum::QuorumView;
+pub(crate) use topology::quorum::forget_stale_state;
 pub(crate) use workloads::checkpoint::CheckpointView;
 pub(crate) use workloads::group::{GroupDetailView, GroupView};
 pub(crate) use workloads::group_set::GroupSetView;
 pub(crate) use workloads::placement::{AffinityRuleView, FaultDomainView};
+pub(crate) use workloads::resource::UsageView;
 pub(crate) use workloads::resource::{AgentView, LogLineView, ResourceDetailView, ResourceTypeView, ResourceView};
 pub(crate) use workloads::role::RolePlanView;
+pub(crate) use workloads::task::{RunView, TaskView};
 
 use model::Win32Code;
 use serde::Serialize;

@@ -40,11 +40,14 @@ impl DecodedProperty {
 impl From<DecodedProperty> for PropertyView {
     fn from(decoded: DecodedProperty) -> PropertyView {
         let property = decoded.property;
+        let shown = |value: Option<Value>| {
+            value.map_or(Json::Null, |value| value_json(&model::secret::masked(&property.name, &value)))
+        };
         PropertyView {
-            name: property.name,
+            name: property.name.clone(),
             syntax: property.syntax,
-            value: decoded.value.as_ref().map_or(Json::Null, value_json),
-            default: decoded.default.as_ref().map_or(Json::Null, value_json),
+            value: shown(decoded.value),
+            default: shown(decoded.default),
             is_default: property.is_default,
             read_only: property.read_only,
             range: text_or_none(property.range),

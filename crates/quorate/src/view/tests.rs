@@ -30,7 +30,7 @@ fn field_names_of_groups() {
     assert_eq!(names(&group), without_url);
     let group = GroupView::from(wire::GroupView { url: "http://h/".to_owned(), ..wire::GroupView::default() });
     assert_eq!(names(&group), format!("{without_url} url"));
-    let detail = GroupDetailView { group, resource_details: Vec::new() };
+    let detail = GroupDetailView { forbidden_nodes: Vec::new(), group, resource_details: Vec::new() };
     assert!(names(&detail).contains("resource_details"));
 }
 
@@ -144,7 +144,7 @@ fn field_names_of_events_properties_and_keys() {
 fn field_names_of_alerts_and_checks() {
     assert_eq!(
         names(&AlertView::default()),
-        "at_most command enabled events mail name objects signed text_only user way webhook"
+        "at_most command enabled events mail name objects signed silenced_until text_only user way webhook"
     );
     let delivery = DeliveryView::new("ops", client::Delivery::default());
     assert_eq!(names(&delivery), "alert event failure left_out outcome text time tries");

@@ -3,7 +3,8 @@
 //!
 //! Keys of a line: `service` (starts the stream; the whole state follows); `nodes`, `groups` and `events` (new or
 //! changed items); `gone` and `gone_nodes` (IDs of deleted groups and nodes); `quorum`, `problems`, `networks`,
-//! `interfaces` and `findings` (each sent whole); `complete` (ends the initial state); `there` (heartbeat).
+//! `interfaces`, `degraded` and `findings` (each whole); `name` (of the cluster); `complete` (ends the initial state);
+//! `there` (heartbeat).
 
 use crate::exit_status::Failure;
 use crate::view::{
@@ -32,8 +33,8 @@ const GROUP_BATCH_INTERVAL: Duration = Duration::from_millis(30);
 const CLUSTER_BATCH_INTERVAL: Duration = Duration::from_millis(100);
 /// Poll interval for what has no notifications: the leader and quorum.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
-/// Interval for refreshing the findings, which `quorate validate` caches for a minute.
-const VALIDATION_INTERVAL: Duration = Duration::from_secs(60);
+/// Interval for refreshing the findings, of which the service caches the expensive ones.
+const VALIDATION_INTERVAL: Duration = Duration::from_secs(10);
 /// If more groups than this have changed, all groups are fetched in one query.
 const SINGLE_QUERIES_MAX: usize = 500;
 const GROUPS_PER_LINE: usize = 500;
@@ -104,10 +105,12 @@ async fn stream_findings(client: &Client, lines: &Lines) -> Result<(), Refusal> 
     let mut last = None;
     loop {
         if let Ok(found) = client.validate_recently().await {
-            let news = found.into_iter().filter(is_additional_finding).map(FindingView::from);
-            let findings = json!(news.collect::<Vec<_>>());
+            let degraded: Vec<Problem> = found.iter().filter_map(Problem::of_finding).collect();
+            let news = found.into_iter().filter(|it| is_additional_finding(it) && Problem::of_finding(it).is_none());
+            let findings = (json!(news.map(FindingView::from).collect::<Vec<_>>()), degraded);
             if last.as_ref() != Some(&findings) {
-                send(lines, "findings", &findings).await?;
+                send(lines, "degraded", &findings.1).await?;
+                send(lines, "findings", &findings.0).await?;
             }
             last = Some(findings);
         }
@@ -275,7 +278,10 @@ impl ClusterStream<'_> {
         let cluster = self.client.cluster().await?;
         let leads = |node: &client::NodeView| node.is_leader && node.name == cluster.leader;
         // Without quorum there are no notifications, and it matters which nodes are reachable.
-        if !cluster.quorum || !self.nodes.values().any(leads) {
+        if !cluster.quorum
+            || !self.nodes.values().any(leads)
+            || self.nodes.values().any(|node| node.state() == model::NodeState::Unknown)
+        {
             self.send_all_nodes().await?;
         }
         self.send_cluster().await?;
@@ -294,7 +300,10 @@ impl ClusterStream<'_> {
     }
 
     /// Sends the nodes that have changed since they were last sent.
-    async fn send_nodes(&mut self, nodes: Vec<client::NodeView>) -> Result<(), Refusal> {
+    async fn send_nodes(&mut self, mut nodes: Vec<client::NodeView>) -> Result<(), Refusal> {
+        if !nodes.is_empty() && !self.client.cluster().await?.quorum {
+            nodes.iter_mut().for_each(crate::view::forget_stale_state);
+        }
         // Drop the fields that change constantly.
         let steady = |node: &client::NodeView| client::NodeView {
             lease_remaining_ms: None,
@@ -317,6 +326,7 @@ impl ClusterStream<'_> {
         let nodes: Vec<client::NodeView> = self.nodes.values().cloned().collect();
         let quorum = json!(QuorumView::new(&cluster, cluster.quorum, &nodes));
         self.send_if_changed("quorum", quorum).await?;
+        self.send_if_changed("name", json!(cluster.name)).await?;
         let rules = self.client.affinity_rules().await?;
         let faults = self.client.health_faults().await?;
         let faults = faults.iter().map(|it| if it.description.is_empty() { &it.id } else { &it.description });

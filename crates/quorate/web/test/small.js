@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { checkAccess, goTo, open, picture, quorate, until } from './browser.js';
 import { failovers } from './failovers.js';
+import { secretStaysHidden } from './secrets.js';
 import { everyVerb, makeGroups } from './verbs.js';
 
 makeShop();
@@ -21,6 +22,7 @@ for (const view of ['Overview', 'Groups', 'Nodes', 'Networks', 'Storage', 'Event
     await checkAccess(page, view);
 }
 
+await secretStaysHidden(page);
 await textsStayTexts();
 await focusStays();
 await failovers(page, served.node);

@@ -8,6 +8,7 @@
 
 mod objects;
 mod properties;
+mod records;
 
 use crate::error::{ConfigFileError, Position};
 use crate::file_format::{self, Field, Fields, SCOPE_CLUSTER, VERSION_FIELD};
@@ -29,6 +30,17 @@ pub struct DesiredConfig {
     pub positions: BTreeMap<String, Position>,
     /// Number of settings and objects in the file's scope that it does not mention and that were not pruned.
     pub unpruned: usize,
+    /// The groups that the file brings online (`true`) or offline, by name.
+    pub group_states: BTreeMap<String, bool>,
+    /// The parts of the file that cannot be applied to this cluster, and were skipped.
+    pub warnings: Vec<String>,
+}
+
+impl From<Hive> for DesiredConfig {
+    fn from(hive: Hive) -> DesiredConfig {
+        let (positions, unpruned, group_states, warnings) = Default::default();
+        DesiredConfig { hive, positions, unpruned, group_states, warnings }
+    }
 }
 
 /// Applies the file `text` to a copy of `current`. With `prune`, anything in the file's scope that it does not mention
@@ -64,10 +76,13 @@ pub fn desired_config(
         positions: BTreeMap::new(),
         prune,
         unpruned: 0,
+        group_states: BTreeMap::new(),
+        warnings: Vec::new(),
         new_id,
     };
     builder.apply_file(&file, is_whole_cluster)?;
-    Ok(DesiredConfig { hive: builder.hive, positions: builder.positions, unpruned: builder.unpruned })
+    let Builder { hive, positions, unpruned, group_states, warnings, .. } = builder;
+    Ok(DesiredConfig { hive, positions, unpruned, group_states, warnings })
 }
 
 struct Builder<'a> {
@@ -79,6 +94,8 @@ struct Builder<'a> {
     positions: BTreeMap<String, Position>,
     prune: bool,
     unpruned: usize,
+    group_states: BTreeMap<String, bool>,
+    warnings: Vec<String>,
     new_id: &'a mut dyn FnMut() -> Guid,
 }
 
@@ -151,7 +168,15 @@ impl Builder<'_> {
         groups.iter().try_for_each(|group| self.group(group))?;
         resources.iter().flatten().try_for_each(|resource| self.resource(resource))?;
         self.group_sets(&sets)?;
-        rules.iter().try_for_each(|rule| self.affinity_rule(rule))
+        rules.iter().try_for_each(|rule| self.affinity_rule(rule))?;
+        if let Some(node) = file.get("cluster") {
+            let fields = Fields::read(node, "the cluster", file_format::CLUSTER)?;
+            let cluster =
+                FileObject { id: String::new(), path: String::new(), name: "cluster", position: node.position, fields };
+            self.positions.insert(String::new(), node.position);
+            self.properties(&cluster, crate::properties::PropertySchema::of(model::ObjectKind::Cluster))?;
+        }
+        self.records(file, resources.iter().flatten(), is_whole_cluster)
     }
 
     /// Reads the objects of a section, and creates keys for those that are new.

@@ -11,7 +11,6 @@ use api::keys;
 use model::dependency::{self, Expression, write_all};
 use model::hive::join;
 use model::name::shorten;
-use model::property::parse_switch;
 use model::{ObjectKind, Value, fold, group_type, near_name};
 use resource_schema::ocf::AgentName;
 use std::collections::BTreeMap;
@@ -89,6 +88,11 @@ impl Builder<'_> {
                 self.set(&item.path, keys::PREFERRED_OWNERS, value, node.position)?;
             }
             None => self.prune_value(&item.path, keys::PREFERRED_OWNERS),
+        }
+        if let Some(online) = item.fields.get("online").map(|node| file_format::switch(node, "online")).transpose()?
+            && online != self.current.key(&item.path).is_some_and(stored::is_online)
+        {
+            self.group_states.insert(item.name.to_owned(), online);
         }
         self.providers(item, keys::GROUPS, "group")?;
         self.set_reference(item, "dependsOnSet", keys::DEPENDS_ON_SET, keys::GROUP_SETS, "group set")?;
@@ -244,14 +248,7 @@ impl Builder<'_> {
         }
         self.set_groups(item)?;
         let enabled = match item.fields.get("enabled") {
-            Some(node) => {
-                let text = file_format::text(node, "enabled")?;
-                let on = parse_switch(text);
-                let on = on.ok_or_else(|| {
-                    ConfigFileError::new(node.position, format!("enabled must be yes or no, not {:?}", shorten(text)))
-                })?;
-                Some((on, node.position))
-            }
+            Some(node) => Some((file_format::switch(node, "enabled")?, node.position)),
             // A new rule is enabled by default.
             None if self.is_new(&item.path) => Some((true, item.position)),
             None => None,

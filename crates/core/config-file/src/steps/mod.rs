@@ -7,6 +7,7 @@
 mod affinity_rules;
 mod dependencies;
 mod properties;
+mod records;
 
 use crate::stored::{class_and_key, groups_of_resources, list, number, objects, text};
 use api::command::{
@@ -32,7 +33,7 @@ pub struct PlannedCommand {
 pub fn plan_steps(before: &Hive, after: &Hive, owner: NodeId, new_id: &mut dyn FnMut() -> Guid) -> Vec<PlannedCommand> {
     let changes = changed_objects(before, after);
     if changes.is_empty() {
-        return Vec::new();
+        return records::steps(before, after);
     }
     let created = creations(before, after, owner, new_id).into_iter();
     let (rules, others): (Vec<Command>, Vec<Command>) =
@@ -61,6 +62,7 @@ pub fn plan_steps(before: &Hive, after: &Hive, owner: NodeId, new_id: &mut dyn F
     planner.change_rules(&disabled_rules);
     rules.into_iter().for_each(|command| planner.push(&path_of(&command), command));
     planner.update_properties(|class| class != keys::GROUP_SETS);
+    planner.steps.extend(records::steps(before, after));
     planner.steps
 }
 

@@ -75,7 +75,7 @@ impl Planner<'_> {
     }
 }
 
-fn registry_command(path: &str, value: &ChangedValue) -> Command {
+pub(super) fn registry_command(path: &str, value: &ChangedValue) -> Command {
     let (path, name) = (path.to_owned(), value.name.clone());
     Command::Registry(match value.after.clone() {
         Some(value) => RegistryCommand::SetValue { path, name, value },

@@ -37,6 +37,15 @@ pub(crate) enum AlertCommand {
         #[arg(long)]
         disable: bool,
     },
+    /// Send no messages for a time, as during planned work; what happens meanwhile is not sent later
+    Silence {
+        /// Names of alerts [default: all]
+        #[arg(value_name = "ALERT")]
+        alerts: Vec<String>,
+        /// How long: 30m, 2h; 0 ends a silence
+        #[arg(long = "for", value_name = "TIME", value_parser = crate::args::parse_duration)]
+        time: std::time::Duration,
+    },
     /// Delete an alert
     Delete { alert: String },
     /// Send a test event through an alert and show the result

@@ -15,12 +15,18 @@ pub(crate) struct Events {
     /// Same as the OBJECT argument
     #[arg(long = "for", value_name = "OBJECT", conflicts_with = "object")]
     pub(crate) subject: Option<String>,
-    /// Show only events since this time: 2h, yesterday, 14:00, "2026-01-31 14:00" (UTC)
+    /// Show only events since this time: 2h, yesterday, 14:00, "2026-01-31 14:00+01:00" (UTC without an offset)
     #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true)]
     pub(crate) since: Option<Timestamp>,
     /// Show only events up to this time
     #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true, conflicts_with = "follow")]
     pub(crate) until: Option<Timestamp>,
+    /// Show only events of this level or a higher one
+    #[arg(long, value_enum, ignore_case = true, value_name = "LEVEL")]
+    pub(crate) level: Option<Level>,
+    /// Show times in UTC instead of the local time zone
+    #[arg(long)]
+    pub(crate) utc: bool,
     /// Explain what events with this number mean and what to do; `-o json` shows the number of each event
     #[arg(long, value_name = "NUMBER")]
     pub(crate) explain: Option<u32>,
@@ -29,7 +35,20 @@ pub(crate) struct Events {
     pub(crate) limit: Option<u32>,
 }
 
+#[derive(clap::ValueEnum, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Level {
+    #[value(alias = "info")]
+    Information,
+    #[value(alias = "warn")]
+    Warning,
+    Error,
+}
+
 impl Events {
+    pub(crate) fn includes_level(&self, level: &str) -> bool {
+        <Level as clap::ValueEnum>::from_str(level, true).ok() >= self.level
+    }
+
     pub(crate) fn limit(&self) -> usize {
         let default_limit = if self.since.is_some() || self.until.is_some() { 0 } else { 50 };
         match self.limit.unwrap_or(default_limit) {

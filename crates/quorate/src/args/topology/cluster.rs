@@ -1,9 +1,12 @@
 //! Arguments of `quorate cluster`.
 
+use crate::args::parse_duration;
 use crate::args::properties::{Properties, Set};
 use crate::args::property_help;
+use crate::args::workloads::resource::MaintenanceMode;
 use clap::Subcommand;
 use model::ObjectKind;
+use std::time::Duration;
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum ClusterCommand {
@@ -62,6 +65,33 @@ pub(crate) enum ClusterCommand {
         #[arg(long)]
         force: bool,
     },
+    /// Rebuild a cluster whose machines are all lost, from a backup and the key of one node
+    ///
+    /// Run this as root on a machine that is not a node. It becomes the node whose key is given, and starts the groups
+    /// that were online. Then evict each other node and add its new machine under the same name.
+    Rebuild {
+        /// A file written by `quorate cluster backup`, or one from /var/lib/quorate/backups
+        file: std::path::PathBuf,
+        /// A copy of /var/lib/quorate/node.key of any node
+        #[arg(long, value_name = "FILE")]
+        key: std::path::PathBuf,
+        /// Address at which other nodes reach this machine [default: its only address]
+        #[arg(long, value_name = "IP[:PORT]")]
+        address: Option<String>,
+        /// Confirm that no machine of the old cluster is running; otherwise its groups would run twice
+        #[arg(long)]
+        others_are_off: bool,
+    },
+    /// Update one node after the other while the groups keep running
+    ///
+    /// Each node is checked, drained, updated, optionally rebooted, and resumed; the one with the fewest groups is first.
+    /// The cluster carries this out by itself, even if this command is interrupted, and stops at the first failure.
+    Update(Update),
+    /// Turn maintenance mode on or off for all resources: failed health checks are ignored, and nothing is restarted
+    Maintenance {
+        #[arg(value_enum)]
+        mode: MaintenanceMode,
+    },
     /// Switch to a new encryption key
     ///
     /// Existing data can still be decrypted. Use this after evicting a node whose disk may have fallen into other
@@ -102,4 +132,41 @@ pub(crate) enum ClusterCommand {
         #[command(flatten)]
         which: Properties,
     },
+}
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct Update {
+    /// Shell command that updates a node, such as "apt-get update && apt-get -y upgrade"
+    #[arg(long, value_name = "COMMAND", required_unless_present_any = ["status", "cancel"], value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub(crate) command: Option<String>,
+    /// Reboot each node after its update
+    #[arg(long, requires = "command")]
+    pub(crate) reboot: bool,
+    /// Reboot with this command instead of `systemctl reboot`
+    #[arg(long, value_name = "COMMAND", requires = "command")]
+    pub(crate) reboot_command: Option<String>,
+    /// Shell command to run on each node before its drain
+    #[arg(long, value_name = "COMMAND", requires = "command")]
+    pub(crate) before: Option<String>,
+    /// Shell command to run on each node after it is resumed
+    #[arg(long, value_name = "COMMAND", requires = "command")]
+    pub(crate) after: Option<String>,
+    /// Update only these nodes, in this order
+    #[arg(long, value_name = "NODE", value_delimiter = ',', requires = "command")]
+    pub(crate) nodes: Vec<String>,
+    /// How often a failed update command is repeated on one node
+    #[arg(long, value_name = "N", default_value_t = 3)]
+    pub(crate) retries: u8,
+    /// How long a node may take to come back from its reboot
+    #[arg(long, value_name = "TIME", default_value = "15m", value_parser = parse_duration)]
+    pub(crate) reboot_timeout: Duration,
+    /// How long any other step may take
+    #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_duration)]
+    pub(crate) step_timeout: Duration,
+    /// Follow the current update, or show how the last one ended
+    #[arg(long, conflicts_with_all = ["command", "cancel"])]
+    pub(crate) status: bool,
+    /// Stop the update before its next step, or acknowledge one that has failed
+    #[arg(long, conflicts_with = "command")]
+    pub(crate) cancel: bool,
 }

@@ -117,8 +117,9 @@ pub(crate) enum NodeCommand {
     ///
     /// Also cancels a drain in progress.
     Resume {
-        /// Name or ID
-        node: String,
+        /// Names or IDs
+        #[arg(required = true, value_name = "NODE")]
+        nodes: Vec<String>,
         /// Which of the drained groups to move back
         #[arg(long, value_enum, default_value_t = Failback::None, value_name = "KIND")]
         failback: Failback,

@@ -28,8 +28,9 @@ pub(crate) enum GroupCommand {
     },
     /// Delete a group
     Delete {
-        /// Name or ID
-        group: String,
+        /// Names or IDs
+        #[arg(required = true, value_name = "GROUP")]
+        groups: Vec<String>,
         /// Also take its resources offline and delete them
         #[arg(long)]
         force: bool,
@@ -68,8 +69,9 @@ pub(crate) enum GroupCommand {
     },
     /// Take a group offline
     Offline {
-        /// Name or ID
-        group: String,
+        /// Names or IDs
+        #[arg(required = true, value_name = "GROUP")]
+        groups: Vec<String>,
         /// Proceed even if one of its resources is locked by its resource type
         #[arg(long)]
         ignore_locked: bool,

@@ -35,8 +35,9 @@ pub(crate) enum ResourceCommand {
     },
     /// Delete an offline resource
     Delete {
-        /// Name or ID
-        resource: String,
+        /// Names or IDs
+        #[arg(required = true, value_name = "RESOURCE")]
+        resources: Vec<String>,
     },
     /// Rename a resource
     Rename {
@@ -61,15 +62,17 @@ pub(crate) enum ResourceCommand {
     },
     /// Bring a resource online, after the resources it depends on
     Online {
-        /// Name or ID
-        resource: String,
+        /// Names or IDs
+        #[arg(required = true, value_name = "RESOURCE")]
+        resources: Vec<String>,
         #[command(flatten)]
         options: OnlineOptions,
     },
     /// Take a resource offline, after the resources that depend on it; also aborts a hung start
     Offline {
-        /// Name or ID
-        resource: String,
+        /// Names or IDs
+        #[arg(required = true, value_name = "RESOURCE")]
+        resources: Vec<String>,
         #[command(flatten)]
         options: OfflineOptions,
     },
@@ -87,8 +90,16 @@ pub(crate) enum ResourceCommand {
     },
     /// Take a resource offline and bring it online again
     Restart {
+        /// Names or IDs
+        #[arg(required = true, value_name = "RESOURCE")]
+        resources: Vec<String>,
+    },
+    /// Send a signal to the main process of an application, for example to make it reload its configuration
+    Signal {
         /// Name or ID
         resource: String,
+        /// Name or number: HUP, SIGUSR1, 15
+        signal: String,
     },
     /// Mark a resource as failed; recovery runs as it would after a real failure
     Fail {

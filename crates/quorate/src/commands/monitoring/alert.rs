@@ -50,9 +50,26 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             client.delete_alert(&alert).await?;
             session.report_done(Reply::Done, format!("Deleted alert {alert}"));
         }
+        Arguments::Silence { alerts, time } => return silence(session, alerts, time).await,
         Arguments::Test { alert } => return test(session, &alert).await,
         Arguments::Log { alert } => return log(session, alert.as_deref()).await,
     }
+    Ok(())
+}
+
+async fn silence(session: &Session<'_>, mut names: Vec<String>, time: Duration) -> Result<(), Failure> {
+    for name in &names {
+        session.client.alert(name).await?;
+    }
+    if names.is_empty() {
+        names.extend(session.client.alerts().await?.into_iter().map(|alert| alert.name));
+    }
+    let mut views = Vec::new();
+    for name in &names {
+        session.client.silence_alert(name, time).await?;
+        views.push(view(session, session.client.alert(name).await?).await);
+    }
+    session.output.print_result(&views, |page| render::alert_list(page, &views));
     Ok(())
 }
 
@@ -69,7 +86,10 @@ async fn view(session: &Session<'_>, alert: Alert) -> AlertView {
         let name = subject_of_kind(session, *kind, id).await.map_or_else(|_| id.clone(), |subject| subject.name);
         objects.push(format!("{}:{name}", kind.name().replace(' ', "-")));
     }
-    AlertView::new(alert, objects)
+    let silence = session.client.alert_silence(&alert.name).await.ok().flatten();
+    let silenced_until =
+        silence.map(|until| format!("{:.0}", jiff::Timestamp::try_from(until).unwrap_or(jiff::Timestamp::MAX)));
+    AlertView { silenced_until, ..AlertView::new(alert, objects) }
 }
 
 async fn resolve_objects(session: &Session<'_>, names: &[String]) -> Result<Vec<About>, Failure> {

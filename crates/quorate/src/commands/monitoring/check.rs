@@ -93,6 +93,7 @@ fn evaluate_cluster(service: StatusView, overview: Overview) -> CheckView {
         Measure::count("groups_failed", of_kind("group").count() - pending).critical_above_zero(),
         Measure::count("rules_violated", of_kind("affinity").count()).warning_above_zero(),
         Measure::count("faults", of_kind("health").count()).warning_above_zero(),
+        Measure::count("degraded", of_kind("degraded").count()).warning_above_zero(),
     ];
     let cluster = &view.service.cluster_name;
     let mut problems: Vec<String> = view.problems.iter().map(render::problem_sentence).collect();

@@ -7,6 +7,7 @@ use crate::render;
 use crate::shell;
 use crate::view::EventView;
 use client::{EventView as Event, EventsQuery, ObjectKind};
+use jiff::tz::TimeZone;
 use model::{Win32Code, fold};
 use proto::answer::object_kind_from_wire;
 
@@ -17,10 +18,11 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<(), Fai
     };
     let is_selected = |event: &Event| {
         events.includes_time(&event.time)
+            && events.includes_level(&event.level)
             && subjects.as_ref().is_none_or(|subjects| subjects.iter().any(|subject| subject.matches(event)))
     };
     // Filtering happens here, so fetch all retained events if there is a filter.
-    let is_filtered = subjects.is_some() || events.since.is_some() || events.until.is_some();
+    let is_filtered = subjects.is_some() || events.level.is_some() || events.since.is_some() || events.until.is_some();
     let limit = if is_filtered { 0 } else { u32::try_from(events.limit()).unwrap_or(0) };
     let query = EventsQuery { after_sequence: 0, limit, subject: None };
     let mut found = session.client.events(&query).await?;
@@ -29,12 +31,13 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<(), Fai
     found.retain(is_selected);
     let excess = found.len().saturating_sub(events.limit());
     let views: Vec<EventView> = found.into_iter().skip(excess).map(|event| EventView::new(event, &names)).collect();
+    let zone = if events.utc { TimeZone::UTC } else { TimeZone::system() };
     if !events.follow {
-        session.output.print_result(&views, |page| render::events_page(page, &views));
+        session.output.print_result(&views, |page| render::events_page(page, &views, &zone));
         return Ok(());
     }
     for view in &views {
-        session.output.stream_item(view, |page| render::event_page(page, view));
+        session.output.stream_item(view, |page| render::event_page(page, view, &zone));
     }
     // Runs until the reader goes away or no service responds.
     let mut watch = session.client.watch_events(newest).await?;
@@ -42,7 +45,7 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<(), Fai
         let event = watch.next().await?;
         if is_selected(&event) {
             let view = EventView::new(event, &names);
-            session.output.stream_item(&view, |page| render::event_page(page, &view));
+            session.output.stream_item(&view, |page| render::event_page(page, &view, &zone));
         }
     }
 }

@@ -5,4 +5,6 @@ pub(crate) mod check;
 pub(crate) mod events;
 pub(crate) mod explain;
 pub(crate) mod health;
+pub(crate) mod report;
 pub(crate) mod status;
+pub(crate) mod wait;

@@ -36,13 +36,16 @@ pub(crate) async fn fetch_status(client: &Client) -> Result<(StatusView, Overvie
         Some(_) => fetch_overview(client).await,
         None => Err(Refusal::new(Win32Code::ERROR_CLUSTER_NO_QUORUM, "")),
     };
-    let overview = match overview {
+    let mut overview = match overview {
         Err(refusal) if refusal.code == Win32Code::ERROR_CLUSTER_NO_QUORUM => {
             let known = fetch_overview(&client.clone().with_consistency(Consistency::Local)).await?;
             Overview { quorum: false, ..known }
         }
         response => response?,
     };
+    if !overview.quorum {
+        overview.nodes.iter_mut().for_each(crate::view::forget_stale_state);
+    }
     Ok((service, overview))
 }
 

@@ -2,15 +2,18 @@
 
 use super::super::Session;
 use crate::args::topology::cluster::ClusterCommand as Arguments;
+use crate::args::workloads::resource::MaintenanceMode;
 use crate::commands::properties;
+use crate::commands::workloads::role::level_too_low;
 use crate::exit_status::Failure;
 use crate::render;
 use crate::shell;
 use crate::view::{ClusterView, RestoredView, RotatedKeyView};
 use crate::wait;
+use client::PropertyScope;
 use client::lifecycle::{Course, Phase, Severity, Step, StepKind};
 use client::{Object, Reply};
-use std::io::Write;
+use model::{Value, Version};
 use std::path::Path;
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
@@ -34,7 +37,8 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Backup { file } => {
             let bytes = session.client.backup().await?;
-            write_atomically(&file, &bytes).map_err(|error| Failure::io("Cannot write the backup", &error))?;
+            service::write_atomically(&file, &bytes, 0o600)
+                .map_err(|error| Failure::io("Cannot write the backup", &error))?;
             session.report_done(
                 Reply::Done,
                 format!("Saved the cluster database to {} ({} bytes)", file.display(), bytes.len()),
@@ -49,6 +53,11 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let view = RestoredView::from(restored?);
             session.output.print_result(&view, |_| view.summary());
         }
+        Arguments::Rebuild { file, key, address, others_are_off } => {
+            rebuild(session, [&file, &key], address, others_are_off).await?
+        }
+        Arguments::Update(update) => super::cluster_update::run(session, update).await?,
+        Arguments::Maintenance { mode } => maintenance(session, mode == MaintenanceMode::On).await?,
         Arguments::RotateKey => {
             let view = RotatedKeyView::from(session.client.rotate_key().await?);
             session.output.print_result(&view, |_| view.summary());
@@ -61,15 +70,52 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     Ok(())
 }
 
-/// Writes to a temporary name and renames it, so that an interrupted write leaves the previous file intact.
-pub(crate) fn write_atomically(file: &Path, bytes: &[u8]) -> std::io::Result<()> {
-    let mut name = file.file_name().unwrap_or_default().to_owned();
-    name.push(".new");
-    let temporary = file.with_file_name(name);
-    let mut written = std::fs::File::create(&temporary)?;
-    written.write_all(bytes)?;
-    written.sync_all()?;
-    std::fs::rename(&temporary, file)
+async fn rebuild(
+    session: &Session<'_>,
+    files: [&Path; 2],
+    address: Option<String>,
+    others_are_off: bool,
+) -> Result<(), Failure> {
+    if !others_are_off {
+        let message = "This starts the groups of the backup, which would run twice if a machine of the old cluster is still on; make sure that none is, and add --others-are-off";
+        return Err(Failure::usage(message).next("quorate cluster rebuild --help"));
+    }
+    let [backup, key] = files.map(|file| {
+        file.canonicalize().map_err(|error| Failure::io(format!("Cannot read {}", file.display()), &error))
+    });
+    let node = session
+        .client
+        .rebuild_cluster(&backup?.to_string_lossy(), &key?.to_string_lossy(), &address.unwrap_or_default())
+        .await?
+        .node_name;
+    wait::member(session, &node).await?;
+    let others: Vec<String> =
+        session.client.nodes().await?.into_iter().map(|it| it.name).filter(|name| *name != node).collect();
+    let rest = if others.is_empty() {
+        String::new()
+    } else {
+        format!("; evict {} and add new machines under the same names", others.join(", "))
+    };
+    session.report_done(Reply::Done, format!("Rebuilt the cluster with this machine as {node}{rest}"));
+    Ok(())
+}
+
+async fn maintenance(session: &Session<'_>, on: bool) -> Result<(), Failure> {
+    if session.client.cluster().await?.functional_level < Version::THIRD.level.into() {
+        return Err(level_too_low("Maintenance mode for the cluster", Version::THIRD.level.into()));
+    }
+    let set = session.client.set_property(
+        Object::Cluster,
+        PropertyScope::Common,
+        "MaintenanceMode",
+        Some(Value::Dword(on.into())),
+    );
+    session
+        .apply_change(
+            set,
+            if on { "The cluster is in maintenance mode" } else { "The cluster is no longer in maintenance mode" },
+        )
+        .await
 }
 
 async fn create(

@@ -1,6 +1,7 @@
 //! Commands for the cluster, its nodes, quorum and networks.
 
 pub(crate) mod cluster;
+mod cluster_update;
 pub(crate) mod dns;
 pub(crate) mod fault_domain;
 pub(crate) mod network;

@@ -54,14 +54,10 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let sentence = format!("Node {node} is paused");
             session.apply_change(client.pause_node(&node), sentence).await
         }
-        Arguments::Resume { node, failback } => {
-            let sentence = format!("Resumed node {node}");
-            let failback = match failback {
-                Failback::None => ResumeFailback::None,
-                Failback::Immediate => ResumeFailback::Immediate,
-                Failback::Policy => ResumeFailback::Policy,
-            };
-            session.apply_change(client.resume_node_with(&node, failback), sentence).await
+        Arguments::Resume { nodes, failback } => {
+            session
+                .for_each(client::ObjectKind::Node, &nodes, async |session, it| resume(session, it, failback).await)
+                .await
         }
         Arguments::ClearQuarantine { node } => {
             let sentence = format!("Node {node} is not quarantined");
@@ -95,6 +91,32 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Properties { node, which } => properties::list(session, Object::Node(&node), which).await,
     }
+}
+
+async fn resume(session: &Session<'_>, node: &str, failback: Failback) -> Result<(), Failure> {
+    let failback = match failback {
+        Failback::None => ResumeFailback::None,
+        Failback::Immediate => ResumeFailback::Immediate,
+        Failback::Policy => ResumeFailback::Policy,
+    };
+    let name = session.client.node(node).await?.name;
+    let returning =
+        running_groups(session, |group| failback == ResumeFailback::Immediate && group.drained_from == name).await?;
+    session.client.resume_node_with(node, failback).await?;
+    if !session.global.no_wait {
+        wait::running_again(session, returning).await?;
+    }
+    session.report_done(Reply::Done, format!("Resumed node {node}"));
+    Ok(())
+}
+
+async fn running_groups(
+    session: &Session<'_>,
+    is_affected: impl Fn(&client::GroupView) -> bool,
+) -> Result<Vec<client::GroupView>, Failure> {
+    let is_running =
+        |group: &client::GroupView| matches!(group.state(), GroupState::Online | GroupState::PartialOnline);
+    Ok(session.client.groups().await?.into_iter().filter(|group| is_running(group) && is_affected(group)).collect())
 }
 
 async fn join_code(session: &Session<'_>) -> Result<(), Failure> {
@@ -179,12 +201,15 @@ async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Re
         (options.retry, DrainFlags::RETRY_DRAIN_ON_FAILURE),
     ];
     let flags = flags.into_iter().filter(|(given, _)| *given).fold(DrainFlags::NONE, |all, (_, flag)| all | flag);
+    let id = session.client.node(&node).await?.id;
+    let leaving = running_groups(session, |group| group.owner_id == id && !stopped.contains(&group.name)).await?;
     let reply = session.client.drain_node(&node, options.target.as_deref(), flags).await?;
     if session.global.no_wait {
         session.report_done(reply, format!("Paused {node} and started draining it"));
         return Ok(());
     }
     let view = NodeView::from(wait::drained(session, &node).await?);
+    wait::running_again(session, leaving).await?;
     session.output.print_result(&view, |_| format!("Node {} is paused and drained", view.name));
     Ok(())
 }

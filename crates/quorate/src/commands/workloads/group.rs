@@ -7,8 +7,10 @@ use crate::args::workloads::resource::MaintenanceMode;
 use crate::commands::properties;
 use crate::exit_status::Failure;
 use crate::render;
+use crate::view::DecodedProperty;
 use crate::view::{GroupDetailView, GroupView, ResourceView};
 use crate::wait::{self, GroupGoal};
+use client::ObjectKind;
 use client::{Command, Object, PropertyScope, Reply};
 use model::flags::{MoveFlags, OfflineGroupFlags, OfflineResourceFlags, OnlineGroupFlags};
 use model::{NodeId, Refusal, ResourceState, Value, Win32Code};
@@ -16,6 +18,7 @@ use proto::command::types::ResourceCommand;
 
 /// CLUSGRP_STATUS_WAITING_IN_QUEUE_FOR_MOVE.
 const WAITING_IN_QUEUE_FOR_MOVE: u64 = 0x4;
+const FORBIDDEN_NODES: &str = "ForbiddenNodes";
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
     let client = &session.client;
@@ -23,7 +26,9 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::List => list(session).await,
         Arguments::Show { group } => show(session, &group).await,
         Arguments::Create { name, group_type, owner } => create(session, &name, group_type, owner).await,
-        Arguments::Delete { group, force } => delete(session, group, force).await,
+        Arguments::Delete { groups, force } => {
+            session.for_each(ObjectKind::Group, &groups, async |session, it| delete(session, it, force).await).await
+        }
         Arguments::Rename { group, name } => {
             let sentence = format!("Renamed group {group} to {name}");
             session.apply_change(client.rename_group(&group, &name), sentence).await
@@ -35,11 +40,10 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::Online { groups, node, options } => {
             group_online::run(session, &groups, node, online_flags(&options)).await
         }
-        Arguments::Offline { group, ignore_locked } => {
-            let flag = OfflineGroupFlags::IGNORE_RESOURCE_STATUS;
-            let flags = if ignore_locked { flag } else { OfflineGroupFlags::NONE };
-            cancel_starts(session, &group).await?;
-            run_operation(session, &group, client.offline_group_with(&group, flags), GroupGoal::Offline).await
+        Arguments::Offline { groups, ignore_locked } => {
+            session
+                .for_each(ObjectKind::Group, &groups, async |session, it| offline(session, it, ignore_locked).await)
+                .await
         }
         Arguments::Move { group, node, options } => move_group(session, group, node, &options).await,
         Arguments::Cancel { group } => {
@@ -65,7 +69,8 @@ pub(crate) async fn show(session: &Session<'_>, name: &str) -> Result<(), Failur
     let group = GroupView::from(session.client.group(name).await?);
     let resources = session.client.resources_of(&group.id).await?.into_iter();
     let resource_details = resources.map(ResourceView::from).collect();
-    let view = GroupDetailView { group, resource_details };
+    let forbidden_nodes = forbidden_nodes(session, &group.id).await?.unwrap_or_default();
+    let view = GroupDetailView { group, resource_details, forbidden_nodes };
     session.output.print_result(&view, |page| render::group_page(page, &view));
     Ok(())
 }
@@ -81,15 +86,21 @@ async fn create(session: &Session<'_>, name: &str, group_type: u32, owner: Optio
     show(session, &id.to_string()).await
 }
 
-async fn delete(session: &Session<'_>, group: String, force: bool) -> Result<(), Failure> {
-    let id = session.client.group(&group).await?.id;
-    let reply = session.client.delete_group(&group, force).await?;
+async fn offline(session: &Session<'_>, group: &str, ignore_locked: bool) -> Result<(), Failure> {
+    let flags = if ignore_locked { OfflineGroupFlags::IGNORE_RESOURCE_STATUS } else { OfflineGroupFlags::NONE };
+    cancel_starts(session, group).await?;
+    run_operation(session, group, session.client.offline_group_with(group, flags), GroupGoal::Offline).await
+}
+
+pub(super) async fn delete(session: &Session<'_>, group: &str, force: bool) -> Result<(), Failure> {
+    let id = session.client.group(group).await?.id;
+    let reply = session.client.delete_group(group, force).await?;
     if reply == Reply::Pending && session.global.no_wait {
         session.report_done(reply, format!("Deleting {group}"));
         return Ok(());
     }
     if reply == Reply::Pending {
-        wait::group_deleted(session, &group, &id).await?;
+        wait::group_deleted(session, group, &id).await?;
     }
     session.report_done(Reply::Done, format!("Deleted group {group}"));
     Ok(())
@@ -194,12 +205,40 @@ async fn pin(session: &Session<'_>, group: &str, pinned: bool) -> Result<(), Fai
     session.apply_change(set, format!("Group {group} {sentence}")).await
 }
 
+/// Returns `None` below functional level 3, where a group has no such list.
+async fn forbidden_nodes(session: &Session<'_>, group: &str) -> Result<Option<Vec<String>>, Failure> {
+    let mut properties = session.client.properties(Object::Group(group), PropertyScope::Common).await?.into_iter();
+    Ok(properties
+        .find(|it| it.name == FORBIDDEN_NODES)
+        .and_then(|it| Some(DecodedProperty::new(it).value?.texts().to_vec())))
+}
+
 async fn set_allowed(session: &Session<'_>, group: &str, nodes: &[String], allowed: bool) -> Result<(), Failure> {
-    for_each_resource(session, group, nodes, |resource, node| match allowed {
-        true => ResourceCommand::AddPossibleOwner { resource, node: node.clone() },
-        false => ResourceCommand::RemovePossibleOwner { resource, node: node.clone() },
-    })
-    .await?;
+    let (client, forbidden) = (&session.client, forbidden_nodes(session, group).await?);
+    // A ban from a lower functional level is in the possible owners of the resources.
+    if forbidden.is_none() || allowed && !client.resources_of(group).await?.is_empty() {
+        for_each_resource(session, group, nodes, |resource, node| match allowed {
+            true => ResourceCommand::AddPossibleOwner { resource, node: node.clone() },
+            false => ResourceCommand::RemovePossibleOwner { resource, node: node.clone() },
+        })
+        .await?;
+    }
+    if let Some(mut names) = forbidden {
+        for node in nodes {
+            let node = client.node(node).await?;
+            names.retain(|name| !name.eq_ignore_ascii_case(&node.name) && *name != node.id.to_string());
+            names.extend((!allowed).then_some(node.name));
+        }
+        names.sort();
+        client
+            .set_property(
+                Object::Group(group),
+                PropertyScope::Common,
+                FORBIDDEN_NODES,
+                (!names.is_empty()).then_some(Value::MultiSz(names)),
+            )
+            .await?;
+    }
     let may = if allowed { "may run" } else { "may no longer run" };
     session.report_done(Reply::Done, format!("Group {group} {may} on {}", nodes.join(", ")));
     Ok(())

@@ -9,17 +9,23 @@ use crate::args::workloads::resource::{
 use crate::commands::properties;
 use crate::exit_status::Failure;
 use crate::render;
+use crate::view::UsageView;
 use crate::view::{LogLineView, ResourceDetailView, ResourceView};
 use crate::wait::{self, ResourceGoal};
+use client::{ControlResourceRequest, ObjectKind};
 use client::{Object, PropertyScope, Reply};
+use model::Win32Code;
 use model::flags::{OfflineResourceFlags, OnlineResourceFlags};
 use model::{Refusal, ResourceState, fold, shell_word};
 use resource_schema::LEFTOVER;
+use resource_schema::control_codes::{GET_USAGE, SEND_SIGNAL};
 use resource_schema::ocf::AgentName;
 use serde::Serialize;
 
 /// Number of log lines shown for a failed resource.
 const LOG_TAIL_LINES: u32 = 5;
+/// The owner may be the very node that hangs.
+const USAGE_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(1);
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
     let client = &session.client;
@@ -27,22 +33,11 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::List { group } => list(session, group).await,
         Arguments::Show { resource } => show(session, &resource).await,
         Arguments::Create { name, group, type_name, separate_monitor, properties } => {
-            let id = client.create_resource(&group, &name, &type_name, separate_monitor).await?.to_string();
-            if let Err(failure) = set_initial_properties(session, &id, properties).await {
-                // Roll back, so that a refused command changes nothing. If the deletion fails, `resource list` shows
-                // the resource.
-                let _ = client.delete_resource(&id).await;
-                return Err(
-                    failure.next(format!("quorate resource-type properties {} --private", shell_word(&type_name)))
-                );
-            }
+            let id = create(session, &group, &name, &type_name, separate_monitor, properties).await?;
             warn_if_agent_unclassified(session, &name, &type_name).await?;
             show(session, &id).await
         }
-        Arguments::Delete { resource } => {
-            let sentence = format!("Deleted resource {resource}");
-            session.apply_change(client.delete_resource(&resource), sentence).await
-        }
+        Arguments::Delete { resources } => session.for_each(ObjectKind::Resource, &resources, delete).await,
         Arguments::Rename { resource, name } => {
             let sentence = format!("Renamed resource {resource} to {name}");
             session.apply_change(client.rename_resource(&resource, &name), sentence).await
@@ -53,20 +48,19 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::Properties { resource, which } => {
             properties::list(session, Object::Resource(&resource), which).await
         }
-        Arguments::Online { resource, options } => {
-            let online = client.online_resource_with(&resource, online_flags(&options));
-            run_operation(session, &resource, online, ResourceGoal::Online).await
+        Arguments::Online { resources, options } => {
+            session
+                .for_each(ObjectKind::Resource, &resources, async |session, it| online(session, it, &options).await)
+                .await
         }
+        Arguments::Offline { resources, options } => {
+            session
+                .for_each(ObjectKind::Resource, &resources, async |session, it| offline(session, it, &options).await)
+                .await
+        }
+        Arguments::Restart { resources } => session.for_each(ObjectKind::Resource, &resources, restart).await,
         Arguments::Log { resource, follow, lines } => log(session, &resource, lines, follow).await,
-        Arguments::Offline { resource, mut options } => {
-            // A hung start can only be killed, not stopped gracefully.
-            options.force |= client.resource(&resource).await?.state() == ResourceState::OnlinePending;
-            let offline = client.offline_resource_with(&resource, offline_flags(&options));
-            run_operation(session, &resource, offline, ResourceGoal::Offline).await
-        }
-        Arguments::Restart { resource } => {
-            run_operation(session, &resource, client.restart_resource(&resource), ResourceGoal::Restarted).await
-        }
+        Arguments::Signal { resource, signal } => send_signal(session, &resource, &signal).await,
         Arguments::Fail { resource } => {
             let sentence = format!("Marked resource {resource} as failed");
             session.apply_change(client.fail_resource(&resource), sentence).await
@@ -88,6 +82,88 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             session.apply_change(client.change_resource_group(&resource, &group), sentence).await
         }
     }
+}
+
+/// Creates a resource with its properties, and returns its ID.
+pub(super) async fn create(
+    session: &Session<'_>,
+    group: &str,
+    name: &str,
+    type_name: &str,
+    separate_monitor: bool,
+    properties: Vec<Assignment>,
+) -> Result<String, Failure> {
+    let id = session.client.create_resource(group, name, type_name, separate_monitor).await?.to_string();
+    let Err(failure) = set_initial_properties(session, &id, properties).await else { return Ok(id) };
+    // Roll back, so that a refused command changes nothing. If the deletion fails, `resource list` shows the resource.
+    let _ = session.client.delete_resource(&id).await;
+    Err(failure.next(format!("quorate resource-type properties {} --private", shell_word(type_name))))
+}
+
+async fn delete(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
+    session.apply_change(session.client.delete_resource(resource), format!("Deleted resource {resource}")).await
+}
+
+async fn online(session: &Session<'_>, resource: &str, options: &OnlineOptions) -> Result<(), Failure> {
+    run_operation(
+        session,
+        resource,
+        session.client.online_resource_with(resource, online_flags(options)),
+        ResourceGoal::Online,
+    )
+    .await
+}
+
+async fn offline(session: &Session<'_>, resource: &str, options: &OfflineOptions) -> Result<(), Failure> {
+    // A hung start can only be killed, not stopped gracefully.
+    let force = options.force || session.client.resource(resource).await?.state() == ResourceState::OnlinePending;
+    let offline = session.client.offline_resource_with(resource, offline_flags(&OfflineOptions { force, ..*options }));
+    run_operation(session, resource, offline, ResourceGoal::Offline).await
+}
+
+async fn restart(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
+    run_operation(session, resource, session.client.restart_resource(resource), ResourceGoal::Restarted).await
+}
+
+async fn send_signal(session: &Session<'_>, resource: &str, signal: &str) -> Result<(), Failure> {
+    let unknown = || {
+        Failure::usage(format!("{signal:?} is not a signal that can be sent")).next("quorate resource signal --help")
+    };
+    let signal = resource_types::context::process::Signal::parse(signal).ok_or_else(unknown)?.to_string();
+    control(session, &session.client.resource(resource).await?, SEND_SIGNAL, &signal).await?;
+    session.report_done(Reply::Done, format!("Sent {signal} to {resource}"));
+    Ok(())
+}
+
+/// Has the owner of an online resource execute one of our own control codes, and returns the output.
+pub(super) async fn control(
+    session: &Session<'_>,
+    resource: &client::ResourceView,
+    code: u32,
+    input: &str,
+) -> Result<Vec<u8>, Failure> {
+    let request = ControlResourceRequest {
+        resource: resource.id.clone(),
+        code,
+        input: input.to_owned().into(),
+        ..Default::default()
+    };
+    let code = match resource_schema::implementation(&resource.type_name) {
+        _ if resource.state() != ResourceState::Online => Win32Code::ERROR_RESOURCE_NOT_ONLINE,
+        // A library may have a code with the same number.
+        None => Win32Code::ERROR_INVALID_FUNCTION,
+        Some(_) => match session.client.control_resource(request).await? {
+            reply if reply.code == 0 => return Ok(reply.output.into()),
+            reply => Win32Code(reply.code),
+        },
+    };
+    let why = match code {
+        Win32Code::ERROR_RESOURCE_NOT_ONLINE => "is not online",
+        Win32Code::ERROR_SERVICE_ALREADY_RUNNING => "is already running",
+        _ => "cannot do this, because of its type or the release on its node",
+    };
+    Err(Failure::refused(code, format!("Resource {} {why}", resource.name))
+        .next(format!("quorate resource show {}", shell_word(&resource.name))))
 }
 
 async fn confirm_stopped(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
@@ -160,7 +236,16 @@ async fn list(session: &Session<'_>, group: Option<String>) -> Result<(), Failur
 }
 
 async fn show(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
-    let resource = ResourceView::from(session.client.resource(resource).await?);
+    let resource = session.client.resource(resource).await?;
+    let mut usage = None;
+    if !session.global.local
+        && !session.global.plan
+        && session.client.status().await?.access == client::Rights::ALL.bits()
+    {
+        let measured = tokio::time::timeout(USAGE_TIMEOUT, control(session, &resource, GET_USAGE, "")).await;
+        usage = measured.ok().and_then(|output| UsageView::decode(&output.ok()?));
+    }
+    let resource = ResourceView::from(resource);
     let mut last_words = Vec::new();
     if resource.state == ResourceState::Failed.name() {
         // A user who may not read the log still sees the rest.
@@ -170,7 +255,7 @@ async fn show(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
             }
         }
     }
-    let view = ResourceDetailView { resource, last_words };
+    let view = ResourceDetailView { resource, last_words, usage };
     session.output.print_result(&view, |page| render::resource_page(page, &view));
     Ok(())
 }

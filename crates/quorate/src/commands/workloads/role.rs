@@ -118,7 +118,7 @@ fn check_property(resource: &PlannedResource, assignment: &Assignment, level: u3
     property::check(row, &value).map_err(|refused| Failure::from(model::Refusal::from(refused)))
 }
 
-fn level_too_low(what: &str, level: u32) -> Failure {
+pub(crate) fn level_too_low(what: &str, level: u32) -> Failure {
     let message = format!("{what} needs functional level {level}");
     Failure::refused(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade --check")
 }

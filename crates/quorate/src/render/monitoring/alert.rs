@@ -19,7 +19,7 @@ pub(crate) fn alert_list(page: &Page, alerts: &[AlertView]) -> String {
     let row = |alert: &AlertView| {
         vec![
             Cell::new(&alert.name),
-            Cell::new(yes_or_no(alert.enabled)),
+            Cell::new(enabled(alert)),
             Cell::new(alert.events.join(", ")),
             Cell::new(objects(alert)),
             Cell::new(delivery_method(alert)),
@@ -34,7 +34,7 @@ pub(crate) fn alert_page(page: &Page, alert: &AlertView) -> String {
     let user = alert.user.as_ref().map_or(String::new(), |user| format!(", as {user}"));
     let list = [
         ("Alert", Cell::new(&alert.name)),
-        ("Enabled", Cell::new(yes_or_no(alert.enabled))),
+        ("Enabled", Cell::new(enabled(alert))),
         ("Events", Cell::new(alert.events.join(", "))),
         ("Objects", Cell::new(objects(alert))),
         ("Delivery", Cell::new(format!("{}{user}{signed}{only}", delivery_method(alert)))),
@@ -90,4 +90,11 @@ fn delivery_method(alert: &AlertView) -> String {
         _ => alert.mail.join(", "),
     };
     format!("{}: {recipient}", alert.way)
+}
+
+fn enabled(alert: &AlertView) -> String {
+    match &alert.silenced_until {
+        Some(until) if alert.enabled => format!("silenced until {until}"),
+        _ => yes_or_no(alert.enabled).into(),
+    }
 }

@@ -3,27 +3,35 @@
 use super::super::{Cell, Column, Page};
 use crate::render::table;
 use crate::view::EventView;
+use jiff::tz::TimeZone;
 
 /// Width of a timestamp such as `2026-01-31 12:00:00.123Z`.
 const TIME_COLUMNS: usize = 24;
 
-pub(crate) fn events_page(page: &Page, events: &[EventView]) -> String {
+pub(crate) fn events_page(page: &Page, events: &[EventView], zone: &TimeZone) -> String {
     if events.is_empty() {
         return "No events.\n".to_owned();
     }
-    let columns = [Column::fixed("TIME (UTC)"), Column::name("OBJECT"), Column::name("WHAT HAPPENED")];
-    table(page, &columns, &events.iter().map(row).collect::<Vec<_>>())
+    let title = if events.iter().any(|event| local_time(&event.time, zone).is_some()) { "TIME" } else { "TIME (UTC)" };
+    let columns = [Column::fixed(title), Column::name("OBJECT"), Column::name("WHAT HAPPENED")];
+    table(page, &columns, &events.iter().map(|event| row(event, zone)).collect::<Vec<_>>())
 }
 
 /// Renders a single event of a stream, where the widths of later rows are unknown.
-pub(crate) fn event_page(page: &Page, event: &EventView) -> String {
+pub(crate) fn event_page(page: &Page, event: &EventView, zone: &TimeZone) -> String {
     let columns = [Column::fixed(""), Column::name(""), Column::name("")];
-    let table = table(page, &columns, &[row(event)]);
+    let table = table(page, &columns, &[row(event, zone)]);
     // Drop the empty header line.
     table.split_once('\n').map_or(String::new(), |(_, rows)| rows.to_owned())
 }
 
-fn row(event: &EventView) -> Vec<Cell> {
+/// Formats a time with its offset, so that `--since` reads it back. Returns `None` where the zone is UTC.
+fn local_time(time: &str, zone: &TimeZone) -> Option<String> {
+    let local = time.parse::<jiff::Timestamp>().ok()?.to_zoned(zone.clone());
+    (local.offset().seconds() != 0).then(|| local.strftime("%Y-%m-%d %H:%M:%S%.3f%:z").to_string())
+}
+
+fn row(event: &EventView, zone: &TimeZone) -> Vec<Cell> {
     let mut text = event.text.trim_end_matches('.').to_owned();
     for candidate in &event.refused {
         text.push_str(&format!("; not {}: {}", candidate.node, candidate.reason.trim_end_matches('.')));
@@ -36,7 +44,11 @@ fn row(event: &EventView) -> Vec<Cell> {
         text.push_str(&format!("; reason: {reason}"));
     }
     let object = Cell::new(event.subject_name.as_deref().unwrap_or("-"));
-    vec![Cell::new(short_time(&event.time)), object, Cell::coloured_as(&event.level, &text)]
+    vec![
+        Cell::new(local_time(&event.time, zone).unwrap_or_else(|| short_time(&event.time))),
+        object,
+        Cell::coloured_as(&event.level, &text),
+    ]
 }
 
 /// Formats the failover phases: `; 1512 ms after the last contact (lease end 1000, decided 1451, committed 1455,

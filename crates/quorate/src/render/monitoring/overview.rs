@@ -87,6 +87,9 @@ pub(crate) fn problem_sentence(problem: &Problem) -> String {
     if *kind == "health" {
         return format!("health fault: {name}");
     }
+    if *kind == "degraded" {
+        return name.clone();
+    }
     let because = cause.as_ref().map_or(String::new(), |cause| format!(": {cause}"));
     format!("{kind} {name} is {state}{because}")
 }

@@ -47,6 +47,9 @@ pub(crate) fn group_page(page: &Page, detail: &GroupDetailView) -> String {
     if let Some(set) = &group.group_set {
         list.push(("Group set", Cell::new(set)));
     }
+    if !detail.forbidden_nodes.is_empty() {
+        list.push(("Forbidden nodes", Cell::new(names(&detail.forbidden_nodes))));
+    }
     if let Some(failback) = &group.failback {
         list.push(("Failback", Cell::new(failback)));
     }

@@ -38,7 +38,7 @@ pub(crate) fn log_line(line: &LogLineView) -> String {
 }
 
 pub(crate) fn resource_page(page: &Page, detail: &ResourceDetailView) -> String {
-    let mut text = resource_details(page, &detail.resource);
+    let mut text = resource_details(page, detail);
     if !detail.last_words.is_empty() {
         text.push_str("\nLast output:\n");
         detail.last_words.iter().for_each(|line| text.push_str(&format!("  {}\n", log_line(line))));
@@ -46,7 +46,7 @@ pub(crate) fn resource_page(page: &Page, detail: &ResourceDetailView) -> String 
     text
 }
 
-fn resource_details(page: &Page, resource: &ResourceView) -> String {
+fn resource_details(page: &Page, ResourceDetailView { resource, usage, .. }: &ResourceDetailView) -> String {
     let mut list = vec![
         ("Resource", Cell::new(&resource.name)),
         ("Type", Cell::new(&resource.type_name)),
@@ -63,6 +63,13 @@ fn resource_details(page: &Page, resource: &ResourceView) -> String {
         ("Epoch", Cell::number(resource.epoch)),
         ("Id", Cell::new(&resource.id)),
     ];
+    if let Some(usage) = usage {
+        list.extend([
+            ("Processes", Cell::number(usage.processes)),
+            ("Memory", Cell::new(format!("{} MB", usage.memory_bytes.div_ceil(1 << 20)))),
+            ("CPU time", Cell::new(crate::render::text::format_duration(usage.cpu_ms))),
+        ]);
+    }
     if resource.maintenance {
         list.insert(3, ("Maintenance", Cell::new("on: failed health checks are ignored")));
     }

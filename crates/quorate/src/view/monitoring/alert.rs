@@ -9,6 +9,8 @@ use serde::Serialize;
 pub(crate) struct AlertView {
     pub(crate) name: String,
     pub(crate) enabled: bool,
+    /// RFC 3339, UTC.
+    pub(crate) silenced_until: Option<String>,
     /// Event keywords, as in `alert create`, and event numbers.
     pub(crate) events: Vec<String>,
     /// Objects as KIND:NAME; empty for all objects.

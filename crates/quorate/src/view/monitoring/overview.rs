@@ -54,7 +54,7 @@ pub(crate) struct OverviewView {
 /// An object that is not in its desired state.
 #[derive(Serialize, PartialEq, Eq, Clone, Debug)]
 pub(crate) struct Problem {
-    /// node, group, resource, affinity, health.
+    /// node, group, resource, affinity, health, degraded.
     pub(crate) kind: &'static str,
     pub(crate) name: String,
     pub(crate) state: String,
@@ -90,7 +90,11 @@ impl OverviewView {
                 .findings
                 .into_iter()
                 // Findings that became health faults are already listed as problems.
-                .filter(|finding| is_additional_finding(finding) && !overview.faults.contains(&finding.text))
+                .filter(|finding| {
+                    is_additional_finding(finding)
+                        && Problem::of_finding(finding).is_none()
+                        && !overview.faults.contains(&finding.text)
+                })
                 .map(FindingView::from)
                 .collect(),
             nodes: overview.nodes.into_iter().map(NodeView::from).collect(),
@@ -117,7 +121,12 @@ fn problems(overview: &Overview) -> Vec<Problem> {
         .filter_map(|group| Problem::of_group(group, unhealthy_groups.contains(group.id.as_str())));
     let rules = overview.rules.iter().filter_map(Problem::of_rule);
     let faults = overview.faults.iter().map(|fault| Problem::of_health(fault));
-    nodes.chain(groups).chain(rules).chain(faults).collect()
+    nodes
+        .chain(groups)
+        .chain(rules)
+        .chain(faults)
+        .chain(overview.findings.iter().filter_map(Problem::of_finding))
+        .collect()
 }
 
 impl Problem {
@@ -134,6 +143,7 @@ impl Problem {
                 Some(Problem::new("node", &node.name, &node.state, &cause))
             }
             NodeState::Up | NodeState::Paused => None,
+            NodeState::Unknown => Some(Problem::new("node", &node.name, "missing", "it does not answer")),
             _ => Some(Problem::new("node", &node.name, &node.state, "")),
         }
     }
@@ -161,6 +171,17 @@ impl Problem {
 
     pub(crate) fn of_rule(rule: &wire::AffinityRuleView) -> Option<Problem> {
         (!rule.violation.is_empty()).then(|| Problem::new("affinity", &rule.name, "Violated", &rule.violation))
+    }
+
+    /// Returns the problem for a finding that means the next failure will not be survived, or is about to come.
+    pub(crate) fn of_finding(finding: &wire::Finding) -> Option<Problem> {
+        let is_degraded = match finding.check.as_str() {
+            "witness" => finding.severity() == wire::Severity::Error,
+            check => ["interface", "flapping"].contains(&check),
+        };
+        let text =
+            if finding.node.is_empty() { finding.text.clone() } else { format!("{}: {}", finding.node, finding.text) };
+        is_degraded.then(|| Problem::new("degraded", &text, "Reported", ""))
     }
 
     pub(crate) fn of_health(fault: &str) -> Problem {

@@ -40,7 +40,7 @@ impl QuorumView {
     pub(crate) fn new(cluster: &wire::ClusterView, quorum: bool, nodes: &[wire::NodeView]) -> QuorumView {
         let is_present = |node: &&&wire::NodeView| match quorum {
             true => matches!(node.state(), NodeState::Up | NodeState::Paused),
-            false => node.is_local || node.last_contact_ms.is_some_and(|age| age < UNREACHABLE_AFTER_MS),
+            false => is_reachable(node),
         };
         let voters: Vec<&wire::NodeView> = nodes.iter().filter(|node| node.is_voter).collect();
         let names = |nodes: &mut dyn Iterator<Item = &&wire::NodeView>| nodes.map(|node| node.name.clone()).collect();
@@ -69,6 +69,17 @@ impl QuorumView {
                 votes: witness.votes,
             }),
         }
+    }
+}
+
+fn is_reachable(node: &wire::NodeView) -> bool {
+    node.is_local || node.last_contact_ms.is_some_and(|age| age < UNREACHABLE_AFTER_MS)
+}
+
+/// Corrects a node for a cluster without quorum, which cannot record that it has gone down.
+pub(crate) fn forget_stale_state(node: &mut wire::NodeView) {
+    if !is_reachable(node) && node.state() != NodeState::Down {
+        node.state = NodeState::Unknown.name().into();
     }
 }
 

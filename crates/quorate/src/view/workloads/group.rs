@@ -87,4 +87,5 @@ pub(crate) struct GroupDetailView {
     #[serde(flatten)]
     pub(crate) group: GroupView,
     pub(crate) resource_details: Vec<ResourceView>,
+    pub(crate) forbidden_nodes: Vec<String>,
 }

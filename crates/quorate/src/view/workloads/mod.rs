@@ -6,3 +6,4 @@ pub(crate) mod group_set;
 pub(crate) mod placement;
 pub(crate) mod resource;
 pub(crate) mod role;
+pub(crate) mod task;

@@ -76,6 +76,8 @@ pub(crate) struct ResourceDetailView {
     pub(crate) resource: ResourceView,
     /// Last lines of its log, if the resource has failed.
     pub(crate) last_words: Vec<LogLineView>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) usage: Option<UsageView>,
 }
 
 /// A line of `resource log`.
@@ -140,5 +142,21 @@ pub(crate) struct AgentView {
 impl From<ocf::InstalledAgent> for AgentView {
     fn from(listed: ocf::InstalledAgent) -> AgentView {
         AgentView { name: listed.agent.to_string(), meaning: listed.description, refused: listed.refused }
+    }
+}
+
+/// What the processes of an online resource use.
+#[derive(Serialize, Debug)]
+pub(crate) struct UsageView {
+    pub(crate) memory_bytes: u64,
+    /// CPU time since its start.
+    pub(crate) cpu_ms: u64,
+    pub(crate) processes: u64,
+}
+
+impl UsageView {
+    pub(crate) fn decode(output: &[u8]) -> Option<UsageView> {
+        let [memory_bytes, cpu_us, processes] = output.as_chunks().0.first_chunk()?.map(u64::from_le_bytes);
+        Some(UsageView { memory_bytes, cpu_ms: cpu_us / 1_000, processes })
     }
 }

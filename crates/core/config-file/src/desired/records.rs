@@ -1,0 +1,135 @@
+//! Applies the alerts and checkpoints of a file. Files of earlier releases have neither, so they are pruned only where the
+//! file has the key for them.
+
+use super::{Builder, FileObject, NOW};
+use crate::error::{ConfigFileError, Position};
+use crate::file_format::{self, ALERT, ALERT_VALUES, Field, FieldType, Fields};
+use crate::stored;
+use crate::yaml_parser::Node;
+use api::alert::{self, ALERTS, Alert};
+use api::keys::{FILE_CHECKPOINTS, FUNCTIONAL_LEVEL, REGISTRY_CHECKPOINTS};
+use api::record::changed_records;
+use model::fold::equals;
+use model::hive::join;
+use model::{Value, Version, name};
+
+impl Builder<'_> {
+    pub(super) fn records<'f>(
+        &mut self,
+        file: &Fields<'_>,
+        mut resources: impl Iterator<Item = &'f FileObject<'f>>,
+        is_whole_cluster: bool,
+    ) -> Result<(), ConfigFileError> {
+        let without = self.hive.clone();
+        resources.try_for_each(|resource| self.checkpoints(resource))?;
+        if let Some(node) = file.get("alerts") {
+            self.alerts(node, is_whole_cluster)?;
+        }
+        if stored::number(self.current.root(), FUNCTIONAL_LEVEL) < Version::THIRD.level.into()
+            && !changed_records(&without, &self.hive).is_empty()
+        {
+            self.warnings.push("alerts and checkpoints are skipped below functional level 3".into());
+            self.hive = without;
+        }
+        Ok(())
+    }
+
+    fn checkpoints(&mut self, resource: &FileObject<'_>) -> Result<(), ConfigFileError> {
+        let Some(node) = resource.fields.get("checkpoints") else { return Ok(()) };
+        let listed = file_format::list(node, "checkpoints")?;
+        let [files, keys] = [FILE_CHECKPOINTS, REGISTRY_CHECKPOINTS].map(|list| join(&resource.path, list));
+        for old in self.current.key(&resource.path).map(stored::checkpoints).unwrap_or_default() {
+            match old.starts_with('/') {
+                _ if listed.iter().any(|(path, _)| equals(path, old)) => {}
+                true => drop(self.hive.delete_key(&join(&files, old), true, NOW)),
+                false => self.set(&keys, old, None, node.position)?,
+            }
+        }
+        for (path, position) in listed {
+            let invalid = |why| ConfigFileError::new(position, format!("{path:?} cannot be a checkpoint: {why}"));
+            match model::checkpoint::path_error(path) {
+                Some(why) => return Err(invalid(why)),
+                None if path.starts_with('/') => {
+                    self.hive.create_key(&join(&files, path), NOW).map_err(|why| invalid(why.to_string()))?;
+                }
+                None if path.contains('/') && self.hive.value(&keys, path).is_none() => {
+                    return Err(invalid("a file needs an absolute path".into()));
+                }
+                None => self.set(&keys, path, Some(Value::Dword(0)), position)?,
+            }
+        }
+        Ok(())
+    }
+
+    fn alerts(&mut self, section: &Node, is_whole_cluster: bool) -> Result<(), ConfigFileError> {
+        let entries = file_format::named_entries(section, "alerts")?;
+        for (key, node) in entries {
+            self.alert(&key.text, key.position, &Fields::read(node, "an alert", ALERT)?)?;
+        }
+        for old in stored::objects(self.current, ALERTS).filter(|_| is_whole_cluster) {
+            match self.prune {
+                _ if entries.iter().any(|(key, _)| equals(&key.text, old.name())) => {}
+                true => self.delete(ALERTS, old.name()),
+                false => self.unpruned += 1,
+            }
+        }
+        Ok(())
+    }
+
+    fn alert(&mut self, name: &str, position: Position, fields: &Fields<'_>) -> Result<(), ConfigFileError> {
+        let invalid =
+            |why| ConfigFileError::new(position, format!("the alert {:?} cannot be used: {why}", name::shorten(name)));
+        name::check_key_name("alert", name).map_err(|refused| invalid(refused.message.to_string()))?;
+        let path = alert::path(name);
+        if let Some(host) = fields.get("webhookHost").map(|node| file_format::text(node, "webhookHost")).transpose()?
+            && self.current.value(&path, alert::HOST) != Some(&Value::Sz(host.into()))
+        {
+            self.warnings.push(format!(
+                "the alert {name} is skipped, because a file has no webhook URLs: see quorate alert create"
+            ));
+            return Ok(());
+        }
+        self.positions.insert(path.clone(), position);
+        for (field, value_name) in ALERT.iter().zip(ALERT_VALUES) {
+            match fields.get(field.name) {
+                Some(node) if node.is_null() => self.set(&path, value_name, None, node.position)?,
+                Some(node) => self.set(&path, value_name, Some(self.alert_value(field, node)?), node.position)?,
+                None if value_name == alert::HOST => {}
+                None => self.prune_value(&path, value_name),
+            }
+        }
+        if [alert::COMMAND, alert::HOST, alert::MAIL].iter().filter(|way| self.hive.value(&path, way).is_some()).count()
+            > 1
+        {
+            return Err(invalid("it can have only one of a command, a webhook and email addresses".into()));
+        }
+        Alert::read(name, |value| self.hive.value(&path, value).cloned()).map(drop).map_err(invalid)
+    }
+
+    fn alert_value(&self, field: &Field, node: &Node) -> Result<Value, ConfigFileError> {
+        let by_id = |(text, position): (&str, Position)| {
+            let Some((class, name)) = stored::split_object(text) else { return Ok(text.to_owned()) };
+            let kind = stored::kind_of(class).name();
+            // An alert keeps the id of an object that was deleted.
+            let id = self
+                .names
+                .id(class, name)
+                .or((name.parse::<model::Guid>().is_ok() || name.parse::<u32>().is_ok()).then_some(name));
+            id.map(|id| format!("{kind}:{id}")).ok_or_else(|| self.unknown_object(class, kind, name, position))
+        };
+        Ok(match field.field_type {
+            FieldType::Bool => Value::Dword(file_format::switch(node, field.name)?.into()),
+            FieldType::Names => {
+                Value::MultiSz(file_format::list(node, field.name)?.into_iter().map(by_id).collect::<Result<_, _>>()?)
+            }
+            FieldType::Number => {
+                let number = file_format::text(node, field.name)?.parse();
+                Value::Dword(
+                    number
+                        .map_err(|_| ConfigFileError::new(node.position, format!("{} must be a number", field.name)))?,
+                )
+            }
+            _ => Value::Sz(file_format::text(node, field.name)?.into()),
+        })
+    }
+}

@@ -1,0 +1,42 @@
+//! Arguments of `quorate task`.
+
+use crate::args::properties::{Assignment, parse_assignment};
+use clap::Subcommand;
+
+#[derive(Subcommand, Debug)]
+pub(crate) enum TaskCommand {
+    /// List the tasks with their last results
+    List,
+    /// Show the last results of a task; `quorate resource log` has its output
+    Show {
+        /// Name or ID
+        task: String,
+    },
+    /// Create a task, as a resource of the type Scheduled Task
+    Create {
+        /// Name of the task
+        name: String,
+        /// When it runs, as in a crontab, in the time zone of its node: "30 2 * * *", @hourly
+        #[arg(long, value_name = "TIMES")]
+        schedule: String,
+        /// Command line, which /bin/sh runs
+        #[arg(long, value_name = "LINE")]
+        command: String,
+        /// Run it on the owner of this group, while that is online [default: a new group]
+        #[arg(long, value_name = "GROUP")]
+        group: Option<String>,
+        /// Further properties, such as User=backup or RunTimeout=1h
+        #[arg(value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
+        properties: Vec<Assignment>,
+    },
+    /// Run a task now, and wait for its result
+    Run {
+        /// Name or ID
+        task: String,
+    },
+    /// Delete a task, and its group if that was created for it
+    Delete {
+        /// Name or ID
+        task: String,
+    },
+}

@@ -1,0 +1,144 @@
+//! Implements `quorate task`, a shorter way to work with resources of the type Scheduled Task.
+
+use super::resource::control;
+use crate::args::properties::Assignment;
+use crate::args::workloads::task::TaskCommand;
+use crate::commands::Session;
+use crate::exit_status::{Exit, Failure};
+use crate::view::{DecodedProperty, RunView, TaskView};
+use crate::wait::{self, ResourceGoal};
+use crate::{render, shell};
+use client::{Object, PropertyScope, Reply, ResourceView};
+use model::{ResourceState, Win32Code, group_type};
+use resource_schema::control_codes::RUN_TASK;
+use resource_schema::types::scheduled_task::{LAST_RESULTS, RUNNING, SCHEDULE, SUCCEEDED, TYPE};
+
+pub(crate) async fn run(session: &Session<'_>, command: TaskCommand) -> Result<(), Failure> {
+    match command {
+        TaskCommand::List => {
+            let mut views = Vec::new();
+            for resource in session.client.resources().await?.into_iter().filter(|it| it.type_name == TYPE.name) {
+                views.push(view(session, resource).await?);
+            }
+            session.output.print_result(&views, |page| render::task_list(page, &views));
+            Ok(())
+        }
+        TaskCommand::Show { task } => show(session, &task).await,
+        TaskCommand::Create { name, schedule, command, group, mut properties } => {
+            let has_shell = properties.iter().any(|given| given.name.eq_ignore_ascii_case("Shell"));
+            let own = [(SCHEDULE, schedule), ("CommandLine", command)]
+                .into_iter()
+                .chain((!has_shell).then(|| ("Shell", "/bin/sh".into())));
+            properties.extend(own.map(|(name, text)| Assignment { name: name.into(), text: Some(text) }));
+            create(session, &name, group, properties).await
+        }
+        TaskCommand::Run { task } => run_now(session, find(session, &task).await?).await,
+        TaskCommand::Delete { task } => delete(session, find(session, &task).await?).await,
+    }
+}
+
+async fn find(session: &Session<'_>, name: &str) -> Result<ResourceView, Failure> {
+    let not_a_task = || Failure::refused(Win32Code::ERROR_RESOURCE_NOT_FOUND, format!("Resource {name} is not a task"));
+    Some(session.client.resource(name).await?).filter(|resource| resource.type_name == TYPE.name).ok_or_else(not_a_task)
+}
+
+async fn view(session: &Session<'_>, resource: ResourceView) -> Result<TaskView, Failure> {
+    let properties = session.client.properties(Object::Resource(&resource.id), PropertyScope::Private).await?;
+    let properties: Vec<_> = properties.into_iter().map(DecodedProperty::new).collect();
+    let texts = |name: &str| {
+        properties
+            .iter()
+            .find(|it| it.property.name == name)
+            .and_then(|it| Some(it.value.as_ref()?.texts()))
+            .unwrap_or_default()
+    };
+    let mut runs: Vec<_> = texts(LAST_RESULTS).iter().filter_map(|line| RunView::parse(line)).collect();
+    if let Some(last) =
+        runs.last_mut().filter(|last| last.result == RUNNING && resource.state() != ResourceState::Online)
+    {
+        last.result = "was interrupted".into();
+    }
+    let ResourceView { name, group, state, owner, status_text: status, .. } = resource;
+    Ok(TaskView {
+        name,
+        group,
+        state,
+        owner,
+        status,
+        schedule: texts(SCHEDULE).concat(),
+        command: texts("CommandLine").concat(),
+        runs,
+    })
+}
+
+async fn show(session: &Session<'_>, name: &str) -> Result<(), Failure> {
+    let view = view(session, find(session, name).await?).await?;
+    session.output.print_result(&view, |page| render::task_page(page, &view));
+    Ok(())
+}
+
+async fn create(
+    session: &Session<'_>,
+    name: &str,
+    group: Option<String>,
+    properties: Vec<Assignment>,
+) -> Result<(), Failure> {
+    let client = &session.client;
+    if client.cluster().await?.functional_level < TYPE.level.into() {
+        return Err(super::role::level_too_low("A task", TYPE.level.into()));
+    }
+    let owner = match &group {
+        Some(group) => client.group(group).await?.id,
+        None => client.create_group(name, group_type::UNKNOWN).await?.to_string(),
+    };
+    let created = super::resource::create(session, &owner, name, TYPE.name, false, properties).await;
+    if created.is_err() && group.is_none() {
+        // If this fails too, `quorate group list` shows the empty group.
+        drop(client.delete_group(&owner, false).await);
+    }
+    let task = client.resource(&created?).await?;
+    let reply = match group {
+        None => client.online_group(&owner, None).await?,
+        Some(_) if client.group(&owner).await?.persistent_state != 0 => client.online_resource(&task.id).await?,
+        Some(_) => Reply::Done,
+    };
+    if reply == Reply::Pending && !session.global.no_wait {
+        wait::resource(session, task.clone(), ResourceGoal::Online).await?;
+    }
+    show(session, &task.id).await
+}
+
+async fn run_now(session: &Session<'_>, task: ResourceView) -> Result<(), Failure> {
+    let earlier = view(session, task.clone()).await?.runs;
+    control(session, &task, RUN_TASK, "").await?;
+    if session.global.no_wait {
+        session.report_done(Reply::Pending, format!("Started task {}", task.name));
+        return Ok(());
+    }
+    let is_result = |run: &RunView| run.result != RUNNING && earlier.iter().all(|known| known.started != run.started);
+    let result = async || Ok(view(session, find(session, &task.id).await?).await?.runs.into_iter().find(is_result));
+    let next = shell::quorate(&["resource", "log", &task.name]);
+    let Some(run) = wait::poll(session, result).await? else {
+        return Err(Failure {
+            exit: Exit::Unknown,
+            ..Failure::refused(Win32Code::ERROR_TIMEOUT, "The task did not end within --timeout").next(next)
+        });
+    };
+    let sentence = format!("Task {} on {} {}", task.name, run.node, run.result);
+    if run.result != SUCCEEDED {
+        return Err(Failure::failed(Win32Code::ERROR_PROCESS_ABORTED, sentence).next(next));
+    }
+    session.output.print_result(&run, |_| sentence);
+    Ok(())
+}
+
+async fn delete(session: &Session<'_>, task: ResourceView) -> Result<(), Failure> {
+    let client = &session.client;
+    if task.group == task.name && client.group(&task.group_id).await?.resources.len() == 1 {
+        return super::group::delete(session, &task.group, true).await;
+    }
+    if client.offline_resource(&task.id).await? == Reply::Pending {
+        wait::resource(session, task.clone(), ResourceGoal::Offline).await?;
+    }
+    session.apply_change(client.delete_resource(&task.id), format!("Deleted task {}", task.name)).await
+}
