@@ -4,6 +4,8 @@
 pub(crate) mod cluster_size;
 pub(crate) mod joining;
 pub(crate) mod limits;
+mod rebuild;
+mod rolling_update;
 pub(crate) mod sd_notify;
 pub(crate) mod shutdown;
 pub(crate) mod upgrade;

@@ -15,6 +15,7 @@ const FAKE_PROGRAMS: &[(&str, &str)] = &[
     ("initdb", r#"mkdir "${1#--pgdata=}/base""#),
     ("networkctl", "[ $1 = reload ] || echo '   Network File: /etc/systemd/network/10-eth0.network'"),
     ("sendmail", "cat >/dev/null"),
+    ("update-node", "exit 0"),
 ];
 /// Fake OCF agents, derived from the test agent (`ocf/keeper`) by renaming its parameters.
 const FAKE_AGENTS: &[(&str, [(&str, &str); 3])] = &[

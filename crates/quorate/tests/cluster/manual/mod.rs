@@ -41,6 +41,7 @@ const SETUP: &[(&str, Before, &str)] = &[
     ("docs/operations.md", Before::Text, SLEEPERS),
     ("docs/pauses.md", Before::Examples, SLEEPERS),
     ("docs/security.md", Before::Text, "install -D --mode=600 lab .config/quorate/clusters/lab"),
+    ("docs/tasks.md", Before::Text, "echo sesame >password; touch node.key"),
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -96,6 +97,7 @@ const NOT_STARTED: &[(&str, &str, &str)] = &[
 /// Prefixes of commands that a healthy node refuses, each with part of the expected error. Other tests run them in the
 /// situations that they are meant for.
 const REFUSED: &[(&str, &str)] = &[
+    ("quorate cluster rebuild saved ", "ERROR_CLUSTER_NODE_ALREADY_MEMBER"),
     ("quorate group cancel ", "has no move in progress or queued"),
     ("quorate node confirm-off ", "so its machine is not off"),
     ("quorate node evict ", "stop its service before you evict it"),

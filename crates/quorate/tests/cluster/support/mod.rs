@@ -1,6 +1,7 @@
 //! Test support for running the binary: single commands, clusters of services, and `quorate dev`.
 
 pub mod recorder;
+pub mod shell;
 pub mod terminal;
 
 pub use lab::services::command;

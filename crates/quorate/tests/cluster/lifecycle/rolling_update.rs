@@ -1,0 +1,40 @@
+//! Tests `quorate cluster update`. `system-tests/rolling-update` does that with reboots.
+
+use crate::support::bootstrap;
+use crate::support::shell::Shell;
+
+#[test]
+fn nodes_are_updated_in_turn_until_one_fails() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 3);
+    let sh = Shell(&services);
+    sh.ok("app G 'sleep 1000'; quorate group online G --node n1");
+    sh.ok("touch broken-n3; echo \"cd $PWD\"'; echo $QUORATE_NODE >>updated; test ! -e broken-$QUORATE_NODE' >update");
+    sh.fails("quorate cluster update --command \"sh $PWD/update\" --retries 1", "--nodes n3,n1");
+    assert_eq!(sh.ok("xargs <updated"), "n2 n3 n3\n");
+    assert_eq!(sh.json("quorate node show n3")["state"], "Paused");
+    sh.eventually("quorate status | grep 'The update stopped'");
+
+    sh.ok("rm broken-n3 updated; quorate cluster update --command \"sh $PWD/update\" --nodes n3,n1");
+    assert_eq!(sh.ok("xargs <updated"), "n3 n1\n");
+    sh.ok("quorate wait G n1 n2 n3 --on n1; ! quorate status | grep 'The update stopped'");
+
+    sh.ok("quorate group forbid G n2 n3");
+    sh.fails("quorate cluster update --command true --nodes n1", "G");
+    assert_eq!(sh.json("quorate node show n1")["state"], "Up");
+}
+
+#[test]
+fn update_outlives_the_restart_of_every_service() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 3);
+    let sh = Shell(&services);
+    sh.ok("quorate cluster update --command true --reboot-command \"touch $PWD/reboot-\"'$QUORATE_NODE' --no-wait");
+    for (id, node) in (1..).zip(&services.nodes) {
+        sh.eventually(&format!("test -e reboot-n{id}"));
+        sh.ok(&format!("test ! -e reboot-n{}", id + 1));
+        node.stop();
+        node.start();
+    }
+    sh.prints("quorate cluster update --status", "Updated n1, n2, n3");
+}

@@ -1,0 +1,25 @@
+//! Tests `quorate task`.
+
+use crate::support::bootstrap;
+use crate::support::shell::Shell;
+
+#[test]
+fn task_runs_once_for_each_time_and_keeps_its_results() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let sh = Shell(&services);
+    sh.fails("quorate task create T --schedule '61 * * * *' --command true", "Schedule");
+    sh.ok("quorate task create T --schedule '* * * * * *' --command 'echo $QUORATE_NODE >>runs' CurrentDirectory=$PWD");
+    sh.eventually("grep n1 runs");
+    sh.ok("quorate group move T n2");
+    sh.eventually("quorate task show T | grep 'n2 *succeeded'");
+    sh.ok("quorate task delete T");
+    assert_eq!(sh.ok("uniq runs"), "n1\nn2\n");
+
+    sh.ok("quorate task create T --schedule '0 0 29 2 *' --command 'echo no tape >&2; exit 3'");
+    sh.fails("quorate task run T", "no tape");
+    sh.ok("quorate resource set T CommandLine='sleep 1000' RunTimeout=1; quorate group move T n2");
+    sh.fails("quorate task run T", "killed after 1 s");
+    sh.prints("quorate task show T", "no tape");
+    sh.eventually("quorate status | grep 'its last run was killed'");
+}
