@@ -4,6 +4,7 @@
 //! It therefore starts and stops nothing, never violates a rule of the cluster, and can be repeated if it is
 //! interrupted.
 
+mod node_ids;
 mod objects;
 #[cfg(test)]
 mod tests;
@@ -82,6 +83,7 @@ impl Client {
         }
         difference.check_names_available()?;
         let target = api::new_ids::renumbered(&target.hive, &difference.missing_ids(), crate::request::new_guid);
+        let target = node_ids::translate(&target, &current.hive);
         let owner = model::NodeId(self.status().await?.node_id);
         let commands = objects::commands(&current.hive, &target, owner);
         for command in &commands {

@@ -11,7 +11,7 @@ fn rebuilt_cluster_has_the_same_export_and_secrets() {
     sh.ok("echo sesame | quorate secret set db; app G 'echo $PW >received; exec sleep 1000' Environment='PW=${secret:db}'");
     sh.ok("app Off 'sleep 1000'; quorate group owners G n2 n1; quorate group forbid G n3; quorate resource owners Off-app --remove n2");
     sh.ok("quorate alert create ops --for G --command true; quorate resource checkpoint G-app --add $PWD/app.conf");
-    sh.ok("quorate cluster set Description=mine; quorate group online G; quorate cluster backup saved; cp node1/state/node.key key");
+    sh.ok("quorate cluster set Description=mine AddEvictDelay=0; quorate group online G; quorate cluster backup saved; cp node1/state/node.key key");
     let (export, epoch) = (sh.ok("quorate export"), sh.json("quorate group show G")["epoch"].as_u64());
     assert!(["ops", "app.conf", "mine", "online: true"].iter().all(|part| export.contains(part)), "{export}");
     drop(services);
