@@ -111,6 +111,7 @@ properties! {
         IGNORE_PERSISTENT_STATE_ON_STARTUP: u32 = "IgnorePersistentStateOnStartup";
         LOG_RESOURCE_CONTROLS: u32 = "LogResourceControls";
         LOWER_QUORUM_PRIORITY_NODE_ID: u32 = "LowerQuorumPriorityNodeId";
+        MAINTENANCE_MODE: u32 = "MaintenanceMode";
         MAXIMUM_PARALLEL_MIGRATIONS: u32 = "MaximumParallelMigrations";
         MESSAGE_BUFFER_LENGTH: u32 = "MessageBufferLength";
         MINIMUM_NEVER_PREEMPT_PRIORITY: u32 = "MinimumNeverPreemptPriority";
@@ -185,6 +186,7 @@ properties! {
         FAILOVER_PERIOD: u32 = "FailoverPeriod";
         FAILOVER_THRESHOLD: u32 = "FailoverThreshold";
         FAULT_DOMAIN: u32 = "FaultDomain";
+        FORBIDDEN_NODES: Vec<String> = "ForbiddenNodes";
         GROUP_START_DELAY: u32 = "GroupStartDelay";
         GROUP_TYPE: u32 = "GroupType";
         LOCKED_FROM_MOVING: u32 = "LockedFromMoving";

@@ -7,8 +7,8 @@ use std::path::PathBuf;
 pub(crate) enum SecretCommand {
     /// Create or replace a secret, with the value from standard input or a file
     ///
-    /// The value is a text of at most 64 KiB. If it is a single line, its line end is removed. Running resources keep the
-    /// old value until they are restarted.
+    /// The value is a text of at most 64 KiB. If it is a single line, its line end is removed. Running resources keep
+    /// the old value until they are restarted.
     Set {
         /// Letters, digits, dots, hyphens and underscores, beginning with a letter
         name: String,

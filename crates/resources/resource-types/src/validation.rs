@@ -8,10 +8,18 @@ use crate::exec::{health_check, process_settings};
 use crate::types::{container, generic_application, ip_address, scheduled_task};
 use model::{Subnet, property, secret};
 use resource_schema::ocf::AgentName;
-use resource_schema::{ADDRESS_TYPES, Start, check_service_name};
+use resource_schema::{ADDRESS_TYPES, Start, check_service_name, types as schema};
 
-/// Checks one property with the parser that a start would use. An empty one passes, because properties can be set in any
-/// order. `subnets` are the cluster's networks.
+const APPLICATION: &str = schema::generic_application::TYPE.implementation;
+const CONTAINER: &str = schema::container::TYPE.implementation;
+const FILE_SHARE: &str = schema::file_share::TYPE.implementation;
+const SCRIPT: &str = schema::generic_script::TYPE.implementation;
+const SERVICE: &str = schema::generic_service::TYPE.implementation;
+const TASK: &str = schema::scheduled_task::TYPE.implementation;
+const VIRTUAL_MACHINE: &str = schema::virtual_machine::TYPE.implementation;
+
+/// Checks one property with the parser that a start would use. An empty one passes, because properties can be set in
+/// any order. `subnets` are the cluster's networks.
 pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(), Failure> {
     let Some(known) = resource_schema::find(&start.type_name) else { return Ok(()) };
     let Some(name) = property::find(known.private, name).map(|row| row.name) else { return Ok(()) };
@@ -34,8 +42,8 @@ pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(
                 limit.parse::<ResourceLimit>().map_err(ConfigError::from)?;
             }
         }
-        ("container", "Options") => container::check_options(&words()?)?,
-        ("container", "Command") | ("virtual-machine", "Options") => drop(words()?),
+        (CONTAINER, "Options") => container::check_options(&words()?)?,
+        (CONTAINER, "Command") | (VIRTUAL_MACHINE, "Options") => drop(words()?),
         (_, "CommandLine") if start.text("Shell").is_empty() && text.contains(['"', '\'']) => drop(words()?),
         _ => {}
     }
@@ -53,7 +61,7 @@ pub struct Requirement {
 pub fn requirements(start: &Start) -> Vec<Requirement> {
     let of = |kind, property: &str| (kind, start.text(property).trim().to_owned());
     let all = match resource_schema::find(&start.type_name).map(|known| known.implementation) {
-        Some("generic-application" | "scheduled-task") => {
+        Some(APPLICATION | TASK) => {
             let first_word = split_command_line(start.text("CommandLine")).ok().map(|mut words| words.swap_remove(0));
             let program = if start.text("Shell").is_empty() {
                 ("program", first_word.unwrap_or_default())
@@ -62,11 +70,11 @@ pub fn requirements(start: &Start) -> Vec<Requirement> {
             };
             vec![program, of("directory", "CurrentDirectory"), of("user", "User"), of("group", "Group")]
         }
-        Some("generic-script") => vec![of("program", "ScriptFilepath")],
-        Some("generic-service") => vec![of("unit", "ServiceName")],
-        Some("container") => vec![of("program", "Engine")],
-        Some("file-share") => vec![of("directory", "Path")],
-        Some("virtual-machine") => vec![of("file", "Image")],
+        Some(SCRIPT) => vec![of("program", "ScriptFilepath")],
+        Some(SERVICE) => vec![of("unit", "ServiceName")],
+        Some(CONTAINER) => vec![of("program", "Engine")],
+        Some(FILE_SHARE) => vec![of("directory", "Path")],
+        Some(VIRTUAL_MACHINE) => vec![of("file", "Image")],
         Some(_) => Vec::new(),
         None => match AgentName::parse(&start.type_name) {
             Ok(agent) => vec![("agent", agent.path().display().to_string())],

@@ -178,6 +178,7 @@ fn check_refusals(fixture: &Fixture) {
     // An intact backup of another cluster.
     let mut other = proto::backup::decode_backup(&bytes).expect("sound");
     other.instance.0[0] ^= 1;
+    other.hive.delete_value("", "ClusterNameResource", other.taken).expect("it is there");
     std::fs::write(damaged.join("clusdb.quorate"), proto::backup::encode_backup(&other)).expect("written");
     assert_eq!(restore(&damaged, true), invalid);
 }

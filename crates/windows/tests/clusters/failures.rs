@@ -106,6 +106,8 @@ fn minority_refuses_changes() {
     services.kill(3);
     // SAFETY: names are NUL-terminated.
     unsafe {
+        // A leader that has not noticed the loss yet accepts a change, whose outcome is then unknown.
+        wait_until("there is no leader", || (GetClusterNodeState(node) == ClusterNodeStateUnknown).then_some(()));
         wait_until("the majority is missed", || {
             let cluster = OpenCluster(&socket);
             if cluster.is_invalid() {

@@ -206,11 +206,10 @@ impl Config {
             }
             return Ok(());
         };
-        let table = ObjectKind::Group;
         let mut group = GroupConfig {
             id,
             name: reader.required_text(keys::NAME)?,
-            group_type: reader.number(table, keys::GROUP_TYPE)?,
+            group_type: reader.number(ObjectKind::Group, keys::GROUP_TYPE)?,
             preferred_owners: reader.ids(keys::PREFERRED_OWNERS)?.unwrap_or_default(),
             resources,
             failback_window: reader.failback_window()?,
@@ -219,12 +218,7 @@ impl Config {
             depends_on: reader.group_providers()?,
             depends_on_set: reader.parsed(keys::DEPENDS_ON_SET)?,
             anti_affinity: reader.class_names()?,
-            // Below functional level 3, this name can have a value of any type.
-            forbidden_nodes: reader
-                .key
-                .value(keys::FORBIDDEN_NODES)
-                .map(|names| names.texts().to_vec())
-                .unwrap_or_default(),
+            forbidden_nodes: reader.forbidden_nodes(),
             preferred_site: reader.text("PreferredSite")?.unwrap_or_default(),
             // Placeholders, overwritten from the numeric properties below.
             persistent_online: false,

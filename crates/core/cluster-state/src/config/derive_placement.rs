@@ -148,6 +148,11 @@ impl KeyReader<'_> {
         Ok(Needs { memory_mb, cpu_percent })
     }
 
+    /// Accepts a value of any type, which programs could store under this name below functional level 3.
+    pub(super) fn forbidden_nodes(&self) -> Vec<String> {
+        self.key.value(keys::FORBIDDEN_NODES).map(|names| names.texts().to_vec()).unwrap_or_default()
+    }
+
     /// Reads AntiAffinityClassNames: case-folded, sorted and deduplicated, without empty strings.
     pub(super) fn class_names(&self) -> Result<Vec<Folded>, Corruption> {
         let list = match self.key.value("AntiAffinityClassNames") {

@@ -1,5 +1,5 @@
-//! Applies the alerts and checkpoints of a file. Files of earlier releases have neither, so they are pruned only where the
-//! file has the key for them.
+//! Applies the alerts and checkpoints of a file. Files of earlier releases have neither, so they are pruned only where
+//! the file has the key for them.
 
 use super::{Builder, FileObject, NOW};
 use crate::error::{ConfigFileError, Position};

@@ -286,9 +286,8 @@ fn start(
     };
     let vault = Vault::new(context.me.node, context.instance, secret.clone(), router.clone());
     let witnesses = WitnessStores::new(vault.clone(), runtime.handle().clone());
-    let witness = WitnessCaller::new(context.me.node, witnesses.clone(), router.clone());
     let api = ClientApi {
-        router,
+        router: router.clone(),
         settings: context.settings.clone(),
         incarnation: context.identity.incarnation,
         contacts: heartbeats.contacts(),
@@ -297,7 +296,7 @@ fn start(
         started: locked_at,
         hand_overs: node.hand_over_count(),
         vault: vault.clone(),
-        witnesses,
+        witnesses: witnesses.clone(),
         logs,
         last_validation: ValidationCache::default(),
         foresight: Planner::default(),
@@ -321,7 +320,7 @@ fn start(
         host,
         publisher,
         notifications,
-        witness,
+        witness: WitnessCaller::new(context.me.node, witnesses, router),
         events,
         hand_over_assets,
         zone,

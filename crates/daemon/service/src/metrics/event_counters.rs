@@ -10,6 +10,7 @@ use api::alert::Topic;
 use cluster_state::State;
 use cluster_state::outcome::{Event, Level};
 use cluster_state::runtime::Phase;
+use model::NodeId;
 use model::message::MessageKind;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -41,8 +42,8 @@ pub async fn count_events(latest: StateReader) {
     }
 }
 
-pub fn write_all(text: &mut TextEncoder, state: &State) {
-    COUNTERS.lock().unwrap_or_else(PoisonError::into_inner).write(text, state);
+pub fn write_all(text: &mut TextEncoder, state: &State, is_in_scope: impl Fn(NodeId) -> bool) {
+    COUNTERS.lock().unwrap_or_else(PoisonError::into_inner).write(text, state, is_in_scope);
 }
 
 /// Returns the `cause` label for a group's move, given its first phase. A move after the loss of a node has no
@@ -94,7 +95,7 @@ impl EventCounters {
         add("total", online_ms.saturating_sub(*started_ms));
     }
 
-    pub fn write(&self, text: &mut TextEncoder, state: &State) {
+    pub fn write(&self, text: &mut TextEncoder, state: &State, is_in_scope: impl Fn(NodeId) -> bool) {
         text.add(&of::EVENTS, |samples| {
             for (level, name) in
                 [(Level::Information, "information"), (Level::Warning, "warning"), (Level::Error, "error")]
@@ -102,22 +103,24 @@ impl EventCounters {
                 samples.add(&[name], self.events[level as usize]);
             }
         });
-        // Every object has a sample from the start, or Prometheus would not see its first event as an increase.
-        let count = |counts: &Counts, id: String| counts.get(&id).copied().unwrap_or(0);
+        // Objects in scope have a sample from the start, or Prometheus would not see their first event as an increase.
+        let count = |counts: &Counts, id: String, group| {
+            counts.get(&id).copied().or_else(|| is_in_scope(state.group_runtime(group)?.owner).then_some(0))
+        };
         text.add(&of::FAILOVERS, |samples| {
-            state
-                .config()
-                .groups
-                .values()
-                .for_each(|it| samples.add(&[&it.name], count(&self.failovers, it.id.to_string())));
+            for group in state.config().groups.values() {
+                if let Some(count) = count(&self.failovers, group.id.to_string(), group.id) {
+                    samples.add(&[&group.name], count);
+                }
+            }
         });
         for (metric, counts) in [(&of::FAILURES, &self.failures), (&of::RESTARTS, &self.restarts)] {
             text.add(metric, |samples| {
-                state
-                    .config()
-                    .resources
-                    .values()
-                    .for_each(|it| samples.add(&[&it.name], count(counts, it.id.to_string())));
+                for resource in state.config().resources.values() {
+                    if let Some(count) = count(counts, resource.id.to_string(), resource.group) {
+                        samples.add(&[&resource.name], count);
+                    }
+                }
             });
         }
         text.add(&of::GAP, |samples| {

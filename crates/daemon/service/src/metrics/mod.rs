@@ -48,7 +48,7 @@ fn render(node: &NodeMetrics, published: &PublishedState, scope: MetricsScope) -
     let mut text = TextEncoder::default();
     node::write(&mut text, node, published);
     cluster::write(&mut text, published, scope);
-    event_counters::write_all(&mut text, &published.state);
+    event_counters::write_all(&mut text, &published.state, |owner| scope.includes(published, owner));
     text.add(&table::ALERTS, |samples| {
         samples.add(&["told"], ALERTS_DELIVERED.load(Relaxed));
         samples.add(&["given_up"], ALERTS_GIVEN_UP.load(Relaxed));
@@ -137,7 +137,7 @@ mod tests {
         let mut counters = EventCounters::new();
         state.events_after(0, usize::MAX).iter().for_each(|event| counters.record(event));
         let mut text = TextEncoder::default();
-        counters.write(&mut text, &state);
+        counters.write(&mut text, &state, |_| true);
         let samples = parse_page(&text.into_string());
         assert_eq!(samples[r#"quorate_failovers_total{group="Web \"1\""}"#], 1.0);
         assert!(samples[r#"quorate_events_total{level="error"}"#] >= 1.0);

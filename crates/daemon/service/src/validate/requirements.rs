@@ -14,8 +14,8 @@ use std::time::Duration;
 
 const CHECK: &str = "requirements";
 const TIMEOUT: Duration = Duration::from_secs(5);
-/// Echoes the lines `KIND NAME` that name something missing. A process does this, because a mount or a directory service
-/// may hang.
+/// Echoes the lines `KIND NAME` that name something missing. A process does this, because a mount or a directory
+/// service may hang.
 const SCRIPT: &str = r#"while read -r kind name; do
     case $kind in
     program | agent) case $name in /*) [ -f "$name" ] && [ -x "$name" ] ;; *) command -v -- "$name" ;; esac ;;

@@ -84,8 +84,8 @@ pub(crate) enum ClusterCommand {
     },
     /// Update one node after the other while the groups keep running
     ///
-    /// Each node is checked, drained, updated, optionally rebooted, and resumed; the one with the fewest groups is first.
-    /// The cluster carries this out by itself, even if this command is interrupted, and stops at the first failure.
+    /// Each node is checked, drained, updated, optionally rebooted, and resumed; the one with the fewest groups is
+    /// first. The cluster continues even if this command is interrupted, and stops at the first failure.
     Update(Update),
     /// Turn maintenance mode on or off for all resources: failed health checks are ignored, and nothing is restarted
     Maintenance {

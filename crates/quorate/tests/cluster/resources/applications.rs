@@ -81,7 +81,7 @@ fn role_creation_is_atomic() {
     let script = script.display().to_string();
     assert_eq!(dev.json(&create("script", "Time", &["--script", &script]))["state"], "Online");
 
-    let clients = ["--command", "sleep 1000", "--address", "127.0.0.80", "--network-name", "web", "--offline"];
+    let clients = ["--command", "sleep 1000", "--address", "192.0.2.80/24", "--network-name", "web", "--offline"];
     dev.json(&create("application", "Named", &clients));
     let name = dev.json(&["resource", "properties", "Named-name", "--private"]);
     let is_set = |row: &serde_json::Value| row["name"] == "Name" && row["value"] == "web";
