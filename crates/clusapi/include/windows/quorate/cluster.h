@@ -780,7 +780,6 @@ typedef struct CREATE_CLUSTER_CONFIG {
   bool fEmptyCluster;
   CLUSTER_MGMT_POINT_TYPE managementPointType;
   CLUSTER_MGMT_POINT_RESTYPE managementPointResType;
-  PCWSTR pszUserName, pszPassword, pszDomain;
 } CREATE_CLUSTER_CONFIG, *PCREATE_CLUSTER_CONFIG;
 
 typedef struct CLUSTER_AVAILABILITY_SET_CONFIG {

@@ -187,10 +187,6 @@ fn member(owner: &str, line: &str, bodies: &Bodies) -> Vec<String> {
         [kind @ ("int64_t" | "uint64_t"), name] if LARGE_INTEGER_STRUCTS.contains(&owner) => {
             vec![format!("  QUORATE_LARGE_INTEGER({kind}) {name};")]
         }
-        // The SDK has three more members than the metadata. They are for Active Directory, and are never read.
-        [_, "managementPointResType"] if owner == "CREATE_CLUSTER_CONFIG" => {
-            vec![line.to_owned(), "  PCWSTR pszUserName, pszPassword, pszDomain;".to_owned()]
-        }
         [kind, "sz[1]" | "rgb[1]"] if FLEXIBLE_STRUCTS.iter().any(|(name, ..)| *name == owner) => {
             vec![format!("  __extension__ {kind} {}[0];", tokens[1].trim_end_matches("[1]"))]
         }
