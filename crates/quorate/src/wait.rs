@@ -195,6 +195,14 @@ pub(crate) async fn poll<T>(
     }
 }
 
+/// A resource keeps its state while its providers start or its dependents stop, however long that takes.
+async fn awaits_its_turn(session: &Session<'_>, resource: &client::ResourceView) -> bool {
+    let is_changing =
+        |it: &client::ResourceView| it.state().is_pending() || it.id == resource.id && it.state != resource.state;
+    resource.state() != ResourceState::Failed
+        && session.client.resources_of(&resource.group_id).await.is_ok_and(|all| all.iter().any(is_changing))
+}
+
 /// Waits until the resource reaches its goal. Otherwise fails with the state that it ended up in.
 pub(crate) async fn resource(
     session: &Session<'_>,
@@ -202,14 +210,21 @@ pub(crate) async fn resource(
     goal: ResourceGoal,
 ) -> Result<client::ResourceView, Failure> {
     let progress = Progress::start(session, &goal.progress_message(&before.name));
-    let mut stall = StallDetector::default();
-    let until = |now: &client::ResourceView| {
-        progress.show(&format!("{}: {} on {}", now.name, now.state, now.owner));
-        let pending = now.state().is_pending();
-        let status = (!pending).then(|| format!("{} {} {}", now.state, now.owner_id, now.attempt));
-        goal.is_reached(&before, now) || stall.is_stalled(status)
+    let started = Instant::now();
+    let waited = loop {
+        let mut stall = StallDetector::default();
+        let until = |now: &client::ResourceView| {
+            progress.show(&format!("{}: {} on {}", now.name, now.state, now.owner));
+            let pending = now.state().is_pending();
+            let status = (!pending).then(|| format!("{} {} {}", now.state, now.owner_id, now.attempt));
+            goal.is_reached(&before, now) || stall.is_stalled(status)
+        };
+        let remaining = session.global.timeout.saturating_sub(started.elapsed());
+        match session.client.wait_for_resource(&before.id, until, remaining).await {
+            Ok(now) if !goal.is_reached(&before, &now) && awaits_its_turn(session, &now).await => {}
+            waited => break waited,
+        }
     };
-    let waited = session.client.wait_for_resource(&before.id, until, session.global.timeout).await;
     progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Resource", &before.name, goal.verb()))?;
     if goal.is_reached(&before, &now) {

@@ -53,3 +53,13 @@ fn reason_is_the_escaped_cause() {
     sh.fails("quorate group online G", "Windows line ends");
     sh.fails("quorate node reboot n1", "node drain");
 }
+
+#[test]
+fn resource_waits_for_a_slow_provider() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("app G 'exec sleep 1000' StartupTime=6000");
+    sh.ok("quorate resource create top --group G --type 'Generic Application' CommandLine='sleep 1000'");
+    sh.ok("quorate resource depend top --add G-app; quorate resource online top");
+}
