@@ -162,7 +162,7 @@ application() {
 }
 
 mkdir -p /q
-mv /quorate /usr/bin/quorate
+mv /quorate /nice /usr/bin/
 commands >/q/page
 begin "the disk is made, with a path for each node"
 disk

@@ -41,7 +41,11 @@ const SETUP: &[(&str, Before, &str)] = &[
     ("docs/operations.md", Before::Text, SLEEPERS),
     ("docs/pauses.md", Before::Examples, SLEEPERS),
     ("docs/security.md", Before::Text, "install -D --mode=600 lab .config/quorate/clusters/lab"),
-    ("docs/tasks.md", Before::Text, "echo sesame >password; touch node.key"),
+    (
+        "docs/tasks.md",
+        Before::Text,
+        "echo sesame >password; touch node.key; for node in n1 n2 n3; do quorate node resume $node || true; done",
+    ),
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -106,6 +110,7 @@ const REFUSED: &[(&str, &str)] = &[
     ("quorate node resume NODE", "is not paused"),
     ("quorate quorum force --others-are-off", "systemctl stop quorate"),
     ("quorate quorum set --disk ", "No node sees a disk"),
+    ("quorate resource confirm-stopped ", "has no failed stop to confirm"),
     ("quorate resource restart Mail", "is Offline, not Online"),
     ("quorate resource-type test /usr/lib/quorate/libgreeter.so", "Cannot read /usr/lib/quorate/libgreeter.so"),
     ("quorate serve", "the service cannot run"),
