@@ -27,7 +27,6 @@ static void functions(void)
     struct _CREATE_CLUSTER_CONFIG config;
     DWORD size = 0;
     ZeroMemory(&config, sizeof config);
-    config.pszDomain = L"";
     CHECK(!open_node(NULL, 1) && GetLastError() == ERROR_INVALID_HANDLE);
     CHECK(!CreateClusterCNOless(&config, NULL, NULL) && GetLastError() == ERROR_INVALID_PARAMETER);
     /* .NET reads the last error from errno. */

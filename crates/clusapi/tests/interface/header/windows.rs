@@ -101,7 +101,7 @@ pub fn header(linux: &str, characters: &str, sys: &str) -> String {
     for number in 1..=4 {
         text = text.replace(&format!(" data{number}"), &format!(" Data{number}"));
     }
-    for (name, before, size) in FLEXIBLE_STRUCTS.iter().chain(&[("CREATE_CLUSTER_CONFIG", "64", "88")]) {
+    for (name, before, size) in FLEXIBLE_STRUCTS {
         text = text.replace(&format!("sizeof({name}) == {before} "), &format!("sizeof({name}) == {size} "));
     }
     let codes = other_codes(&text);
