@@ -41,6 +41,7 @@ impl ClientApi {
             self.router
                 .execute(new_request_id().into(), LogCommand::Vault(VaultCommand::NodeKeys { node, keys, pass: None }))
                 .await?;
+            self.vault.wait_for_distribution().await;
             after = self.router.read_after_change().await?;
         }
         Ok(membership(&after.state, node))

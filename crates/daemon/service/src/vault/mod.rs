@@ -27,6 +27,8 @@ use std::time::Duration;
 
 /// Minimum interval between checks for keys to wrap.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// Maximum wait for the other nodes to get the cluster key. One without a usable key of its own never does.
+const DISTRIBUTION_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum attempts to propose a generation while other nodes compete.
 const ROTATION_ATTEMPTS: usize = 5;
 /// Subkey of a resource that holds its key containers.
@@ -87,6 +89,23 @@ impl Vault {
         }
     }
 
+    /// Waits until the nodes have the cluster key, so that a resource with a secret can start on any of them at once.
+    pub async fn wait_for_distribution(&self) {
+        let lacks_key = |state: &State, node: NodeId| {
+            let is_expected = state.active_incarnation(node).is_some() || state.node_key(node).is_some();
+            is_expected && (1..=state.key_generation()).any(|generation| state.wrapped_key(generation, node).is_none())
+        };
+        let is_pending = |state: &State| state.config().nodes.keys().any(|node| lacks_key(state, *node));
+        let distributed = async {
+            while self.router.read().await.is_ok_and(|published| is_pending(&published.state)) {
+                tokio::time::sleep(POLL_INTERVAL / 10).await;
+            }
+        };
+        if tokio::time::timeout(DISTRIBUTION_TIMEOUT, distributed).await.is_err() {
+            tracing::warn!("a node has not received the cluster's key yet, and cannot start resources with secrets");
+        }
+    }
+
     async fn distribute_keys(&self, state: &State) -> Result<(), Refusal> {
         let Ok(secret) = &self.secret else { return Ok(()) };
         if self.publish_own_keys(state, secret).await? {
@@ -134,6 +153,7 @@ impl Vault {
         let (name, salt) = resolve_container(&state, reference)?;
         if state.key_generation() == 0 {
             self.rotate_after(0).await?;
+            self.wait_for_distribution().await;
             state = self.router.read().await?.state.clone();
         }
         let generation = state.key_generation();

@@ -29,7 +29,7 @@ fn secret_reaches_only_the_application() {
     sh.ok("app G 'echo $PW >received; echo ERROR: bad $PW >&2; exec sleep 1000' Environment='PW=${secret:db}' RestartAction=0");
     sh.ok("quorate group online G --node n2");
     sh.eventually("cmp value received && quorate resource log G-app | grep -F 'bad (secret)'");
-    sh.ok("! grep -sf value /proc/[0-9]*/cmdline");
+    sh.ok("! grep -qsf value /proc/[0-9]*/cmdline");
     sh.ok("quorate resource signal G-app TERM");
     sh.eventually("grep -F 'bad (secret)' alerts");
 
