@@ -1,6 +1,8 @@
 //! The secrets of one attempt, and the properties that must not have any.
 
-use crate::types::{container, drbd, file_share, generic_application, physical_disk, scheduled_task, virtual_machine};
+use crate::types::{
+    container, drbd, file_share, generic_application, libvirt_domain, physical_disk, scheduled_task, virtual_machine,
+};
 use model::secret::MASK;
 
 #[derive(Clone, PartialEq, Default, Debug)]
@@ -28,11 +30,12 @@ impl Secrets {
 }
 
 /// The properties that become arguments of a program, which every user of the machine can see.
-const COMMAND_LINES: [(&str, &[&str]); 7] = [
+const COMMAND_LINES: [(&str, &[&str]); 8] = [
     (container::TYPE.name, &["Command", "HealthCheck", "Image", "Options"]),
     (drbd::TYPE.name, &["MountPoints", "MountOptions"]),
     (file_share::TYPE.name, &["Options"]),
     (generic_application::TYPE.name, &["CommandLine", "HealthCheck"]),
+    (libvirt_domain::TYPE.name, &["HealthCheck", "TpmState"]),
     (physical_disk::TYPE.name, &["MountPoints", "MountOptions"]),
     (scheduled_task::TYPE.name, &["CommandLine"]),
     (virtual_machine::TYPE.name, &["HealthCheck", "Image", "Options"]),

@@ -149,6 +149,9 @@ pub(crate) enum Command {
     /// Manage scheduled tasks: commands that run at set times, once in the cluster
     #[command(subcommand)]
     Task(workloads::task::TaskCommand),
+    /// Manage the libvirt domains that the cluster runs: show or change their XML, or give them back to libvirt
+    #[command(subcommand)]
+    Domain(workloads::domain::DomainCommand),
     /// Manage affinity rules, which keep groups together or apart
     #[command(subcommand)]
     Affinity(workloads::affinity::AffinityCommand),

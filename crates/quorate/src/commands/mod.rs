@@ -74,6 +74,7 @@ async fn dispatch(session: &Session<'_>, command: Command) -> Result<(), Failure
         Command::Resource(command) => workloads::resource::run(session, command).await,
         Command::ResourceType(command) => workloads::resource_type::run(session, command).await,
         Command::Role(command) => workloads::role::run(session, command).await,
+        Command::Domain(command) => workloads::domain::run(session, command).await,
         Command::Affinity(command) => workloads::affinity::run(session, command).await,
         Command::FaultDomain(command) => topology::fault_domain::run(session, command).await,
         Command::Network(command) => topology::network::run(session, command).await,
@@ -130,7 +131,7 @@ fn default_next_command(command: &Command) -> &'static str {
     match command {
         Command::Group(_) => "quorate group list",
         Command::GroupSet(_) => "quorate group-set list",
-        Command::Resource(_) => "quorate resource list",
+        Command::Resource(_) | Command::Domain(_) => "quorate resource list",
         Command::ResourceType(_) => "quorate resource-type list",
         Command::Node(_) => "quorate node list",
         Command::Role(_) => "quorate role create --help",

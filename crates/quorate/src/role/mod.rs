@@ -2,6 +2,7 @@
 //! contact the cluster.
 
 mod client_access;
+pub(crate) mod domain;
 mod file_server;
 mod postgresql;
 mod workload;
@@ -13,6 +14,7 @@ use resource_schema::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK};
 
 /// ResiliencyPeriod of the roles that take longer to recover from a failover than a typical pause lasts.
 const RESILIENCY_PERIOD_S: u32 = 10;
+const VIRTUAL_MACHINE_GROUP: u32 = 111;
 
 /// A group and its resources.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -42,6 +44,9 @@ pub(crate) fn plan(kind: &RoleKind) -> Result<RolePlan, Failure> {
         resiliency_period_s: resiliency_period_s(kind),
         resources: Vec::new(),
     };
+    if role.disk.is_some() && role.mount.is_none() {
+        return Err(Failure::usage("--disk needs --mount, except with --domain"));
+    }
     let disk = role.disk.as_ref().zip(role.mount.as_ref()).map(|(id, mount)| {
         let properties = vec![assignment(DISK_ID, id), assignment(MOUNT_POINTS, mount)];
         plan.add(PlannedResource::new(format!("{}-disk", role.name), PHYSICAL_DISK, properties))
@@ -71,7 +76,7 @@ fn group_type(kind: &RoleKind) -> u32 {
         RoleKind::Application(_) | RoleKind::Database(_) => 107,
         RoleKind::Service(_) => 108,
         RoleKind::Script(_) => 109,
-        RoleKind::VirtualMachine(_) => 111,
+        RoleKind::VirtualMachine(_) => VIRTUAL_MACHINE_GROUP,
         RoleKind::Container(_) => model::group_type::UNKNOWN,
     }
 }

@@ -135,3 +135,25 @@ fn missing_or_invalid_arguments_are_refused() {
         assert!(Cli::try_parse_from(all).is_err(), "{args:?}");
     }
 }
+
+#[test]
+fn role_of_a_domain_has_its_name_unless_another_is_given() {
+    let named = |args: &[&str]| {
+        let all = [&["quorate", "role", "create", "virtual-machine", "--domain", "web"], args].concat();
+        let Command::Role(RoleCommand::Create(kind)) = Cli::try_parse_from(all).unwrap().command else { panic!() };
+        let role = domain::named(role_of(&kind), "web");
+        (role.name, role.properties.into_iter().map(|property| property.name).collect::<Vec<_>>().join(" "))
+    };
+    assert_eq!(named(&["--disk", "naa.1"]), ("web".into(), String::new()));
+    assert_eq!(named(&["A=1", "B=2"]), ("web".into(), "A B".into()));
+    assert_eq!(named(&["Web", "A=1"]), ("Web".into(), "A".into()));
+}
+
+#[test]
+fn machine_is_either_a_domain_or_an_image() {
+    for args in ["--image /a", "A", "A --domain a --image /a", "--domain a --memory 1", "--domain a --mount /srv"] {
+        let all = ["quorate", "role", "create", "virtual-machine"].into_iter().chain(args.split(' '));
+        assert!(Cli::try_parse_from(all).is_err(), "{args}");
+    }
+    assert!(planned(&["virtual-machine", "A", "--image", "/a", "--disk", "naa.1"]).is_err());
+}

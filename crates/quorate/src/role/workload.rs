@@ -28,7 +28,7 @@ pub(super) fn add(plan: &mut RolePlan, kind: &RoleKind, disk: Option<usize>) {
         RoleKind::VirtualMachine(machine) => {
             let (memory, processors) = (machine.memory.to_string(), machine.processors.to_string());
             let mut properties = vec![
-                assignment("Image", &machine.image),
+                assignment("Image", machine.image.as_deref().unwrap_or_default()),
                 assignment("Memory", &memory),
                 assignment("Processors", &processors),
             ];

@@ -32,6 +32,7 @@ pub(crate) use topology::node::{JoinCodeView, NodeView};
 pub(crate) use topology::quorum::QuorumView;
 pub(crate) use topology::quorum::forget_stale_state;
 pub(crate) use workloads::checkpoint::CheckpointView;
+pub(crate) use workloads::domain::DomainView;
 pub(crate) use workloads::group::{GroupDetailView, GroupView};
 pub(crate) use workloads::group_set::GroupSetView;
 pub(crate) use workloads::placement::{AffinityRuleView, FaultDomainView};

@@ -13,6 +13,7 @@ use resource_schema::{ADDRESS_TYPES, Start, check_service_name, types as schema}
 const APPLICATION: &str = schema::generic_application::TYPE.implementation;
 const CONTAINER: &str = schema::container::TYPE.implementation;
 const FILE_SHARE: &str = schema::file_share::TYPE.implementation;
+const LIBVIRT_DOMAIN: &str = schema::libvirt_domain::TYPE.implementation;
 const SCRIPT: &str = schema::generic_script::TYPE.implementation;
 const SERVICE: &str = schema::generic_service::TYPE.implementation;
 const TASK: &str = schema::scheduled_task::TYPE.implementation;
@@ -24,6 +25,9 @@ pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(
     let Some(known) = resource_schema::find(&start.type_name) else { return Ok(()) };
     let Some(name) = property::find(known.private, name).map(|row| row.name) else { return Ok(()) };
     let text = start.text(name);
+    if name == schema::libvirt_domain::DOMAIN_XML && !text.is_empty() {
+        libvirt::Definition::parse(text)?.storage()?;
+    }
     if start.list(name).is_empty() || secret::references(text).next().is_some() {
         return Ok(());
     }
@@ -75,6 +79,7 @@ pub fn requirements(start: &Start) -> Vec<Requirement> {
         Some(CONTAINER) => vec![of("program", "Engine")],
         Some(FILE_SHARE) => vec![of("directory", "Path")],
         Some(VIRTUAL_MACHINE) => vec![of("file", "Image")],
+        Some(LIBVIRT_DOMAIN) => vec![("program", libvirt::VIRSH.to_owned())],
         Some(_) => Vec::new(),
         None => match AgentName::parse(&start.type_name) {
             Ok(agent) => vec![("agent", agent.path().display().to_string())],

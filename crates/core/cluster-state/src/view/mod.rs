@@ -19,6 +19,7 @@ use bytes::Bytes;
 use model::{
     Attempt, ClusterTime, Epoch, GroupId, GroupState, Guid, Incarnation, NodeId, ResourceId, ResourceState, Value, fold,
 };
+use resource_schema::types::libvirt_domain::LIBVIRT_DOMAIN;
 use resource_schema::{
     DISK_ID, DRBD, DRBD_RESOURCE, GROUP_DISKS, NODE_IS_SILENT, PHYSICAL_DISK, Start, VIRTUAL_MACHINE,
 };
@@ -264,13 +265,15 @@ impl State {
         }
     }
 
-    /// Lists the disks of a virtual machine's own group, whose reservations it must not take. Users cannot set this
-    /// property.
+    /// Lists the disks of a virtual machine's own group, whose reservations it must not take. A libvirt domain gets
+    /// only those that it depends on, which may hold its data. Users cannot set this property.
     fn complete_machine(&self, resource: ResourceId, properties: &mut Vec<(String, Value)>) {
         let config = self.config.resource(resource);
-        if !fold::equals(&config.type_name, VIRTUAL_MACHINE) {
-            return;
-        }
+        let candidates = match &config.type_name {
+            name if fold::equals(name, VIRTUAL_MACHINE) => self.resources_of(config.group).to_vec(),
+            name if fold::equals(name, LIBVIRT_DOMAIN) => self.with_providers(resource).into_iter().collect(),
+            _ => return,
+        };
         let disk_id = |id: &ResourceId| match &self.config.resource(*id).type_name {
             name if fold::equals(name, PHYSICAL_DISK) => self.private_sz(*id, DISK_ID).map(|id| id.trim().to_owned()),
             name if fold::equals(name, DRBD) => {
@@ -278,7 +281,7 @@ impl State {
             }
             _ => None,
         };
-        let disks: Vec<String> = self.resources_of(config.group).iter().filter_map(disk_id).collect();
+        let disks: Vec<String> = candidates.iter().filter_map(disk_id).collect();
         properties.retain(|(name, _)| !fold::equals(name, GROUP_DISKS));
         if !disks.is_empty() {
             properties.push((GROUP_DISKS.to_owned(), Value::MultiSz(disks)));

@@ -13,6 +13,7 @@ pub mod generic_application;
 pub mod generic_script;
 pub mod generic_service;
 pub mod ip_address;
+pub mod libvirt_domain;
 pub mod network_name;
 pub mod physical_disk;
 pub mod power_agent;
@@ -33,6 +34,7 @@ pub const BUILT_IN_TYPES: &[BuiltInType] = &[
     generic_service::TYPE,
     ip_address::IPV4_TYPE,
     ip_address::IPV6_TYPE,
+    libvirt_domain::TYPE,
     network_name::TYPE,
     physical_disk::TYPE,
     power_agent::TYPE,

@@ -53,6 +53,10 @@ pub(super) enum MigrationError {
     ConnectionLost,
     #[error("copying the last of its memory took too long")]
     SwitchoverTimedOut,
+    #[error(transparent)]
+    Libvirt(#[from] libvirt::Error),
+    #[error("it has a TPM, whose state libvirt would write, or even delete, on a node that does not own it")]
+    EmulatedTpm,
 }
 
 impl MigrationError {
@@ -66,6 +70,6 @@ impl MigrationError {
 
     /// Returns true if a retry would fail too.
     pub(super) fn is_permanent(&self) -> bool {
-        matches!(self, MigrationError::QemuExited(_) | MigrationError::TargetDown)
+        matches!(self, MigrationError::QemuExited(_) | MigrationError::TargetDown | MigrationError::EmulatedTpm)
     }
 }

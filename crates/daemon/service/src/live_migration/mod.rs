@@ -1,10 +1,12 @@
 //! Live migration of virtual machines. The source node's service has QEMU copy the memory and tunnels it over a peer
-//! link ([`source`]); the target node's service feeds it to a waiting QEMU ([`target`]).
+//! link ([`source`]); the target node's service feeds it to a waiting QEMU ([`target`]). For a
+//! libvirt domain, the two libvirts take the place of the QEMUs ([`domain`]).
 //!
 //! Makes no decisions: the cluster state says which machine moves where, and whether it resumes there
 //! (docs/decisions/0022-live-migration.md).
 
 mod compatibility;
+mod domain;
 mod error;
 mod memory_stream;
 mod source;

@@ -4,13 +4,16 @@
 
 use super::error::MigrationError;
 use super::memory_stream::MemoryStream;
-use super::{LiveMigrations, compatibility, connect_qmp, enable_capabilities, migrate_command, send_best_effort};
+use super::{
+    LiveMigrations, compatibility, connect_qmp, domain, enable_capabilities, migrate_command, send_best_effort,
+};
 use crate::peers::new_request_id;
 use crate::peers::tunnel::FRAME_QUEUE_CAPACITY;
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;
 use cluster_state::runtime::{Migration, MigrationStage, ResourceRuntime};
+use libvirt::migration::Stage;
 use model::{ResourceId, ResourceState};
 use peer_proto::peer::MachineFrame;
 use resource_host::qmp::QmpConnection;
@@ -47,6 +50,7 @@ impl LiveMigrations {
     pub(super) async fn migrate(self, id: ResourceId, migration: Migration) {
         // The previous service process may have started a copy, whose connection died with it.
         send_best_effort(&self.socket_directory(id), CANCEL).await;
+        self.stage_file(id, migration.attempt).clear(Stage::Switchover);
         let mut tries = 0;
         loop {
             let Err(problem) = tokio::select! {
@@ -99,6 +103,10 @@ impl LiveMigrations {
             return pending().await;
         }
         self.wait_until(|state| state.active_incarnation(migration.to).is_some()).await;
+        let start = self.api.router.latest.get().state.next_start_spec(id);
+        if let Some(start) = start.filter(domain::is_domain) {
+            return self.copy_domain(&start, migration).await;
+        }
         let directory = self.socket_directory(id);
         let socket = directory.join(MACHINE_MEMORY);
         let mut qmp = connect_qmp(&directory).await?;
@@ -124,7 +132,7 @@ impl LiveMigrations {
     }
 
     /// Opens the stream to the target, and returns when the target is ready.
-    async fn connect_to_target(
+    pub(super) async fn connect_to_target(
         &self,
         id: ResourceId,
         migration: Migration,
@@ -178,7 +186,7 @@ impl LiveMigrations {
     }
 
     /// Reports the result of the copy to the cluster, and retries until the state reflects it.
-    async fn report_copy_result(&self, id: ResourceId, migration: Migration, problem: &str) {
+    pub(super) async fn report_copy_result(&self, id: ResourceId, migration: Migration, problem: &str) {
         while self.is_copying(id, migration) {
             let command = MemberCommand::MemoryCopied {
                 node: self.api.me(),

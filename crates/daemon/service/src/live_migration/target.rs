@@ -3,9 +3,11 @@
 
 use super::error::MigrationError;
 use super::{
-    LiveMigrations, compatibility, connect_qmp, enable_capabilities, memory_stream, migrate_command, send_best_effort,
+    LiveMigrations, compatibility, connect_qmp, domain, enable_capabilities, memory_stream, migrate_command,
+    send_best_effort,
 };
 use host_proto::start_to_wire;
+use libvirt::migration::Stage;
 use model::{Attempt, Guid, NodeId, ResourceId};
 use peer_proto::peer::MachineFrame;
 use resource_types::MACHINE_MEMORY;
@@ -32,10 +34,17 @@ impl LiveMigrations {
         let (id, attempt, me) = (ResourceId(Guid(id)), Attempt(first.attempt), self.api.me());
         drop(timeout(CATCH_UP_TIMEOUT, self.wait_until(|state| state.index() >= first.index)).await);
         let start = self.api.router.latest.get().state.incoming_migration(id, from, attempt, me);
-        let start = start.ok_or_else(|| Status::failed_precondition("the machine is not expected here"))?;
+        let mut start = start.ok_or_else(|| Status::failed_precondition("the machine is not expected here"))?;
+        if domain::is_domain(&start) {
+            domain::replace_xml(&mut start, &first.needs);
+        }
         let prepared = self.api.router.controls.prepare_receive(start_to_wire(&start)).await;
         prepared.map_err(|error| Status::failed_precondition(error.to_string()))?;
-        match self.start_incoming(id, &first.needs, start.text("Options")).await {
+        let connected = match domain::is_domain(&start) {
+            true => domain::connect().await,
+            false => self.start_incoming(id, &first.needs, start.text("Options")).await,
+        };
+        match connected {
             Ok(memory) => {
                 let (responses, tunnel) = memory_stream::incoming(memory, frames);
                 let migrations = self.clone();
@@ -46,7 +55,7 @@ impl LiveMigrations {
                 Ok(responses)
             }
             Err(why) => {
-                send_best_effort(&self.socket_directory(id), QUIT).await;
+                self.discard(id, attempt).await;
                 Err(Status::failed_precondition(why.to_string()))
             }
         }
@@ -77,7 +86,13 @@ impl LiveMigrations {
         let me = self.api.me();
         self.wait_until(|state| !state.expects_migration(id, attempt, me)).await;
         if !self.api.router.latest.get().state.is_owned_by(id, me) {
-            send_best_effort(&self.socket_directory(id), QUIT).await;
+            self.discard(id, attempt).await;
         }
+    }
+
+    /// Ends what waits for the migration of `attempt`. The resource host kills a domain that is no longer expected.
+    async fn discard(&self, id: ResourceId, attempt: Attempt) {
+        self.stage_file(id, attempt.next()).clear(Stage::Incoming);
+        send_best_effort(&self.socket_directory(id), QUIT).await;
     }
 }

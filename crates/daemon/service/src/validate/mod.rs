@@ -6,6 +6,7 @@
 
 mod cluster;
 mod degraded;
+mod domains;
 mod hourly;
 mod leftovers;
 mod machine;
@@ -86,6 +87,7 @@ impl ClientApi {
         let mut reply = machine.validate(request.only_facts).await;
         if !request.only_facts {
             reply.findings.extend(requirements::findings(&published.state, self.me()).await);
+            reply.findings.extend(domains::findings(&published.state, self.me()).await);
         }
         if request.alone {
             return reply;

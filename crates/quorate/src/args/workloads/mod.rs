@@ -1,6 +1,7 @@
 //! Arguments of the commands for groups, resources, roles and their placement.
 
 pub(crate) mod affinity;
+pub(crate) mod domain;
 pub(crate) mod group;
 pub(crate) mod group_set;
 pub(crate) mod resource;

@@ -2,7 +2,8 @@
 
 use crate::args::ValueError;
 use crate::args::properties::{Assignment, parse_assignment};
-use clap::{Args, Subcommand, ValueEnum};
+use clap::builder::{ArgPredicate, Resettable};
+use clap::{Arg, Args, Subcommand, ValueEnum};
 use std::net::IpAddr;
 
 #[derive(Subcommand, Debug)]
@@ -29,7 +30,7 @@ pub(crate) enum RoleKind {
     Database(Database),
     /// Create a role for directories shared over SMB or NFS
     FileServer(FileServer),
-    /// Create a role for a QEMU virtual machine
+    /// Create a role for a virtual machine: a libvirt domain, or an image that QEMU runs
     VirtualMachine(VirtualMachine),
 }
 
@@ -122,12 +123,16 @@ pub(crate) enum Protocol {
 }
 
 #[derive(Args, Clone, Debug)]
+#[command(mut_args = relax_for_domain)]
 pub(crate) struct VirtualMachine {
     #[command(flatten)]
     pub(crate) role: Role,
+    /// Take over this domain, which is shut off, from the libvirt of this node
+    #[arg(long, value_name = "DOMAIN", value_parser = parse_non_empty, conflicts_with_all = ["image", "memory", "processors", "bridge"])]
+    pub(crate) domain: Option<String>,
     /// Disk image or device, at the same path on every node
-    #[arg(long, value_name = "FILE", value_parser = parse_absolute_path)]
-    pub(crate) image: String,
+    #[arg(long, value_name = "FILE", value_parser = parse_absolute_path, required_unless_present = "domain")]
+    pub(crate) image: Option<String>,
     /// Memory in MB
     #[arg(long, value_name = "MB", default_value_t = 1024)]
     pub(crate) memory: u32,
@@ -137,6 +142,19 @@ pub(crate) struct VirtualMachine {
     /// Bridge on the nodes to attach its network card to [default: outgoing connections only, through the node]
     #[arg(long, value_name = "BRIDGE")]
     pub(crate) bridge: Option<String>,
+}
+
+/// A domain brings its own name, and may use a disk without a file system.
+fn relax_for_domain(arg: Arg) -> Arg {
+    match arg.get_id().as_str() {
+        "name" => arg
+            .required(false)
+            .required_unless_present("domain")
+            .default_value_if("domain", ArgPredicate::IsPresent, "")
+            .help("Name of the role, used for its group and as the prefix of its resource names [default: that of the domain]"),
+        "disk" => arg.requires(Resettable::Reset),
+        _ => arg,
+    }
 }
 
 /// Arguments common to all kinds of role.

@@ -3,7 +3,7 @@
 use super::super::Session;
 use super::{group, resource};
 use crate::args::properties::Assignment;
-use crate::args::workloads::role::{Role, RoleCommand};
+use crate::args::workloads::role::{Role, RoleCommand, RoleKind, VirtualMachine};
 use crate::commands::storage::disk;
 use crate::exit_status::Failure;
 use crate::input::property_value;
@@ -19,6 +19,9 @@ use resource_schema::{BuiltInType, DISK_ID, PHYSICAL_DISK};
 
 pub(crate) async fn run(session: &Session<'_>, command: RoleCommand) -> Result<(), Failure> {
     let RoleCommand::Create(kind) = command;
+    if let RoleKind::VirtualMachine(VirtualMachine { domain: Some(domain), role, .. }) = &kind {
+        return super::domain::take_over(session, domain, role).await;
+    }
     let (mut plan, role) = (plan(&kind)?, role_of(&kind));
     check(session, &plan).await?;
     let spare = resolve_disk(session, &mut plan, role).await?;
@@ -71,13 +74,23 @@ async fn resolve_disk(session: &Session<'_>, plan: &mut RolePlan, role: &Role) -
 
 /// Checks for every refusal that can be predicted before anything is created.
 async fn check(session: &Session<'_>, plan: &RolePlan) -> Result<(), Failure> {
+    check_group(session, plan).await?;
+    check_resources(session, &plan.resources).await
+}
+
+pub(super) async fn check_group(session: &Session<'_>, plan: &RolePlan) -> Result<(), Failure> {
     let client = &session.client;
     let status = client.status().await?;
     let (id, name) = (GroupId(Guid([0xFF; 16])), plan.group.clone());
     let create = GroupCommand::Create { id, name, group_type: plan.group_type, owner: NodeId(status.node_id) };
     client.check(&Command::Group(create)).await?;
+    Ok(())
+}
+
+pub(super) async fn check_resources(session: &Session<'_>, resources: &[PlannedResource]) -> Result<(), Failure> {
+    let client = &session.client;
     let level = client.cluster().await?.functional_level;
-    for resource in &plan.resources {
+    for resource in resources {
         let built_in = resource_schema::find(resource.type_name);
         if let Some(needed) = built_in.map(|known| u32::from(known.level)).filter(|needed| *needed > level) {
             return Err(level_too_low(&format!("The resource type {}", resource.type_name), needed));

@@ -11,8 +11,11 @@ pub(crate) fn role_plan_page(page: &Page, plan: &RolePlanView) -> String {
         .resources
         .iter()
         .map(|resource| {
-            let settings: Vec<String> =
-                resource.properties.iter().map(|(name, value)| format!("{name}={value}")).collect();
+            let setting = |(name, value): (&String, &String)| match value.lines().count() {
+                0 | 1 => format!("{name}={value}"),
+                lines => format!("{name}=({lines} lines; see -o json)"),
+            };
+            let settings: Vec<String> = resource.properties.iter().map(setting).collect();
             vec![
                 Cell::new(&resource.name),
                 Cell::new(resource.type_name),

@@ -1,6 +1,7 @@
 //! JSON output of the commands for groups, resources, roles and their placement.
 
 pub(crate) mod checkpoint;
+pub(crate) mod domain;
 pub(crate) mod group;
 pub(crate) mod group_set;
 pub(crate) mod placement;

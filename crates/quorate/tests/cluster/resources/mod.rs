@@ -4,6 +4,7 @@ pub(crate) mod applications;
 pub(crate) mod disks;
 pub(crate) mod drbd;
 pub(crate) mod group_dependencies;
+mod libvirt_domains;
 mod limits_and_signals;
 pub(crate) mod maintenance_mode;
 pub(crate) mod network_names;

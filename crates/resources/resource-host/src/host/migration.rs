@@ -7,6 +7,7 @@ use crate::monitor::context_factory::AttemptContext;
 use crate::monitor::reporter::AttemptReporter;
 use crate::process::attempt::{AttemptProcesses, SpawnPolicy};
 use crate::process::children::Owner;
+use crate::services::{AttemptServices, StopMode};
 use host_proto::host::{Controlled, Receive, from_host};
 use host_proto::start_from_wire;
 use model::{Attempt, Win32Code};
@@ -22,6 +23,7 @@ use tokio::time::timeout;
 pub(crate) struct IncomingMigration {
     attempt: Attempt,
     processes: Rc<AttemptProcesses>,
+    services: Rc<AttemptServices>,
     claimed: oneshot::Sender<()>,
     /// Yields the resource type that received the state once it is claimed, or `None` if receiving failed.
     receiving: JoinHandle<Option<Box<dyn ResourceType>>>,
@@ -29,19 +31,25 @@ pub(crate) struct IncomingMigration {
 
 impl IncomingMigration {
     /// Returns the resource type to resume, if this start continues the migration. Otherwise discards everything that
-    /// was received before returning.
-    pub(crate) async fn claim(self, start: &Start, reporter: &AttemptReporter) -> Option<Box<dyn ResourceType>> {
+    /// was received before returning. `successor` gets the cgroups of a resource that resumes.
+    pub(crate) async fn claim(
+        self,
+        start: &Start,
+        reporter: &AttemptReporter,
+        successor: &AttemptServices,
+    ) -> Option<Box<dyn ResourceType>> {
         if start.continues && start.attempt == self.attempt {
             // If receiving has failed, nobody is listening.
             let _ = self.claimed.send(());
             if let Ok(Some(migrated)) = self.receiving.await {
+                successor.adopt_cgroups(&self.services);
                 return Some(migrated);
             }
             reporter.log(Stream::Host, "the state migrated from another node is lost: it starts afresh");
         } else {
             self.receiving.abort();
         }
-        self.processes.kill_all().await;
+        tokio::join!(self.processes.kill_all(), self.services.stop_all(StopMode::Immediate));
         None
     }
 }
@@ -55,13 +63,14 @@ impl Host {
         let processes = self.processes_of(&start);
         let reporter = Rc::new(AttemptReporter::new(Rc::clone(&self.outbox), &start));
         let earlier = self.migrations.remove(&resource);
-        let AttemptContext { context, .. } =
+        let AttemptContext { context, services, .. } =
             self.context_factory.build(start, Rc::clone(&processes), &reporter, Rc::default());
         let (outbox, (claimed, wait)) = (Rc::clone(&self.outbox), oneshot::channel());
+        let held = Rc::clone(&services);
         let receiving = spawn_local(async move {
             if let Some(earlier) = earlier {
                 // The migration was restarted, so discard the earlier one.
-                earlier.claim(&Start { continues: false, ..context.start.clone() }, &reporter).await;
+                earlier.claim(&Start { continues: false, ..context.start.clone() }, &reporter, &held).await;
             }
             let prepared = prepare(&context).await;
             let (code, output) = match &prepared {
@@ -70,9 +79,13 @@ impl Host {
             };
             let response = Controlled { call: request.call, code: code.number(), output: output.into(), size: 0 };
             outbox.send(from_host::Message::Controlled(response));
-            hold_until_claimed(prepared.ok()?, &context, wait).await
+            let claimed = async { hold_until_claimed(prepared.ok()?, &context, wait).await }.await;
+            if claimed.is_none() {
+                held.stop_all(StopMode::Immediate).await;
+            }
+            claimed
         });
-        self.migrations.insert(resource, IncomingMigration { attempt, processes, claimed, receiving });
+        self.migrations.insert(resource, IncomingMigration { attempt, processes, services, claimed, receiving });
         Ok(())
     }
 

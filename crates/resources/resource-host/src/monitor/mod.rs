@@ -192,7 +192,7 @@ enum Wakeup {
 impl Monitor {
     pub(crate) async fn run(mut self) {
         let migrated = match self.migration.take() {
-            Some(migration) => migration.claim(&self.context.start, &self.reporter).await,
+            Some(migration) => migration.claim(&self.context.start, &self.reporter, &self.services).await,
             None => None,
         };
         let type_name = &self.context.start.type_name;

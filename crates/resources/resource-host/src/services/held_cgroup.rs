@@ -2,7 +2,8 @@
 //! service, it is killed without involving that program: by the host, by its guard or by a later incarnation.
 
 use crate::services::held_service::{HeldService, QUIET_PERIOD};
-use resource_types::{HeldCgroup, NodeIdentity};
+use crate::services::not_permitted;
+use resource_types::{Failure, HeldCgroup, NodeIdentity};
 use std::cell::Cell;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -45,6 +46,10 @@ impl ServiceCgroup {
 }
 
 impl HeldCgroup for ServiceCgroup {
+    fn create(&self) -> Result<(), Failure> {
+        std::fs::create_dir_all(&self.held.group).map_err(|error| not_permitted("its cgroup cannot be created", &error))
+    }
+
     fn is_populated(&self) -> bool {
         self.held.is_populated()
     }

@@ -194,26 +194,33 @@ impl HostServices {
     }
 }
 
-/// The systemd service and the held cgroup of one attempt.
+/// The systemd service and the held cgroups of one attempt.
 pub(crate) struct AttemptServices {
     host: Rc<HostServices>,
     /// Name of the attempt's service.
     service_name: RefCell<Option<String>>,
-    group: RefCell<Option<Rc<ServiceCgroup>>>,
+    groups: RefCell<Vec<Rc<ServiceCgroup>>>,
 }
 
 impl AttemptServices {
     pub(crate) fn new(host: Rc<HostServices>) -> AttemptServices {
-        AttemptServices { host, service_name: RefCell::default(), group: RefCell::default() }
+        AttemptServices { host, service_name: RefCell::default(), groups: RefCell::default() }
     }
 
-    /// Stops the attempt's service and cgroup, and waits until they are empty and can no longer be started.
+    /// Takes over the cgroups into which a live migration was received.
+    pub(crate) fn adopt_cgroups(&self, receiver: &AttemptServices) {
+        self.groups.borrow_mut().extend(receiver.groups.take());
+    }
+
+    /// Stops the attempt's service and cgroups, and waits until they are empty and can no longer be started.
     pub(crate) async fn stop_all(&self, mode: StopMode) {
-        let group = self.group.borrow().clone();
-        if let Some(group) = group {
+        let groups = self.groups.borrow().clone();
+        // Stopping one takes a while, during which the others must not run on.
+        groups.iter().for_each(|group| _ = group.held.kill());
+        for group in groups {
             self.host.stop_cgroup(&group).await;
-            *self.group.borrow_mut() = None;
         }
+        self.groups.borrow_mut().clear();
         // This is also set if the start was interrupted.
         let Some(name) = self.service_name.borrow().clone() else { return };
         let held = self.host.claimed.borrow().get(&name).cloned().flatten();
@@ -262,7 +269,7 @@ impl SystemServices for AttemptServices {
         let group = Rc::new(ServiceCgroup::new(&self.host.node, mounted));
         // From here on, the attempt's cleanup kills the cgroup.
         self.host.groups.borrow_mut().push(Rc::clone(&group));
-        *self.group.borrow_mut() = Some(Rc::clone(&group));
+        self.groups.borrow_mut().push(Rc::clone(&group));
         self.host.permit(&group.held)?;
         Ok(group)
     }

@@ -11,6 +11,7 @@ mod health_checks;
 mod hung_mount;
 mod leftovers;
 mod libraries;
+mod libvirt_domains;
 mod maintenance;
 mod protocol;
 mod release;

@@ -19,13 +19,16 @@ pub trait SystemServices {
     fn start(&self, spec: ServiceSpec) -> Call<'_, Result<Box<dyn RunningService>, Failure>>;
 
     /// Ties a cgroup to the attempt, so that its processes are killed when the attempt ends. This is for processes that
-    /// something other than the host starts, such as a container engine. An attempt can hold at most one. `group` is a
-    /// cgroup path such as `/engine/it`.
+    /// something other than the host starts, such as a container engine. `group` is a cgroup path
+    /// such as `/engine/it`.
     fn hold_cgroup(&self, group: &str) -> Result<Rc<dyn HeldCgroup>, Failure>;
 }
 
 /// A cgroup that is killed when its attempt ends.
 pub trait HeldCgroup {
+    /// Creates the cgroup, for a program that does not do that itself.
+    fn create(&self) -> Result<(), Failure>;
+
     fn is_populated(&self) -> bool;
 
     /// Declares that all of the cgroup's processes are running, and that no more are being started.

@@ -32,6 +32,8 @@ pub(crate) enum CheckError {
     #[error(transparent)]
     GuestAgent(#[from] QmpError),
     #[error(transparent)]
+    Libvirt(#[from] libvirt::Error),
+    #[error(transparent)]
     CommandLine(#[from] CommandLineError),
     #[error(transparent)]
     Command(#[from] CommandError),

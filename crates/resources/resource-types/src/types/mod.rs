@@ -10,6 +10,7 @@ pub(crate) mod generic_application;
 mod generic_script;
 mod generic_service;
 pub(crate) mod ip_address;
+mod libvirt_domain;
 mod network_name;
 mod physical_disk;
 mod power_agent;
@@ -37,6 +38,7 @@ const CONSTRUCTORS: &[(&str, Constructor)] = &[
     (schema::generic_service::TYPE.implementation, generic_service::create),
     (schema::ip_address::IPV4_TYPE.implementation, ip_address::create_ipv4),
     (schema::ip_address::IPV6_TYPE.implementation, ip_address::create_ipv6),
+    (schema::libvirt_domain::TYPE.implementation, libvirt_domain::create),
     (schema::network_name::TYPE.implementation, network_name::create),
     (schema::physical_disk::TYPE.implementation, physical_disk::create),
     (schema::power_agent::TYPE.implementation, power_agent::create),

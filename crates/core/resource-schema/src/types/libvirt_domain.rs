@@ -1,0 +1,36 @@
+//! `Libvirt Domain`: a virtual machine that libvirt runs.
+
+use super::virtual_machine::TERMINATE_DELAY;
+use crate::built_in::BuiltInType;
+use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT};
+use crate::leftover::{Leftover, LeftoverRule};
+use model::property::Range::Any;
+use model::property::row::{dword, text};
+
+pub const TYPE: BuiltInType = BuiltInType {
+    private: &[
+        text(DOMAIN_XML, "the definition of the domain; `quorate domain set` checks and changes it").required(),
+        HEALTH_CHECK,
+        HEALTH_CHECK_TIMEOUT,
+        dword(
+            TERMINATE_DELAY,
+            180_000,
+            Any,
+            "how long its operating system may take to shut down before it is powered off",
+        )
+        .unit("ms"),
+        text(TPM_STATE, "the directory with the state of its TPM, to which /var/lib/libvirt/swtpm/UUID is linked"),
+    ],
+    level: 3,
+    migrates: true,
+    // Its processes are in a cgroup that the resource host kills, and its disks are resources that fence by themselves.
+    ..BuiltInType::new(LIBVIRT_DOMAIN, "libvirt-domain", LeftoverRule::Always(Leftover::Nothing))
+};
+
+/// The name of the type.
+pub const LIBVIRT_DOMAIN: &str = "Libvirt Domain";
+pub const DOMAIN_XML: &str = "DomainXml";
+pub const TPM_STATE: &str = "TpmState";
+
+/// The check of `quorate validate` that finds a domain of the cluster defined in the libvirt of a node.
+pub const DEFINITIONS_CHECK: &str = "libvirt definitions";

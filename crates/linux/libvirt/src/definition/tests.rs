@@ -1,0 +1,137 @@
+use super::*;
+use model::{Attempt, Incarnation, ResourceId};
+
+const UUID: &str = "64deab22-0399-4184-92ee-fdf59163e462";
+const CAPABILITIES: &str = "<domainCapabilities><machine>pc-q35-7.2</machine><cpu>
+    <mode name='host-passthrough' supported='yes'/>
+    <mode name='host-model' supported='yes'><model fallback='forbid'>EPYC</model><vendor>AMD</vendor>
+      <maxphysaddr mode='passthrough' limit='48'/>
+      <feature policy='require' name='pku'/><feature policy='require' name='invtsc'/><feature policy='require' name='svm'/>
+    </mode></cpu></domainCapabilities>";
+const DISK: &str = "<disk type='file'><driver type='qcow2' cache='writeback'/><source file='/srv/a&amp;b'/></disk>";
+
+fn domain(top: &str, devices: &str) -> Definition {
+    let xml =
+        format!("<domain type='kvm'><name>web</name><uuid>{UUID}</uuid>{top}<devices>{devices}</devices></domain>");
+    Definition::parse(&xml).unwrap()
+}
+
+fn partition(attempt: u8) -> Partition {
+    Partition::new(ResourceId(Guid([1; 16])), Incarnation(2), Attempt(attempt.into()))
+}
+
+fn storage(top: &str, devices: &str) -> Result<Vec<String>, String> {
+    let uses = domain(top, devices).storage().map_err(|error| error.to_string())?;
+    Ok(uses.iter().map(ToString::to_string).collect())
+}
+
+#[test]
+fn anything_but_a_named_qemu_domain_is_refused() {
+    let nested = format!("<domain type='kvm'>{}", "<a>".repeat(100_000));
+    for (xml, why) in [
+        ("", "not well-formed"),
+        ("<domain type='kvm'>", "not well-formed"),
+        (&nested, "not well-formed"),
+        ("<!DOCTYPE domain [<!ENTITY a 'b'>]><domain/>", "not well-formed"),
+        ("<network/>", "not that of a domain"),
+        ("<domain type='lxc'/>", "kvm or qemu"),
+        ("<domain type='kvm'><name>../a</name></domain>", "<name>"),
+        ("<domain type='kvm'><name>a</name></domain>", "<uuid>"),
+    ] {
+        let refused = Definition::parse(xml).unwrap_err().to_string();
+        assert!(refused.contains(why), "{refused}");
+    }
+}
+
+#[test]
+fn all_written_storage_is_listed() {
+    let devices = "<disk type='block'><source dev='/dev/mapper/a'/>
+          <backingStore type='file'><format type='raw'/><source file='/srv/base'/><backingStore/></backingStore></disk>
+        <disk type='file' device='cdrom'><source file='/iso'/></disk>
+        <disk type='network'><source protocol='rbd' name='pool/image'/><readonly/></disk>
+        <disk type='file' device='floppy'/>
+        <tpm><backend type='emulator'/></tpm>
+        <filesystem><source dir='/srv/files'/></filesystem>
+        <memory model='nvdimm'><source><path>/srv/pmem</path></source></memory>";
+    let expected = [
+        "the disk /dev/mapper/a",
+        "the backing file /srv/base",
+        "the file of UEFI variables /srv/vars.fd",
+        &format!("the TPM state /var/lib/libvirt/swtpm/{UUID}"),
+        "the shared directory /srv/files",
+        "the disk /srv/pmem",
+    ];
+    assert_eq!(storage("<os firmware='efi'><nvram>/srv/<!-- -->vars.fd</nvram></os>", devices).unwrap(), expected);
+    assert_eq!(storage("<os firmware='efi'><loader stateless='yes'/></os>", ""), Ok(Vec::new()));
+}
+
+#[test]
+fn storage_that_cannot_be_checked_is_refused() {
+    let option =
+        "<q:commandline xmlns:q='http://libvirt.org/schemas/domain/qemu/1.0'><q:arg value='--drive'/></q:commandline>";
+    for (top, devices, why) in [
+        ("", "<disk type='network'><source protocol='nbd'/><target dev='vdb'/></disk>", "vdb has the type network"),
+        ("", "<disk type='volume'><source pool='a' volume='b'/></disk>", "virsh vol-path"),
+        ("", "<disk><driver type='vmdk'/><source file='/a'/></disk>", "qemu-img convert"),
+        ("", "<disk><source file='-a'/></disk>", "no absolute path"),
+        ("", "<disk type='block'><source dev='/a'><reservations managed='yes'/></source></disk>", "<reservations>"),
+        ("", "<disk><source file='/a'/><backingStore type='network'><source/></backingStore></disk>", "network"),
+        ("", "<hostdev mode='subsystem' type='scsi'/>", "<hostdev>"),
+        ("", "<tpm><backend type='passthrough'/></tpm>", "TPM of the node"),
+        ("", "<filesystem><source socket='/run/a'/></filesystem>", "of another program"),
+        ("<os firmware='efi'/>", "", "<nvram>"),
+        ("<os><loader readonly='yes' type='pflash'>/code</loader><nvram template='/a'/></os>", "", "<nvram>"),
+        (option, "", "--drive"),
+    ] {
+        let refused = storage(top, devices).expect_err(why);
+        assert!(refused.contains(why), "{refused}");
+    }
+}
+
+#[test]
+fn machine_type_and_processor_are_fixed() {
+    let top = "<os><type machine='q35'>hvm</type></os><!-- kept --><cpu mode='host-passthrough' migratable='on'>
+        <topology cores='2'/><cache mode='passthrough'/><feature policy='disable' name='svm'/></cpu>";
+    let pinned = domain(top, DISK).pinned(CAPABILITIES).unwrap();
+    let expected =
+        "<type machine='pc-q35-7.2'>hvm</type></os><!-- kept --><cpu mode='custom' match='exact' check='partial'>
+    <model fallback='forbid'>EPYC</model>
+    <vendor>AMD</vendor>
+    <feature policy='require' name='pku'/>
+    <topology cores='2'/>
+    <feature policy='disable' name='svm'/>
+  </cpu>";
+    assert!(pinned.xml().contains(expected), "{}", pinned.xml());
+    assert_eq!(pinned.pinned(&CAPABILITIES.replace("EPYC", "Skylake")).unwrap(), pinned);
+    assert!(domain("", "<interface/>").pinned(CAPABILITIES).unwrap_err().to_string().contains("<mac"));
+}
+
+#[test]
+fn launch_sets_partition_cache_owner_and_tpm() {
+    let top = "<resource><partition>/machine</partition></resource><os><nvram template='/t'>/srv/vars</nvram></os>";
+    let stored = domain(top, &format!("{DISK}<disk><source file='/b'/></disk><tpm><backend type='emulator'/></tpm>"));
+    let launched = stored.for_launch(&partition(1)).unwrap();
+    for part in [
+        "<driver type='qcow2' cache='none'/><source file='/srv/a&amp;b'><seclabel model='dac' relabel='no'/></source>",
+        "</source><driver name='qemu' type='raw' cache='none'/></disk>",
+        "<nvram type='file' template='/t'><source file='/srv/vars'><seclabel model='dac' relabel='no'/></source></nvram>",
+        "<backend persistent_state='yes' type='emulator'/>",
+    ] {
+        assert!(launched.xml().contains(part), "{part}: {}", launched.xml());
+    }
+    assert_eq!(launched.storage().unwrap(), stored.storage().unwrap());
+    assert_eq!(launched.partition(), Some(partition(1)));
+    assert_eq!(launched.for_launch(&partition(2)).unwrap(), stored.for_launch(&partition(2)).unwrap());
+}
+
+#[test]
+fn xml_of_a_running_domain_can_be_stored() {
+    let stored = domain("", DISK).for_launch(&partition(1)).unwrap().pinned(CAPABILITIES).unwrap();
+    assert!(!stored.xml().contains("resource") && !stored.xml().contains("seclabel"), "{}", stored.xml());
+}
+
+#[test]
+fn reference_to_a_secret_is_not_a_password() {
+    assert!(domain("", "<graphics passwd='x'/>").has_password());
+    assert!(!domain("", "<graphics passwd='${secret:vnc}'/>").has_password());
+}

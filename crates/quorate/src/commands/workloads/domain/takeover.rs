@@ -1,0 +1,246 @@
+//! Takes a domain over from the libvirt of this machine. Each step is recorded, and undone if a later one fails.
+
+use super::super::{group, resource, role as roles};
+use super::{VIRSH, disks, list, refusal, scratch_file, warn_of_password};
+use crate::args::workloads::role::Role;
+use crate::commands::Session;
+use crate::exit_status::{Exit, Failure};
+use crate::role::RolePlan;
+use crate::role::domain::{self, DomainDisk};
+use crate::view::RolePlanView;
+use crate::wait::{self, GroupGoal, ResourceGoal};
+use crate::{render, shell};
+use client::{Object, OfflineResourceFlags, PropertyScope, Reply, ResourceView};
+use libvirt::{Definition, Error, tpm};
+use model::{NodeId, ResourceState, Value, Win32Code, shell_word};
+use resource_schema::MOUNT_POINTS;
+use resource_schema::types::libvirt_domain::DEFINITIONS_CHECK;
+
+struct Takeover<'a> {
+    session: &'a Session<'a>,
+    role: Role,
+    /// The domain as libvirt had it.
+    original: Definition,
+    had_autostart: bool,
+    plan: RolePlan,
+    disks: Vec<DomainDisk>,
+    /// The group exists already, because it has a disk of the domain.
+    joins_group: bool,
+    done: Vec<Step>,
+}
+
+enum Step {
+    CreatedGroup(String),
+    CreatedResource(String),
+    /// Holds the resource and its mount points as they were.
+    ChangedDisk(Box<ResourceView>, Vec<String>),
+}
+
+pub(crate) async fn take_over(session: &Session<'_>, name: &str, role: &Role) -> Result<(), Failure> {
+    let mut takeover = prepare(session, name, role).await?;
+    if role.dry_run {
+        let view = RolePlanView::from(&takeover.plan);
+        session.output.print_result(&view, |page| render::role_plan_page(page, &view));
+        return Ok(());
+    }
+    let Err(cause) = takeover.execute().await else { return Ok(()) };
+    // A domain that is only slow to start may be running by now.
+    if cause.exit != Exit::Unknown && cause.refusal.code != Win32Code::ERROR_TIMEOUT {
+        return Err(takeover.roll_back(cause).await);
+    }
+    Err(cause)
+}
+
+/// Makes all checks that change nothing.
+async fn prepare<'a>(session: &'a Session<'a>, name: &str, role: &Role) -> Result<Takeover<'a>, Failure> {
+    let consequence = format!("Domain {name} cannot be taken over");
+    let had_autostart = check_state(name, &consequence).await?;
+    let refuse = |error| refusal(&consequence, &error).next(format!("virsh edit {}", shell_word(name)));
+    let original = VIRSH.stored_definition(name).await.map_err(refuse)?;
+    let role = domain::named(role, original.name());
+    let pinned = VIRSH.pin(&original).await.map_err(refuse)?;
+    let disks = disks::find(session, &pinned, &role, &refuse).await?;
+    let plan = domain::plan(&role, &disks, pinned.xml(), tpm::linked_directory(&pinned).as_deref());
+    let mut joins_group = false;
+    for resource in disks.iter().filter_map(|disk| disk.resource.as_ref()) {
+        joins_group |= disks::spare_resource(session, resource, &role, name).await?.is_none();
+    }
+    if !joins_group {
+        roles::check_group(session, &plan).await?;
+    }
+    let is_new = |index: &usize| disks.get(*index).is_none_or(|disk| disk.resource.is_none());
+    let new: Vec<_> = (0..plan.resources.len()).filter(is_new).map(|index| plan.resources[index].clone()).collect();
+    roles::check_resources(session, &new).await?;
+    super::refuse_second_resource(session, &pinned).await?;
+    warn_of_password(session, &pinned);
+    Ok(Takeover { session, role, original, had_autostart, plan, disks, joins_group, done: Vec::new() })
+}
+
+/// Refuses a domain that has state besides its definition and its storage. Returns whether it has autostart.
+async fn check_state(name: &str, consequence: &str) -> Result<bool, Failure> {
+    let unknown = |error| refusal(consequence, &error).next("virsh --connect qemu:///system list --all");
+    let info = VIRSH.info(name).await.map_err(unknown)?;
+    let (why, command) = if !info.is_persistent {
+        ("it is transient, as the domains of the cluster are", "dominfo")
+    } else if info.is_active {
+        ("it is running, and the cluster can stop only what it has started", "shutdown")
+    } else if info.has_managed_save {
+        ("it has saved memory, which would be lost; start it, and shut it down", "start")
+    } else if VIRSH.has_snapshots(name).await.map_err(unknown)? {
+        ("it has snapshots, which libvirt forgets with a transient domain; delete them", "snapshot-list")
+    } else if VIRSH.has_checkpoints(name).await.map_err(unknown)? {
+        ("it has checkpoints, which libvirt forgets with a transient domain; delete them", "checkpoint-list")
+    } else {
+        return Ok(info.has_autostart);
+    };
+    Err(refusal(consequence, &Error::Unusable(why.into())).next(format!("virsh {command} {}", shell_word(name))))
+}
+
+impl Takeover<'_> {
+    async fn execute(&mut self) -> Result<(), Failure> {
+        let (session, name) = (self.session, self.original.name().to_owned());
+        let group = self.create().await?;
+        let refuse = |error| refusal(&format!("Domain {name} cannot be undefined"), &error).next("virsh list --all");
+        VIRSH.undefine(self.original.uuid()).await.map_err(refuse)?;
+        // Only now do the other nodes know which domain to look for.
+        let is_about_it = |next: &str| next.ends_with(&format!(" {}", shell_word(&name)));
+        let findings = session.client.validate().await?;
+        if let Some(found) = findings.iter().find(|it| it.check == DEFINITIONS_CHECK && is_about_it(&it.next)) {
+            let message = format!(
+                "Domain {name} is also defined on {}, where libvirt could start it; undefine it there",
+                found.node
+            );
+            return Err(Failure::refused(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(&found.next));
+        }
+        if self.role.offline {
+            return group::show(session, &group).await;
+        }
+        let node = self.role.owner.as_deref().filter(|_| self.joins_group);
+        group::run_operation(session, &group, session.client.online_group(&group, node), GroupGoal::Online(None)).await
+    }
+
+    /// Creates the role, offline. Returns the ID of its group.
+    async fn create(&mut self) -> Result<String, Failure> {
+        let client = &self.session.client;
+        let group =
+            if self.joins_group { client.group(&self.plan.group).await?.id } else { self.create_group().await? };
+        let mut ids = Vec::new();
+        for (index, planned) in self.plan.resources.clone().into_iter().enumerate() {
+            let id = match self.disks.get(index).filter(|disk| disk.resource.is_some()) {
+                Some(_) => self.take_disk(&planned.name, &group, !planned.properties.is_empty()).await?,
+                None => {
+                    let id = client.create_resource(&group, &planned.name, planned.type_name, false).await?.to_string();
+                    self.done.push(Step::CreatedResource(id.clone()));
+                    id
+                }
+            };
+            if !planned.properties.is_empty() {
+                resource::set_initial_properties(self.session, &id, planned.properties.clone()).await?;
+            }
+            if !planned.dependencies.is_empty() {
+                client
+                    .set_dependencies(&id, &self.plan.expression(&planned, |index| String::clone(&ids[index])))
+                    .await?;
+            }
+            ids.push(id);
+        }
+        Ok(group)
+    }
+
+    async fn create_group(&mut self) -> Result<String, Failure> {
+        let client = &self.session.client;
+        let owner = match &self.role.owner {
+            Some(node) => client.node(node).await?.id,
+            None => client.status().await?.node_id,
+        };
+        let group = client.create_group_on(&self.plan.group, self.plan.group_type, NodeId(owner)).await?.to_string();
+        self.done.push(Step::CreatedGroup(group.clone()));
+        let period = self.plan.resiliency_period_s.map(Value::Dword);
+        client.set_property(Object::Group(&group), PropertyScope::Common, "ResiliencyPeriod", period).await?;
+        Ok(group)
+    }
+
+    /// Brings the resource of a disk into the group, and returns its ID.
+    async fn take_disk(&mut self, name: &str, group: &str, gets_mount_point: bool) -> Result<String, Failure> {
+        let client = &self.session.client;
+        let disk = client.resource(name).await?;
+        if disk.group_id != group || gets_mount_point {
+            let mounts = list(self.session, &disk.id, MOUNT_POINTS).await?;
+            self.done.push(Step::ChangedDisk(Box::new(disk.clone()), mounts));
+            client.take_disk_offline(&disk).await?;
+        }
+        if disk.group_id != group {
+            client.change_resource_group(&disk.id, group).await?;
+        }
+        Ok(disk.id)
+    }
+
+    /// Undoes all steps, and returns the error to report.
+    async fn roll_back(&self, cause: Failure) -> Failure {
+        let (name, output) = (self.original.name(), &self.session.output);
+        let copy = scratch_file();
+        let problem = match self.undo_steps().await {
+            // The cluster may still run the domain, so libvirt must not get it back.
+            Err(failure) => {
+                Some(format!("the role {} cannot be removed: {}", self.plan.group, failure.refusal.message))
+            }
+            Ok(()) => self.define_again().await.err().map(|error| format!("it cannot be defined again: {error}")),
+        };
+        let Some(problem) = problem else {
+            output.warn(&format!("the role was removed again, and domain {name} is defined as before"));
+            // What the cause suggests may be about the role.
+            let is_obsolete = cause.refusal.next.starts_with("quorate ") && cause.exit == Exit::Failed;
+            return if is_obsolete { cause.next(shell::quorate(&["events"])) } else { cause };
+        };
+        let saved = self.original.save(&copy).map_or_else(|error| error.to_string(), |()| copy.display().to_string());
+        output.warn(&format!("the takeover of domain {name} is not undone, because {problem}; its XML: {saved}"));
+        cause.after_changes()
+    }
+
+    async fn undo_steps(&self) -> Result<(), Failure> {
+        let client = &self.session.client;
+        for step in self.done.iter().rev() {
+            match step {
+                Step::CreatedGroup(id) => drop(client.delete_group(id, false).await?),
+                Step::CreatedResource(id) => {
+                    self.stop(id).await?;
+                    client.delete_resource(id).await?;
+                }
+                Step::ChangedDisk(before, mounts) => {
+                    self.stop(&before.id).await?;
+                    let mounts = Some(Value::MultiSz(mounts.clone())).filter(|_| !mounts.is_empty());
+                    client
+                        .set_property(Object::Resource(&before.id), PropertyScope::Private, MOUNT_POINTS, mounts)
+                        .await?;
+                    if client.resource(&before.id).await?.group_id != before.group_id {
+                        client.change_resource_group(&before.id, &before.group_id).await?;
+                    }
+                    if before.state() == ResourceState::Online
+                        && client.online_resource(&before.id).await? == Reply::Pending
+                    {
+                        wait::resource(self.session, client.resource(&before.id).await?, ResourceGoal::Online).await?;
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn stop(&self, resource: &str) -> Result<(), Failure> {
+        let client = &self.session.client;
+        if client.offline_resource_with(resource, OfflineResourceFlags::FORCE_WITH_TERMINATION).await? == Reply::Pending
+        {
+            wait::resource(self.session, client.resource(resource).await?, ResourceGoal::Offline).await?;
+        }
+        Ok(())
+    }
+
+    /// Defines the domain unless it still is.
+    async fn define_again(&self) -> Result<(), Error> {
+        let uuid = self.original.uuid();
+        if !VIRSH.info(uuid).await.is_ok_and(|info| info.is_persistent) {
+            VIRSH.define(&self.original, &scratch_file()).await?;
+        }
+        if self.had_autostart { VIRSH.enable_autostart(uuid).await } else { Ok(()) }
+    }
+}

@@ -1,0 +1,129 @@
+//! Checks a running domain. What libvirt cannot answer is a warning, because the domain runs without libvirt.
+
+use super::attempt_programs::{COMMAND_TIMEOUT, virsh};
+use super::{failed, preparation, stage_file};
+use crate::context::process::{Identity, ProcessCommand};
+use crate::exec::command_line::split_command_line;
+use crate::exec::health_check::{CheckError, Health};
+use crate::exec::short_command;
+use crate::{Context, Failure, StatusUpdate};
+use libvirt::migration::Stage;
+use libvirt::{Definition, DomainState, Error};
+use model::{Win32Code, shell_word};
+use std::rc::Rc;
+
+/// The HealthCheck value that asks the QEMU guest agent.
+const GUEST_AGENT: &str = "guest-agent";
+
+/// Keeps the status of the resource in line with the domain.
+#[derive(Default)]
+pub(super) struct Observer {
+    /// How the domain differs from what the cluster has started.
+    deviation: Option<String>,
+    shown: Option<String>,
+}
+
+impl Observer {
+    pub(super) async fn check(
+        &mut self,
+        context: &Context,
+        health: &Health,
+        definition: &Definition,
+    ) -> Result<(), Failure> {
+        let (virsh, uuid) = (virsh(context, COMMAND_TIMEOUT), definition.uuid());
+        let problem = match virsh.state(uuid).await {
+            Ok(DomainState::Crashed) => return Err(failed("the operating system of the machine has crashed")),
+            Ok(DomainState::Running | DomainState::ShutOff) => None,
+            Ok(DomainState::PausedByMigration) => {
+                // A libvirt that was restarted during the last step of a migration leaves the domain paused.
+                if stage_file(context).get() != Some(Stage::Switchover) {
+                    drop(virsh.resume(uuid).await);
+                }
+                return Ok(());
+            }
+            Ok(DomainState::PausedByIoError) => {
+                // QEMU repeats the request, and pauses again if it still fails.
+                drop(virsh.resume(uuid).await);
+                Some(
+                    "the machine stands still: its storage is full or reports errors; it resumes when that ends".into(),
+                )
+            }
+            Ok(DomainState::Suspended) => Some(format!(
+                "the machine stands still: it is suspended: `virsh resume {}`",
+                shell_word(definition.name())
+            )),
+            Err(why) => Some(format!("the machine runs, but cannot be migrated or shut down without libvirt: {why}")),
+        };
+        let health = match problem {
+            None => check_health(context, health, definition).await,
+            Some(_) => Ok(()),
+        };
+        self.show(context, problem.or_else(|| self.deviation.clone()));
+        match health {
+            // The machine may have been paused, or libvirt stopped, while the check ran.
+            Err(why) if virsh.state(uuid).await.is_ok_and(|state| state == DomainState::Running) => {
+                Err(failed(format!("its health check failed: {why}")))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Looks for changes that an administrator has made through libvirt.
+    pub(super) async fn compare_definition(&mut self, context: &Context, definition: &Definition) {
+        // The other check reports a libvirt that does not answer.
+        if let Ok(deviation) = deviation(context, definition).await {
+            self.deviation = deviation;
+        }
+    }
+
+    fn show(&mut self, context: &Context, problem: Option<String>) {
+        if problem != self.shown {
+            context.update_status(&match &problem {
+                Some(text) => StatusUpdate::problem(Win32Code::ERROR_INVALID_STATE, text),
+                None => StatusUpdate::healthy("the machine runs"),
+            });
+            self.shown = problem;
+        }
+    }
+}
+
+async fn deviation(context: &Context, definition: &Definition) -> Result<Option<String>, Error> {
+    let (virsh, uuid) = (virsh(context, COMMAND_TIMEOUT), definition.uuid());
+    let (name, resource) = (shell_word(definition.name()), shell_word(&context.start.resource_name));
+    if virsh.info(uuid).await?.is_persistent
+        && let Err(why) = preparation::undefine(context, uuid).await
+    {
+        return Ok(Some(format!("libvirt could start the domain by itself, because it cannot be undefined: {why}")));
+    }
+    let has_other_disks = virsh.live_definition(uuid).await?.written_disks() != definition.written_disks();
+    Ok(has_other_disks.then(|| {
+        format!(
+            "its disks have changed since it came online; unless that is stored, it restarts with the old ones: \
+             `virsh dumpxml --migratable --security-info {name} | quorate domain set {resource} -`"
+        )
+    }))
+}
+
+pub(super) async fn check_health(
+    context: &Context,
+    health: &Health,
+    definition: &Definition,
+) -> Result<(), CheckError> {
+    let run = async |line: &str, timeout| {
+        if line == GUEST_AGENT {
+            return Ok(virsh(context, timeout).ping_guest_agent(definition.uuid()).await?);
+        }
+        let mut arguments = split_command_line(line)?;
+        let command = ProcessCommand {
+            program: arguments.remove(0),
+            arguments,
+            directory: context.resource_directory(),
+            environment: Vec::new(),
+            receive_line: Rc::new(|_, _| {}),
+            identity: Identity::default(),
+        };
+        short_command::run(context, command, timeout).await?;
+        Ok(())
+    };
+    health.run_check(context, run).await
+}

@@ -1,0 +1,87 @@
+//! Prepares a node for a domain: checks that its storage is fenced, and removes what libvirt has in its place.
+
+use super::attempt_programs::{AttemptPrograms, virsh};
+use crate::Context;
+use crate::context::process::Stream;
+use libvirt::storage::{Located, Place, locate};
+use libvirt::{Definition, DomainState, Error, Programs, Purpose, tpm};
+use model::shell_word;
+use resource_schema::GROUP_DISKS;
+use resource_schema::types::libvirt_domain::TPM_STATE;
+
+/// Locates the domain's data, and refuses any that is neither on a shared volume nor on a disk that it depends on.
+pub(super) async fn check_storage(context: &Context, definition: &Definition) -> Result<Vec<Located>, Error> {
+    let located = locate(&AttemptPrograms(context), definition.storage()?, context.start.call_timeout()).await?;
+    let providers = context.start.list(GROUP_DISKS);
+    let mut is_provided = |device: &str| providers.iter().any(|id| context.disks().has_device(id, device));
+    match located.iter().find(|data| !data.is_fenced(&mut is_provided)) {
+        Some(unfenced) => Err(unfenced.refusal()),
+        None => Ok(located),
+    }
+}
+
+/// Checks the storage, and gives QEMU's user the files that libvirt was told to leave alone.
+pub(super) async fn prepare_storage(context: &Context, definition: &Definition) -> Result<(), Error> {
+    tpm::link(definition, context.start.text(TPM_STATE).trim())?;
+    let (located, timeout) = (check_storage(context, definition).await?, context.start.call_timeout());
+    let is_image = |data: &&Located| !matches!(data.used.purpose, Purpose::TpmState | Purpose::Directory);
+    let files = located.iter().filter(is_image).filter(|data| data.exists && !matches!(data.place, Place::Device(_)));
+    let files: Vec<&str> = files.map(|data| data.used.path.as_str()).collect();
+    let user = match definition.qemu_user() {
+        _ if files.is_empty() => None,
+        None => virsh(context, timeout).qemu_user().await?,
+        named => named,
+    };
+    let Some(user) = user.map(|user| user.replace('+', "")) else { return Ok(()) };
+    AttemptPrograms(context).run("chown", &[&["--", &user], &files[..]].concat(), timeout).await.map(drop)
+}
+
+/// Removes an earlier instance of the domain from this node's libvirt. A node that is not the owner removes only a
+/// paused one: nodes on one machine share their libvirt.
+pub(super) async fn remove_earlier_domain(
+    context: &Context,
+    definition: &Definition,
+    is_owner: bool,
+) -> Result<(), Error> {
+    let virsh = virsh(context, context.start.call_timeout());
+    let (uuid, name) = (definition.uuid(), shell_word(definition.name()));
+    let domains = virsh.list().await?;
+    if domains.iter().any(|(other, other_name)| other != uuid && other_name == definition.name()) {
+        let why = format!("this node has another domain of that name: `virsh domrename {name} NEW-NAME`");
+        return Err(Error::Unusable(why));
+    }
+    if domains.iter().all(|(other, _)| other != uuid) {
+        return Ok(());
+    }
+    let remove = async {
+        let info = virsh.info(uuid).await?;
+        if info.is_active {
+            let partition = virsh.live_definition(uuid).await?.partition();
+            let is_own = partition.is_some_and(|partition| partition.belongs_to(context.start.resource));
+            if !is_own || !is_owner && virsh.state(uuid).await? == DomainState::Running {
+                let why =
+                    format!("the domain runs on this node outside the cluster's control: `virsh shutdown {name}`");
+                return Err(Error::Unusable(why));
+            }
+            virsh.destroy(uuid).await?;
+        }
+        if info.is_persistent { undefine(context, uuid).await } else { Ok(()) }
+    };
+    match remove.await {
+        // libvirt has just noticed that the QEMU of an earlier attempt was killed.
+        Err(_) if virsh.list().await?.iter().all(|(other, _)| other != uuid) => Ok(()),
+        removed => removed,
+    }
+}
+
+/// Removes a definition with which libvirt could start the domain by itself, and keeps a copy.
+pub(super) async fn undefine(context: &Context, uuid: &str) -> Result<(), Error> {
+    let virsh = virsh(context, super::COMMAND_TIMEOUT);
+    let copy = context.resource_directory().join("undefined.xml");
+    virsh.stored_definition(uuid).await?.save(&copy)?;
+    virsh.undefine(uuid).await?;
+    let copy = copy.display();
+    context
+        .log(Stream::Host, &format!("the domain was defined in this node's libvirt; that definition is now in {copy}"));
+    Ok(())
+}

@@ -1,0 +1,314 @@
+# shellcheck shell=dash
+# shellcheck source=system-tests/storage-guest/libvirt-nodes.sh
+# Domains that were defined with virsh are taken over, migrated, frozen and failed over, on a shared volume, on a LUN
+# and on a disk with a file system. Also runs every quorate command of docs/libvirt.md.
+# Runs in the guest. A successful run ends with "ALL PASSED". To run only some steps, set STEPS=take_over,migrate in the
+# environment of `run`. Those from `migrate` to `release` need `take_over`.
+. /libvirt-nodes.sh
+
+VOLUME=/ClusterStorage/Volume1
+
+# types NODE PREFIX: runs the command of the page that starts with PREFIX.
+types() {
+    line=$(awk -v prefix="$2" 'index($0, prefix) == 1 {print; exit}' /q/page)
+    [ -n "$line" ] || fail "docs/libvirt.md has no such command: $2"
+    grep -vxF -e "$line" /q/page >/q/left
+    mv /q/left /q/page
+    say "n$1# $line"
+    line=$(echo "$line" | sed "s/60014051b2c9d3e4/$(id_of_lun 2 | cut -d. -f2)/")
+    on "$1" env QUORATE_CLUSTER="/q/n$1/quorate.sock" sh -c "cd /q && $line" || fail "$line"
+}
+number_of_owner() { owner "$1" | tr -d n; }
+has_status() { ask resource show "$1" | tr -s ' \n' ' ' | grep -q "$2"; }
+has_event() { ask events "$1" | tr -s ' \n' ' ' | grep -q "$2"; }
+
+# refused DOMAIN TEXT [ARGUMENT...]: the takeover fails with that text, and changes nothing.
+refused() {
+    domain=$1 text=$2
+    shift 2
+    snapshot() { on 1 virsh dumpxml --inactive "$domain" && on 1 virsh dominfo "$domain" | grep -v CPU && ask export; }
+    snapshot >/q/before
+    at 1 role create virtual-machine --domain "$domain" "$@" >/q/refusal 2>&1 && fail "$domain was taken over"
+    cat /q/refusal
+    tr -s ' \n' ' ' </q/refusal | grep -q "$text" || fail "the refusal does not say: $text"
+    snapshot | diff /q/before - || fail "the refusal has changed something"
+}
+redefine() {
+    on 1 virsh -q undefine --keep-nvram bad
+    define 1 bad "$@"
+}
+
+refusals() {
+    begin "domains whose storage is not fenced are refused"
+    on 1 truncate -s 1M /tmp/local.raw $VOLUME/bad.raw
+    on 1 qemu-img create -q -f qcow2 -b /tmp/local.raw -F raw $VOLUME/bad.qcow2
+    define 1 bad /tmp/local.raw
+    refused bad "the disk /tmp/local.raw is not on storage that the cluster can fence"
+    redefine $VOLUME/bad.raw "$(qcow2_disk $VOLUME/bad.qcow2)"
+    refused bad "the backing file /tmp/local.raw is not on"
+    redefine $VOLUME/bad.raw "" "$(uefi /tmp/variables)"
+    refused bad "UEFI variables /tmp/variables is not on"
+    redefine $VOLUME/bad.raw "<tpm><backend type='emulator' version='2.0'/></tpm>"
+    refused bad "the TPM state /var/lib/libvirt/swtpm/"
+    redefine "/dev/$(path_to 1 1 1)"
+    refused bad "name it by its path in /dev/disk/by-id"
+
+    begin "domains that run, have saved memory or snapshots, or are defined twice are refused"
+    redefine $VOLUME/bad.raw
+    on 1 virsh -q start bad
+    refused bad "it is running"
+    on 1 virsh -q destroy bad
+    on 1 virsh -q snapshot-create-as bad before --disk-only --diskspec hda,file=$VOLUME/bad.top
+    refused bad "it has snapshots"
+    on 1 virsh -q snapshot-delete bad before --metadata
+    redefine $VOLUME/bad.raw
+    on 1 virsh -q autostart bad
+    define 2 bad $VOLUME/bad.raw
+    refused bad "also defined on n2"
+    on 2 virsh -q undefine bad
+
+    begin "a domain that does not start is given back, with its autostart, and its disk too"
+    must disk add "$(id_of_lun 1)" --name spare
+    redefine "$lun" "<interface type='bridge'><source bridge='missing'/></interface>"
+    on 1 virsh -q autostart bad
+    refused bad "is defined as before"
+    must resource offline spare
+    must resource delete spare
+    on 1 virsh -q undefine bad
+}
+
+take_over() {
+    begin "a domain on a shared volume is taken over"
+    disk=$VOLUME/mail.raw
+    on 1 sh -ec "truncate -s 1M $disk $VOLUME/base.raw; qemu-img create -q -f qcow2 -b base.raw -F raw $VOLUME/mail.qcow2; chmod 600 $VOLUME/*.*"
+    cdrom="<disk type='file' device='cdrom'><source file='/variables.bin'/><target dev='hdc' bus='ide'/></disk>"
+    define 1 mail $disk "$(qcow2_disk $VOLUME/mail.qcow2)$cdrom" "$(uefi $VOLUME/mail.fd)"
+    on 1 virsh -q autostart mail
+    types 1 "quorate role create virtual-machine --domain mail --dry-run"
+    shows 1 mail "Autostart: enable" || fail "the dry run has changed the domain"
+    types 1 "quorate role create virtual-machine --domain mail"
+    counts 1
+    shows 1 mail "Persistent: no" || fail "the domain is not transient"
+    must domain show mail >/q/stored
+    grep -q "machine='pc-i440fx-" /q/stored && grep -q "<cpu mode='custom'" /q/stored || fail "not fixed: $(cat /q/stored)"
+    must resource set mail TerminateDelay=1000 RestartThreshold=100 IsAlivePollInterval=10000
+    must group set mail FailoverThreshold=100
+}
+
+# moves GROUP NODE COMMAND...: the command moves the domain there, and its guest keeps counting.
+moves() {
+    group_name=$1 from=$(number_of_owner "$1") to=$2 start=$(starts)
+    shift 2
+    "$@"
+    await 120 "it is on n$to" is_online "$group_name" = "n$to"
+    counts "$start"
+    shows "$to" "$group_name" "State: running" && lacks "$from" "$group_name" || fail "virsh does not show it on n$to alone"
+    ask events "$group_name" | tail -3
+}
+
+migrate() {
+    begin "it is migrated live, and back"
+    moves mail 2 types 1 "quorate group move mail n2"
+    moves mail 1 must group move mail n1
+
+    begin "a migration is cancelled while the target starts its QEMU"
+    touch /q/stall2
+    rm -f /q/stalled
+    start=$(starts)
+    must group move mail n2 --no-wait
+    await 120 "n2 prepares" test -e /q/stalled
+    must group cancel mail
+    rm /q/stall2
+    await 120 "n2 has discarded it" lacks 2 mail
+    counts "$start"
+    moves mail 2 must group move mail n2
+    moves mail 1 must group move mail n1
+}
+
+pause() {
+    begin "the network pauses while libvirtd hangs: the domain is frozen, and continues"
+    qemu=$(qemu_of 1 mail) start=$(starts)
+    kill -STOP "$(libvirtd_of 1)"
+    ip link set br0 down
+    await 60 "QEMU is frozen" is_frozen "$qemu"
+    ip link set br0 up
+    await 120 "the status names libvirt" has_status mail "without libvirt"
+    counts "$start"
+
+    begin "libvirtd is killed and started again"
+    kill -KILL "$(libvirtd_of 1)"
+    await 30 "libvirtd has ended" has_ended "$(libvirtd_of 1)"
+    start_libvirtd 1
+    await 60 "the status is good again" has_status mail "the machine runs"
+    counts "$start"
+    [ "$(qemu_of 1 mail)" = "$qemu" ] || fail "QEMU was restarted"
+}
+
+administrator() {
+    begin "an administrator suspends, resumes, defines and destroys it with virsh"
+    start=$(starts)
+    on 1 virsh -q suspend mail
+    await 60 "the status says why it stands still" has_status mail "it is suspended"
+    on 1 virsh -q resume mail
+    counts "$start"
+    on 1 sh -c "virsh dumpxml mail >/q/live.xml && virsh -q define /q/live.xml"
+    await 120 "it is transient again" shows 1 mail "Persistent: no"
+    on 1 virsh -q destroy mail
+    counts $((start + 1))
+
+    begin "a snapshot changes its disks, and the XML of the running domain is stored"
+    on 1 virsh -q snapshot-create-as mail --no-metadata --disk-only --diskspec hda,snapshot=no --diskspec hdb,file=$VOLUME/top.qcow2
+    await 120 "the status says so" has_status mail "its disks have changed"
+    types 1 "virsh dumpxml --migratable"
+    types 1 "quorate domain show mail"
+    sed -i "s|<memory unit='KiB'>16384|<memory unit='KiB'>20480|" /q/mail.xml
+    sed "s|<target dev='hda' bus='ide'|<target dev='hda' bus='idea'|" /q/mail.xml | at 1 domain set mail - && fail "libvirt has not checked the XML"
+    sed "s|$disk|/counter.bin|" /q/mail.xml | at 1 domain set mail - && fail "a disk of the node was accepted"
+    types 1 "quorate domain set mail mail.xml"
+    types 1 "quorate resource restart mail"
+    counts $((start + 2))
+    shows 1 mail "Max memory: 20480" && on 1 virsh domblklist mail | grep -q top.qcow2 || fail "it has the old XML"
+}
+
+# returns NODE GROUP START: the node is back, has no domain, and that start of the guest has written nothing more.
+returns() {
+    await 180 "n$1 has joined again" is_up "n$1"
+    await 120 "n$1 has no domain" lacks "$1" "$2"
+    await 120 "every node has the volume" has_everywhere
+    counts $(($3 + 1))
+    [ "$(sector "$3")" = "$last" ] || fail "n$1 has written $(sector "$3") over $last"
+}
+# fails_over NODE GROUP START: the domain starts on another node. Sets `last` to the counter of the earlier start.
+fails_over() {
+    await 180 "it runs elsewhere" is_online "$2" != "n$1"
+    counts $(($3 + 1))
+    last=$(sector "$3")
+}
+
+cut_off() {
+    begin "its node is cut off: the domain is frozen there, starts elsewhere, and the node returns"
+    qemu=$(qemu_of 1 mail) start=$(starts)
+    cut_off_node n1
+    await 60 "QEMU is frozen" is_frozen "$qemu"
+    fails_over 1 mail "$start"
+    ip link set v1 up
+    returns 1 mail "$start"
+    has_ended "$qemu" || fail "the old QEMU is still there"
+    [ "$(on 3 stat -c %u $disk $VOLUME/mail.fd | sort -u)" = 64055 ] || fail "the old node has taken the files from QEMU"
+    moves mail 1 must group move mail n1
+}
+
+host_dies() {
+    begin "the service and the resource host are killed while libvirtd hangs: the guard kills the domain"
+    qemu=$(qemu_of 1 mail) start=$(starts)
+    kill -STOP "$(libvirtd_of 1)"
+    # Stop the service, so that no new incarnation cleans up instead.
+    service=$(program_of n1 serve)
+    ask_another_than n1
+    kill -STOP "$service"
+    kill -KILL "$(program_of n1 resource-host)"
+    await 30 "QEMU has ended" has_ended "$qemu"
+    fails_over 1 mail "$start"
+    kill -KILL "$service"
+    kill -CONT "$(libvirtd_of 1)"
+    returns 1 mail "$start"
+}
+program_of() { for process in $(processes_of "$1"); do grep -lzx -e "$2" "/proc/$process/cmdline"; done 2>/dev/null | cut -d/ -f3 | head -1; }
+
+late_create() {
+    begin "libvirtd finishes a create after the lease has ended"
+    must group offline mail
+    start=$(starts) last=$(sector "$start")
+    touch /q/stall1
+    rm -f /q/stalled
+    must group online mail --node n1 --no-wait
+    await 120 "libvirtd of n1 is creating it" test -e /q/stalled
+    signal -KILL n1
+    await 180 "n1 has joined again" is_up n1
+    await 120 "every node has the volume" has_everywhere
+    rm /q/stall1
+    await 180 "it runs" is_online mail != none
+    counts $((start + 1))
+    for number in 1 2 3; do
+        [ "n$number" = "$(owner mail)" ] || await 60 "n$number has no domain" lacks $number mail
+    done
+    counts $((start + 1))
+}
+
+release() {
+    begin "the domain is given back to libvirt"
+    at 1 domain release mail && fail "a running domain was released"
+    types 1 "quorate group offline mail"
+    types 1 "quorate domain release mail"
+    ask group show mail && fail "its group is still there"
+    start=$(starts)
+    on 1 virsh -q start mail || fail "libvirt cannot start it"
+    counts $((start + 1))
+    on 1 virsh -q destroy mail
+}
+
+on_lun() {
+    begin "a domain on a LUN is taken over, which reserves the LUN, and migrated live"
+    disk=$lun
+    define 1 db "$disk"
+    at 1 role create virtual-machine --domain db TerminateDelay=1000 || fail "db is not taken over"
+    sg_persist -n -i -r "/dev/$(path_to 1 3 1)" | grep -q 'Write Exclusive' || fail "the LUN is not reserved"
+    counts 1
+    moves db 2 must group move db n2
+
+    begin "all of Quorate stops on its node, so that only the reservation keeps its QEMU from writing"
+    qemu=$(qemu_of 2 db)
+    signal -STOP n2
+    fails_over 2 db 1
+    has_ended "$qemu" && fail "the test proves nothing, because the old QEMU has ended"
+    counts 2
+    signal -CONT n2
+    returns 2 db 1
+    must group offline db
+}
+
+with_tpm() {
+    begin "a domain with a TPM, on a disk with a file system, is taken over and moves by a restart"
+    device=/dev/$(path_to 1 1 2)
+    mkfs.xfs -q "$device"
+    define 1 win /srv/win/win.raw "<tpm><backend type='emulator' version='2.0'/></tpm>"
+    on 1 sh -ec "mkdir -p /srv/win /var/lib/libvirt/swtpm; mount $device /srv/win; truncate -s 1M /srv/win/win.raw
+        mkdir -p /srv/win/tpm/tpm2; umount /srv/win; ln -s /srv/win/tpm /var/lib/libvirt/swtpm/\$(virsh -q domuuid win)"
+    types 1 "quorate role create virtual-machine --domain win --disk"
+    must resource set win TerminateDelay=1000
+    must group online win
+    state_file=/srv/win/tpm/tpm2/tpm2-00.permall
+    await 60 "the TPM has a state" on 1 test -s $state_file
+    on 1 touch /srv/win/tpm/tpm2/marker
+    disk=/srv/win/win.raw
+    must group move win n3
+    counts 2
+    on 3 test -s $state_file -a -e /srv/win/tpm/tpm2/marker || fail "libvirt has deleted the state of the TPM"
+    must resource offline win
+
+    begin "without its dependency on the disk, it does not start"
+    must resource depend win --remove win-disk
+    at 3 resource online win >/q/refusal 2>&1 && fail "it has started"
+    tr -s ' \n' ' ' </q/refusal | grep -q "is not on storage that the cluster can fence" || fail "$(cat /q/refusal)"
+    must group offline win
+}
+
+page() {
+    [ -z "${STEPS:-}" ] && [ -s /q/page ] && fail "these commands of docs/libvirt.md were not run: $(cat /q/page)"
+}
+
+array 1 3
+modprobe -a nfsd nfs nfsv4
+nodes
+awk '/^```/ {typed = !typed; next} typed && /quorate/' /libvirt.md >/q/page
+begin "libvirt starts"
+install_libvirt
+lun=$(show_lun 1)
+show_lun 2 >/dev/null
+form 2000
+must cluster set QuarantineThreshold=0
+mkfs.xfs -q /dev/sda
+must volume add "$id"
+must volume move Volume1 n3
+await 120 "every node has the volume" has_everywhere
+run_steps refusals take_over migrate pause administrator cut_off host_dies late_create release on_lun with_tpm page
