@@ -61,7 +61,7 @@ impl Definition {
 
     /// Returns true if the password of a console is written out.
     pub fn has_password(&self) -> bool {
-        let is_plain = |password| model::secret::is_password("passwd", password);
+        let is_plain = |password: &str| model::secret::is_password("passwd", password);
         self.read(|domain| {
             select(domain, "devices/graphics").iter().any(|it| it.attribute("passwd").is_some_and(is_plain))
         })

@@ -1,7 +1,8 @@
 //! libvirt domains, with a fake virsh (`virsh.sh`). Their QEMU is not a child of the host, but still ends with the lease.
 
 use crate::support::{Host, Node, cgroups_or_skip, eventually, start, status, text};
-use host_proto::host::{ResourceReport, Start};
+use host_proto::host::Start;
+use proto::log::ResourceReport;
 use std::fs;
 use std::process::{Child, Command};
 
