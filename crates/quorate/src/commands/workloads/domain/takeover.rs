@@ -10,8 +10,9 @@ use crate::role::domain::{self, DomainDisk};
 use crate::view::RolePlanView;
 use crate::wait::{self, GroupGoal, ResourceGoal};
 use crate::{render, shell};
-use client::{Object, OfflineResourceFlags, PropertyScope, Reply, ResourceView};
+use client::{Object, PropertyScope, Reply, ResourceView};
 use libvirt::{Definition, Error, tpm};
+use model::flags::OfflineResourceFlags;
 use model::{NodeId, ResourceState, Value, Win32Code, shell_word};
 use resource_schema::MOUNT_POINTS;
 use resource_schema::types::libvirt_domain::DEFINITIONS_CHECK;
@@ -201,7 +202,7 @@ impl Takeover<'_> {
         let client = &self.session.client;
         for step in self.done.iter().rev() {
             match step {
-                Step::CreatedGroup(id) => drop(client.delete_group(id, false).await?),
+                Step::CreatedGroup(id) => _ = client.delete_group(id, false).await?,
                 Step::CreatedResource(id) => {
                     self.stop(id).await?;
                     client.delete_resource(id).await?;
