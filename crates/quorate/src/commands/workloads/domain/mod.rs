@@ -52,7 +52,7 @@ async fn property(session: &Session<'_>, resource: &str, name: &str) -> Result<S
 async fn list(session: &Session<'_>, resource: &str, name: &str) -> Result<Vec<String>, Failure> {
     let properties = session.client.properties(Object::Resource(resource), PropertyScope::Private).await?;
     let found = properties.into_iter().find(|property| property.name == name).map(DecodedProperty::new);
-    Ok(found.and_then(|found| found.value).map(|value| value.texts()).unwrap_or_default())
+    Ok(found.and_then(|found| found.value).map(|value| value.texts().to_vec()).unwrap_or_default())
 }
 
 async fn set(session: &Session<'_>, resource: &ResourceView, file: &Path) -> Result<(), Failure> {
