@@ -9,6 +9,7 @@ use model::{Attempt, Guid, Incarnation, ResourceId};
 
 const START: &str = "<domain type='kvm'><name>a</name><uuid>64deab22-0399-4184-92ee-fdf59163e462</uuid>";
 const CAPABILITIES: &str = "<c><machine>pc</machine><cpu><mode name='host-model'><model>EPYC</model></mode></cpu></c>";
+const VOLUME: &str = "<volume type='file'><target><path>/a</path></target></volume>";
 
 fuzz_target!(|bytes: &[u8]| {
     bytes.first_chunk().and_then(|start| rpc::message_length(*start));
@@ -18,7 +19,8 @@ fuzz_target!(|bytes: &[u8]| {
     let partition = Partition::new(ResourceId(Guid([1; 16])), Incarnation(1), Attempt(1));
     for xml in [text, &format!("{START}{text}</domain>"), &format!("{START}<devices>{text}</devices></domain>")] {
         let Ok(definition) = Definition::parse(xml) else { continue };
-        drop(definition.pinned(CAPABILITIES));
+        drop((definition.pinned(CAPABILITIES), definition.storage(), definition.read_only_files()));
+        drop(definition.with_volume_paths(&[VOLUME.to_owned(), text.to_owned()]));
         let launched = definition.for_launch(&partition).expect("it stays well-formed");
         assert_eq!(launched.partition().as_ref(), Some(&partition));
         assert_eq!(launched.written_disks(), definition.written_disks());

@@ -21,4 +21,4 @@ pub use definition::{Definition, Purpose, StorageUse};
 pub use error::Error;
 pub use partition::Partition;
 pub use programs::{ChildProcesses, Programs};
-pub use virsh::{DomainInfo, DomainState, VIRSH, Virsh, definition_file};
+pub use virsh::{DomainInfo, DomainState, VIRSH, Virsh, definition_file, runs_outside_cluster};

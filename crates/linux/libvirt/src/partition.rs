@@ -2,7 +2,7 @@
 
 use model::{Attempt, Incarnation, ResourceId};
 
-const PREFIX: &str = "/quorate_";
+pub(crate) const PREFIX: &str = "/quorate_";
 
 /// A partition that belongs to one attempt of one resource in one incarnation of a node.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -53,6 +53,11 @@ pub async fn locate(programs: &impl Programs, uses: Vec<StorageUse>, timeout: Du
     let (mut open, mut seen, mut located) = (Vec::from_iter(uses.into_iter().rev()), BTreeSet::new(), Vec::new());
     while let Some(used) = open.pop() {
         let unreadable = |error| match error {
+            // libvirt creates it at the first start.
+            Error::Failed(why) if used.purpose == Purpose::TpmState && why.contains("No such file") => {
+                let remedy = "create a directory on a shared volume or a disk that the domain depends on";
+                Error::unusable(format!("{used} does not exist; {remedy}, and a symbolic link to it at that path"))
+            }
             Error::Failed(why) => Error::unusable(format!("{used} cannot be used: {why}")),
             Error::TimedOut { .. } => Error::unusable(format!("{used} is on storage that does not answer")),
             other => other,

@@ -15,6 +15,12 @@ pub fn definition_file(name: &str) -> PathBuf {
     format!("/etc/libvirt/qemu/{name}.xml").into()
 }
 
+/// Returns true if libvirt runs a domain of this name that the cluster has not started.
+pub fn runs_outside_cluster(name: &str) -> bool {
+    let status = std::fs::read_to_string(format!("/run/libvirt/qemu/{name}.xml"));
+    status.is_ok_and(|status| !status.contains(&format!("<partition>{}", crate::partition::PREFIX)))
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DomainState {
     Running,
@@ -116,8 +122,14 @@ impl<P: Programs> Virsh<P> {
         Definition::parse(&self.run(&["dumpxml", "--migratable", "--security-info", domain]).await?)
     }
 
-    /// Returns the definition with the machine type and the processor that it has on this machine.
+    /// Returns the definition with the machine type, the processor and the paths of pool volumes that it has on this
+    /// machine.
     pub async fn pin(&self, definition: &Definition) -> Result<Definition, Error> {
+        let mut volumes = Vec::new();
+        for [pool, volume] in definition.pool_volumes() {
+            volumes.push(self.run(&["vol-dumpxml", "--pool", &pool, "--vol", &volume]).await?);
+        }
+        let definition = definition.with_volume_paths(&volumes)?;
         let platform = definition.platform();
         let arguments = ["domcapabilities"].into_iter().chain(platform.iter().map(String::as_str));
         definition.pinned(&self.run(&arguments.collect::<Vec<_>>()).await?)

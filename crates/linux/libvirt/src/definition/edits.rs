@@ -29,7 +29,8 @@ impl Edits {
     }
 
     pub(super) fn remove_attribute(&mut self, element: Node, name: &str) {
-        self.0.extend(element.attribute_node(name).map(|present| (present.range(), String::new())));
+        let Some(Range { start, end }) = element.attribute_node(name).map(|present| present.range()) else { return };
+        self.0.push((element.document().input_text()[..start].trim_end().len()..end, String::new()));
     }
 
     /// Adds children at the end of an element. Call it at most once for each element.

@@ -2,7 +2,9 @@
 
 mod edits;
 mod launch;
+mod node_needs;
 mod pin;
+mod pool_volumes;
 mod storage_uses;
 
 use crate::{Error, Partition};

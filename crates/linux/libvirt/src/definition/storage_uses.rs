@@ -126,6 +126,9 @@ fn add_image(uses: &mut Vec<StorageUse>, image: Node, purpose: Purpose, format: 
         if has(source, "reservations") {
             return refuse("lets the guest change the reservation that fences it; remove <reservations>".into());
         }
+        if image.attribute("rawio") == Some("yes") || image.attribute("sgio") == Some("unfiltered") {
+            return refuse("lets the guest change the reservation that fences it; remove rawio and sgio".into());
+        }
         if let Some(format) = format.filter(|format| !["raw", "qcow2"].contains(format)) {
             return refuse(format!("has the format {format}; make it raw or qcow2 with `qemu-img convert`"));
         }

@@ -76,6 +76,7 @@ fn storage_that_cannot_be_checked_is_refused() {
         ("", "<disk><source file='-a'/></disk>", "no absolute path"),
         ("", "<disk type='block'><source dev='/a'><reservations managed='yes'/></source></disk>", "<reservations>"),
         ("", "<disk><source file='/a'/><backingStore type='network'><source/></backingStore></disk>", "network"),
+        ("", "<disk type='block' device='lun' rawio='yes'><source dev='/a'/></disk>", "remove rawio"),
         ("", "<hostdev mode='subsystem' type='scsi'/>", "<hostdev>"),
         ("", "<tpm><backend type='passthrough'/></tpm>", "TPM of the node"),
         ("", "<filesystem><source socket='/run/a'/></filesystem>", "of another program"),
@@ -128,6 +129,32 @@ fn launch_sets_partition_cache_owner_and_tpm() {
 fn xml_of_a_running_domain_can_be_stored() {
     let stored = domain("", DISK).for_launch(&partition(1)).unwrap().pinned(CAPABILITIES).unwrap();
     assert!(!stored.xml().contains("resource") && !stored.xml().contains("seclabel"), "{}", stored.xml());
+}
+
+#[test]
+fn pool_volumes_get_their_paths() {
+    let disk = |source: &str| format!("<disk type='volume'><source {source}/></disk>");
+    let sources = ["pool='a' volume='b'", "pool='c' volume='d' mode='direct'", "pool='e' volume='f' mode='host'"];
+    let defined = domain("", &sources.map(disk).concat());
+    assert_eq!(defined.pool_volumes(), [["a", "b"], ["e", "f"]]);
+    let volume = |kind, path| format!("<volume type='{kind}'><target><path>{path}</path></target></volume>");
+    let resolved = defined.with_volume_paths(&[volume("file", "/srv/a&amp;b"), volume("block", "/dev/f")]).unwrap();
+    let [file, block] = ["'file'><source file='/srv/a&amp;b'", "'block'><source dev='/dev/f'"];
+    assert_eq!(
+        resolved,
+        domain("", &format!("<disk type={file}/></disk>{}<disk type={block}/></disk>", disk(sources[1])))
+    );
+}
+
+#[test]
+fn media_and_networks_are_needed_on_every_node() {
+    let devices = "<disk device='cdrom'><source file='/a.iso'/></disk><disk device='cdrom'/>
+        <disk device='cdrom'><source file='/b.iso' startupPolicy='optional'/></disk>
+        <interface type='network'><source network='default' bridge='virbr0'/></interface>
+        <interface type='bridge'><source bridge='br0'/></interface>";
+    let defined = domain("<os><loader>/code.fd</loader></os>", &format!("{DISK}{devices}"));
+    assert_eq!(defined.read_only_files(), ["/a.iso", "/code.fd"]);
+    assert_eq!([defined.bridges(), defined.networks()], [["br0"], ["default"]]);
 }
 
 #[test]

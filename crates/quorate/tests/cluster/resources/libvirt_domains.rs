@@ -93,7 +93,7 @@ fn refused_or_failed_takeover_leaves_the_domain_as_it_was() {
     );
     node.refuses(TAKE_OVER, "disk.raw is not on storage that the cluster can fence");
     fs::remove_file(node.file("defined.xml")).unwrap();
-    node.refuses(TAKE_OVER, "failed to get domain 'web'");
+    node.refuses(TAKE_OVER, "has no domain web");
 }
 
 #[test]

@@ -17,6 +17,8 @@ use model::{NodeId, ResourceState, Value, Win32Code, shell_word};
 use resource_schema::MOUNT_POINTS;
 use resource_schema::types::libvirt_domain::DEFINITIONS_CHECK;
 
+const LIST: &str = "virsh --connect qemu:///system list --all";
+
 struct Takeover<'a> {
     session: &'a Session<'a>,
     role: Role,
@@ -74,13 +76,22 @@ async fn prepare<'a>(session: &'a Session<'a>, name: &str, role: &Role) -> Resul
     roles::check_resources(session, &new).await?;
     super::refuse_second_resource(session, &pinned).await?;
     warn_of_password(session, &pinned);
+    if pinned.has_emulated_tpm() {
+        session.output.warn("a domain with a TPM is not migrated live; a move shuts it down and starts it again");
+    }
     Ok(Takeover { session, role, original, had_autostart, plan, disks, joins_group, done: Vec::new() })
 }
 
 /// Refuses a domain that has state besides its definition and its storage. Returns whether it has autostart.
 async fn check_state(name: &str, consequence: &str) -> Result<bool, Failure> {
-    let unknown = |error| refusal(consequence, &error).next("virsh --connect qemu:///system list --all");
-    let info = VIRSH.info(name).await.map_err(unknown)?;
+    let unknown = |error| refusal(consequence, &error).next(LIST);
+    let info = match VIRSH.info(name).await {
+        Err(Error::Failed(why)) if why.starts_with("failed to get domain") => {
+            let message = format!("The libvirt of this machine has no domain {name}");
+            return Err(Failure::refused(Win32Code::ERROR_FILE_NOT_FOUND, message).next(LIST));
+        }
+        info => info.map_err(unknown)?,
+    };
     let (why, command) = if !info.is_persistent {
         ("it is transient, as the domains of the cluster are", "dominfo")
     } else if info.is_active {
@@ -103,21 +114,28 @@ impl Takeover<'_> {
         let group = self.create().await?;
         let refuse = |error| refusal(&format!("Domain {name} cannot be undefined"), &error).next("virsh list --all");
         VIRSH.undefine(self.original.uuid()).await.map_err(refuse)?;
-        // Only now do the other nodes know which domain to look for.
-        let is_about_it = |next: &str| next.ends_with(&format!(" {}", shell_word(&name)));
-        let findings = session.client.validate().await?;
-        if let Some(found) = findings.iter().find(|it| it.check == DEFINITIONS_CHECK && is_about_it(&it.next)) {
-            let message = format!(
-                "Domain {name} is also defined on {}, where libvirt could start it; undefine it there",
-                found.node
-            );
-            return Err(Failure::refused(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(&found.next));
-        }
+        self.check_nodes().await?;
         if self.role.offline {
             return group::show(session, &group).await;
         }
         let node = self.role.owner.as_deref().filter(|_| self.joins_group);
         group::run_operation(session, &group, session.client.online_group(&group, node), GroupGoal::Online(None)).await
+    }
+
+    /// Refuses a domain that a node's libvirt still has, and warns of what a node lacks. The nodes know what to look for
+    /// only when the resource exists.
+    async fn check_nodes(&self) -> Result<(), Failure> {
+        let (name, findings) = (self.original.name(), self.session.client.validate().await?);
+        let is_about_it = |next: &str| next.ends_with(&format!(" {}", shell_word(name)));
+        if let Some(found) = findings.iter().find(|it| it.check == DEFINITIONS_CHECK && is_about_it(&it.next)) {
+            let message = format!("Domain {name} cannot be taken over: on {}, {}", found.node, found.text);
+            return Err(Failure::refused(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(&found.next));
+        }
+        let cannot_start = format!("resource {} cannot start", self.role.name);
+        for found in findings.iter().filter(|it| it.text.starts_with(&cannot_start)) {
+            self.session.output.warn(&format!("on {}, {}", found.node, found.text));
+        }
+        Ok(())
     }
 
     /// Creates the role, offline. Returns the ID of its group.
