@@ -10,6 +10,7 @@ use crate::{Context, Failure, StatusUpdate};
 use libvirt::migration::Stage;
 use libvirt::{Definition, DomainState, Error};
 use model::{Win32Code, shell_word};
+use std::mem::replace;
 use std::rc::Rc;
 
 /// The HealthCheck value that asks the QEMU guest agent.
@@ -21,6 +22,8 @@ pub(super) struct Observer {
     /// How the domain differs from what the cluster has started.
     deviation: Option<String>,
     shown: Option<String>,
+    /// The previous check found the domain paused by a migration.
+    was_migrating: bool,
 }
 
 impl Observer {
@@ -31,12 +34,14 @@ impl Observer {
         definition: &Definition,
     ) -> Result<(), Failure> {
         let (virsh, uuid) = (virsh(context, COMMAND_TIMEOUT), definition.uuid());
-        let problem = match virsh.state(uuid).await {
+        let state = virsh.state(uuid).await;
+        let was_migrating = replace(&mut self.was_migrating, matches!(state, Ok(DomainState::PausedByMigration)));
+        let problem = match state {
             Ok(DomainState::Crashed) => return Err(failed("the operating system of the machine has crashed")),
             Ok(DomainState::Running | DomainState::ShutOff) => None,
             Ok(DomainState::PausedByMigration) => {
                 // A libvirt that was restarted during the last step of a migration leaves the domain paused.
-                if stage_file(context).get() != Some(Stage::Switchover) {
+                if was_migrating && stage_file(context).get() != Some(Stage::Switchover) {
                     drop(virsh.resume(uuid).await);
                 }
                 return Ok(());
