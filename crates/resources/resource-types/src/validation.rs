@@ -57,9 +57,18 @@ pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(
 /// Something that a node must have for a resource to start there.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Requirement {
-    /// `program`, `agent`, `directory`, `file`, `user`, `group` or `unit`.
+    /// `program`, `agent`, `directory`, `file`, `user`, `group`, `unit`, `bridge`, or a `network` of libvirt.
     pub kind: &'static str,
     pub name: String,
+}
+
+fn domain_requirements(start: &Start) -> Vec<(&'static str, String)> {
+    let mut all = vec![("program", libvirt::VIRSH.to_owned())];
+    if let Ok(domain) = libvirt::Definition::parse(start.text(schema::libvirt_domain::DOMAIN_XML)) {
+        let needs = [("file", domain.read_only_files()), ("bridge", domain.bridges()), ("network", domain.networks())];
+        all.extend(needs.into_iter().flat_map(|(kind, names)| names.into_iter().map(move |name| (kind, name))));
+    }
+    all
 }
 
 pub fn requirements(start: &Start) -> Vec<Requirement> {
@@ -79,7 +88,7 @@ pub fn requirements(start: &Start) -> Vec<Requirement> {
         Some(CONTAINER) => vec![of("program", "Engine")],
         Some(FILE_SHARE) => vec![of("directory", "Path")],
         Some(VIRTUAL_MACHINE) => vec![of("file", "Image")],
-        Some(LIBVIRT_DOMAIN) => vec![("program", libvirt::VIRSH.to_owned())],
+        Some(LIBVIRT_DOMAIN) => domain_requirements(start),
         Some(_) => Vec::new(),
         None => match AgentName::parse(&start.type_name) {
             Ok(agent) => vec![("agent", agent.path().display().to_string())],

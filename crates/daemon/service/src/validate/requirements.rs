@@ -21,6 +21,8 @@ const SCRIPT: &str = r#"while read -r kind name; do
     program | agent) case $name in /*) [ -f "$name" ] && [ -x "$name" ] ;; *) command -v -- "$name" ;; esac ;;
     directory) [ -d "$name" ] ;;
     file) [ -e "$name" ] ;;
+    bridge) [ -e "/sys/class/net/$name" ] ;;
+    network) [ -e "/run/libvirt/network/$name.xml" ] ;;
     user) getent -- passwd "$name" ;;
     group) getent -- group "$name" ;;
     unit) [ "$(systemctl show --property=LoadState --value -- "$name")" != not-found ] ;;
