@@ -50,6 +50,8 @@ impl Output {
         let mut period_bytes = 0;
         // A read error counts as end of file.
         while let Ok(length @ 1..) = pipe.when_ready(|pipe| splitter.read(pipe, &mut receive)).await {
+            // A pipe that is never empty never suspends this task, and a slow machine never reaches the rate limit.
+            tokio::task::yield_now().await;
             period_bytes += length;
             if Instant::now() >= period_end {
                 period_bytes = 0;
