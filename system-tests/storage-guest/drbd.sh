@@ -91,6 +91,13 @@ are_equal_again() {
     await 120 "both copies count again" counts_alone ""
 }
 says_what_it_lacks() { ask resource log disk | grep "lacks writes of data that $1 has"; }
+# refuses EDIT WORDS: the disk does not start on n1 after this edit of its configuration.
+refuses() {
+    sed "$1" /q/drbd.conf >/etc/drbd-1.conf
+    quorate --cluster /q/n1/quorate.sock group online DB --node n1 >/q/answer 2>&1 && fail "it starts after $1"
+    ask resource show disk | grep "$2" || fail "it does not say why: $(cat /q/answer)"
+    must group offline DB
+}
 # Checks that the replica on a node has every acknowledged block.
 check_blocks() { on "${1#n}" python3 /blocks.py check || fail "blocks are lost or wrong"; }
 
@@ -137,6 +144,17 @@ must resource create disk --group DB --type DRBD DrbdResource=data MountPoints=/
 must resource create writer --group DB --type "Generic Application" CommandLine="/usr/bin/python3 /blocks.py write" CurrentDirectory=/
 must resource depend writer --add disk
 must group forbid DB n3
+
+begin "a resource with another fence handler is refused, and so is one with a third node"
+must resource set disk RestartAction=0
+cp /etc/drbd-1.conf /q/drbd.conf
+refuses 's|fence-peer ".*"|fence-peer "/usr/lib/drbd/crm-fence-peer.sh"|' "without the handler"
+refuses '/handlers/d' "without the handler"
+refuses 's|on n2 .*|& on n3 { address 10.1.0.3:7789; }|' "replicas\|hosts\|host sections"
+cp /q/drbd.conf /etc/drbd-1.conf
+must resource set disk RestartAction=2
+
+begin "the group starts"
 must group online DB --node n1
 goes_on n1
 

@@ -8,6 +8,7 @@
 mod fencing;
 mod promotion;
 mod replicas;
+pub mod settings;
 
 pub use fencing::{Outdated, fence_peer, unfence_peer};
 pub use promotion::{ForcedReplica, force, promote};

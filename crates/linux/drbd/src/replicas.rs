@@ -1,5 +1,6 @@
 //! Queries the state and settings of a DRBD resource's replicas with `drbdadm` and `drbdsetup`.
 
+use crate::settings::{is_own_handler, missing_setting, replica_count};
 use model::{Refusal, Win32Code};
 use resource_types::DrbdReplicas;
 use std::io::ErrorKind;
@@ -19,6 +20,19 @@ pub(crate) fn check_settings(resource: &str) -> Result<(), Refusal> {
         let message = format!("{resource} has {volumes} volumes; create a separate DRBD resource for each");
         return refuse(message, format!("drbdadm dump {resource}"));
     }
+    let replicas = replica_count(&drbdadm(&["dump", resource])?);
+    if replicas != 2 {
+        let message = format!("{resource} has {replicas} replicas, but the cluster can keep track of exactly two");
+        return refuse(message, format!("drbdadm dump {resource}"));
+    }
+    // A dry run prints the handler that applies, which may come from the section `common`.
+    if !is_own_handler(&drbdadm(&["--dry-run", "fence-peer", resource])?, resource) {
+        let message = format!(
+            "writes to {resource} could be lost without the handler `fence-peer \"quorate drbd fence-peer\"` in \
+             /etc/drbd.d"
+        );
+        return refuse(message, format!("drbdadm dump {resource}"));
+    }
     let Ok(settings) = run("drbdsetup", &["show", resource]) else {
         return refuse(format!("{resource} is not up on this node"), format!("drbdadm up {resource}"));
     };
@@ -29,18 +43,6 @@ pub(crate) fn check_settings(resource: &str) -> Result<(), Refusal> {
         }
         None => Ok(()),
     }
-}
-
-/// Returns a required setting that is missing from the output of `drbdsetup show`, which omits defaults.
-fn missing_setting(settings: &str) -> Option<&'static str> {
-    let value = |name: &str| {
-        let mut words = settings.split([' ', '\t', '\n', ';']).filter(|word| !word.is_empty());
-        words.find(|word| *word == name).and_then(|_| words.next())
-    };
-    if value("fencing") != Some("resource-and-stonith") {
-        return Some("fencing resource-and-stonith");
-    }
-    value("protocol").is_some_and(|protocol| protocol != "C").then_some("protocol C")
 }
 
 pub(crate) fn drbdadm(args: &[&str]) -> Result<String, Refusal> {
@@ -64,24 +66,4 @@ fn run(program: &str, args: &[&str]) -> Result<String, Refusal> {
     let is_reason = |line: &&str| !line.is_empty() && !line.starts_with("Command '");
     let reason = combined_output.lines().map(str::trim).rfind(is_reason).unwrap_or("no reason given");
     Err(refuse(format!("`{program} {}` failed: {reason}", args.join(" "))))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn unsafe_settings_are_detected() {
-        let settings = |fencing: &str, protocol: &str| {
-            format!(
-                "resource r0 {{\n    net {{\n        {protocol}\n    }}\n    disk {{\n        {fencing}\n    }}\n}}\n"
-            )
-        };
-        let fencing = "fencing         \tresource-and-stonith;";
-        assert_eq!(missing_setting(&settings(fencing, "")), None);
-        assert_eq!(missing_setting(&settings(fencing, "protocol C;")), None);
-        assert_eq!(missing_setting(&settings(fencing, "protocol A;")), Some("protocol C"));
-        assert_eq!(missing_setting(&settings("fencing resource-only;", "")), Some("fencing resource-and-stonith"));
-        assert_eq!(missing_setting(&settings("", "")), Some("fencing resource-and-stonith"));
-    }
 }
