@@ -89,6 +89,9 @@ pub const FLAG_CORE: u32 = 1;
 /// Marks a resource in maintenance mode, whose health is ignored (policies 4.12).
 pub const MAINTENANCE_MODE: &str = "MaintenanceMode";
 
+/// Subkey of a group with the clients of its NFS server, which may reclaim their open files and locks.
+pub const NFS_CLIENTS: &str = "NfsClients";
+
 // Checkpoints, below the key of a resource.
 /// Subkey for registry checkpoints. Each value name is the path of a key in the database.
 pub const REGISTRY_CHECKPOINTS: &str = "RegSync";

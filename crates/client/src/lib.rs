@@ -25,6 +25,8 @@ mod storage;
 
 /// Alert definitions: which events are reported, and through which channel.
 pub use api::alert::{About, Alert, Choice, Delivery, Topic, Way};
+#[doc(hidden)]
+pub use api::keys::NFS_CLIENTS;
 /// The state of a rolling update.
 pub use api::rolling_update::{UpdateRun, UpdateStep};
 pub use cluster::Object;
@@ -37,6 +39,7 @@ pub use database::configuration::DoneTogether;
 pub use database::registry::Key;
 pub use groups::checkpoint::{Checkpoint, SavedFile};
 pub use groups::group_set::Domains;
+pub use model::disk_controls::GrowRequest;
 pub use monitoring::watch::{BatchWatch, EventWatch, ResourceLog, Watch};
 pub use nodes::joining::{JoiningMachine, NotConfigured};
 pub use objects::{Cluster, Group, Node, NotificationStream, Resource, properties};
@@ -46,7 +49,7 @@ pub use security::access::{account_name, account_sid};
 pub use security::encryption::CryptContainer;
 pub use security::secret::SecretInfo;
 pub use security::token::{AccessToken, AccountNames};
-pub use storage::disk::{DiskPurpose, NewDisk, find_disk};
+pub use storage::disk::{DiskLayers, DiskPurpose, NewDisk, find_disk};
 pub use storage::drbd::CurrentCopy;
 
 /// The stored settings for registering network names.

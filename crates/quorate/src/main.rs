@@ -16,6 +16,7 @@ mod dev;
 mod exit_status;
 mod input;
 mod man_pages;
+mod nfs_clients;
 mod output;
 mod render;
 mod role;
@@ -41,7 +42,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 fn main() -> ExitCode {
     // Dispatch the service's internal processes first, before a command creates threads, handles signals or opens
     // files.
-    if let Some(status) = resource_host::dispatch() {
+    if let Some(status) = resource_host::dispatch(nfs_clients::open) {
         return status;
     }
     completion::complete_if_requested();

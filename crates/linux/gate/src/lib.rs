@@ -12,6 +12,8 @@
 //! packet, and `nftables`, where set elements time out. `docs/decisions/0005-gates.md` lists what each does and does
 //! not cover.
 //!
+//! A [`Redirect`] is no gate, but shares the code for nftables.
+//!
 //! Start reading at [`Gate`], then `nftables/mod.rs` (the smaller one) and `strict/mod.rs`.
 
 mod clock;
@@ -22,6 +24,7 @@ mod nftables;
 mod strict;
 
 pub use name::GateName;
+pub use nftables::redirect::Redirect;
 
 use model::BootTime;
 use std::fmt;

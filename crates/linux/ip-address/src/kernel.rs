@@ -25,6 +25,8 @@ const INFINITE_LIFETIME_S: u32 = u32::MAX;
 /// Lowest metric of a route added for a client address, so that any other route to the subnet is preferred. The low
 /// bits come from the address, which gives each address a route of its own.
 const METRIC_BASE: u32 = 1 << 30;
+/// The same in every network namespace.
+const LOOPBACK_INDEX: u32 = 1;
 
 /// An address for clients on an interface of this machine.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -62,13 +64,28 @@ pub fn host_prefix(ip: IpAddr) -> u8 {
 
 /// Brings up loopback in the calling thread's network namespace. It is down in a new namespace.
 pub fn bring_up_loopback() -> io::Result<()> {
-    /// The same in every network namespace.
-    const LOOPBACK_INDEX: u32 = 1;
     let mut link = LinkMessage::default();
     link.header.index = LOOPBACK_INDEX;
     link.header.flags = LinkFlags::Up;
     link.header.change_mask = LinkFlags::Up;
     Netlink::open()?.change(RouteNetlinkMessage::SetLink(link), 0)
+}
+
+/// Makes every address one of this thread's network namespace, which must have no other interface than loopback.
+pub fn make_all_addresses_local() -> io::Result<()> {
+    let add = |family| {
+        let mut message = RouteMessage::default();
+        message.header.address_family = family;
+        message.header.table = RouteHeader::RT_TABLE_MAIN;
+        message.header.protocol = RouteProtocol::Static;
+        message.header.scope = RouteScope::Host;
+        message.header.kind = RouteType::Local;
+        message.attributes = vec![RouteAttribute::Oif(LOOPBACK_INDEX)];
+        Netlink::open()?.change(RouteNetlinkMessage::NewRoute(message), NLM_F_CREATE | NLM_F_EXCL)
+    };
+    // This fails on a machine without IPv6, which has no such clients either.
+    let _ = add(AddressFamily::Inet6);
+    add(AddressFamily::Inet)
 }
 
 /// Netlink connection for changing addresses.

@@ -23,5 +23,5 @@ pub use dhcp::is_reply as is_dhcp_reply;
 #[doc(hidden)]
 pub use frame::is_address_claim;
 pub use interface::{Interface, Interfaces};
-pub use kernel::{ClientAddress, bring_up_loopback};
+pub use kernel::{ClientAddress, bring_up_loopback, make_all_addresses_local};
 pub use model::{NotASubnet, Subnet};

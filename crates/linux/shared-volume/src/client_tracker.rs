@@ -4,16 +4,15 @@
 //! Plays the role of `nfsdcld`: the kernel sends upcalls through a pipe and waits for the replies (`linux/nfsd/cld.h`,
 //! version 1).
 
+use crate::client_records::ClientRecords;
 use crate::server::client_matches;
-use model::{from_hex, to_hex};
 use rustix::event::{PollFd, PollFlags, poll};
 use rustix::fs::{Mode, OFlags, open};
 use rustix::io::{Errno, read, write};
 use std::collections::BTreeSet;
-use std::fs::{self, File};
 use std::io::{ErrorKind, Result};
 use std::os::fd::OwnedFd;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::thread::sleep;
 use std::time::Duration;
 
@@ -34,18 +33,23 @@ const GRACE_START: u8 = 4;
 const GET_VERSION: u8 = 5;
 const VERSION: u8 = 1;
 
+/// Limits what clients can add to the cluster database. A further one is served, but cannot reclaim its locks.
+const CLIENTS_MAX: usize = 10_000;
+
 pub(crate) struct ClientTracker {
-    /// Directory with one file per client, named by the client's id in hexadecimal.
-    records: PathBuf,
-    members: Vec<String>,
+    records: Box<dyn ClientRecords>,
+    /// A copy of the records, so that a failover does not wait for one write for each client.
+    recorded: BTreeSet<Vec<u8>>,
+    /// The nodes that may reclaim their state. `None` if the clients are not nodes.
+    members: Option<Vec<String>>,
     /// The clients that have connected to this server.
     seen: BTreeSet<Vec<u8>>,
 }
 
 impl ClientTracker {
-    pub(crate) fn new(records: PathBuf, members: Vec<String>) -> Result<ClientTracker> {
-        fs::create_dir_all(&records)?;
-        Ok(ClientTracker { records, members, seen: BTreeSet::new() })
+    pub(crate) fn new(mut records: Box<dyn ClientRecords>, members: Option<Vec<String>>) -> Result<ClientTracker> {
+        let recorded = records.list()?.into_iter().collect();
+        Ok(ClientTracker { records, recorded, members, seen: BTreeSet::new() })
     }
 
     /// Serves the kernel's upcalls. Returns only on error.
@@ -92,45 +96,36 @@ impl ClientTracker {
     }
 
     fn create(&mut self, name: &[u8]) -> Result<()> {
-        File::create(self.record(name))?;
+        if !self.recorded.contains(name) {
+            if self.recorded.len() >= CLIENTS_MAX {
+                return Err(ErrorKind::QuotaExceeded.into());
+            }
+            self.records.add(name)?;
+            self.recorded.insert(name.to_vec());
+        }
         self.seen.insert(name.to_vec());
-        self.sync()
+        Ok(())
     }
 
     fn remove(&mut self, name: &[u8]) -> Result<()> {
         self.seen.remove(name);
-        match fs::remove_file(self.record(name)) {
-            Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
-            _ => self.sync(),
-        }
+        self.recorded.remove(name);
+        self.records.remove(name)
     }
 
     /// Removes the clients that did not return within the grace period. They have lost their state, and others may now
     /// hold it.
     fn remove_absent_clients(&mut self) -> Result<()> {
-        for name in self.recorded().into_iter().filter(|name| !self.seen.contains(name)) {
-            fs::remove_file(self.record(&name))?;
-        }
-        self.sync()
+        let absent: Vec<Vec<u8>> = self.recorded.difference(&self.seen).cloned().collect();
+        absent.iter().try_for_each(|name| self.remove(name))
     }
 
     /// Returns the recorded clients that are still members. The server would otherwise wait for nodes that are gone.
     fn reclaiming(&self) -> Vec<Vec<u8>> {
-        let is_member = |name: &Vec<u8>| self.members.iter().any(|member| client_matches(name, member));
-        self.recorded().into_iter().filter(is_member).collect()
-    }
-
-    fn recorded(&self) -> Vec<Vec<u8>> {
-        let files = fs::read_dir(&self.records).into_iter().flatten().flatten();
-        files.filter_map(|file| from_hex(file.file_name().to_str()?)).collect()
-    }
-
-    fn record(&self, name: &[u8]) -> PathBuf {
-        self.records.join(to_hex(name))
-    }
-
-    fn sync(&self) -> Result<()> {
-        File::open(&self.records)?.sync_all()
+        let is_member = |name: &&Vec<u8>| {
+            self.members.as_ref().is_none_or(|members| members.iter().any(|member| client_matches(name, member)))
+        };
+        self.recorded.iter().filter(is_member).cloned().collect()
     }
 }
 
@@ -166,6 +161,7 @@ fn set_status(reply: &mut [u8], status: i32) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::client_records::RecordFiles;
 
     /// Builds a request of the kernel's size (`struct cld_msg`).
     fn request(command: u8, name: &str) -> Vec<u8> {
@@ -200,8 +196,8 @@ mod tests {
     fn only_recorded_members_may_reclaim() {
         let directory = tempfile::tempdir().expect("a folder");
         let tracker = |members: &[&str]| {
-            ClientTracker::new(directory.path().join("clients"), members.iter().map(ToString::to_string).collect())
-                .expect("a folder")
+            let records = Box::new(RecordFiles(directory.path().join("clients")));
+            ClientTracker::new(records, Some(members.iter().map(ToString::to_string).collect())).expect("a folder")
         };
         let mut first = tracker(&["q-1", "q-2", "q-3"]);
         assert_eq!(first.replies(&request(GET_VERSION, ""))[0][LENGTH_OFFSET], 1);
@@ -227,7 +223,7 @@ mod tests {
     #[test]
     fn malformed_upcalls_are_rejected() {
         let directory = tempfile::tempdir().expect("a folder");
-        let mut tracker = ClientTracker::new(directory.path().into(), Vec::new()).expect("a folder");
+        let mut tracker = ClientTracker::new(Box::new(RecordFiles(directory.path().into())), None).expect("a folder");
         assert_eq!(status(&tracker.replies(&request(9, ""))[0]), 5);
         assert!(tracker.replies(&[1, 2, 3]).is_empty());
     }

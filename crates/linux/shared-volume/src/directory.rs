@@ -26,8 +26,8 @@ impl VolumeDir {
         self.0.join("disk")
     }
 
-    /// Returns the directory of the server's client records. It is on the volume itself, because the next server needs
-    /// them too.
+    /// Returns the directory of the server's client records before functional level 3. It is on the volume itself,
+    /// because the next server needs them too.
     pub(crate) fn client_records(&self) -> PathBuf {
         self.disk().join(".quorate/clients")
     }

@@ -4,7 +4,7 @@ use crate::directory::{ROOT, VolumeDir};
 use crate::netns;
 use crate::server::{NO_OPTIONS, PORT};
 use block_device::{Machine, Mount};
-use rustix::fs::syncfs;
+use rustix::fs::{IFlags, ioctl_getflags, ioctl_setflags, syncfs};
 use rustix::io::Errno;
 use rustix::mount::{MountFlags, UnmountFlags, mount as mount_at, unmount};
 use std::ffi::{CStr, OsString};
@@ -12,6 +12,7 @@ use std::fs::{self, File};
 use std::io::{Error, ErrorKind, Result};
 use std::net::{Ipv4Addr, TcpListener};
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -42,16 +43,35 @@ pub fn attach(volume_dir: &VolumeDir, member: &str) -> Result<TcpListener> {
 /// Mounts the volume and blocks until the server has responded. `member` is the name by which the server knows this
 /// incarnation of the node.
 pub fn mount(volume_dir: &VolumeDir, member: &str, directory: &Path) -> Result<()> {
-    fs::create_dir_all(directory)?;
-    fs::write(volume_dir.node_file(MOUNT_POINT_FILE), directory.as_os_str().as_bytes())?;
     netns::in_thread(|| {
         netns::enter(&volume_dir.node_file("net"))?;
+        fs::create_dir_all(directory)?;
+        fs::write(volume_dir.node_file(MOUNT_POINT_FILE), directory.as_os_str().as_bytes())?;
+        // Not every file system has the flag, and the volume works without it.
+        let _ = set_immutable(directory, true);
         netns::set_host_name(member)?;
         mount_at(SOURCE, directory, "nfs4", MountFlags::empty(), OPTIONS).map_err(|error| match error {
             Errno::NODEV => Error::new(ErrorKind::Unsupported, "the kernel has no NFS client: modprobe nfsv4"),
             other => other.into(),
         })
     })
+}
+
+/// Keeps programs from writing to the node's own disk through a mount point, when somebody has unmounted the volume.
+fn set_immutable(mount_point: &Path, is_immutable: bool) -> Result<()> {
+    let directory = File::open(mount_point)?;
+    if directory.metadata()?.dev() != fs::metadata(ROOT)?.dev() {
+        return Err(ErrorKind::CrossesDevices.into());
+    }
+    let mut flags = ioctl_getflags(&directory)?;
+    flags.set(IFlags::IMMUTABLE, is_immutable);
+    Ok(ioctl_setflags(&directory, flags)?)
+}
+
+/// Returns true if somebody has unmounted the network namespace of [`attach`], as `umount --all` does.
+pub fn has_lost_namespace(volume_dir: &VolumeDir) -> bool {
+    let namespace = volume_dir.node_file("net");
+    namespace.exists() && !netns::is_pinned(&namespace)
 }
 
 /// Returns this machine's volume mounts. Does not contact a server, so it never blocks on one.
@@ -82,6 +102,7 @@ pub fn detach(volume_dir: &VolumeDir, directory: &Path) -> Result<()> {
 /// write to the local disk.
 fn clean_up(volume_dir: &VolumeDir, directory: &Path) -> Result<()> {
     // A directory that is not empty stays.
+    let _ = set_immutable(directory, false);
     let _ = fs::remove_dir(directory);
     let _ = fs::remove_file(volume_dir.node_file(MOUNT_POINT_FILE));
     netns::unpin(&volume_dir.node_file("net"))

@@ -4,6 +4,7 @@
 //! The stream consists of RPC record fragments (RFC 5531 11). Each record holds the result of one request (RFC 8881
 //! 16.2).
 
+use crate::record_heads::RecordHeads;
 use std::ops::Range;
 
 /// Length of the relevant part of a record. It has seven 4-byte fields: xid, message type, reply status, two verifier
@@ -13,61 +14,17 @@ const REPLY: [u8; 4] = [0, 0, 0, 1];
 const STATUS: Range<usize> = 24..28;
 /// NFS4ERR_IO, _NXIO, _ROFS and _STALE (RFC 8881 15.1), and the kernel's error for a device that is gone.
 const DISK_ERRORS: [u32; 5] = [5, 6, 30, 70, 19];
-const LAST_FRAGMENT: u32 = 1 << 31;
 
 /// Incremental scanner for the replies on one connection.
 #[derive(Default)]
-pub struct ReplyScanner {
-    /// The bytes read so far of the next fragment's record mark, which holds its length.
-    mark: Vec<u8>,
-    /// The start of the current record.
-    header: Vec<u8>,
-    remaining: usize,
-    is_last: bool,
-}
+pub struct ReplyScanner(RecordHeads<HEADER_BYTES>);
 
 impl ReplyScanner {
     /// Scans the next bytes of the stream. Returns true if they contain an error that the disk may have caused.
-    pub fn scan(&mut self, mut bytes: &[u8]) -> bool {
+    pub fn scan(&mut self, bytes: &[u8]) -> bool {
         let mut has_disk_error = false;
-        while let Some((first, _)) = bytes.split_first() {
-            if self.remaining == 0 {
-                self.mark.push(*first);
-                bytes = &bytes[1..];
-                self.start_fragment();
-            } else {
-                let (part, rest) = bytes.split_at(bytes.len().min(self.remaining));
-                has_disk_error |= self.read_fragment(part);
-                bytes = rest;
-            }
-        }
+        self.0.scan(bytes, |header| has_disk_error |= is_disk_error(header));
         has_disk_error
-    }
-
-    /// Starts the next fragment once its record mark is complete.
-    fn start_fragment(&mut self) {
-        let Ok(mark) = <[u8; 4]>::try_from(self.mark.as_slice()) else { return };
-        let mark = u32::from_be_bytes(mark);
-        self.mark.clear();
-        self.remaining = (mark & !LAST_FRAGMENT) as usize;
-        self.is_last = mark & LAST_FRAGMENT != 0;
-        self.end_record();
-    }
-
-    fn read_fragment(&mut self, part: &[u8]) -> bool {
-        let missing = HEADER_BYTES - self.header.len();
-        self.header.extend_from_slice(&part[..part.len().min(missing)]);
-        let has_disk_error = missing > 0 && is_disk_error(&self.header);
-        self.remaining -= part.len();
-        self.end_record();
-        has_disk_error
-    }
-
-    /// Resets the header once the whole record has been read.
-    fn end_record(&mut self) {
-        if self.remaining == 0 && self.is_last {
-            self.header.clear();
-        }
     }
 }
 
@@ -82,6 +39,8 @@ fn is_disk_error(header: &[u8]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const LAST_FRAGMENT: u32 = 1 << 31;
 
     /// Builds a record with `more` bytes after its status.
     fn record(fields: [u32; 7], more: usize) -> Vec<u8> {

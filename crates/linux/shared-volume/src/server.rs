@@ -14,14 +14,14 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{Error, ErrorKind, Result, Write};
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::Path;
-use std::thread;
+use std::thread::{self, JoinHandle};
 
 /// The NFS port (RFC 8881 2.9.3).
 pub(crate) const PORT: u16 = 2049;
 /// The authentication domain of all clients that can reach the server.
 const CLIENT_DOMAIN: &str = "nodes";
 /// Expiry time for cache entries that must never expire: the latest time that every kernel can represent.
-const NEVER_EXPIRES: &str = "2147483647";
+pub(crate) const NEVER_EXPIRES: &str = "2147483647";
 /// NFSEXP_INSECURE_PORT, _NOSUBTREECHECK and _FSID (`linux/nfsd/export.h`): allow any source port, export the whole
 /// file system, and identify it by a number.
 const EXPORT_FLAGS: u32 = 0x2 | 0x400 | 0x2000;
@@ -29,28 +29,47 @@ const EXPORT_FLAGS: u32 = 0x2 | 0x400 | 0x2000;
 const NOBODY: u32 = 65_534;
 /// The shortest lease and grace time that the kernel accepts. A starting server waits at most this long, and only for
 /// clients that are still members.
-const LEASE_S: &str = "10";
-const THREADS: &str = "16";
+const VOLUME_SETTINGS: Settings<'_> = Settings { versions: "-3 -4.0\n", threads: "16", lease_s: 10, grace_s: 10 };
+/// The kernel's caches for the server in the network namespace of the calling thread.
+pub(crate) const CACHES: &str = "/proc/thread-self/net/rpc";
+/// A file that exists while the server gets the groups of users from its cache.
+pub(crate) const GROUPS_MARKER: &str = "groups";
 /// No mount options.
 pub(crate) const NO_OPTIONS: Option<&CStr> = None;
 
+/// What is written to the control files of a server (`nfsd(7)`).
+pub(crate) struct Settings<'a> {
+    pub(crate) versions: &'a str,
+    pub(crate) threads: &'a str,
+    pub(crate) lease_s: u32,
+    pub(crate) grace_s: u32,
+}
+
 /// Serves the file system at [`VolumeDir::disk`] for as long as this process runs, and calls `ready` once it is usable.
-/// `members` names the nodes that may reclaim their open files and locks.
-pub(crate) fn serve(volume_dir: &VolumeDir, name: &str, members: Vec<String>, ready: impl FnOnce()) -> Result<()> {
+pub(crate) fn serve(volume_dir: &VolumeDir, name: &str, tracker: ClientTracker, ready: impl FnOnce()) -> Result<()> {
+    prepare(volume_dir, name)?;
+    export(&volume_dir.disk())?;
+    let tracking = start(volume_dir, tracker, &VOLUME_SETTINGS)?;
+    ready();
+    wait(tracking)
+}
+
+/// Replaces any earlier server by one with this name that does not run yet, and moves this thread into its namespace.
+pub(crate) fn prepare(volume_dir: &VolumeDir, name: &str) -> Result<()> {
     stop(volume_dir)?;
     netns::enter_new(&volume_dir.server_file("net"), name)?;
-    let (control, pipes) = (volume_dir.server_file("nfsd"), volume_dir.server_file("pipes"));
-    for (kind, point) in [("nfsd", &control), ("rpc_pipefs", &pipes)] {
-        fs::create_dir_all(point)?;
-        mount(kind, point, kind, MountFlags::empty(), NO_OPTIONS).map_err(|error| {
+    for (kind, point) in [("nfsd", "nfsd"), ("rpc_pipefs", "pipes")] {
+        let point = volume_dir.server_file(point);
+        fs::create_dir_all(&point)?;
+        mount(kind, &point, kind, MountFlags::empty(), NO_OPTIONS).map_err(|error| {
             Error::new(Error::from(error).kind(), format!("the kernel has no NFS server (module {kind}): {error}"))
         })?;
     }
-    export(&volume_dir.disk())?;
-    let tracker = ClientTracker::new(volume_dir.client_records(), members)?;
-    let tracking = thread::spawn(move || tracker.run(&pipes.join("nfsd/cld")));
-    start(&control)?;
-    ready();
+    Ok(())
+}
+
+/// Waits for the thread that tracks the clients, which ends only on an error.
+pub(crate) fn wait(tracking: JoinHandle<Result<()>>) -> Result<()> {
     tracking.join().unwrap_or_else(|_| Err(Error::other("the thread that tracks its clients has failed")))
 }
 
@@ -62,9 +81,11 @@ fn export(directory: &Path) -> Result<()> {
         // FSID_NUM 0 is the root of the tree that clients see.
         ("nfsd.fh", format!("{CLIENT_DOMAIN} 1 \\x00000000 {NEVER_EXPIRES} {directory}")),
     ];
-    entries.iter().try_for_each(|(cache, line)| {
-        write(&Path::new("/proc/thread-self/net/rpc").join(cache).join("channel"), &format!("{line}\n"))
-    })
+    entries.iter().try_for_each(|(cache, entry)| write_cache(cache, entry))
+}
+
+pub(crate) fn write_cache(cache: &str, entry: &str) -> Result<()> {
+    write(&Path::new(CACHES).join(cache).join("channel"), &format!("{entry}\n"))
 }
 
 /// Escapes a path for the kernel: whitespace, control characters and backslashes in octal.
@@ -77,17 +98,25 @@ fn quoted(path: &Path) -> String {
     text.chars().map(quote).collect()
 }
 
-fn start(control: &Path) -> Result<()> {
-    write(&control.join("versions"), "-3 -4.0\n")?;
-    write(&control.join("nfsv4leasetime"), LEASE_S)?;
-    write(&control.join("nfsv4gracetime"), LEASE_S)?;
+/// Starts a prepared server. Returns the thread that tracks its clients.
+pub(crate) fn start(
+    volume_dir: &VolumeDir,
+    tracker: ClientTracker,
+    settings: &Settings<'_>,
+) -> Result<JoinHandle<Result<()>>> {
+    let (control, pipe) = (volume_dir.server_file("nfsd"), volume_dir.server_file("pipes/nfsd/cld"));
+    let tracking = thread::spawn(move || tracker.run(&pipe));
+    write(&control.join("versions"), settings.versions)?;
+    write(&control.join("nfsv4leasetime"), &settings.lease_s.to_string())?;
+    write(&control.join("nfsv4gracetime"), &settings.grace_s.to_string())?;
     let open = |file: &str| OpenOptions::new().write(true).open(control.join(file));
     let (mut ports, mut threads) = (open("portlist")?, open("threads")?);
     netns::in_thread(|| {
         hide_port_mapper()?;
         ports.write_all(format!("tcp {PORT}\n").as_bytes())?;
-        threads.write_all(THREADS.as_bytes())
-    })
+        threads.write_all(settings.threads.as_bytes())
+    })?;
+    Ok(tracking)
 }
 
 /// Hides rpcbind's socket under `/run` from this thread. Otherwise the kernel would unregister the machine's own NFS
@@ -115,6 +144,7 @@ pub(crate) fn stop(volume_dir: &VolumeDir) -> Result<()> {
             Err(error) => return Err(error.into()),
         }
     }
+    let _ = fs::remove_file(volume_dir.server_file(GROUPS_MARKER));
     netns::unpin(&volume_dir.server_file("net"))
 }
 
@@ -160,7 +190,7 @@ pub(crate) fn client_matches(client: &[u8], member: &str) -> bool {
 }
 
 /// Writes the text in a single call, because the kernel treats each write as one complete message.
-fn write(file: &Path, text: &str) -> Result<()> {
+pub(crate) fn write(file: &Path, text: &str) -> Result<()> {
     let written = OpenOptions::new().write(true).open(file).and_then(|mut file: File| file.write_all(text.as_bytes()));
     written.map_err(|error| Error::new(error.kind(), format!("{}: {error}", file.display())))
 }

@@ -1,10 +1,13 @@
-//! `quorate resource-volume`: starts, stops and freezes a volume's server. It runs as a subprocess because the
+//! `quorate resource-volume`: starts, stops and freezes the server of a volume or of a group's shares. It runs as a subprocess because the
 //! underlying disk may hang.
 
+use crate::client_records::{OpenRecords, RecordFiles};
+use crate::client_tracker::ClientTracker;
 use crate::directory::VolumeDir;
-use crate::{freeze, server};
+use crate::{freeze, server, share_server};
 use std::ffi::OsString;
 use std::io::{ErrorKind, Result, Write};
+use std::path::Path;
 use std::process::ExitCode;
 
 /// The line that the subprocess prints once the volume is being served or is frozen.
@@ -16,6 +19,8 @@ pub enum VolumeOperation {
     /// Serves the file system mounted in the volume's directory until the process exits. `members` names the nodes that
     /// may reclaim their open files and locks.
     Serve { volume_dir: String, name: String, members: Vec<String> },
+    /// Like `Serve`, with the clients recorded in the cluster database, which the service at `socket` provides.
+    ServeRecorded { volume_dir: String, name: String, socket: String, group: String, members: Vec<String> },
     /// Stops the server, even if its process was killed.
     Stop { volume_dir: String },
     /// Flushes the file system and blocks writers for this long.
@@ -29,6 +34,10 @@ impl VolumeOperation {
         match self {
             VolumeOperation::Serve { volume_dir, name, members } => {
                 ["serve", volume_dir, name].into_iter().map(str::to_owned).chain(members.iter().cloned()).collect()
+            }
+            VolumeOperation::ServeRecorded { volume_dir, name, socket, group, members } => {
+                let fixed = ["serve-recorded", volume_dir, name, socket, group];
+                fixed.into_iter().map(str::to_owned).chain(members.iter().cloned()).collect()
             }
             VolumeOperation::Stop { volume_dir } => vec!["end".to_owned(), volume_dir.clone()],
             VolumeOperation::Freeze { volume_dir, seconds } => {
@@ -45,6 +54,10 @@ impl VolumeOperation {
                 name: name.clone(),
                 members: members.to_vec(),
             }),
+            [arg, volume_dir, name, socket, group, members @ ..] if arg == "serve-recorded" => {
+                let [volume_dir, name, socket, group] = [volume_dir, name, socket, group].map(String::clone);
+                Some(VolumeOperation::ServeRecorded { volume_dir, name, socket, group, members: members.to_vec() })
+            }
             [arg, volume_dir] if arg == "end" => Some(VolumeOperation::Stop { volume_dir: volume_dir.clone() }),
             [arg, volume_dir, seconds] if arg == "freeze" => {
                 Some(VolumeOperation::Freeze { volume_dir: volume_dir.clone(), seconds: seconds.parse().ok()? })
@@ -56,11 +69,11 @@ impl VolumeOperation {
 }
 
 /// Entry point of the subcommand. `arguments` are those after its name.
-pub fn run(arguments: impl Iterator<Item = OsString>) -> ExitCode {
+pub fn run(arguments: impl Iterator<Item = OsString>, open_records: OpenRecords) -> ExitCode {
     let args: Vec<String> = arguments.map(|arg| arg.to_string_lossy().into_owned()).collect();
     let result = match VolumeOperation::from_args(&args) {
-        Some(operation) => execute(operation),
-        None => Err(ErrorKind::InvalidInput.into()),
+        Some(operation) => execute(operation, open_records),
+        None => execute_for_shares(&args, open_records),
     };
     match result {
         Ok(()) => ExitCode::SUCCESS,
@@ -72,14 +85,37 @@ pub fn run(arguments: impl Iterator<Item = OsString>) -> ExitCode {
     }
 }
 
-fn execute(operation: VolumeOperation) -> Result<()> {
+/// Executes an operation of the resource type File Share.
+fn execute_for_shares(args: &[String], open_records: OpenRecords) -> Result<()> {
+    let name_of = |group: &str| format!("quorate-nfs-{group}");
+    match args.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+        ["serve-shares", directory, group, socket, ref addresses @ ..] => {
+            let addresses: Option<Vec<_>> = addresses.iter().map(|address| address.parse().ok()).collect();
+            let (addresses, records) =
+                (addresses.ok_or(ErrorKind::InvalidInput)?, open_records(Path::new(socket), group)?);
+            share_server::serve(Path::new(directory), &name_of(group), &addresses, records)
+        }
+        ["end-shares", directory, group] => share_server::clean_up(Path::new(directory), &name_of(group)),
+        ["reload-shares", directory] => share_server::flush_all(Path::new(directory)),
+        _ => Err(ErrorKind::InvalidInput.into()),
+    }
+}
+
+fn execute(operation: VolumeOperation, open_records: OpenRecords) -> Result<()> {
     let ready = || {
         let mut output = std::io::stdout().lock();
         let _ = writeln!(output, "{READY}").and_then(|()| output.flush());
     };
     match operation {
         VolumeOperation::Serve { volume_dir, name, members } => {
-            server::serve(&VolumeDir::new(volume_dir), &name, members, ready)
+            let volume_dir = VolumeDir::new(volume_dir);
+            let records = Box::new(RecordFiles(volume_dir.client_records()));
+            server::serve(&volume_dir, &name, ClientTracker::new(records, Some(members))?, ready)
+        }
+        VolumeOperation::ServeRecorded { volume_dir, name, socket, group, members } => {
+            let (volume_dir, mut records) = (VolumeDir::new(volume_dir), open_records(Path::new(&socket), &group)?);
+            RecordFiles(volume_dir.client_records()).move_to(records.as_mut())?;
+            server::serve(&volume_dir, &name, ClientTracker::new(records, Some(members))?, ready)
         }
         VolumeOperation::Stop { volume_dir } => server::stop(&VolumeDir::new(volume_dir)),
         VolumeOperation::Freeze { volume_dir, seconds } => freeze::freeze(&VolumeDir::new(volume_dir), seconds, ready),
@@ -101,6 +137,13 @@ mod tests {
                 members: vec!["a".into(), "b".into()],
             },
             VolumeOperation::Serve { volume_dir: volume_dir.clone(), name: "v".into(), members: Vec::new() },
+            VolumeOperation::ServeRecorded {
+                volume_dir: volume_dir.clone(),
+                name: "v".into(),
+                socket: "/run/s".into(),
+                group: "g".into(),
+                members: vec!["a".into()],
+            },
             VolumeOperation::Stop { volume_dir: volume_dir.clone() },
             VolumeOperation::Freeze { volume_dir: volume_dir.clone(), seconds: 60 },
             VolumeOperation::Thaw { volume_dir },

@@ -40,8 +40,11 @@ pub use host::run;
 pub use lease::clock::boot_now;
 pub use lease::watchdog::VARIABLE as WATCHDOG;
 pub use process::cgroup::check as check_cgroups;
+pub use process::origin::{Origin, origin_of};
 pub use process::procfs::{own_children, own_descendants};
 pub use process::usage::{Usage, usage};
+pub use shared_volume::{ClientRecords, OpenRecords};
+pub use storage::disks::record::held_disks;
 pub use subcommands::{disk_command, installed_program};
 
 use std::process::ExitCode;
@@ -55,8 +58,9 @@ pub const PROTOCOLS: &[u32] = &[1];
 pub const VERSIONS_FLAG: &str = "--versions";
 
 /// Runs the internal subcommand named on the command line, or returns `None` if there is none. Call it first in `main`,
-/// before creating threads, installing signal handlers or opening files.
-pub fn dispatch() -> Option<ExitCode> {
+/// before creating threads, installing signal handlers or opening files. `open_records` reaches the cluster database,
+/// which this crate cannot.
+pub fn dispatch(open_records: OpenRecords) -> Option<ExitCode> {
     let mut arguments = std::env::args_os().skip(1);
     match arguments.next()?.to_str()? {
         subcommands::HOST if arguments.next().is_some_and(|argument| argument == VERSIONS_FLAG) => {
@@ -67,7 +71,7 @@ pub fn dispatch() -> Option<ExitCode> {
         subcommands::SUBREAPER => Some(process::subreaper::fork_server::run()),
         subcommands::LIBRARY => Some(library_host::run(arguments)),
         subcommands::DISK => Some(block_device::subcommand::run(arguments)),
-        subcommands::VOLUME => Some(shared_volume::subcommand::run(arguments)),
+        subcommands::VOLUME => Some(shared_volume::subcommand::run(arguments, open_records)),
         _ => None,
     }
 }

@@ -94,7 +94,10 @@ impl RestorePlan {
     fn restore_object(&mut self, path: &str, structure: &[&str], current: &Key, target: &Key) {
         self.restore_values(path, Some(current), target, structure);
         self.restore_descriptor(path, Some(current), target);
-        for name in subkey_names(Some(current), Some(target)) {
+        // A client of an NFS server that was recorded at the time of the backup may have lost its locks since.
+        for name in
+            subkey_names(Some(current), Some(target)).into_iter().filter(|name| !equals(name, keys::NFS_CLIENTS))
+        {
             let below = join(path, &name);
             let (now, then) = (current.subkey(&name), target.subkey(&name));
             match equals(&name, "Parameters") {

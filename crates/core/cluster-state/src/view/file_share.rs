@@ -1,8 +1,9 @@
-//! Fills in the properties that a File Share inherits from its group by default: its addresses and its server name.
+//! Fills in the properties that a File Share inherits from its group by default: its addresses and its server.
 
 use super::network_names::set_address_providers;
 use crate::state::State;
-use model::{ResourceId, Value, fold};
+use model::{ResourceId, Value, Version, fold};
+use resource_schema::types::file_share::{FILE_SHARE_PROTOCOL, GROUP_SERVER, OPTIONS, is_nfs, needs_server_of_machine};
 use resource_schema::{ADDRESS_TYPES, FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_SERVER, NETWORK_NAME, NetworkNames};
 
 impl State {
@@ -29,6 +30,26 @@ impl State {
         if !providers.is_empty() {
             set_address_providers(properties, &providers);
         }
+        properties.retain(|(name, _)| !fold::equals(name, GROUP_SERVER));
+        if self.is_nfs_share(resource) && self.has_own_nfs_server(resource) {
+            properties.push((GROUP_SERVER.to_owned(), Value::Dword(1)));
+        }
+    }
+
+    fn is_nfs_share(&self, share: ResourceId) -> bool {
+        self.private_sz(share, FILE_SHARE_PROTOCOL).is_some_and(|protocol| is_nfs(&protocol))
+    }
+
+    /// Returns whether the share's group has its own NFS server. That server gets all NFS connections to the group's
+    /// addresses, so it has to suit every share of the group.
+    fn has_own_nfs_server(&self, share: ResourceId) -> bool {
+        let needs_machine = |id: ResourceId| match self.explicit_private(id, OPTIONS) {
+            Some(Value::MultiSz(options)) => options.iter().any(|option| needs_server_of_machine(option)),
+            Some(Value::Sz(options) | Value::ExpandSz(options)) => needs_server_of_machine(options),
+            _ => false,
+        };
+        self.version() >= Version::THIRD
+            && !self.siblings(share, &[FILE_SHARE]).any(|id| self.is_nfs_share(id) && needs_machine(id))
     }
 
     /// Returns the resources of these types in the same group.

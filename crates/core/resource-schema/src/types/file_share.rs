@@ -52,6 +52,19 @@ pub const SHARE_FLAGS: &str = "ShareFlags";
 pub const SHARE_NAME: &str = "ShareName";
 pub const STATE_DIRECTORY: &str = "StateDirectory";
 
+/// Extra property passed to an NFS share: 1 if its group has an NFS server of its own.
+pub const GROUP_SERVER: &str = "GroupServer";
+
+/// Returns whether an `exportfs` option needs daemons that only the machine's NFS server has: those for Kerberos, TLS
+/// and pNFS.
+pub fn needs_server_of_machine(options: &str) -> bool {
+    options.split(',').any(|option| match option.trim().split_once('=') {
+        Some(("sec", flavors)) => flavors.contains("krb5"),
+        Some(("xprtsec", policies)) => policies.contains("tls"),
+        _ => option.trim() == "pnfs",
+    })
+}
+
 /// An NFS export lives on in the kernel, but no client can reach it without the group's address.
 fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
     if is_nfs(resource.text(FILE_SHARE_PROTOCOL)) { Leftover::Fenced } else { Leftover::Nothing }
@@ -80,7 +93,17 @@ pub fn check_share_name(name: &str) -> Result<(), NameError> {
 
 #[cfg(test)]
 mod tests {
-    use super::check_share_name;
+    use super::{check_share_name, needs_server_of_machine};
+
+    #[test]
+    fn kerberos_and_tls_need_server_of_machine() {
+        for options in ["sec=krb5p", "rw, sec=sys:krb5", "xprtsec=mtls", "pnfs"] {
+            assert!(needs_server_of_machine(options), "{options}");
+        }
+        for options in ["", "no_root_squash", "sec=sys", "xprtsec=none", "no_pnfs"] {
+            assert!(!needs_server_of_machine(options), "{options}");
+        }
+    }
 
     #[test]
     fn share_names_are_valid_for_clients() {

@@ -1,6 +1,7 @@
 //! Coordinator side of a shared volume: passes the requests of all nodes, including this one, to the local kernel's
 //! server.
 
+use super::groups::GroupKeeper;
 use super::mount::blocking;
 use super::{VolumeFrame, Volumes};
 use crate::peers::tunnel::{FRAME_QUEUE_CAPACITY, read};
@@ -30,9 +31,9 @@ impl Volumes {
         let volume = ResourceId(Guid(id));
         self.fence.reached(first.index).await;
         let coordinator = self.api.router.latest.get().state.coordinator(volume);
-        if coordinator.is_none_or(|(node, _)| node != self.api.me()) {
+        let Some((_, attempt)) = coordinator.filter(|(node, _)| *node == self.api.me()) else {
             return Err(Status::unavailable("this node does not serve the volume"));
-        }
+        };
         let place = self.place(volume);
         let unavailable = |error: std::io::Error| Status::unavailable(error.to_string());
         let server = blocking(move || shared_volume::connect(&place)).await.map_err(unavailable)?;
@@ -42,7 +43,7 @@ impl Volumes {
         let volumes = self.clone();
         let relay = async move {
             tokio::select! {
-                () = volumes.forward_requests(frames, writer) => {}
+                () = volumes.forward_requests(frames, volumes.group_keeper(volume, attempt), writer) => {}
                 () = volumes.forward_responses(volume, reader, responses) => {}
             }
         };
@@ -58,11 +59,12 @@ impl Volumes {
     async fn forward_requests(
         &self,
         mut frames: impl Stream<Item = Result<VolumeFrame, Status>> + Unpin,
+        mut groups: GroupKeeper,
         mut server: OwnedWriteHalf,
     ) {
         while let Some(Ok(frame)) = frames.next().await {
             self.fence.reached(frame.index).await;
-            if server.write_all(&frame.data).await.is_err() {
+            if groups.prepare_for(&frame).await.is_err() || server.write_all(&frame.data).await.is_err() {
                 return;
             }
         }

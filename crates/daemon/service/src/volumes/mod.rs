@@ -7,6 +7,7 @@
 
 mod coordinator;
 mod fence;
+mod groups;
 mod mount;
 mod relay;
 mod status;
@@ -40,11 +41,12 @@ const REASON_MAX: usize = 200;
 pub struct Volumes {
     api: ClientApi,
     fence: Arc<Fence>,
+    users: Arc<groups::UsersOfVolumes>,
 }
 
 impl Volumes {
     pub fn new(api: ClientApi) -> Volumes {
-        Volumes { api, fence: Arc::default() }
+        Volumes { api, fence: Arc::default(), users: Arc::default() }
     }
 
     /// Spawns the tasks that mount and fence volumes until the service stops.

@@ -2,10 +2,12 @@
 //! the mount to a server.
 
 use super::Volumes;
+use crate::system::clock::boot_time;
 use model::ResourceId;
 use shared_volume::VolumeDir;
+use std::future::pending;
 use std::io::{Error, Result};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpListener;
@@ -15,6 +17,8 @@ use tokio::time::sleep;
 
 /// Delay before a failed kernel operation is retried.
 const RETRY_INTERVAL: Duration = Duration::from_secs(5);
+/// Interval for checking that nobody has unmounted the volume.
+const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
 pub(super) struct VolumeMount {
     pub(super) directory: PathBuf,
@@ -44,14 +48,18 @@ impl VolumeMount {
 
 impl Volumes {
     async fn run_mount(self, volume: ResourceId, place: VolumeDir, directory: PathBuf, stopped: Arc<Mutex<bool>>) {
-        let listener = loop {
+        loop {
             match self.listen(&place).await {
-                Ok(listener) => break listener,
-                Err(error) => self.set_missing(volume, Some(error.to_string())),
+                Ok(listener) => tokio::select! {
+                    () = self.accept_connections(volume, &listener) => {}
+                    () = self.keep_mounted(volume, &place, &directory, &stopped) => {}
+                },
+                Err(error) => {
+                    self.set_missing(volume, Some(error.to_string()));
+                    sleep(RETRY_INTERVAL).await;
+                }
             }
-            sleep(RETRY_INTERVAL).await;
-        };
-        tokio::join!(self.accept_connections(volume, &listener), self.mount(volume, place, directory, &stopped));
+        }
     }
 
     async fn listen(&self, place: &VolumeDir) -> Result<TcpListener> {
@@ -78,24 +86,47 @@ impl Volumes {
         }
     }
 
-    async fn mount(&self, volume: ResourceId, place: VolumeDir, directory: PathBuf, stopped: &Mutex<bool>) {
+    /// Mounts the volume, and again whenever somebody unmounts it. Returns if that needs a new network namespace.
+    async fn keep_mounted(&self, volume: ResourceId, place: &VolumeDir, directory: &Path, stopped: &Mutex<bool>) {
         loop {
             self.wait_for_coordinator(volume).await;
             let stopped = stopped.lock().await;
             if *stopped {
+                // The unmount needs the connection until this task is aborted.
+                drop(stopped);
+                return pending().await;
+            }
+            let (own_place, member, mount_point) = (place.clone(), self.member(), directory.to_owned());
+            let mounted = blocking(move || match shared_volume::is_mounted(&mount_point) {
+                true => Ok(()),
+                false => shared_volume::mount(&own_place, &member, &mount_point),
+            });
+            let problem = mounted.await.err().map(|error| error.to_string());
+            drop(stopped);
+            match problem {
+                Some(_) if shared_volume::has_lost_namespace(place) => return,
+                Some(why) => {
+                    self.set_missing(volume, Some(why));
+                    sleep(RETRY_INTERVAL).await;
+                }
+                None => {
+                    self.set_missing(volume, None);
+                    self.wait_for_unmount(directory).await;
+                    self.set_missing(volume, Some("it was unmounted".to_owned()));
+                }
+            }
+        }
+    }
+
+    /// Returns when the volume is not mounted although this node has a lease. Without one, the resource host unmounts it.
+    async fn wait_for_unmount(&self, directory: &Path) {
+        loop {
+            sleep(CHECK_INTERVAL).await;
+            let directory = directory.to_owned();
+            let is_mounted = blocking(move || Ok(shared_volume::is_mounted(&directory))).await.unwrap_or(true);
+            if !is_mounted && self.api.contacts.lease_until() > boot_time() {
                 return;
             }
-            let (place, member, directory) = (place.clone(), self.member(), directory.clone());
-            let mounted = blocking(move || match shared_volume::is_mounted(&directory) {
-                true => Ok(()),
-                false => shared_volume::mount(&place, &member, &directory),
-            });
-            match mounted.await {
-                Ok(()) => return self.set_missing(volume, None),
-                Err(error) => self.set_missing(volume, Some(error.to_string())),
-            }
-            drop(stopped);
-            sleep(RETRY_INTERVAL).await;
         }
     }
 }

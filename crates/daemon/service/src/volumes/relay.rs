@@ -3,6 +3,7 @@
 //! requests.
 
 use super::Volumes;
+use super::groups::GroupFinder;
 use crate::peers::tunnel::{self, FRAME_QUEUE_CAPACITY};
 use crate::runtime::published_state::StateReader;
 use bytes::Bytes;
@@ -29,11 +30,20 @@ impl Volumes {
         // The kernel waits for each response, so small writes must not be delayed.
         drop(kernel.set_nodelay(true));
         let (coordinator, frames, responses) = self.connect_with_retries(volume).await;
-        let (reader, writer) = kernel.into_split();
-        // Read the index after the data, so that it covers everything that the sender of the data can have seen.
-        let frame = |data| VolumeFrame { index: self.applied_index(), data, ..VolumeFrame::default() };
+        let (mut reader, writer) = kernel.into_split();
+        let send = async {
+            let mut groups = GroupFinder::default();
+            while let Some(data) = tunnel::read(&mut reader).await {
+                let user_groups = groups.find(&data).await;
+                // Read the index after the data, so that it covers everything that the sender of the data can have seen.
+                let frame = VolumeFrame { index: self.applied_index(), data, user_groups, ..VolumeFrame::default() };
+                if frames.send(frame).await.is_err() {
+                    return;
+                }
+            }
+        };
         tokio::select! {
-            () = tunnel::send(reader, frames, frame) => {}
+            () = send => {}
             () = tunnel::receive(responses, writer, |frame| frame.data) => {}
             () = self.wait_for_coordinator_change(volume, coordinator) => {}
         }
@@ -67,7 +77,7 @@ impl Volumes {
             resource: Bytes::copy_from_slice(&volume.0.0),
             incarnation: self.api.incarnation.0,
             index: self.applied_index(),
-            data: Bytes::new(),
+            ..VolumeFrame::default()
         };
         // The channel is new, so it has capacity.
         drop(frames.try_send(first));

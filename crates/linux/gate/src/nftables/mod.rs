@@ -11,6 +11,7 @@
 //!   for the time that it had left at suspend, at most one lease. Only the strict form has no such gap.
 
 mod netlink;
+pub(crate) mod redirect;
 mod ruleset;
 
 use crate::clock::boot_now;

@@ -111,7 +111,7 @@ impl Direction {
 
 /// The header that a payload offset refers to.
 #[derive(Clone, Copy)]
-enum Header {
+pub enum Header {
     Network = 1,
     Transport = 2,
 }
@@ -263,7 +263,7 @@ fn plan_table(batch: &mut Batch, table: &str, flags: TableFlags, family: Family)
     }
 }
 
-fn new_chain(table: &str, name: &str, hook: Vec<Hook>) -> NfTablesMessage {
+pub fn new_chain(table: &str, name: &str, hook: Vec<Hook>) -> NfTablesMessage {
     let attributes = vec![
         ChainAttribute::Table(table.into()),
         ChainAttribute::Name(name.into()),
@@ -338,7 +338,7 @@ fn new_set(table: &str, set: Set, id: u32) -> SetMessage {
     }
 }
 
-fn new_rule(table: &str, chain: &str, expressions: Vec<Expressions>) -> NfTablesMessage {
+pub fn new_rule(table: &str, chain: &str, expressions: Vec<Expressions>) -> NfTablesMessage {
     let expressions: Vec<ListAttribute<ExpressionAttribute>> = expressions.into_iter().map(Into::into).collect();
     NfTablesMessage::NewRule(RuleMessage {
         attributes: vec![
@@ -374,11 +374,11 @@ fn expressions(rule: &Rule) -> Vec<Expressions> {
     all
 }
 
-fn meta_equals(key: MetaKey, expected: &[u8]) -> Vec<Expressions> {
+pub fn meta_equals(key: MetaKey, expected: &[u8]) -> Vec<Expressions> {
     vec![Expressions::Meta(vec![Meta::Key(key), Meta::DestinationRegister(Register::Reg1)]), equals(expected)]
 }
 
-fn load(header: Header, offset: u32, length: u32) -> Expressions {
+pub fn load(header: Header, offset: u32, length: u32) -> Expressions {
     Expressions::Payload(vec![
         Payload::DestinationRegister(Register::Reg1),
         Payload::Base(header as u32),
@@ -387,7 +387,7 @@ fn load(header: Header, offset: u32, length: u32) -> Expressions {
     ])
 }
 
-fn equals(expected: &[u8]) -> Expressions {
+pub fn equals(expected: &[u8]) -> Expressions {
     Expressions::Cmp(vec![
         Cmp::SourceRegister(Register::Reg1),
         Cmp::Op(Operator::Equal),

@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    resource_host::dispatch().unwrap_or(ExitCode::from(2))
+    resource_host::dispatch(|_, _| Err(std::io::ErrorKind::Unsupported.into())).unwrap_or(ExitCode::from(2))
 }

@@ -1,5 +1,6 @@
 //! `File Share`: a directory that clients access over SMB ([`smb`]) or NFS ([`nfs`]).
 
+mod group_server;
 pub(crate) mod nfs;
 pub(crate) mod smb;
 mod testparm;
@@ -26,6 +27,8 @@ pub(super) fn create() -> Box<dyn ResourceType> {
 struct FileShare {
     /// The SMB share as it is served, and its membership in the group's `smbd`.
     server: Option<(SmbShare, Box<dyn SharedProgram>)>,
+    /// An NFS share's membership in the server of its group.
+    nfs_server: Option<Box<dyn SharedProgram>>,
 }
 
 enum Share {
@@ -76,6 +79,7 @@ impl FileShare {
             }
             Share::Nfs(export) => {
                 export.publish(context).await?;
+                group_server::join(context, &mut self.nfs_server).await?;
                 context.set_status(&export.description());
             }
         }
@@ -90,7 +94,14 @@ impl FileShare {
         }
         match Share::read(context)? {
             Share::Smb(_) => Ok(()),
-            Share::Nfs(export) => export.unpublish(context).await,
+            Share::Nfs(export) => {
+                // The server stops first. Otherwise it would close its clients' files, and forget that they may reclaim them.
+                if let Some(server) = self.nfs_server.take() {
+                    server.leave(Duration::ZERO).await;
+                }
+                group_server::clean_up(context).await?;
+                export.unpublish(context).await
+            }
         }
     }
 
@@ -131,10 +142,13 @@ impl ResourceType for FileShare {
     }
 
     fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
-        Box::pin(async { self.server = None })
+        Box::pin(async { (self.server, self.nfs_server) = (None, None) })
     }
 
     fn watch_failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
+        if let Some(server) = &self.nfs_server {
+            return Some(Box::pin(async { group_server::exit_failure(server.exited().await) }));
+        }
         let (_, server) = self.server.as_ref()?;
         Some(Box::pin(async { smb::exit_failure(server.exited().await) }))
     }

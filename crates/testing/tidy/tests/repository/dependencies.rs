@@ -40,7 +40,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("sys", &["model"]),
     ("block-device", &["model"]),
     ("witness", &["model", "consensus", "block-device"]),
-    ("shared-volume", &["ip-address", "block-device", "model"]),
+    ("shared-volume", &["ip-address", "gate", "block-device", "model"]),
     (
         "resource-host",
         &[

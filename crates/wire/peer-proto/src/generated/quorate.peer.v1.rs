@@ -15,7 +15,7 @@ pub struct MachineFrame {
     #[prost(bytes = "bytes", tag = "5")]
     pub data: ::prost::bytes::Bytes,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct VolumeFrame {
     /// The disk resource, 16 bytes. Like the node's incarnation, it is set only in the first frame.
     #[prost(bytes = "bytes", tag = "1")]
@@ -28,6 +28,16 @@ pub struct VolumeFrame {
     pub index: u64,
     #[prost(bytes = "bytes", tag = "4")]
     pub data: ::prost::bytes::Bytes,
+    /// All groups of the users whose requests in `data` have room for only the first 16.
+    #[prost(message, repeated, tag = "5")]
+    pub user_groups: ::prost::alloc::vec::Vec<UserGroups>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UserGroups {
+    #[prost(uint32, tag = "1")]
+    pub user: u32,
+    #[prost(uint32, repeated, tag = "2")]
+    pub groups: ::prost::alloc::vec::Vec<u32>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Empty {}

@@ -1,10 +1,10 @@
 //! An NFS share, exported by the kernel's server. Its `fsid` is the same on every node, so clients keep their open
-//! files when another node takes over.
+//! files when another node takes over. The servers of groups ([`group_server`]) have the exports of the machine's.
 //!
 //! The group's address must depend on the share, not the other way round: a client that reaches a node without the
 //! export gets an error instead of waiting.
 
-use super::shared_path;
+use super::{group_server, shared_path};
 use crate::config_error::ConfigError;
 use crate::context::process::{Identity, ProcessCommand, Stream};
 use crate::exec::path_lookup::find_program;
@@ -68,6 +68,7 @@ impl Export {
         for client in &self.clients {
             exportfs(context, &["-o", &self.options, &export_argument(client, &self.path)]).await?;
         }
+        group_server::reload_all(context).await?;
         self.check()
     }
 
@@ -85,6 +86,7 @@ impl Export {
             let message = format!("{} is still exported: exportfs -v", self.path);
             return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
         }
+        group_server::reload_all(context).await?;
         for client in close_files(context, &self.path).await {
             context.log(Stream::Host, &format!("closed the files that client {client} had open on the disk"));
         }
@@ -144,7 +146,7 @@ fn server_threads() -> u32 {
         .unwrap_or(0)
 }
 
-/// Makes the server drop all client state on the disk that holds this directory, and returns the affected clients.
+/// Makes all servers drop all client state on the disk that holds this directory, and returns the affected clients.
 /// Skips the root file system, which is never unmounted.
 async fn close_files(context: &Context, directory: &str) -> Vec<String> {
     let shared = UserPath::new(context, directory, COMMAND_TIMEOUT);
@@ -156,13 +158,15 @@ async fn close_files(context: &Context, directory: &str) -> Vec<String> {
         let arguments = ["-c", r#"printf '%s\n' "$1" >"$2""#, "sh", line];
         UserPath::new(context, file, COMMAND_TIMEOUT).run("sh", &arguments).await.is_ok()
     };
-    // Releases NFSv3 locks and, since Linux 6.9, all NFSv4 state.
-    write_control(&Path::new(NFSD_DIRECTORY).join("unlock_filesystem"), directory).await;
     let mut closed = Vec::new();
-    for client in fs::read_dir(Path::new(NFSD_DIRECTORY).join("clients")).into_iter().flatten().flatten() {
-        let states = fs::read_to_string(client.path().join("states")).unwrap_or_default();
-        if states.contains(&superblock(disk)) && write_control(&client.path().join("ctl"), "expire").await {
-            closed.push(client.file_name().to_string_lossy().into_owned());
+    for server in group_server::control_directories(context).into_iter().chain([NFSD_DIRECTORY.into()]) {
+        // Releases NFSv3 locks and, since Linux 6.9, all NFSv4 state.
+        write_control(&server.join("unlock_filesystem"), directory).await;
+        for client in fs::read_dir(server.join("clients")).into_iter().flatten().flatten() {
+            let states = fs::read_to_string(client.path().join("states")).unwrap_or_default();
+            if states.contains(&superblock(disk)) && write_control(&client.path().join("ctl"), "expire").await {
+                closed.push(client.file_name().to_string_lossy().into_owned());
+            }
         }
     }
     closed
