@@ -12,6 +12,7 @@ mod backup_mode;
 pub mod checkpoint;
 pub mod code;
 pub mod dependency;
+pub mod disk_controls;
 pub mod flags;
 pub mod fold;
 pub mod group_type;

@@ -2,8 +2,9 @@
 
 use crate::storage::shared_volume::move_to_group;
 use crate::{Client, Object, PropertyChange, PropertyScope, ResourceView};
-use model::{Refusal, ResourceState, Value, Win32Code, group_type};
-use proto::client::{Disk, DisksReply, DisksRequest};
+use model::disk_controls::{GROW, GrowRequest};
+use model::{Refusal, ResourceState, Value, Version, Win32Code, group_type, shell_word};
+use proto::client::{ControlResourceRequest, Disk, DiskPath, DisksReply, DisksRequest};
 use proto::command::Command;
 use proto::command::types::{ResourceCommand, Transaction};
 
@@ -26,6 +27,18 @@ pub struct NewDisk {
     pub without_reservations: bool,
 }
 
+/// What the cluster cannot find out by itself about LVM and LUKS on a disk.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+#[non_exhaustive]
+pub struct DiskLayers {
+    /// Name of the secret that holds the LUKS passphrase.
+    pub luks_secret: Option<String>,
+    /// Logical volumes to activate without mounting them.
+    pub logical_volumes: Vec<String>,
+    /// Ids of further disks of the volume group. Needed if they are encrypted, or if a node sees snapshots of them.
+    pub additional_disks: Vec<String>,
+}
+
 /// Intended use of a disk in Available Storage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DiskPurpose<'a> {
@@ -36,11 +49,17 @@ pub enum DiskPurpose<'a> {
 }
 
 impl NewDisk {
-    fn properties(&self) -> Vec<PropertyChange> {
+    fn properties(&self, layers: &DiskLayers) -> Vec<PropertyChange> {
         let mut properties = vec![("DiskId", Value::Sz(self.id.clone()))];
-        if !self.mounts.is_empty() {
-            properties.push(("MountPoints", Value::MultiSz(self.mounts.clone())));
-        }
+        let lists = [
+            ("MountPoints", &self.mounts),
+            ("LogicalVolumes", &layers.logical_volumes),
+            ("AdditionalDisks", &layers.additional_disks),
+        ];
+        let lists = lists.into_iter().filter(|(_, items)| !items.is_empty());
+        properties.extend(lists.map(|(name, items)| (name, Value::MultiSz(items.clone()))));
+        properties
+            .extend(layers.luks_secret.iter().map(|name| ("LuksPassphrase", Value::Sz(format!("${{secret:{name}}}")))));
         if self.without_reservations {
             properties.push(("UseReservations", Value::Dword(0)));
         }
@@ -56,7 +75,12 @@ impl Client {
 
     /// Creates an offline resource for the disk and returns its id.
     pub async fn add_disk(&self, disk: NewDisk) -> Result<String, Refusal> {
-        let changes = disk.properties();
+        self.add_disk_with(disk, &DiskLayers::default()).await
+    }
+
+    /// Like [`Client::add_disk`], for a disk with LVM or LUKS on it.
+    pub async fn add_disk_with(&self, disk: NewDisk, layers: &DiskLayers) -> Result<String, Refusal> {
+        let changes = disk.properties(layers);
         let group = match disk.group {
             Some(group) => group,
             None => self.available_storage().await?,
@@ -77,7 +101,17 @@ impl Client {
     /// Atomically gives an existing disk resource the group, name and mount points in `new`. On success the disk is
     /// offline.
     pub async fn assign_disk(&self, disk: &ResourceView, new: NewDisk) -> Result<(), Refusal> {
-        let (scope, changes) = (PropertyScope::Private, new.properties());
+        self.assign_disk_with(disk, new, &DiskLayers::default()).await
+    }
+
+    /// Like [`Client::assign_disk`], for a disk with LVM or LUKS on it.
+    pub async fn assign_disk_with(
+        &self,
+        disk: &ResourceView,
+        new: NewDisk,
+        layers: &DiskLayers,
+    ) -> Result<(), Refusal> {
+        let (scope, changes) = (PropertyScope::Private, new.properties(layers));
         let set = ResourceCommand::SetProperties { resource: disk.id.clone(), scope, changes };
         let rename = new.name.map(|name| ResourceCommand::Rename { resource: disk.id.clone(), name });
         let mut steps: Vec<Command> = [set].into_iter().chain(rename).map(Command::Resource).collect();
@@ -92,6 +126,29 @@ impl Client {
             self.online_resource(&disk.id).await?;
         }
         assigned.map(drop).map_err(Refusal::without_step)
+    }
+
+    /// Extends an online disk or shared volume to the size of its LUNs, with every layer up to the file system.
+    pub async fn grow_disk(&self, resource: &str, request: &GrowRequest) -> Result<(), Refusal> {
+        self.require_level(Version::THIRD, "Growing a disk needs").await?;
+        let ResourceView { id, name, type_name, .. } = self.resource(resource).await?;
+        if type_name != DISK {
+            let message = format!("Resource \"{name}\" is not a {DISK}");
+            return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate disk list"));
+        }
+        let request =
+            ControlResourceRequest { resource: id, code: GROW, input: request.to_bytes().into(), ..Default::default() };
+        let reply = self.control_resource(request).await?;
+        let (reason, verb) = match Win32Code(reply.code) {
+            Win32Code::ERROR_SUCCESS => return Ok(()),
+            Win32Code::ERROR_RESOURCE_NOT_ONLINE => ("it is not online".into(), "online"),
+            _ if reply.output.is_empty() => {
+                ("its owner has not answered, or has not restarted since its upgrade".into(), "log")
+            }
+            _ => (String::from_utf8_lossy(&reply.output), "log"),
+        };
+        let refusal = Refusal::new(Win32Code(reply.code), format!("Disk \"{name}\" cannot grow: {reason}"));
+        Err(refusal.next(format!("quorate resource {verb} {}", shell_word(&name))))
     }
 
     /// Checks `steps` for errors that taking the disk offline would not resolve, to avoid a needless outage.
@@ -150,12 +207,16 @@ pub fn find_disk<'a>(disks: &'a [Disk], text: &str) -> Result<&'a Disk, Refusal>
     let matches_id = |disk: &&Disk| {
         let number = disk.id.split_once('.').map_or("", |(_, number)| number);
         let links = [disk.id.clone(), number.to_owned(), format!("wwn-0x{number}"), format!("nvme-{}", disk.id)];
-        !number.is_empty() && links.iter().any(|link| link.eq_ignore_ascii_case(name))
+        // multipathd and udev put a digit for the kind of the id before it.
+        let wwid = ["dm-uuid-mpath-", "dm-name-", "scsi-"].iter().find_map(|it| name.strip_prefix(it)).unwrap_or(name);
+        let is_wwid = wwid.strip_prefix(['2', '3']).is_some_and(|rest| rest.eq_ignore_ascii_case(number));
+        !number.is_empty() && (is_wwid || links.iter().any(|link| link.eq_ignore_ascii_case(name)))
     };
     if let Some(disk) = disks.iter().find(matches_id) {
         return Ok(disk);
     }
-    let matching: Vec<&Disk> = disks.iter().filter(|disk| disk.paths.iter().any(|path| path.device == name)).collect();
+    let has_name = |path: &DiskPath| path.device.trim_start_matches("mapper/") == name.trim_start_matches("dm-name-");
+    let matching: Vec<&Disk> = disks.iter().filter(|disk| disk.paths.iter().any(has_name)).collect();
     let (code, message) = match matching.as_slice() {
         [disk] => return Ok(disk),
         [] => (Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED, format!("No node sees a disk {text}")),
@@ -170,7 +231,6 @@ pub fn find_disk<'a>(disks: &'a [Disk], text: &str) -> Result<&'a Disk, Refusal>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use proto::client::DiskPath;
 
     #[test]
     fn find_disk_accepts_id_link_or_device() {
@@ -185,7 +245,7 @@ mod tests {
         let disks = [
             disk("naa.6001405A", &[("n1", "sdb"), ("n2", "sdc")]),
             disk("eui.0025", &[("n1", "nvme0n1"), ("n2", "nvme0n1")]),
-            disk("naa.7", &[("n1", "sdc")]),
+            disk("naa.7", &[("n1", "sdc"), ("n2", "mapper/mpatha")]),
             disk("", &[("n1", "vda")]),
         ];
         let find = |text| find_disk(&disks, text).map(|disk| disk.id.as_str());
@@ -196,6 +256,10 @@ mod tests {
             ("nvme-eui.0025", "eui.0025"),
             ("/dev/nvme0n1", "eui.0025"),
             ("sdb", "naa.6001405A"),
+            ("/dev/mapper/36001405a", "naa.6001405A"),
+            ("/dev/disk/by-id/scsi-36001405a", "naa.6001405A"),
+            ("/dev/disk/by-id/dm-uuid-mpath-36001405a", "naa.6001405A"),
+            ("/dev/mapper/mpatha", "naa.7"),
         ] {
             assert_eq!(find(text).as_deref(), Ok(id), "{text}");
         }

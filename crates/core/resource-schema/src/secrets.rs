@@ -36,7 +36,7 @@ const COMMAND_LINES: [(&str, &[&str]); 8] = [
     (file_share::TYPE.name, &["Options"]),
     (generic_application::TYPE.name, &["CommandLine", "HealthCheck"]),
     (libvirt_domain::TYPE.name, &["HealthCheck", "TpmState"]),
-    (physical_disk::TYPE.name, &["MountPoints", "MountOptions"]),
+    (physical_disk::TYPE.name, &["AdditionalDisks", "DiskId", "LogicalVolumes", "MountPoints", "MountOptions"]),
     (scheduled_task::TYPE.name, &["CommandLine"]),
     (virtual_machine::TYPE.name, &["HealthCheck", "Image", "Options"]),
 ];

@@ -29,6 +29,7 @@ mod access;
 mod alerts;
 mod api;
 mod api_handle;
+mod cluster_disks;
 mod event_loop;
 #[cfg(feature = "fake")]
 pub mod fake;

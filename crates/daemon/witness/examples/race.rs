@@ -2,8 +2,8 @@
 //! disk.
 //!
 //! On each node, run `race PLACE NUMBER-OF-THE-NODE VERSIONS`. `PLACE` is a directory, or the ID of a disk after `race
-//! resource-disk claim DEVICE race`. Each node prints the versions that it wrote; every version must be printed by
-//! exactly one node.
+//! resource-disk '{"Claim":{"disk":"sdb","owner":"race"}}'`. Each node prints the versions that it wrote; every version
+//! must be printed by exactly one node.
 
 use block_device::{DiskOperation, SubprocessBlocks};
 use consensus::io::{Record, WitnessRequest, WitnessResponse, WitnessVote};

@@ -1,6 +1,7 @@
 //! Detects the file systems on a disk with `blkid` from util-linux. This reads from the disk.
 
-use crate::Disk;
+use crate::program::Program;
+use crate::{Disk, DiskError};
 use serde::{Deserialize, Serialize};
 use std::process::{Command, Stdio};
 
@@ -14,9 +15,29 @@ pub struct FileSystem {
     pub uuid: String,
 }
 
-/// Returns the file systems on the disk, or none if `blkid` is missing or may not read it.
-pub(crate) fn probe(disk: &Disk) -> Vec<FileSystem> {
-    parse(&export(disk), disk)
+/// The types that `blkid` reports for a physical volume of LVM and for LUKS.
+pub const PHYSICAL_VOLUME: &str = "LVM2_member";
+pub const LUKS: &str = "crypto_LUKS";
+/// The exit status of `blkid` for a device on which it recognizes nothing.
+const NOTHING_FOUND: i32 = 2;
+
+/// What is on one device.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub(crate) struct Signature {
+    /// Empty if nothing is recognized.
+    pub(crate) kind: String,
+    pub(crate) uuid: String,
+    pub(crate) has_partition_table: bool,
+}
+
+pub(crate) fn signature(device: &str) -> Result<Signature, DiskError> {
+    let text = match Program::new("blkid", &["-p", "-o", "export", &format!("/dev/{device}")]).run() {
+        // It has this status for a device that it cannot read, too, but then says so.
+        Err(failure) if failure.status == Some(NOTHING_FOUND) && failure.stderr.is_empty() => String::new(),
+        result => result?,
+    };
+    let get = |name| value(&text, device, name);
+    Ok(Signature { kind: get("TYPE"), uuid: get("UUID"), has_partition_table: !get("PTTYPE").is_empty() })
 }
 
 /// Returns the output of `blkid -o export` for the disk and its partitions.

@@ -1,27 +1,29 @@
 //! An open SCSI or NVMe block device, and its implementation of [`Reservations`].
 
-use crate::ioctl::{self, ScsiStatus};
 use crate::reservation::{DeviceError, ReservationState, Reservations};
-use crate::{Disk, Key};
+use crate::scsi_status::{ScsiOutcome, ScsiStatus};
+use crate::{Disk, Key, ioctl};
 use rustix::fs::{Mode, OFlags, open};
 use rustix::io::Errno;
 use std::fs::File;
 use std::io;
 
-/// Number of tries per command. The first responses may only report that another node has changed something (unit
-/// attention).
-const TRIES_MAX: usize = 5;
-/// SCSI status codes (SAM-5 5.3).
-const GOOD: u8 = 0;
-const CHECK_CONDITION: u8 = 2;
-const RESERVATION_CONFLICT: u8 = 0x18;
-/// Sense keys (SPC-4 4.5.6).
-const ILLEGAL_REQUEST: u8 = 5;
-const MISCOMPARE: u8 = 0xE;
+/// Number of tries per command. The first responses may only report that something has changed (unit attention), such
+/// as the reservation, the size or the state of a controller.
+const TRIES_MAX: usize = 10;
 /// The PERSISTENT RESERVE IN opcode, followed by its service actions.
 const RESERVE_IN: u8 = 0x5E;
 const READ_KEYS: u8 = 0;
 const READ_RESERVATION: u8 = 1;
+/// The PERSISTENT RESERVE OUT opcode, followed by its service actions.
+const RESERVE_OUT: u8 = 0x5F;
+const REGISTER: u8 = 0;
+const RESERVE: u8 = 1;
+const CLEAR: u8 = 3;
+const PREEMPT_AND_ABORT: u8 = 5;
+const REGISTER_AND_IGNORE_KEY: u8 = 6;
+/// The type of the reservation. SCSI numbers the types differently from `linux/pr.h`.
+const WRITE_EXCLUSIVE_REGISTRANTS_ONLY: u8 = 5;
 /// Buffer size for READ KEYS: more than enough for all nodes with several paths each.
 const KEYS_BYTES: usize = 8 + 8 * 1_000;
 /// Mask for NVMe status codes that drops the retry bits, followed by the codes.
@@ -29,6 +31,10 @@ const NVME_STATUS: i32 = 0x7FF;
 const NVME_INVALID_OPCODE: i32 = 0x1;
 const NVME_OTHER_HOST_IDS: i32 = 0x18;
 const NVME_CONFLICT: i32 = 0x83;
+/// Namespace not ready, and asymmetric access in transition.
+const NVME_BUSY: [i32; 2] = [0x82, 0x303];
+/// Newer kernels report a conflict with the SCSI status for it.
+const KERNEL_CONFLICT: i32 = 0x18;
 
 pub(crate) struct Device {
     file: File,
@@ -50,32 +56,55 @@ pub(crate) enum Access {
 
 impl Device {
     pub(crate) fn open(disk: &Disk, access: Access) -> io::Result<Device> {
+        Ok(Device { namespace: disk.namespace, ..Device::open_by_name(&disk.name, access)? })
+    }
+
+    /// Opens a partition or a stacked device.
+    pub(crate) fn open_by_name(name: &str, access: Access) -> io::Result<Device> {
         let exclusive = if access == Access::Exclusive { OFlags::EXCL } else { OFlags::empty() };
         let flags = OFlags::RDONLY | OFlags::CLOEXEC | OFlags::NONBLOCK | exclusive;
-        let file = File::from(open(disk.path(), flags, Mode::empty())?);
-        Ok(Device { file, namespace: disk.namespace })
+        Ok(Device { file: File::from(open(format!("/dev/{name}"), flags, Mode::empty())?), namespace: None })
     }
 
-    pub(crate) fn reread_partitions(&self) {
-        // A failure is harmless if the disk has no partitions or they have not changed.
+    /// Makes the kernel forget what it has read of the disk, which another node may have changed since.
+    pub(crate) fn invalidate(&self) -> io::Result<()> {
+        ioctl::drop_cache(&self.file)?;
+        // A failure is harmless: the device can have no partitions, or they are in use and so have not changed.
         let _ = ioctl::reread_partitions(&self.file);
+        Ok(())
     }
 
-    /// Executes a SCSI command, with retries. Returns false on a miscompare.
+    /// Executes a SCSI command. Returns false on a miscompare.
     pub(crate) fn scsi(&self, call: ScsiCall, command: &[u8], data: &mut [u8]) -> Result<bool, DeviceError> {
-        let mut last = None;
-        for _ in 0..TRIES_MAX {
-            match call(&self.file, command, data).map_err(ioctl_error)? {
-                ScsiStatus { status: GOOD, host_status: 0, .. } => return Ok(true),
-                ScsiStatus { status: CHECK_CONDITION, sense_key: MISCOMPARE, .. } => return Ok(false),
-                ScsiStatus { status: CHECK_CONDITION, sense_key: ILLEGAL_REQUEST, .. } => {
-                    return Err(DeviceError::Unsupported);
+        let mut tries = 1;
+        loop {
+            let status = call(&self.file, command, data).map_err(ioctl_error)?;
+            return match status.outcome() {
+                ScsiOutcome::Good => Ok(true),
+                ScsiOutcome::Miscompare => Ok(false),
+                ScsiOutcome::UnitAttention if tries < TRIES_MAX => {
+                    tries += 1;
+                    continue;
                 }
-                ScsiStatus { status: RESERVATION_CONFLICT, .. } => return Err(DeviceError::Conflict),
-                other => last = Some(other),
-            }
+                ScsiOutcome::UnitAttention | ScsiOutcome::Busy => Err(DeviceError::Busy(status.to_string())),
+                ScsiOutcome::Conflict => Err(DeviceError::Conflict),
+                ScsiOutcome::Unsupported => Err(DeviceError::Unsupported),
+                ScsiOutcome::Failed => Err(DeviceError::Io(io::Error::other(status.to_string()))),
+            };
         }
-        Err(DeviceError::Io(io::Error::other(format!("the disk does not answer: {last:?}"))))
+    }
+
+    /// Executes PERSISTENT RESERVE OUT. The kernel's calls for it do not return the sense data.
+    fn reserve_out(&self, service_action: u8, own: Key, other: Key) -> Result<(), DeviceError> {
+        let mut parameters = [0; 24];
+        parameters[..8].copy_from_slice(&own.0.to_be_bytes());
+        parameters[8..16].copy_from_slice(&other.0.to_be_bytes());
+        // APTPL: the reservation survives a loss of power of the array.
+        parameters[20] = matches!(service_action, REGISTER | REGISTER_AND_IGNORE_KEY).into();
+        let has_type = matches!(service_action, RESERVE | PREEMPT_AND_ABORT);
+        let reservation_type = if has_type { WRITE_EXCLUSIVE_REGISTRANTS_ONLY } else { 0 };
+        let command = [RESERVE_OUT, service_action, reservation_type, 0, 0, 0, 0, 0, parameters.len() as u8, 0];
+        self.scsi(ioctl::scsi_write, &command, &mut parameters).map(drop)
     }
 
     /// Executes PERSISTENT RESERVE IN and returns the valid part of the buffer, without the header.
@@ -119,50 +148,58 @@ impl Reservations for Device {
     }
 
     fn register(&mut self, own: Key) -> Result<(), DeviceError> {
-        match with_retries(|| ioctl::register(&self.file, own, false)) {
-            // NVMe: this node has already registered a different key, so replace it.
-            Err(DeviceError::Conflict) => with_retries(|| ioctl::register(&self.file, own, true)),
+        if self.namespace.is_none() {
+            return self.reserve_out(REGISTER_AND_IGNORE_KEY, Key(0), own);
+        }
+        match nvme_result(ioctl::register(&self.file, own, false)) {
+            // This host has already registered a different key, so replace it.
+            Err(DeviceError::Conflict) => nvme_result(ioctl::register(&self.file, own, true)),
             other => other,
         }
     }
 
     fn unregister(&mut self, own: Key) -> Result<(), DeviceError> {
         match self.namespace {
-            Some(namespace) => with_retries(|| ioctl::nvme_unregister(&self.file, namespace, own)),
-            None => with_retries(|| ioctl::unregister(&self.file, own)),
+            Some(namespace) => nvme_result(ioctl::nvme_unregister(&self.file, namespace, own)),
+            None => self.reserve_out(REGISTER, own, Key(0)),
         }
     }
 
     fn reserve(&mut self, own: Key) -> Result<(), DeviceError> {
-        with_retries(|| ioctl::reserve(&self.file, own))
+        match self.namespace {
+            Some(_) => nvme_result(ioctl::reserve(&self.file, own)),
+            None => self.reserve_out(RESERVE, own, Key(0)),
+        }
     }
 
     fn preempt(&mut self, own: Key, other: Key) -> Result<(), DeviceError> {
-        with_retries(|| ioctl::preempt_and_abort(&self.file, own, other))
+        match self.namespace {
+            Some(_) => nvme_result(ioctl::preempt_and_abort(&self.file, own, other)),
+            None => self.reserve_out(PREEMPT_AND_ABORT, own, other),
+        }
     }
 
     fn clear(&mut self, own: Key) -> Result<(), DeviceError> {
-        with_retries(|| ioctl::clear(&self.file, own))
+        match self.namespace {
+            Some(_) => nvme_result(ioctl::clear(&self.file, own)),
+            None => self.reserve_out(CLEAR, own, Key(0)),
+        }
     }
 }
 
-fn with_retries(mut call: impl FnMut() -> io::Result<i32>) -> Result<(), DeviceError> {
-    let mut status = 0;
-    for _ in 0..TRIES_MAX {
-        status = call().map_err(ioctl_error)?;
-        if status == 0 {
-            return Ok(());
-        }
-        // The kernel passes on the disk's status. For SCSI it is in the lowest byte.
-        if status & 0xFF == i32::from(RESERVATION_CONFLICT) || status & NVME_STATUS == NVME_CONFLICT {
-            return Err(DeviceError::Conflict);
-        }
+fn nvme_result(status: io::Result<i32>) -> Result<(), DeviceError> {
+    match status.map_err(ioctl_error)? & NVME_STATUS {
+        0 => Ok(()),
+        KERNEL_CONFLICT | NVME_CONFLICT => Err(DeviceError::Conflict),
+        status => Err(status_error(status)),
     }
-    Err(status_error(status))
 }
 
 fn status_error(status: i32) -> DeviceError {
-    DeviceError::Io(io::Error::other(format!("the disk returned status {status:#x}")))
+    match NVME_BUSY.contains(&status) {
+        true => DeviceError::Busy(format!("the disk is not ready (NVMe status {status:#x})")),
+        false => DeviceError::Io(io::Error::other(format!("the disk returned status {status:#x}"))),
+    }
 }
 
 fn ioctl_error(error: io::Error) -> DeviceError {
@@ -214,13 +251,13 @@ mod tests {
     }
 
     #[test]
-    fn conflicts_are_detected_and_unit_attentions_retried() {
+    fn nvme_statuses_are_classified() {
         for conflict in [0x18, 0x4083] {
-            assert!(matches!(with_retries(|| Ok(conflict)), Err(DeviceError::Conflict)));
+            assert!(matches!(nvme_result(Ok(conflict)), Err(DeviceError::Conflict)));
         }
-        let mut statuses = [0x0800_0002, 0].into_iter();
-        assert!(with_retries(|| Ok(statuses.next().unwrap_or(1))).is_ok());
-        assert!(matches!(with_retries(|| Ok(2)), Err(DeviceError::Io(_))));
-        assert!(matches!(with_retries(|| Err(Errno::OPNOTSUPP.into())), Err(DeviceError::Unsupported)));
+        assert!(nvme_result(Ok(0)).is_ok());
+        assert!(matches!(nvme_result(Ok(0x303)), Err(DeviceError::Busy(_))));
+        assert!(matches!(nvme_result(Ok(2)), Err(DeviceError::Io(_))));
+        assert!(matches!(nvme_result(Err(Errno::OPNOTSUPP.into())), Err(DeviceError::Unsupported)));
     }
 }

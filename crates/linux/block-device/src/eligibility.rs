@@ -1,36 +1,29 @@
 //! Checks whether the cluster can use a disk, or whether this machine already uses it for something else.
 
-use crate::{Disk, Machine};
+use crate::{Disk, Machine, Stack, device_mapper};
 use std::path::Path;
 
 /// Mount points that the operating system needs in order to run.
 const SYSTEM_MOUNT_POINTS: [&str; 6] = ["/", "/boot", "/boot/efi", "/home", "/usr", "/var"];
 
-/// Returns the reason why the cluster cannot use the disk, or `None` if it can.
+/// Returns the reason why the cluster cannot use the disk, or `None` if it can. Idle logical volumes are no reason:
+/// machines activate them at boot, and the cluster deactivates them.
 pub(crate) fn obstacle(machine: &Machine, disk: &Disk) -> Option<String> {
-    let is_on_disk = |device: &str| disk.devices().any(|own| own == device);
+    let stack = Stack::on_disks(machine, std::slice::from_ref(disk));
     let mounts = machine.mounts();
-    let points: Vec<&Path> = mounts
-        .iter()
-        .filter(|mount| mount.device().is_some_and(is_on_disk))
-        .map(|mount| mount.point.as_path())
-        .collect();
+    let points: Vec<&Path> =
+        mounts.iter().filter(|mount| stack.has_mount(mount)).map(|mount| mount.point.as_path()).collect();
     if let Some(point) = points.iter().find(|point| SYSTEM_MOUNT_POINTS.iter().any(|own| Path::new(own) == **point)) {
         return Some(format!("the system is on it ({})", point.display()));
     }
-    if machine.swaps().iter().any(|device| is_on_disk(device)) {
+    if machine.swaps().iter().any(|device| stack.contains(device)) {
         return Some("the system swaps to it".to_owned());
     }
     if let Some(point) = points.first() {
         return Some(format!("it is mounted at {}", point.display()));
     }
-    if let Some((holder, name, kind)) = machine.holders(disk).into_iter().next() {
-        return Some(match kind.split_once('-').map_or("", |(kind, _)| kind) {
-            "mpath" => format!("it is a path of the multipath device {name}, and those are not reserved"),
-            "LVM" => format!("the logical volume {name} is on it"),
-            _ if !name.is_empty() => format!("{name} is built on it"),
-            _ => format!("{holder} is built on it"),
-        });
+    if let Some(reason) = device_mapper::why_in_use(&stack) {
+        return Some(reason);
     }
     disk.id.is_empty().then(|| "it has no id by which every node would know it".to_owned())
 }
@@ -60,13 +53,14 @@ mod tests {
         check(&mounted("1 1 8:1 / /mnt rw - ext4 /dev/sda1 rw"), Some("it is mounted at /mnt"));
         check(&mounted("1 1 8:1 / / rw - ext4 /dev/sda10 rw"), None);
         check(&[("proc/swaps", "Filename Type\n/dev/sda1 partition 9 0 -2\n")], Some("the system swaps to it"));
-        let holder = ("sys/block/sda/sda1/holders/dm-0", "");
-        let mapped = |name, kind| [holder, ("sys/block/dm-0/dm/name", name), ("sys/block/dm-0/dm/uuid", kind)];
-        check(&mapped("vg-data", "LVM-0af"), Some("the logical volume vg-data is on it"));
-        check(
-            &mapped("mpatha", "mpath-3600"),
-            Some("it is a path of the multipath device mpatha, and those are not reserved"),
-        );
+        let volume = [
+            ("sys/class/block/sda1/holders/dm-0", ""),
+            ("sys/block/dm-0/dm/name", "vg-root"),
+            ("sys/block/dm-0/dm/uuid", "LVM-0af"),
+            ("proc/self/mountinfo", "1 1 0:31 / / rw - btrfs /dev/mapper/vg-root rw"),
+        ];
+        check(&volume, Some("the system is on it (/)"));
+        check(&volume[..2], Some("vg-root is built on it"));
         check(&[("sys/block/sda/holders/md0", "")], Some("md0 is built on it"));
         check(&[("sys/block/sda/device/wwid", "")], Some("it has no id by which every node would know it"));
     }

@@ -4,6 +4,7 @@
 #![allow(unsafe_code, reason = "see Cargo.toml")]
 
 use crate::Key;
+use crate::scsi_status::ScsiStatus;
 use std::fs::File;
 use std::io;
 use std::os::fd::AsRawFd;
@@ -14,6 +15,8 @@ const RESERVATION_TYPE: u32 = 3;
 const IGNORE_KEY: u32 = 1;
 /// BLKRRPART of `linux/fs.h`.
 const REREAD_PARTITIONS: u64 = 0x125F;
+/// BLKFLSBUF of `linux/fs.h`.
+const FLUSH_BUFFERS: u64 = 0x1261;
 const SG_IO: u64 = 0x2285;
 /// SG_DXFER_FROM_DEV.
 const FROM_DEVICE: i32 = -3;
@@ -54,17 +57,10 @@ unsafe fn call<T>(device: &File, request: u64, argument: &mut T) -> io::Result<i
     if result < 0 { Err(io::Error::last_os_error()) } else { Ok(result) }
 }
 
-/// Registers `key`. `replaces` means that this path already has a key, which NVMe must be told and SCSI ignores.
+/// Registers `key` with an NVMe disk. `replaces` means that this host already has a key.
 pub(crate) fn register(device: &File, key: Key, replaces: bool) -> io::Result<i32> {
     let mut argument = TwoKeys { own: replaces.into(), other: key.0, how: IGNORE_KEY, flags: 0 };
     // SAFETY: the argument matches `linux/pr.h` and contains no pointers.
-    unsafe { call(device, write_request::<TwoKeys>(200), &mut argument) }
-}
-
-/// Unregisters `key`. SCSI only: for NVMe, the kernel would replace the key with 0 instead.
-pub(crate) fn unregister(device: &File, key: Key) -> io::Result<i32> {
-    let mut argument = TwoKeys { own: key.0, other: 0, how: 0, flags: 0 };
-    // SAFETY: as above.
     unsafe { call(device, write_request::<TwoKeys>(200), &mut argument) }
 }
 
@@ -92,6 +88,12 @@ pub(crate) fn reread_partitions(device: &File) -> io::Result<i32> {
     unsafe { call(device, REREAD_PARTITIONS, &mut 0_u64) }
 }
 
+/// Drops the cached blocks of a device, which another node may have overwritten.
+pub(crate) fn drop_cache(device: &File) -> io::Result<i32> {
+    // SAFETY: the kernel ignores the argument.
+    unsafe { call(device, FLUSH_BUFFERS, &mut 0_u64) }
+}
+
 /// `struct sg_io_hdr`.
 #[repr(C)]
 struct ScsiCall {
@@ -117,16 +119,6 @@ struct ScsiCall {
     missing_bytes: i32,
     duration_ms: u32,
     info: u32,
-}
-
-/// Completion status of a SCSI command.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct ScsiStatus {
-    pub(crate) status: u8,
-    /// Non-zero if the path to the disk has failed.
-    pub(crate) host_status: u16,
-    /// The sense key, if the disk returned sense data.
-    pub(crate) sense_key: u8,
 }
 
 /// Executes a SCSI command that transfers data from the disk into `buffer`.
@@ -168,9 +160,7 @@ fn scsi(device: &File, command: &[u8], direction: i32, data: &mut [u8]) -> io::R
     // SAFETY: the argument matches `scsi/sg.h`; its three pointers refer to live borrows and are passed with their
     // lengths.
     unsafe { call(device, SG_IO, &mut argument) }?;
-    // SPC-4 4.5: descriptor and fixed format have the sense key at different offsets.
-    let sense_key = if sense[0] & 0x7E == 0x72 { sense[1] } else { sense[2] } & 0xF;
-    Ok(ScsiStatus { status: argument.status, host_status: argument.host_status, sense_key })
+    Ok(ScsiStatus::new(argument.status, argument.host_status, &sense))
 }
 
 /// `struct nvme_passthru_cmd`.

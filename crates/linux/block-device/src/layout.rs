@@ -1,7 +1,6 @@
 //! The details of a disk that programs ask for: its partition table, its address, and the sizes of its volumes.
 
-use crate::sysfs::SECTOR_BYTES;
-use crate::{Disk, FileSystem, Machine, Partition, blkid};
+use crate::{Disk, FileSystem, Machine, Partition, Stack, blkid};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
@@ -37,17 +36,17 @@ pub(crate) fn read(machine: &Machine, disk: &Disk, export: &str) -> Layout {
     let (file_systems, mounts) = (blkid::parse(export, disk), machine.mounts());
     let volume = |Partition { number, name }: &Partition| {
         let found = file_systems.iter().find(|found| found.partition == *number).cloned();
-        let mounts = mounts.iter().filter(|mount| mount.device() == Some(name));
+        let stack = Stack::on_device(machine, name);
+        let mounts = mounts.iter().filter(|mount| stack.has_mount(mount));
         let mount_points: Vec<PathBuf> = mounts.map(|mount| mount.point.clone()).collect();
         let usage = mount_points.first().and_then(|point| rustix::fs::statvfs(point).ok());
-        let sectors = machine.attribute(&disk.name, &format!("{name}/size")).and_then(|size| size.parse::<u64>().ok());
         Volume {
             device: name.clone(),
             file_system: found.unwrap_or(FileSystem { partition: *number, ..FileSystem::default() }),
             partition_uuid: blkid::value(export, name, "PART_ENTRY_UUID"),
             partition_name: blkid::value(export, name, "PART_ENTRY_NAME"),
             mount_points,
-            size_bytes: sectors.map_or(disk.size_bytes, |sectors| sectors * SECTOR_BYTES),
+            size_bytes: machine.size_bytes(name).unwrap_or(disk.size_bytes),
             free_bytes: usage.map_or(0, |usage| usage.f_bavail * usage.f_frsize),
             has_errors: machine.has_file_system_errors(name),
         }

@@ -4,6 +4,8 @@ use std::path::{Path, PathBuf};
 
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Mount {
+    /// The kernel's id of the mount, which is unique across namespaces.
+    pub id: u32,
     /// Major and minor device number, such as `8:17`.
     pub major_minor: String,
     /// The source as passed to `mount`: `/dev/sdb1`, `proc`.
@@ -31,13 +33,15 @@ pub(crate) fn at<'a>(mounts: &'a [Mount], point: &Path) -> Vec<&'a Mount> {
 
 fn line(line: &str) -> Option<Mount> {
     let (mount_fields, fs_fields) = line.split_once(" - ")?;
-    let mut mount_fields = mount_fields.split(' ').skip(2);
+    let mut mount_fields = mount_fields.split(' ');
+    let (id, _parent) = (mount_fields.next()?.parse().ok()?, mount_fields.next()?);
     let (major_minor, _, point, options) =
         (mount_fields.next()?, mount_fields.next()?, mount_fields.next()?, mount_fields.next()?);
     let mut fs_fields = fs_fields.split(' ').skip(1);
     let (source, super_options) = (fs_fields.next()?, fs_fields.next().unwrap_or_default());
     let is_read_only = [options, super_options].iter().any(|options| options.split(',').any(|option| option == "ro"));
     Some(Mount {
+        id,
         major_minor: major_minor.into(),
         source: unescape(source),
         point: unescape(point).into(),

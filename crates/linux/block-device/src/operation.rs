@@ -1,34 +1,147 @@
-//! The interface of `quorate resource-disk`: its operations, their encoding as command-line arguments, and its exit
-//! statuses.
+//! The interface of `quorate resource-disk`. Its argument is an operation as JSON, and it prints its reply as one line
+//! of JSON. The reply counts, not the exit: a command on a hung path can keep the process alive after another path has
+//! answered. While a disk asks to be tried again later, the process prints the reason on stderr.
+//!
+//! Disks are named by their devices (`sdb`, `dm-3`), unless a field is called `id`.
 
 use crate::Key;
-use crate::reservation::Claimant;
-use model::BootTime;
+use crate::reservation::{Claimant, DeviceError};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use std::io::{BufRead, BufReader};
+use std::process::{Command, Stdio};
+use std::thread;
 
-#[derive(Clone, PartialEq, Eq, Debug)]
+/// The environment variable with the LUKS passphrase. Other users can read a command line, but not an environment.
+pub const PASSPHRASE_VARIABLE: &str = "QUORATE_LUKS_PASSPHRASE";
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum DiskOperation {
-    /// Prints this machine's disks as one line of JSON, an array of [`crate::ScannedDisk`].
+    /// Replies with a [`crate::ScannedDisk`] for each of this machine's disks.
     List,
-    /// Reserves the disk for this machine. Without a claimant, only checks that nothing on this machine uses it.
-    Acquire { disk: String, claimant: Option<Claimant>, until: BootTime },
-    /// Mounts a disk or partition with `mount` from util-linux. Creates the directory if necessary.
-    Mount { device: String, directory: String, options: String },
-    /// Checks that the disk is still reserved with this key and that its mount points are readable.
-    Check { disk: String, key: Option<Key>, directories: Vec<String> },
-    /// Unmounts the disk from these directories in reverse order, then releases it.
-    Release { paths: Vec<String>, reserved: ReleaseMode, directories: Vec<String> },
+    /// Replies with the paths that answer.
+    Probe {
+        disk: String,
+    },
+    /// Reserves the disk for this machine, and replies with [`Acquired`].
+    Acquire(Acquisition),
+    /// Opens the LUKS and LVM layers up to one volume, and replies with [`Activated`].
+    Activate(Activation),
+    /// Mounts a device with `mount` from util-linux. Creates the directory if necessary.
+    Mount {
+        device: String,
+        directory: String,
+        options: String,
+    },
+    /// Checks that the disks answer and are still reserved with this key, and that the mount points are readable.
+    /// Replies with a [`PathReport`] for each disk.
+    Check {
+        disks: Vec<String>,
+        key: Option<Key>,
+        directories: Vec<String>,
+    },
+    /// Fails the I/O that multipath maps have queued for want of a path, and any further such I/O.
+    FailQueuedIo {
+        disks: Vec<String>,
+    },
+    Release(Release),
+    /// Deactivates the idle logical volumes on a disk that belongs to another node.
+    Deactivate {
+        disk: String,
+    },
+    /// Extends each layer to the size of the one below it. Replies with a description of each change.
+    Grow(Growth),
     /// Labels an empty disk as this owner's witness disk, or verifies that it already is.
-    Claim { disk: String, owner: String },
-    /// Prints a block of the disk with this id ([`crate::Blocks`]).
-    ReadBlock { id: String, block: u64 },
-    /// Replaces a block if it still contains `before`.
-    ReplaceBlock { id: String, block: u64, before: String, after: String },
+    Claim {
+        disk: String,
+        owner: String,
+    },
+    /// Replies with the bytes of a block ([`crate::Blocks`]).
+    ReadBlock {
+        id: String,
+        block: u64,
+    },
+    /// Replaces a block if it still contains `before`, and replies whether it did.
+    ReplaceBlock {
+        id: String,
+        block: u64,
+        before: String,
+        after: String,
+    },
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Acquisition {
+    pub disk: String,
+    /// The paths to register. Those of a map that are not among them are failed.
+    pub paths: Vec<String>,
+    /// Without a claimant, the operation only checks that nothing on this machine uses the disk.
+    pub claimant: Option<Claimant>,
+    /// The end of the lease on the boot clock.
+    pub until_ns: u64,
+    /// The owner's volumes are on the disk already, because their volume group was extended.
+    pub is_in_use: bool,
+}
+
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+pub struct Acquired {
+    /// An earlier owner had not released the disk, and may still have it mounted.
+    pub was_reserved: bool,
+    /// Problems that do not prevent the use of the disk.
+    pub warnings: Vec<String>,
+}
+
+/// Selects one volume of a disk.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum VolumeSelector {
+    /// The whole disk or its only partition, and the only logical volume on that.
+    Only,
+    Partition(u32),
+    /// `data`, or `group/data`.
+    LogicalVolume(String),
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Activation {
+    /// The disks that have been acquired, the resource's own first.
+    pub disks: Vec<String>,
+    pub volume: VolumeSelector,
+    /// Stop at the logical volume, because its content belongs to a virtual machine or another program.
+    pub is_raw: bool,
+    /// The ids of the disks that the volume group had last time. They tell a disk from a snapshot of it.
+    pub known_ids: Vec<String>,
+    /// Prefix of the names of LUKS devices.
+    pub name_prefix: String,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Activated {
+    Device(String),
+    /// The volume group is also on the disks with these ids, which have to be acquired first.
+    NeedsDisks(Vec<String>),
+}
+
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+pub struct PathReport {
+    pub working: usize,
+    /// What is wrong with each of the others.
+    pub lost: Vec<String>,
+}
+
+/// Unmounts the disks from these directories in reverse order, closes their layers, and releases them.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Release {
+    pub disks: Vec<String>,
+    pub directories: Vec<String>,
+    pub mode: ReleaseMode,
+    /// Kill the processes that use the file systems, and remove their other mounts.
+    pub force: bool,
 }
 
 /// Selects what happens to the reservation when the owner releases a disk.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum ReleaseMode {
-    /// There is no reservation, so nothing on this machine may still use the disk.
+    /// There is no reservation.
     Unreserved,
     /// Clear the reservation of this key, after which any node may write.
     Clear(Key),
@@ -36,159 +149,89 @@ pub enum ReleaseMode {
     Keep,
 }
 
-/// Exit status of the subprocess. The error message is on stderr.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum DiskExit {
-    Done,
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Growth {
+    pub disks: Vec<String>,
+    /// The devices to extend, each with the directory at which it is mounted, if any.
+    pub volumes: Vec<(String, Option<String>)>,
+    /// The user has named the volume, so it may take the free space of a volume group that has others too.
+    pub is_named: bool,
+    /// The size of a logical volume as `lvextend` takes it; empty for all free space.
+    pub size: String,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, thiserror::Error)]
+#[error("{message}")]
+pub struct DiskError {
+    pub kind: DiskErrorKind,
+    pub message: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum DiskErrorKind {
     Failed,
     NoLease,
     ReservedByOthers,
     Unsupported,
-    InUse,
-    Changed,
+    /// The disk has asked to be tried again later.
+    Busy,
+    /// No path to the disk works.
+    Unreachable,
+    /// The properties of the resource do not match what is on the disk.
+    Configuration,
+    /// The disk has LUKS on it, and there is no passphrase.
+    NeedsPassphrase,
 }
 
-/// Exit codes. The specific ones lie above those of `mount`.
-const EXIT_CODES: [(DiskExit, u8); 7] = [
-    (DiskExit::Done, 0),
-    (DiskExit::Failed, 1),
-    (DiskExit::NoLease, 70),
-    (DiskExit::ReservedByOthers, 71),
-    (DiskExit::Unsupported, 72),
-    (DiskExit::InUse, 73),
-    (DiskExit::Changed, 74),
-];
-
-const NO_KEY_ARG: &str = "-";
-const KEEP_ARG: &str = "still";
-
-impl DiskExit {
-    pub fn status(self) -> u8 {
-        EXIT_CODES.iter().find(|(known, _)| *known == self).map_or(1, |(_, status)| *status)
+impl DiskError {
+    pub fn new(kind: DiskErrorKind, message: impl Into<String>) -> DiskError {
+        DiskError { kind, message: message.into() }
     }
 
-    pub fn from_status(status: i32) -> DiskExit {
-        let known = EXIT_CODES.iter().find(|(_, known)| i32::from(*known) == status);
-        known.map_or(DiskExit::Failed, |(exit, _)| *exit)
+    pub fn failed(message: impl Into<String>) -> DiskError {
+        DiskError::new(DiskErrorKind::Failed, message)
+    }
+
+    pub(crate) fn configuration(message: impl Into<String>) -> DiskError {
+        DiskError::new(DiskErrorKind::Configuration, message)
+    }
+}
+
+impl From<DeviceError> for DiskError {
+    fn from(error: DeviceError) -> DiskError {
+        let kind = match error {
+            DeviceError::Conflict => DiskErrorKind::Failed,
+            DeviceError::Unsupported => DiskErrorKind::Unsupported,
+            DeviceError::Busy(_) => DiskErrorKind::Busy,
+            DeviceError::Io(_) => DiskErrorKind::Unreachable,
+        };
+        DiskError::new(kind, error.to_string())
     }
 }
 
 impl DiskOperation {
     pub fn to_args(&self) -> Vec<String> {
-        let key_arg = |key: &Option<Key>| key.map_or(NO_KEY_ARG.to_owned(), |key| key.to_string());
-        let args = |args: &[&str], more: &[String]| {
-            args.iter().map(|arg| (*arg).to_owned()).chain(more.iter().cloned()).collect()
-        };
-        match self {
-            DiskOperation::List => args(&["list"], &[]),
-            DiskOperation::Acquire { disk, claimant, until } => {
-                let key = key_arg(&claimant.map(|claimant| claimant.key));
-                let from_others = claimant.is_some_and(|claimant| claimant.from_others).to_string();
-                args(&["take", disk, &key, &from_others, &until.0.to_string()], &[])
-            }
-            DiskOperation::Mount { device, directory, options } => args(&["mount", device, directory, options], &[]),
-            DiskOperation::Check { disk, key, directories } => args(&["check", disk, &key_arg(key)], directories),
-            DiskOperation::Release { paths, reserved, directories } => {
-                let reserved = match reserved {
-                    ReleaseMode::Unreserved => NO_KEY_ARG.to_owned(),
-                    ReleaseMode::Clear(key) => key.to_string(),
-                    ReleaseMode::Keep => KEEP_ARG.to_owned(),
-                };
-                args(&["let-go", &paths.join(","), &reserved], directories)
-            }
-            DiskOperation::Claim { disk, owner } => args(&["claim", disk, owner], &[]),
-            DiskOperation::ReadBlock { id, block } => args(&["read-block", id, &block.to_string()], &[]),
-            DiskOperation::ReplaceBlock { id, block, before, after } => {
-                args(&["replace-block", id, &block.to_string(), before, after], &[])
-            }
-        }
-    }
-
-    pub(crate) fn from_args(args: &[String]) -> Option<DiskOperation> {
-        let parse_key = |arg: &str| match arg {
-            NO_KEY_ARG => Some(None),
-            arg => arg.parse().ok().map(Some),
-        };
-        let (verb, rest) = args.split_first()?;
-        match (verb.as_str(), rest) {
-            ("list", []) => Some(DiskOperation::List),
-            ("take", [disk, key, from_others, until]) => {
-                let from_others = from_others.parse().ok()?;
-                let claimant = parse_key(key)?.map(|key| Claimant { key, from_others });
-                Some(DiskOperation::Acquire { disk: disk.clone(), claimant, until: BootTime(until.parse().ok()?) })
-            }
-            ("mount", [device, directory, options]) => Some(DiskOperation::Mount {
-                device: device.clone(),
-                directory: directory.clone(),
-                options: options.clone(),
-            }),
-            ("check", [disk, key, directories @ ..]) => Some(DiskOperation::Check {
-                disk: disk.clone(),
-                key: parse_key(key)?,
-                directories: directories.to_vec(),
-            }),
-            ("let-go", [paths, reserved, directories @ ..]) => {
-                let paths = paths.split(',').filter(|path| !path.is_empty()).map(str::to_owned).collect();
-                let reserved = match reserved.as_str() {
-                    KEEP_ARG => ReleaseMode::Keep,
-                    arg => parse_key(arg)?.map_or(ReleaseMode::Unreserved, ReleaseMode::Clear),
-                };
-                Some(DiskOperation::Release { paths, reserved, directories: directories.to_vec() })
-            }
-            ("claim", [disk, owner]) => Some(DiskOperation::Claim { disk: disk.clone(), owner: owner.clone() }),
-            ("read-block", [id, block]) => {
-                Some(DiskOperation::ReadBlock { id: id.clone(), block: block.parse().ok()? })
-            }
-            ("replace-block", [id, block, before, after]) => {
-                let (id, before, after) = (id.clone(), before.clone(), after.clone());
-                Some(DiskOperation::ReplaceBlock { id, block: block.parse().ok()?, before, after })
-            }
-            _ => None,
-        }
+        vec![serde_json::to_string(self).expect("an operation has only strings, numbers and lists")]
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+pub fn parse_reply<T: DeserializeOwned>(line: &str) -> Result<T, DiskError> {
+    serde_json::from_str(line).unwrap_or_else(|error| {
+        Err(DiskError::failed(match line.is_empty() {
+            true => "the process that accessed the disk has ended without a reply".to_owned(),
+            false => format!("the reply of the process that accessed the disk cannot be read: {error}"),
+        }))
+    })
+}
 
-    #[test]
-    fn operations_round_trip_through_args() {
-        let (disk, directories) = ("sdb".to_owned(), vec!["/srv/a b".to_owned(), "/srv/c".to_owned()]);
-        let claimant = Some(Claimant { key: Key(0x51), from_others: true });
-        let operations = [
-            DiskOperation::List,
-            DiskOperation::Acquire { disk: disk.clone(), claimant, until: BootTime(7) },
-            DiskOperation::Acquire { disk: disk.clone(), claimant: None, until: BootTime(u64::MAX) },
-            DiskOperation::Mount { device: "sdb1".into(), directory: "/srv/a b".into(), options: String::new() },
-            DiskOperation::Check { disk: disk.clone(), key: None, directories: directories.clone() },
-            DiskOperation::Release {
-                paths: vec![disk, "sdc".into()],
-                reserved: ReleaseMode::Clear(Key(1)),
-                directories: directories.clone(),
-            },
-            DiskOperation::Release {
-                paths: Vec::new(),
-                reserved: ReleaseMode::Unreserved,
-                directories: directories.clone(),
-            },
-            DiskOperation::Release { paths: Vec::new(), reserved: ReleaseMode::Keep, directories },
-            DiskOperation::Claim { disk: "sdb".into(), owner: "me".into() },
-            DiskOperation::ReadBlock { id: "naa.5".into(), block: 7 },
-            DiskOperation::ReplaceBlock { id: "naa.5".into(), block: 7, before: String::new(), after: "a\nb".into() },
-        ];
-        for operation in operations {
-            assert_eq!(DiskOperation::from_args(&operation.to_args()), Some(operation));
-        }
-        assert_eq!(DiskOperation::from_args(&["take".into(), "sdb".into()]), None);
-        assert_eq!(DiskOperation::from_args(&[]), None);
-    }
-
-    #[test]
-    fn exit_codes_round_trip_and_unknown_ones_are_failures() {
-        for (exit, _) in EXIT_CODES {
-            assert_eq!(DiskExit::from_status(exit.status().into()), exit);
-        }
-        assert_eq!(DiskExit::from_status(32), DiskExit::Failed);
-    }
+/// Runs `quorate resource-disk`, and blocks until it has replied.
+pub fn await_reply<T: DeserializeOwned>(mut command: Command) -> Result<T, DiskError> {
+    let failed = |error| DiskError::failed(format!("the process that accesses the disk has failed: {error}"));
+    let mut child =
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn().map_err(failed)?;
+    let mut line = String::new();
+    let read = BufReader::new(child.stdout.take().expect("stdout is a pipe")).read_line(&mut line);
+    thread::spawn(move || drop(child.wait()));
+    read.map_err(failed)?;
+    parse_reply(&line)
 }

@@ -7,11 +7,12 @@
 //! and gives up if the lease has expired.
 
 use crate::Key;
+use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::io;
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 
 /// Enough steps to remove the keys of all nodes of a cluster, some of them several times.
 const STEPS_MAX: usize = 500;
@@ -32,7 +33,15 @@ pub enum DeviceError {
     Conflict,
     /// The disk does not support the command.
     Unsupported,
+    /// The disk asks for the command to be repeated later, as while it moves to another controller.
+    Busy(String),
     Io(io::Error),
+}
+
+impl From<io::Error> for DeviceError {
+    fn from(error: io::Error) -> DeviceError {
+        DeviceError::Io(error)
+    }
 }
 
 impl fmt::Display for DeviceError {
@@ -40,15 +49,16 @@ impl fmt::Display for DeviceError {
         match self {
             DeviceError::Conflict => f.write_str("another node has reserved it"),
             DeviceError::Unsupported => f.write_str("it does not support reservations"),
+            DeviceError::Busy(why) => f.write_str(why),
             DeviceError::Io(error) => error.fmt(f),
         }
     }
 }
 
-/// The reservation commands of one path to a disk.
+/// The reservation commands of a disk.
 pub trait Reservations {
     fn read(&mut self) -> Result<ReservationState, DeviceError>;
-    /// Registers `own`, replacing any key that this path had.
+    /// Registers `own` on every path, replacing any key that the path had.
     fn register(&mut self, own: Key) -> Result<(), DeviceError>;
     fn unregister(&mut self, own: Key) -> Result<(), DeviceError>;
     fn reserve(&mut self, own: Key) -> Result<(), DeviceError>;
@@ -59,7 +69,7 @@ pub trait Reservations {
 }
 
 /// An owner that is trying to acquire a disk.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Claimant {
     pub key: Key,
     /// Also preempt keys that do not belong to this resource, such as those of another cluster or program.
@@ -96,31 +106,36 @@ enum NextCommand {
 }
 
 /// Chooses the claimant's next command from the disk's current state.
-fn next(state: &ReservationState, claimant: Claimant) -> Result<NextCommand, AcquireError> {
+fn next(state: &ReservationState, claimant: Claimant, has_registered: bool) -> Result<NextCommand, AcquireError> {
     let own = claimant.key;
     let others = || state.keys.iter().chain(&state.holder).copied().filter(move |key| *key != own);
     if let Some(foreign_key) = others().find(|key| !claimant.from_others && !key.has_same_resource(own)) {
         return Err(AcquireError::ReservedByOthers(foreign_key));
     }
     Ok(match others().next() {
-        _ if !state.keys.contains(&own) => NextCommand::Register,
+        // The disk does not say which path a key is on. It may be one that this node has lost.
+        _ if !has_registered || !state.keys.contains(&own) => NextCommand::Register,
         Some(other) => NextCommand::Preempt(other),
         None if state.holder != Some(own) => NextCommand::Reserve,
         None => NextCommand::Nothing,
     })
 }
 
-/// Performs one step towards exclusive write access.
+/// Performs one step towards exclusive write access. `has_registered` is false before the first one.
 pub fn step(
     disk: &mut dyn Reservations,
     claimant: Claimant,
+    has_registered: bool,
     has_lease: &dyn Fn() -> bool,
 ) -> Result<AcquireProgress, AcquireError> {
-    let next = next(&disk.read()?, claimant)?;
+    let state = disk.read()?;
+    let next = next(&state, claimant, has_registered)?;
     if !has_lease() {
         // A key that stays registered is harmless: nothing on this node writes to the disk, and the next owner removes
-        // it.
-        let _ = disk.unregister(claimant.key);
+        // it. That of the holder has to stay, or the owner that it has preempted could write again.
+        if state.holder != Some(claimant.key) {
+            let _ = disk.unregister(claimant.key);
+        }
         return Err(AcquireError::NoLease);
     }
     let result = match next {
@@ -142,8 +157,8 @@ pub fn acquire(
     claimant: Claimant,
     has_lease: &dyn Fn() -> bool,
 ) -> Result<(), AcquireError> {
-    for _ in 0..STEPS_MAX {
-        if step(disk, claimant, has_lease)? == AcquireProgress::Acquired {
+    for number in 0..STEPS_MAX {
+        if step(disk, claimant, number > 0, has_lease)? == AcquireProgress::Acquired {
             return Ok(());
         }
     }

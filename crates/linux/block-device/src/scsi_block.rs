@@ -16,12 +16,7 @@ pub(crate) struct BlockDevice {
 
 impl BlockDevice {
     pub(crate) fn open(machine: &Machine, disk: &Disk) -> Result<BlockDevice, DeviceError> {
-        let device = Device::open(disk, Access::Shared).map_err(DeviceError::Io)?;
-        Ok(BlockDevice::from_device(device, machine, disk))
-    }
-
-    pub(crate) fn from_device(device: Device, machine: &Machine, disk: &Disk) -> BlockDevice {
-        BlockDevice { device, block_bytes: machine.block_bytes(disk) }
+        Ok(BlockDevice { device: Device::open(disk, Access::Shared)?, block_bytes: machine.block_bytes(disk) })
     }
 
     /// Reads a block and strips its trailing zeros.

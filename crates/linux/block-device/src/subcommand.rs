@@ -1,237 +1,153 @@
 //! `quorate resource-disk`: the subprocess that does all disk I/O and may therefore block. See [`crate::operation`] for
 //! its interface.
 
+mod acquire;
+mod activate;
+mod grow;
+mod release;
 mod witness;
 
-use crate::containers::unmount_in_containers;
-use crate::device::{Access, Device};
-use crate::eligibility::obstacle;
-use crate::reservation::{self, AcquireError, Claimant, DeviceError};
-use crate::unmount::unmount_all;
-use crate::{Disk, DiskExit, DiskOperation, Key, Machine, Mount, ReleaseMode, mount_users, mounts, scan};
-use model::BootTime;
-use rustix::io::Errno;
-use rustix::time::{ClockId, clock_gettime};
+use crate::operation::PathReport;
+use crate::paths::{Paths, probe};
+use crate::program::Program;
+use crate::reservation::{self, DeviceError};
+use crate::{Disk, DiskError, DiskErrorKind, DiskOperation, Key, Machine, device_mapper, mounts, scan};
+use serde::Serialize;
 use std::ffi::OsString;
 use std::io::Write;
-use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Command, ExitCode};
+use std::process::ExitCode;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// Time to wait for the kernel to release a device after its file system was unmounted.
-const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
-
-/// A failed operation: the exit status and the message for stderr.
-struct OperationError(DiskExit, String);
-
-type OperationResult = Result<(), OperationError>;
-
-impl OperationError {
-    fn failed(why: impl Into<String>) -> OperationError {
-        OperationError(DiskExit::Failed, why.into())
-    }
-}
-
-impl From<DeviceError> for OperationError {
-    fn from(refused: DeviceError) -> OperationError {
-        let exit = if matches!(refused, DeviceError::Unsupported) { DiskExit::Unsupported } else { DiskExit::Failed };
-        OperationError(exit, refused.to_string())
-    }
-}
+/// Time for which a disk may ask to be tried again later. The kernel allows as much for a transition between
+/// controllers.
+const BUSY_TIMEOUT: Duration = Duration::from_secs(60);
+const BUSY_PAUSE: Duration = Duration::from_millis(500);
 
 /// Entry point of the subcommand. `arguments` are those after its name.
-pub fn run(arguments: impl Iterator<Item = OsString>) -> ExitCode {
-    let args: Vec<String> = arguments.map(|arg| arg.to_string_lossy().into_owned()).collect();
-    let result = match DiskOperation::from_args(&args) {
-        Some(operation) => execute(operation),
-        None => Err(OperationError::failed("missing or invalid arguments: expected an operation and a disk")),
+pub fn run(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
+    let argument = arguments.next().unwrap_or_default();
+    let operation = match serde_json::from_str(&argument.to_string_lossy()) {
+        Ok(operation) => operation,
+        Err(error) => return reply::<()>(Err(DiskError::failed(format!("the argument is no operation: {error}")))),
     };
-    let exit = match result {
-        Ok(()) => DiskExit::Done,
-        Err(OperationError(exit, why)) => {
-            // The parent reads this, but may already be gone.
-            let _ = writeln!(std::io::stderr(), "{why}");
-            exit
-        }
-    };
-    ExitCode::from(exit.status())
-}
-
-fn execute(operation: DiskOperation) -> OperationResult {
-    let machine = Machine::default();
+    let machine = &Machine::default();
     match operation {
-        DiskOperation::List => list(&machine),
-        DiskOperation::Acquire { disk, claimant, until } => acquire(&machine, &find(&machine, &disk)?, claimant, until),
-        DiskOperation::Mount { device, directory, options } => {
-            Err(mount(&machine, &device, Path::new(&directory), &options))
+        DiskOperation::List => reply(Ok(scan::scan_all(machine))),
+        DiskOperation::Probe { disk } => reply(working_paths(machine, &disk)),
+        DiskOperation::Acquire(request) => reply(retry_while_busy(|| acquire::acquire(machine, &request))),
+        DiskOperation::Activate(request) => reply(activate::activate(machine, &request)),
+        DiskOperation::Mount { device, directory, options } => reply(mount(machine, &device, &directory, &options)),
+        DiskOperation::Check { disks, key, directories } => reply(check(machine, &disks, key, &directories)),
+        DiskOperation::FailQueuedIo { disks } => {
+            let maps = existing(machine, &disks).into_iter().filter(|disk| disk.map_name.is_some());
+            reply(maps.map(|map| device_mapper::fail_queued_io(&map)).fold(Ok(()), Result::and))
         }
-        DiskOperation::Check { disk, key, directories } => check(&find(&machine, &disk)?, key, &directories),
-        DiskOperation::Release { paths, reserved, directories } => release(&machine, &paths, reserved, &directories),
-        DiskOperation::Claim { disk, owner } => witness::claim(&machine, &find(&machine, &disk)?, &owner),
-        DiskOperation::ReadBlock { id, block } => witness::read(&machine, &id, block),
+        DiskOperation::Release(request) => reply(release::release(machine, &request)),
+        DiskOperation::Deactivate { disk } => reply(release::deactivate(machine, &existing(machine, &[disk]))),
+        DiskOperation::Grow(request) => reply(grow::grow(machine, &request)),
+        DiskOperation::Claim { disk, owner } => reply(retry_while_busy(|| witness::claim(machine, &disk, &owner))),
+        DiskOperation::ReadBlock { id, block } => reply(witness::read(machine, &id, block)),
         DiskOperation::ReplaceBlock { id, block, before, after } => {
-            witness::replace(&machine, &id, block, &before, &after)
+            reply(witness::replace(machine, &id, block, before, after))
         }
     }
 }
 
-fn find(machine: &Machine, name: &str) -> Result<Disk, OperationError> {
-    machine.find_by_name(name).ok_or_else(|| OperationError::failed(format!("{name} is gone")))
+fn reply<T: Serialize>(result: Result<T, DiskError>) -> ExitCode {
+    let printed = serde_json::to_string(&result).is_ok_and(|line| writeln!(std::io::stdout(), "{line}").is_ok());
+    if printed && result.is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn list(machine: &Machine) -> OperationResult {
-    let json =
-        serde_json::to_string(&scan::scan_all(machine)).map_err(|error| OperationError::failed(error.to_string()))?;
-    let mut output = std::io::stdout().lock();
-    writeln!(output, "{json}").and_then(|()| output.flush()).map_err(|error| OperationError::failed(error.to_string()))
+/// Tells the parent what is going on. It may already be gone.
+pub(crate) fn notify(line: &str) {
+    let _ = writeln!(std::io::stderr(), "{line}");
 }
 
-/// Opens the disk exclusively. Fails while anything on this machine uses it, even inside a container.
-fn open_exclusive(machine: &Machine, disk: &Disk) -> Result<Device, OperationError> {
-    Device::open(disk, Access::Exclusive).map_err(|error| match Errno::from_io_error(&error) {
-        Some(Errno::BUSY) => OperationError(
-            DiskExit::InUse,
-            format!("{} is in use on this node: {}", disk.name, busy_reason(machine, disk)),
-        ),
-        _ => OperationError::failed(format!("{} cannot be opened: {error}", disk.name)),
-    })
-}
-
-/// Explains why the disk cannot be opened exclusively.
-fn busy_reason(machine: &Machine, disk: &Disk) -> String {
-    let elsewhere = || mount_users::find_in_other_namespace(|device| disk.devices().any(|own| own == device));
-    obstacle(machine, disk).or_else(elsewhere).unwrap_or_else(|| "a container or another program has it".to_owned())
-}
-
-fn acquire(machine: &Machine, disk: &Disk, claimant: Option<Claimant>, until: BootTime) -> OperationResult {
-    // Refuse a disk that is still mounted here: stale state would mix with what other nodes have written since.
-    let mut device = open_exclusive(machine, disk)?;
-    if let Some(claimant) = claimant {
-        reservation::acquire(&mut device, claimant, &|| boot_now() < until).map_err(|why| match why {
-            AcquireError::NoLease => OperationError(DiskExit::NoLease, "the lease has ended".to_owned()),
-            AcquireError::ReservedByOthers(key) => {
-                OperationError(DiskExit::ReservedByOthers, format!("another cluster or program has it (key {key})"))
+/// Repeats an operation from its beginning, so that it checks the lease again before it changes anything.
+fn retry_while_busy<T>(mut operation: impl FnMut() -> Result<T, DiskError>) -> Result<T, DiskError> {
+    let started_at = Instant::now();
+    loop {
+        match operation() {
+            Err(error) if error.kind == DiskErrorKind::Busy && started_at.elapsed() < BUSY_TIMEOUT => {
+                notify(&error.message);
+                sleep(BUSY_PAUSE);
             }
-            AcquireError::Device(refused) => refused.into(),
-        })?;
+            result => return result,
+        }
     }
-    device.reread_partitions();
+}
+
+fn find(machine: &Machine, name: &str) -> Result<Disk, DiskError> {
+    machine.find_by_name(name).ok_or_else(|| DiskError::new(DiskErrorKind::Unreachable, format!("{name} is gone")))
+}
+
+fn find_all(machine: &Machine, names: &[String]) -> Result<Vec<Disk>, DiskError> {
+    names.iter().map(|name| find(machine, name)).collect()
+}
+
+fn existing(machine: &Machine, names: &[String]) -> Vec<Disk> {
+    names.iter().filter_map(|name| machine.find_by_name(name)).collect()
+}
+
+/// Names the disk in an error of one of its commands.
+fn error_of(disk: &Disk) -> impl Fn(DeviceError) -> DiskError {
+    |error| {
+        let DiskError { kind, message } = error.into();
+        DiskError::new(kind, format!("{}: {message}", disk.display_name()))
+    }
+}
+
+fn working_paths(machine: &Machine, disk: &str) -> Result<Vec<String>, DiskError> {
+    let disk = find(machine, disk)?;
+    let probed = retry_while_busy(|| probe(machine, &disk).map_err(error_of(&disk)))?;
+    Ok(probed.working.into_iter().map(|path| path.name).collect())
+}
+
+fn mount(machine: &Machine, device: &str, directory: &str, options: &str) -> Result<(), DiskError> {
+    let path = Path::new(directory);
+    std::fs::create_dir_all(path)
+        .map_err(|error| DiskError::failed(format!("cannot create the directory {directory}: {error}")))?;
+    let real = path.canonicalize().map_err(|error| DiskError::failed(format!("{directory}: {error}")))?;
+    if real != path {
+        let real = real.display();
+        return Err(DiskError::failed(format!("{directory} resolves to {real}: use that path in MountPoints")));
+    }
+    if let Some(other) = mounts::at(&machine.mounts(), path).last() {
+        return Err(DiskError::failed(format!("{} is already mounted at {directory}", other.source)));
+    }
+    let options: &[&str] = if options.is_empty() { &[] } else { &["-o", options] };
+    Program::new("mount", &[options, &[&format!("/dev/{device}"), directory]].concat()).run()?;
     Ok(())
 }
 
-/// Replaces this process with `mount`. Returns only on failure.
-fn mount(machine: &Machine, device: &str, directory: &Path, options: &str) -> OperationError {
-    let display = directory.display();
-    if let Err(error) = std::fs::create_dir_all(directory) {
-        return OperationError::failed(format!("cannot create the directory {display}: {error}"));
-    }
-    match directory.canonicalize() {
-        Ok(real) if real == directory => {}
-        Ok(real) => {
-            return OperationError::failed(format!(
-                "{display} resolves to {}: use that path in MountPoints",
-                real.display()
-            ));
-        }
-        Err(error) => return OperationError::failed(format!("{display}: {error}")),
-    }
-    if let Some(other) = mounts::at(&machine.mounts(), directory).last() {
-        return OperationError(DiskExit::InUse, format!("{} is already mounted at {display}", other.source));
-    }
-    let mut command = Command::new("mount");
-    if !options.is_empty() {
-        command.args(["-o", options]);
-    }
-    let error = command.arg(Path::new("/dev").join(device)).arg(directory).exec();
-    OperationError::failed(format!("mount cannot be run: {error}"))
-}
-
-fn check(disk: &Disk, key: Option<Key>, directories: &[String]) -> OperationResult {
-    let open = || Device::open(disk, Access::Shared);
-    let mut device =
-        open().map_err(|error| OperationError::failed(format!("{} cannot be opened: {error}", disk.name)))?;
-    if let Some(key) = key {
-        reservation::check(&mut device, key).map_err(|refused| match refused {
-            DeviceError::Conflict => {
-                OperationError::failed(format!("{} is no longer reserved for this node", disk.name))
-            }
-            refused => OperationError::failed(format!("{}: {refused}", disk.name)),
-        })?;
-    }
+fn check(
+    machine: &Machine,
+    disks: &[String],
+    key: Option<Key>,
+    directories: &[String],
+) -> Result<Vec<PathReport>, DiskError> {
+    let check = |name: &String| retry_while_busy(|| check_disk(machine, &find(machine, name)?, key));
+    let reports = disks.iter().map(check).collect::<Result<_, _>>()?;
     for directory in directories {
         let read = std::fs::read_dir(directory).and_then(|mut entries| entries.next().transpose());
-        read.map_err(|error| OperationError::failed(format!("{directory} cannot be read: {error}")))?;
+        read.map_err(|error| DiskError::failed(format!("{directory} cannot be read: {error}")))?;
     }
-    Ok(())
+    Ok(reports)
 }
 
-fn release(machine: &Machine, paths: &[String], reserved: ReleaseMode, directories: &[String]) -> OperationResult {
-    for directory in directories.iter().rev() {
-        unmount_all(machine, paths, Path::new(directory))
-            .map_err(|error| OperationError(DiskExit::InUse, error.to_string()))?;
+fn check_disk(machine: &Machine, disk: &Disk, key: Option<Key>) -> Result<PathReport, DiskError> {
+    let probed = probe(machine, disk).map_err(error_of(disk))?;
+    notify(&format!("{} answers", disk.display_name()));
+    if let Some(key) = key {
+        let checked = Paths::open(&probed.working).and_then(|mut paths| reservation::check(&mut paths, key));
+        checked.map_err(|error| match error {
+            DeviceError::Conflict => {
+                DiskError::failed(format!("{} is no longer reserved for this node", disk.display_name()))
+            }
+            error => error_of(disk)(error),
+        })?;
     }
-    for disk in paths.iter().filter_map(|name| machine.find_by_name(name)) {
-        // A mount in a container outlives the unmount. It would write as soon as a later owner clears the reservation.
-        let is_on_disk = |mount: &Mount| disk.devices().any(|device| mount.device() == Some(device));
-        if !is_free(&disk)? && !machine.mounts().iter().any(is_on_disk) {
-            unmount_in_containers(is_on_disk).map_err(|error| {
-                OperationError::failed(format!("{} cannot be unmounted in a container: {error}", disk.name))
-            })?;
-        }
-        if !wait_until_free(&disk)? {
-            return Err(OperationError(
-                DiskExit::InUse,
-                format!("{} is still in use on this node: {}", disk.name, busy_reason(machine, &disk)),
-            ));
-        }
-        if let ReleaseMode::Clear(key) = reserved {
-            // If the disk does not respond, its next owner preempts the reservation.
-            drop(Device::open(&disk, Access::Shared).map(|mut device| reservation::release(&mut device, key)));
-        }
-    }
-    Ok(())
-}
-
-fn is_free(disk: &Disk) -> Result<bool, OperationError> {
-    let Err(error) = Device::open(disk, Access::Exclusive) else { return Ok(true) };
-    match Errno::from_io_error(&error) {
-        Some(Errno::BUSY) => Ok(false),
-        // These errors come from the driver, which the kernel calls only after it has found no holder.
-        // A DRBD device that is Secondary returns EMEDIUMTYPE.
-        Some(Errno::NXIO | Errno::NODEV | Errno::NOMEDIUM | Errno::MEDIUMTYPE | Errno::IO) => Ok(true),
-        _ => Err(OperationError::failed(format!(
-            "{} may still be in use, and cannot be opened to check: {error}",
-            disk.name
-        ))),
-    }
-}
-
-fn wait_until_free(disk: &Disk) -> Result<bool, OperationError> {
-    let started_at = Instant::now();
-    while !is_free(disk)? {
-        if started_at.elapsed() > RELEASE_TIMEOUT {
-            return Ok(false);
-        }
-        sleep(POLL_INTERVAL);
-    }
-    Ok(true)
-}
-
-fn boot_now() -> BootTime {
-    let now = clock_gettime(ClockId::Boottime);
-    BootTime(now.tv_sec as u64 * 1_000_000_000 + now.tv_nsec as u64)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn disk_without_device_file_is_not_considered_free() {
-        let disk = Disk { name: "quorate-no-such-disk".into(), ..Disk::default() };
-        assert!(is_free(&disk).is_err_and(|OperationError(_, why)| why.contains("may still be in use")));
-    }
+    Ok(PathReport { working: probed.working.len(), lost: probed.lost })
 }

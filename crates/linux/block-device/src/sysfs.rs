@@ -1,23 +1,31 @@
-//! Reads what the kernel knows about this machine's disks from `/sys` and `/proc`. Does no disk I/O, so it never blocks
-//! on a disk.
+//! Reads what the kernel knows about this machine's disks from `/sys` and `/proc`. Only [`Machine::rescan`] accesses a
+//! disk, so nothing else blocks on one.
 
+use crate::DiskError;
 use crate::mounts::{self, Mount};
+use crate::operation::VolumeSelector;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::fs;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 /// Unit of the sysfs attribute `size`, regardless of the disk's own sector size.
-pub(crate) const SECTOR_BYTES: u64 = 512;
+const SECTOR_BYTES: u64 = 512;
 /// SCSI device types that are disks: direct access and zoned.
 const DISK_TYPES: [&str; 2] = ["0", "20"];
 /// Device states in which a path can no longer do I/O.
 const FAILED_STATES: [&str; 5] = ["offline", "transport-offline", "deleted", "deleting", "dead"];
+/// Device states in which the kernel holds I/O back while it tries to reconnect.
+const BLOCKED_STATES: [&str; 3] = ["blocked", "connecting", "resetting"];
+/// Prefix of the device-mapper UUID of a multipath map. multipathd's own form of the disk's id follows it.
+const MAP_UUID_PREFIX: &str = "mpath-";
 /// Prefix of the id of a DRBD device. The name of the DRBD resource follows it.
 const DRBD_ID_PREFIX: &str = "drbd.";
 
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct Disk {
-    /// Device name on this machine, such as `sdb`.
+    /// Device name on this machine, such as `sdb`, or `dm-3` for a multipath map.
     pub name: String,
     /// The id that the disk reports, which is the same on every machine: `naa.6001405...`, `eui.0025...`. Empty if it
     /// reports none.
@@ -27,6 +35,17 @@ pub struct Disk {
     pub partitions: Vec<Partition>,
     /// The NVMe namespace id; `None` for other disks.
     pub namespace: Option<u32>,
+    /// The name in `/dev/mapper`, if the disk is a multipath map.
+    pub map_name: Option<String>,
+}
+
+/// The state of a path, from best to worst.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum PathState {
+    Running,
+    /// I/O waits until the path returns or the kernel gives it up.
+    Blocked,
+    Failed,
 }
 
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
@@ -40,6 +59,32 @@ pub struct Partition {
 impl Disk {
     pub fn path(&self) -> PathBuf {
         Path::new("/dev").join(&self.name)
+    }
+
+    /// Returns the name below `/dev` that administrators know: `sdb`, `mapper/mpatha`.
+    pub fn display_name(&self) -> String {
+        self.map_name.as_ref().map_or_else(|| self.name.clone(), |name| format!("mapper/{name}"))
+    }
+
+    /// Returns the partition with this number, or else the only one or the whole disk.
+    pub fn select(&self, selector: &VolumeSelector) -> Result<&str, DiskError> {
+        let why = match (selector, self.partitions.as_slice()) {
+            (VolumeSelector::Only, []) => return Ok(&self.name),
+            (VolumeSelector::Only, [only]) => return Ok(&only.name),
+            (VolumeSelector::Only, all) => {
+                format!("the disk has {} partitions, so name one: {}=/srv/data", all.len(), all[0].number)
+            }
+            (VolumeSelector::Partition(number), all) => {
+                match all.iter().find(|partition| partition.number == *number) {
+                    Some(partition) => return Ok(&partition.name),
+                    None => format!("the disk has no partition {number}"),
+                }
+            }
+            (VolumeSelector::LogicalVolume(name), _) => {
+                format!("`{name}` is not a partition number, and only a Physical Disk at functional level 3 has LVM")
+            }
+        };
+        Err(DiskError::configuration(format!("MountPoints: {why}")))
     }
 
     /// Returns the device names of the whole disk and of its partitions.
@@ -65,56 +110,114 @@ impl Machine {
         Machine { root: root.to_owned() }
     }
 
-    /// Returns all attached disks, sorted by the length of their name and then by name (`sdz` before `sdaa`).
+    /// Returns all attached disks, sorted by the length of their name and then by name (`sdz` before `sdaa`). A
+    /// multipath map stands for its paths.
     pub fn disks(&self) -> Vec<Disk> {
-        let mut disks: Vec<Disk> = names_in(&self.sysfs_path("")).iter().filter_map(|name| self.disk(name)).collect();
-        disks.sort_by(|a, b| (a.name.len(), &a.name).cmp(&(b.name.len(), &b.name)));
+        self.disks_where(|_| true)
+    }
+
+    fn disks_where(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<Disk> {
+        let names = names_in(&self.root.join("sys/block")).into_iter().filter(|name| is_wanted(name));
+        let names: BTreeSet<String> = names.map(|name| self.map_of(&name).unwrap_or(name)).collect();
+        let mut disks: Vec<Disk> = names.iter().filter_map(|name| self.disk(name)).collect();
+        disks.sort_by_key(|disk| disk.name.len());
         disks
     }
 
-    /// Returns every path to the disk with this id. The first is the preferred one, which udev links to.
+    /// Returns the devices through which the disk with this id can be used: its multipath map, or else each of its
+    /// paths. Working paths come first, and among them the one that udev links to.
     pub fn paths_to(&self, id: &str) -> Vec<Disk> {
         if id.starts_with(DRBD_ID_PREFIX) {
             return self.drbd_disk(id).into_iter().collect();
         }
-        let is_match = |name: &String| self.id_of(name).is_some_and(|own| own.eq_ignore_ascii_case(id));
-        let names = names_in(&self.sysfs_path("")).into_iter().filter(is_match);
-        let mut paths: Vec<Disk> = names.filter_map(|name| self.disk(&name)).collect();
+        let mut paths = self.disks_where(|name| self.id_of(name).is_some_and(|own| own.eq_ignore_ascii_case(id)));
+        if paths.iter().any(|disk| disk.map_name.is_some()) {
+            paths.retain(|disk| disk.map_name.is_some());
+        }
         let links = paths.first().map_or_else(Vec::new, |disk| udev_link_names(&disk.id));
         let linked = links.into_iter().find_map(|link| {
             let target = fs::read_link(self.root.join("dev/disk/by-id").join(link)).ok()?;
             target.file_name()?.to_str().map(str::to_owned)
         });
-        paths.sort_by_cached_key(|disk| (Some(&disk.name) != linked.as_ref(), disk.name.len(), disk.name.clone()));
+        paths.sort_by_cached_key(|disk| (self.path_state(&disk.name), Some(&disk.name) != linked.as_ref()));
         paths
+    }
+
+    /// Returns the paths on which commands reach the disk: those of its map, or else all that have its id.
+    pub fn paths_of(&self, disk: &Disk) -> Vec<Disk> {
+        match &disk.map_name {
+            Some(_) => self.slaves(&disk.name).iter().filter_map(|name| self.disk(name)).collect(),
+            None if disk.id.is_empty() => vec![disk.clone()],
+            None => {
+                let others = self.paths_to(&disk.id).into_iter();
+                let others = others.filter(|path| path.name != disk.name && path.map_name.is_none());
+                std::iter::once(disk.clone()).chain(others).collect()
+            }
+        }
+    }
+
+    /// Returns the state of the best path that I/O to this device can take. A map without paths counts as blocked,
+    /// because it may queue I/O until one returns.
+    pub fn state_of(&self, disk: &Disk) -> PathState {
+        if disk.map_name.is_none() || !self.exists(&disk.name) {
+            return self.path_state(&disk.name);
+        }
+        let states = self.slaves(&disk.name).into_iter().map(|path| self.path_state(&path));
+        states.chain([PathState::Blocked]).min().unwrap_or(PathState::Blocked)
+    }
+
+    pub(crate) fn path_state(&self, path: &str) -> PathState {
+        match self.attribute(path, "device/state") {
+            Some(state) if FAILED_STATES.contains(&state.as_str()) => PathState::Failed,
+            Some(state) if BLOCKED_STATES.contains(&state.as_str()) => PathState::Blocked,
+            _ if self.exists(path) => PathState::Running,
+            _ => PathState::Failed,
+        }
+    }
+
+    /// Returns the number of completed requests if others are still in flight, or `None` for an idle device.
+    pub fn completed_while_busy(&self, device: &str) -> Option<u64> {
+        // The fields are described in the kernel's Documentation/block/stat.rst.
+        let stat = self.attribute(device, "stat")?;
+        let fields: Vec<u64> = stat.split_whitespace().filter_map(|field| field.parse().ok()).collect();
+        let completed = [0, 4, 11, 15].iter().filter_map(|index| fields.get(*index)).sum();
+        (*fields.get(8)? > 0).then_some(completed)
     }
 
     /// Returns true if this path still leads to the same disk.
     pub fn is_same_disk(&self, disk: &Disk) -> bool {
         match disk.id.starts_with(DRBD_ID_PREFIX) {
             true => self.drbd_disk(&disk.id).is_some_and(|now| now.name == disk.name),
+            // A map whose paths are all gone may not know its id, but cannot lead to another disk either.
+            false if disk.map_name.is_some() && self.slaves(&disk.name).is_empty() => self.is_map(&disk.name),
             false => self.id_of(&disk.name).as_ref() == Some(&disk.id),
         }
     }
 
     /// Looks up a disk by device name. Unlike [`Machine::disks`], which lists only attached disks, this also finds DRBD
     /// devices.
-    pub(crate) fn find_by_name(&self, name: &str) -> Option<Disk> {
+    pub fn find_by_name(&self, name: &str) -> Option<Disk> {
         if name.starts_with("drbd") { self.read_disk(name) } else { self.disk(name) }
     }
 
-    /// Returns the reason why this path has failed, if the kernel has noticed a failure.
-    pub fn path_failure(&self, disk: &str) -> Option<String> {
-        if !self.exists(disk) {
-            return Some(format!("{disk} is gone"));
-        }
-        let state = self.attribute(disk, "device/state")?;
-        FAILED_STATES.contains(&state.as_str()).then(|| format!("{disk} is {state}"))
+    /// Returns the reason why this path cannot do I/O, if the kernel has noticed a failure.
+    pub fn path_failure(&self, path: &str) -> Option<String> {
+        let state = || self.attribute(path, "device/state").unwrap_or_else(|| "gone".to_owned());
+        (self.path_state(path) != PathState::Running).then(|| format!("{path} is {}", state()))
     }
 
     /// Returns true if a disk or partition with this name exists.
     pub(crate) fn exists(&self, device: &str) -> bool {
-        self.root.join("sys/class/block").join(device).exists() || self.sysfs_path(device).exists()
+        self.sysfs_path(device).exists()
+    }
+
+    /// Returns true if the mount is of a block device that the kernel has removed.
+    pub(crate) fn is_device_gone(&self, mount: &Mount) -> bool {
+        match mount.device() {
+            // The kernel removes no device-mapper device that is mounted.
+            Some(device) => !device.contains('/') && !self.exists(device),
+            None => false,
+        }
     }
 
     /// Returns the disk's logical block size.
@@ -144,22 +247,84 @@ impl Machine {
         paths.filter_map(|path| path.strip_prefix("/dev/")).map(str::to_owned).collect()
     }
 
-    /// Returns the devices stacked on the disk or its partitions, as (device name, device-mapper name, device-mapper
-    /// UUID). The last two may be empty.
-    pub(crate) fn holders(&self, disk: &Disk) -> Vec<(String, String, String)> {
-        let whole = self.sysfs_path(&disk.name);
-        let directories =
-            std::iter::once(whole.clone()).chain(disk.partitions.iter().map(|part| whole.join(&part.name)));
-        let holders = directories.flat_map(|directory| names_in(&directory.join("holders")));
-        let known = |holder: String| {
-            let mapped = |file| self.attribute(&holder, file).unwrap_or_default();
-            let (name, kind) = (mapped("dm/name"), mapped("dm/uuid"));
-            (holder, name, kind)
+    /// Returns the devices that are built directly on this one.
+    pub(crate) fn holders(&self, device: &str) -> Vec<String> {
+        names_in(&self.sysfs_path(device).join("holders"))
+    }
+
+    /// Returns the devices that this one is built on directly.
+    pub(crate) fn slaves(&self, device: &str) -> Vec<String> {
+        names_in(&self.sysfs_path(device).join("slaves"))
+    }
+
+    /// Returns the disks that a logical volume or another stacked device has its data on.
+    pub fn disks_below(&self, device: &str) -> Vec<Disk> {
+        let (disks, mut found, mut queue) = (self.disks(), Vec::new(), vec![device.to_owned()]);
+        while let Some(device) = queue.pop() {
+            match disks.iter().find(|disk| disk.devices().any(|own| own == device)) {
+                Some(disk) if found.contains(disk) => {}
+                Some(disk) => found.push(disk.clone()),
+                None => queue.extend(self.slaves(&device)),
+            }
+        }
+        found
+    }
+
+    pub(crate) fn size_bytes(&self, device: &str) -> Option<u64> {
+        Some(self.attribute(device, "size")?.parse::<u64>().ok()? * SECTOR_BYTES)
+    }
+
+    /// Has the kernel read the size of a path again. This accesses the disk.
+    pub(crate) fn rescan(&self, path: &Disk) -> io::Result<()> {
+        let file = if path.namespace.is_some() { "device/rescan_controller" } else { "device/rescan" };
+        match fs::OpenOptions::new().write(true).open(self.sysfs_path(&path.name).join(file)) {
+            // Other kinds of disk are told of a new size.
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            opened => opened?.write_all(b"1"),
+        }
+    }
+
+    pub(crate) fn mapper_uuid(&self, device: &str) -> Option<String> {
+        self.attribute(device, "dm/uuid")
+    }
+
+    fn is_map(&self, device: &str) -> bool {
+        device.starts_with("dm-") && self.mapper_uuid(device).is_some_and(|uuid| uuid.starts_with(MAP_UUID_PREFIX))
+    }
+
+    fn map_of(&self, path: &str) -> Option<String> {
+        self.holders(path).into_iter().find(|holder| self.is_map(holder))
+    }
+
+    /// Reads a multipath map. Its partitions are device-mapper devices too, which `kpartx` creates.
+    fn read_map(&self, name: &str) -> Option<Disk> {
+        let partition = |holder: String| {
+            let number = self.mapper_uuid(&holder)?.strip_prefix("part")?.split_once('-')?.0.parse().ok()?;
+            Some(Partition { number, name: holder })
         };
-        holders.map(known).collect()
+        let mut partitions: Vec<Partition> = self.holders(name).into_iter().filter_map(partition).collect();
+        partitions.sort_by_key(|partition| partition.number);
+        let model = self.slaves(name).iter().find_map(|path| self.attribute(path, "device/model")).unwrap_or_default();
+        Some(Disk { partitions, model, map_name: self.attribute(name, "dm/name"), ..self.read_disk(name)? })
+    }
+
+    fn id_of_map(&self, name: &str) -> Option<String> {
+        self.slaves(name).iter().find_map(|path| self.id_of(path)).or_else(|| {
+            let uuid = self.mapper_uuid(name)?;
+            let wwid = uuid.strip_prefix(MAP_UUID_PREFIX)?;
+            // `scsi_id` writes the type of the designator as a digit. NVMe ids are the kernel's.
+            match wwid.split_at_checked(1)? {
+                ("3", number) => Some(format!("naa.{number}")),
+                ("2", number) => Some(format!("eui.{number}")),
+                _ => Some(wwid.to_owned()),
+            }
+        })
     }
 
     fn disk(&self, name: &str) -> Option<Disk> {
+        if self.is_map(name) {
+            return self.read_map(name);
+        }
         let directory = self.sysfs_path(name);
         let device_type = self.attribute(name, "device/type");
         // Entries without a `device` link are virtual: stacked on other disks or backed by memory.
@@ -192,7 +357,7 @@ impl Machine {
 
     fn read_disk(&self, name: &str) -> Option<Disk> {
         let directory = self.sysfs_path(name);
-        let size_bytes = self.attribute(name, "size")?.parse::<u64>().ok()? * SECTOR_BYTES;
+        let size_bytes = self.size_bytes(name)?;
         let partition = |entry: &String| {
             let number = fs::read_to_string(directory.join(entry).join("partition")).ok()?.trim().parse().ok()?;
             Some(Partition { number, name: entry.clone() })
@@ -206,10 +371,14 @@ impl Machine {
             size_bytes,
             partitions,
             namespace: self.attribute(name, "nsid").and_then(|number| number.parse().ok()),
+            map_name: None,
         })
     }
 
     fn id_of(&self, name: &str) -> Option<String> {
+        if self.is_map(name) {
+            return self.id_of_map(name);
+        }
         let own = self.attribute(name, "wwid").or_else(|| self.attribute(name, "device/wwid"));
         // virtio disks have only a serial number.
         let serial = || self.attribute(name, "serial").map(|serial| format!("serial.{serial}"));
@@ -217,8 +386,10 @@ impl Machine {
         own.or_else(serial).map(|id| id.split_whitespace().collect::<Vec<_>>().join("_"))
     }
 
+    /// Returns the directory of a disk, a partition or a stacked device.
     fn sysfs_path(&self, name: &str) -> PathBuf {
-        self.root.join("sys/block").join(name)
+        let whole = self.root.join("sys/block").join(name);
+        if whole.exists() { whole } else { self.root.join("sys/class/block").join(name) }
     }
 
     /// Reads a sysfs attribute. Returns `None` if it is missing or empty.
@@ -241,102 +412,10 @@ fn udev_link_names(id: &str) -> Vec<String> {
 
 fn names_in(directory: &Path) -> Vec<String> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
-    entries.filter_map(|entry| entry.file_name().into_string().ok()).collect()
+    let mut names: Vec<String> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+    names.sort();
+    names
 }
 
 #[cfg(test)]
-pub(crate) mod tests {
-    use super::*;
-    use std::os::unix::fs::symlink;
-    use tempfile::TempDir;
-
-    /// Creates a fake machine from (path, content) pairs.
-    pub(crate) fn machine(files: &[(&str, &str)]) -> (TempDir, Machine) {
-        let root = tempfile::tempdir().expect("a folder");
-        for (path, text) in files {
-            let path = root.path().join(path);
-            fs::create_dir_all(path.parent().expect("it is in a folder")).expect("it can be made");
-            fs::write(path, text).expect("it can be written");
-        }
-        let machine = Machine::with_root(root.path());
-        (root, machine)
-    }
-
-    #[test]
-    fn disks_are_identified_by_wwid() {
-        let (root, machine) = machine(&[
-            ("sys/block/sda/size", "2048\n"),
-            ("sys/block/sda/device/type", "0\n"),
-            ("sys/block/sda/device/wwid", "naa.60014051\n"),
-            ("sys/block/sda/device/model", "disk    \n"),
-            ("sys/block/sda/sda2/partition", "2\n"),
-            ("sys/block/sda/sda1/partition", "1\n"),
-            ("sys/block/sdb/size", "2048\n"),
-            ("sys/block/sdb/device/wwid", "naa.60014051\n"),
-            ("sys/block/sdaa/size", "16\n"),
-            ("sys/block/sdaa/device/wwid", "t10.ATA     QEMU HARDDISK   QM1  \0"),
-            ("sys/block/sr0/size", "2048\n"),
-            ("sys/block/sr0/device/type", "5\n"),
-            ("sys/block/dm-0/size", "2048\n"),
-            ("sys/block/nvme0c0n1/hidden", "1\n"),
-            ("sys/block/nvme0c0n1/size", "8\n"),
-            ("sys/block/nvme0c0n1/device/x", ""),
-            ("sys/block/nvme0n1/size", "8\n"),
-            ("sys/block/nvme0n1/wwid", "eui.0025\n"),
-            ("sys/block/nvme0n1/nsid", "1\n"),
-            ("sys/block/nvme0n1/device/state", "live\n"),
-            ("sys/block/sdc/size", "0\n"),
-            ("sys/block/sdc/device/type", "0\n"),
-        ]);
-        let disks = machine.disks();
-        let ids: Vec<(&str, &str)> = disks.iter().map(|disk| (disk.name.as_str(), disk.id.as_str())).collect();
-        let expected = [
-            ("sda", "naa.60014051"),
-            ("sdb", "naa.60014051"),
-            ("sdaa", "t10.ATA_QEMU_HARDDISK_QM1"),
-            ("nvme0n1", "eui.0025"),
-        ];
-        assert_eq!(ids, expected);
-        assert_eq!((disks[0].size_bytes, disks[0].model.as_str()), (1 << 20, "disk"));
-        assert_eq!(disks[0].devices().collect::<Vec<_>>(), ["sda", "sda1", "sda2"]);
-        assert_eq!(disks[3].namespace, Some(1));
-
-        let names = || machine.paths_to("NAA.60014051").into_iter().map(|disk| disk.name).collect::<Vec<_>>();
-        assert_eq!(names(), ["sda", "sdb"]);
-        fs::create_dir_all(root.path().join("dev/disk/by-id")).expect("it can be made");
-        symlink("../../sdb", root.path().join("dev/disk/by-id/wwn-0x60014051")).expect("it can be made");
-        assert_eq!(names(), ["sdb", "sda"]);
-    }
-
-    #[test]
-    fn drbd_disk_is_found_by_resource_but_not_listed() {
-        let (root, machine) = machine(&[("sys/block/drbd7/size", "2048\n"), ("sys/block/drbd8/size", "2048\n")]);
-        let link = |target: &str, path: &str| {
-            let path = root.path().join("dev/drbd/by-res").join(path);
-            fs::create_dir_all(path.parent().expect("it is in a folder")).expect("it can be made");
-            symlink(target, path).expect("it can be made");
-        };
-        link("../../drbd7", "data");
-        link("../../../drbd8", "log/0");
-        let names = |id| machine.paths_to(id).into_iter().map(|disk| disk.name).collect::<Vec<_>>();
-        assert_eq!((names("drbd.data"), names("drbd.log")), (vec!["drbd7".into()], vec!["drbd8".into()]));
-        assert!(names("drbd.other").is_empty() && machine.disks().is_empty());
-        let log = machine.paths_to("drbd.log").remove(0);
-        assert!(machine.is_same_disk(&log) && !machine.is_same_disk(&Disk { name: "drbd7".into(), ..log }));
-        assert!(machine.find_by_name("drbd7").is_some());
-        link("../../../drbd7", "log/1");
-        assert!(names("drbd.log").is_empty(), "nobody said which volume");
-    }
-
-    #[test]
-    fn offline_or_missing_path_is_reported_as_failed() {
-        let (_root, machine) = machine(&[
-            ("sys/block/sda/device/state", "running\n"),
-            ("sys/block/sdb/device/state", "transport-offline\n"),
-            ("sys/block/vda/size", "8\n"),
-        ]);
-        assert_eq!((machine.path_failure("sda"), machine.path_failure("vda")), (None, None));
-        assert_eq!(machine.path_failure("sdb").as_deref(), Some("sdb is transport-offline"));
-        assert_eq!(machine.path_failure("sdc").as_deref(), Some("sdc is gone"));
-    }
-}
+pub(crate) mod tests;

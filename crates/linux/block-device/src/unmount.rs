@@ -1,10 +1,11 @@
 //! Unmounts a disk's file systems without touching any other mount.
 
 use crate::mounts::{Mount, at};
-use crate::{Disk, Machine, mount_users};
+use crate::{Machine, Stack, mount_users};
 use rustix::fs::syncfs;
 use rustix::io::Errno;
 use rustix::mount::{UnmountFlags, unmount};
+use rustix::process::{Pid, Signal, getpid, getppid, kill_process};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::thread::sleep;
@@ -34,13 +35,14 @@ enum MountState {
     Covered,
 }
 
-/// Classifies the mounts at `directory`. `paths` are the disk's device names. A leftover mount of a device that no
-/// longer exists counts as the disk's own.
-fn mount_state(machine: &Machine, mounts: &[Mount], paths: &[String], directory: &Path) -> MountState {
-    let disks: Vec<Disk> = paths.iter().filter_map(|name| machine.find_by_name(name)).collect();
-    let devices: Vec<&str> = disks.iter().flat_map(Disk::devices).collect();
-    let is_own =
-        |mount: &&Mount| mount.device().is_some_and(|device| devices.contains(&device) || !machine.exists(device));
+/// Returns true for a mount of the disk. A leftover mount at its directory, of a device that no longer exists, counts
+/// as one.
+fn is_own(machine: &Machine, stack: &Stack, directory: &Path, mount: &Mount) -> bool {
+    stack.has_mount(mount) || mount.point == directory && machine.is_device_gone(mount)
+}
+
+fn mount_state(machine: &Machine, mounts: &[Mount], stack: &Stack, directory: &Path) -> MountState {
+    let is_own = |mount: &&Mount| is_own(machine, stack, directory, mount);
     let here = at(mounts, directory);
     match here.last() {
         Some(last) if is_own(last) => MountState::Own,
@@ -51,31 +53,62 @@ fn mount_state(machine: &Machine, mounts: &[Mount], paths: &[String], directory:
 
 /// Unmounts the disk from `directory`, or returns the reason why it is still mounted. On success all writes have
 /// reached the disk, even if another mount namespace still has the file system.
-pub(crate) fn unmount_all(machine: &Machine, paths: &[String], directory: &Path) -> Result<(), UnmountError> {
-    let started_at = Instant::now();
+pub(crate) fn unmount_all(machine: &Machine, stack: &Stack, directory: &Path, force: bool) -> Result<(), UnmountError> {
+    let mut busy_since = None;
     loop {
-        match mount_state(machine, &machine.mounts(), paths, directory) {
+        let result = match mount_state(machine, &machine.mounts(), stack, directory) {
             MountState::Nothing => return Ok(()),
-            MountState::Covered => return Err(UnmountError::Covered { directory: directory.to_owned() }),
-            MountState::Own => {}
+            MountState::Covered => Err(UnmountError::Covered { directory: directory.to_owned() }),
+            MountState::Own => sync_and_unmount(directory),
+        };
+        let Err(error) = result else { continue };
+        if busy_since.get_or_insert_with(Instant::now).elapsed() > UNMOUNT_TIMEOUT {
+            return Err(error);
         }
-        if let Ok(mounted) = File::open(directory) {
-            // If the disk rejects writes, the program that wrote gets the error.
-            let _ = syncfs(mounted);
+        if force {
+            let is_own = |mount: &Mount| is_own(machine, stack, directory, mount);
+            kill_users(&is_own);
+            detach_below(machine, directory, &is_own);
         }
-        match unmount(directory, UnmountFlags::NOFOLLOW) {
-            Err(error) if started_at.elapsed() > UNMOUNT_TIMEOUT => return Err(unmount_error(directory, error)),
-            Err(_) => sleep(POLL_INTERVAL),
-            Ok(()) => {}
+        sleep(POLL_INTERVAL);
+    }
+}
+
+fn sync_and_unmount(directory: &Path) -> Result<(), UnmountError> {
+    if let Ok(mounted) = File::open(directory) {
+        // If the disk rejects writes, the program that wrote gets the error.
+        let _ = syncfs(mounted);
+    }
+    unmount(directory, UnmountFlags::NOFOLLOW).map_err(|source| {
+        let (users, directory) = (mount_users::of(directory), directory.to_owned());
+        match source {
+            Errno::BUSY if !users.is_empty() => UnmountError::InUse { directory, users },
+            _ => UnmountError::Refused { directory, source },
+        }
+    })
+}
+
+/// Kills the processes that use the matching mounts, and names them on stderr.
+pub(crate) fn kill_users(is_match: &impl Fn(&Mount) -> bool) {
+    let is_spared = |pid: Pid| pid.is_init() || pid == getpid() || Some(pid) == getppid();
+    for number in mount_users::matching(is_match) {
+        let name = mount_users::describe(&[number]);
+        let pid = Pid::from_raw(number as i32).filter(|pid| !is_spared(*pid));
+        if pid.is_some_and(|pid| kill_process(pid, Signal::KILL).is_ok()) {
+            crate::subcommand::notify(&format!("{name} was using the disk, and is killed"));
         }
     }
 }
 
-fn unmount_error(directory: &Path, source: Errno) -> UnmountError {
-    let (users, directory) = (mount_users::of(directory), directory.to_owned());
-    match source {
-        Errno::BUSY if !users.is_empty() => UnmountError::InUse { directory, users },
-        _ => UnmountError::Refused { directory, source },
+/// Detaches the other file systems that are mounted over or below the disk's directory.
+fn detach_below(machine: &Machine, directory: &Path, is_own: &impl Fn(&Mount) -> bool) {
+    let mounts = machine.mounts();
+    let Some(first) = mounts.iter().position(|mount| mount.point == directory && is_own(mount)) else { return };
+    let later = mounts[first + 1..].iter().rev().filter(|mount| mount.point.starts_with(directory));
+    for mount in later.filter(|mount| mount.point != directory || !is_own(mount)) {
+        if unmount(&mount.point, UnmountFlags::NOFOLLOW | UnmountFlags::DETACH).is_ok() {
+            crate::subcommand::notify(&format!("{} was in the way, and is unmounted", mount.point.display()));
+        }
     }
 }
 
@@ -97,7 +130,7 @@ mod tests {
         let mount = |source: &str| Mount { source: source.into(), point: "/srv".into(), ..Mount::default() };
         let classify = |sources: &[&str]| {
             let mounts: Vec<Mount> = sources.iter().map(|source| mount(source)).collect();
-            mount_state(&machine, &mounts, &["sdb".to_owned()], Path::new("/srv"))
+            mount_state(&machine, &mounts, &Stack::on_disks(&machine, &machine.disks()[1..]), Path::new("/srv"))
         };
         assert_eq!(classify(&[]), MountState::Nothing);
         assert_eq!(classify(&["/dev/sdb1"]), MountState::Own);
@@ -106,5 +139,6 @@ mod tests {
         assert_eq!(classify(&["/dev/sdb1", "tmpfs"]), MountState::Covered);
         assert_eq!(classify(&["tmpfs", "/dev/sdb1"]), MountState::Own);
         assert_eq!(classify(&["/dev/sdz1"]), MountState::Own, "its disk is gone");
+        assert_eq!(classify(&["/dev/mapper/other"]), MountState::Nothing);
     }
 }

@@ -4,10 +4,12 @@
 //! The first block identifies the owning cluster ([`owner_label`]). It is only written to an empty disk and never
 //! overwrites other data.
 
-use crate::{DiskExit, DiskOperation};
+use crate::DiskOperation;
+use crate::operation::await_reply;
+use serde::de::DeserializeOwned;
 use std::fmt::Debug;
 use std::io::{Error, ErrorKind, Result};
-use std::process::{Command, Output, Stdio};
+use std::process::Command;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::channel;
 use std::thread;
@@ -36,7 +38,7 @@ pub fn witness_obstacle(owner: &str) -> String {
 
 /// Timeout for one operation. Waiting longer for the witness than for another election is pointless.
 const OPERATION_TIMEOUT: Duration = Duration::from_secs(3);
-/// Maximum number of subprocesses in flight. A hung disk blocks every process that accesses it.
+/// Maximum number of subprocesses that have not replied. A hung disk blocks every process that accesses it.
 const IN_FLIGHT_MAX: usize = 8;
 
 static IN_FLIGHT: AtomicUsize = AtomicUsize::new(0);
@@ -51,39 +53,32 @@ pub struct SubprocessBlocks {
 }
 
 impl SubprocessBlocks {
-    fn run(&self, operation: &DiskOperation) -> Result<(DiskExit, Output)> {
+    fn run<T: DeserializeOwned + Send + 'static>(&self, operation: &DiskOperation) -> Result<T> {
         let timed_out = || Error::new(ErrorKind::TimedOut, format!("the disk {} does not answer", self.disk));
         if IN_FLIGHT.load(Ordering::Relaxed) >= IN_FLIGHT_MAX {
             return Err(timed_out());
         }
-        let mut command = (self.command)(operation)?;
-        let child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+        let command = (self.command)(operation)?;
         IN_FLIGHT.fetch_add(1, Ordering::Relaxed);
         let (sender, receiver) = channel();
         thread::spawn(move || {
-            let output = child.wait_with_output();
+            let reply = await_reply(command);
             IN_FLIGHT.fetch_sub(1, Ordering::Relaxed);
             // The receiver is gone if the caller has timed out.
-            drop(sender.send(output));
+            drop(sender.send(reply));
         });
-        let output = receiver.recv_timeout(OPERATION_TIMEOUT).map_err(|_| timed_out())??;
-        let exit = output.status.code().map_or(DiskExit::Failed, DiskExit::from_status);
-        match exit {
-            DiskExit::Done | DiskExit::Changed => Ok((exit, output)),
-            _ => Err(Error::other(String::from_utf8_lossy(&output.stderr).trim().to_owned())),
-        }
+        receiver.recv_timeout(OPERATION_TIMEOUT).map_err(|_| timed_out())?.map_err(Error::other)
     }
 }
 
 impl Blocks for SubprocessBlocks {
     fn read(&self, block: u64) -> Result<Vec<u8>> {
-        self.run(&DiskOperation::ReadBlock { id: self.disk.clone(), block }).map(|(_, output)| output.stdout)
+        self.run(&DiskOperation::ReadBlock { id: self.disk.clone(), block })
     }
 
     fn replace(&self, block: u64, before: &str, after: &str) -> Result<bool> {
         let (id, before, after) = (self.disk.clone(), before.to_owned(), after.to_owned());
-        let result = self.run(&DiskOperation::ReplaceBlock { id, block, before, after });
-        result.map(|(exit, _)| exit == DiskExit::Done)
+        self.run(&DiskOperation::ReplaceBlock { id, block, before, after })
     }
 }
 
@@ -104,12 +99,13 @@ mod tests {
     }
 
     #[test]
-    fn exit_status_determines_result() {
-        check(|_| Ok(shell_command("exit 0")), Ok(true));
-        check(|_| Ok(shell_command("exit 74")), Ok(false));
-        check(|_| Ok(shell_command("echo sdb is gone >&2; exit 1")), Err("sdb is gone"));
-        let blocks = SubprocessBlocks { disk: "naa.5".into(), command: |_| Ok(shell_command("printf 'a\\nb'")) };
-        assert_eq!(blocks.read(1).unwrap(), b"a\nb");
+    fn reply_determines_result() {
+        check(|_| Ok(shell_command(r#"echo '{"Ok":true}'"#)), Ok(true));
+        check(|_| Ok(shell_command(r#"echo '{"Ok":false}'; exec sleep 5"#)), Ok(false));
+        check(|_| Ok(shell_command(r#"echo '{"Err":{"kind":"Failed","message":"sdb is gone"}}'"#)), Err("sdb is gone"));
+        check(|_| Ok(shell_command("exit 0")), Err("the process that accessed the disk has ended without a reply"));
+        let blocks = SubprocessBlocks { disk: "naa.5".into(), command: |_| Ok(shell_command(r#"echo '{"Ok":[97]}'"#)) };
+        assert_eq!(blocks.read(1).unwrap(), b"a");
     }
 
     #[test]

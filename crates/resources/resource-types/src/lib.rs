@@ -26,7 +26,8 @@ pub use context::address::{
     AddressLease, AddressSpec, Addresses, DhcpLeaseInfo, DhcpLeaseSpec, NetworkChoice, ServedAddress,
 };
 pub use context::disk::{
-    DiskSpec, Disks, FileSystemCheck, MountSpec, Reservation, volume_directory, volumes_directory,
+    DiskSpec, DiskStatus, Disks, FileSystemCheck, Layers, MountSpec, Reservation, VolumeName, volume_directory,
+    volumes_directory,
 };
 pub use context::dns_names::{DnsRecordSpec, NameBackend, Names, Registration};
 pub use context::probe::{ProbeError, ProbeResponder, ProbeTarget, Probes, QmpError};

@@ -1,7 +1,7 @@
 //! Reads the properties of the types that mount file systems: mount points, mount options and the file system check.
 
 use crate::config_error::ConfigError;
-use crate::context::disk::{FileSystemCheck, MountSpec};
+use crate::context::disk::{FileSystemCheck, MountSpec, VolumeName};
 use resource_schema::Start;
 use resource_schema::mount_properties::{MOUNT_OPTIONS, RUN_CHECK};
 
@@ -27,27 +27,39 @@ pub(crate) fn options(start: &Start) -> String {
 pub(crate) fn mounts(items: &[String]) -> Result<Vec<MountSpec>, ConfigError> {
     let mounts = items.iter().map(|item| parse_mount(item)).collect::<Result<Vec<_>, _>>()?;
     let is_duplicate = |mount: &MountSpec| {
-        mounts.iter().filter(|other| other.directory == mount.directory || other.partition == mount.partition).count()
-            > 1
+        mounts.iter().filter(|other| other.directory == mount.directory || other.volume == mount.volume).count() > 1
     };
     match mounts.iter().find(|mount| is_duplicate(mount)) {
         Some(duplicate) => {
-            Err(ConfigError::invalid(format!("MountPoints lists {} or its partition twice", duplicate.directory)))
+            Err(ConfigError::invalid(format!("MountPoints lists {} or its volume twice", duplicate.directory)))
         }
         None => Ok(mounts),
     }
 }
 
-/// Parses one item: `/srv/data`, or `2=/srv/log` for partition 2.
+/// Returns true for the name of a logical volume, with or without that of its group (lvm(8), VALID NAMES).
+pub(crate) fn is_logical_volume(name: &str) -> bool {
+    let is_valid = |part: &str| {
+        !part.is_empty()
+            && !part.starts_with('-')
+            && part.chars().all(|c| c.is_ascii_alphanumeric() || "+_.-".contains(c))
+    };
+    name.splitn(2, '/').all(is_valid)
+}
+
+fn parse_volume(name: &str) -> Result<VolumeName, ConfigError> {
+    match name.parse() {
+        Ok(number @ 1..) => Ok(VolumeName::Partition(number)),
+        Err(_) if is_logical_volume(name) => Ok(VolumeName::Logical(name.to_owned())),
+        _ => Err(ConfigError::invalid(format!("MountPoints: `{name}` is not a partition number or a logical volume"))),
+    }
+}
+
+/// Parses one item: `/srv/data`, `2=/srv/log` for partition 2, or `log=/srv/log` for a logical volume.
 fn parse_mount(item: &str) -> Result<MountSpec, ConfigError> {
-    let (partition, directory) = match item.trim().split_once('=') {
-        Some((number, directory)) if !number.starts_with('/') => {
-            let known = number.trim().parse().ok().filter(|number| *number > 0);
-            let number = known
-                .ok_or_else(|| ConfigError::invalid(format!("MountPoints: `{number}` is not a partition number")))?;
-            (Some(number), directory.trim())
-        }
-        _ => (None, item.trim()),
+    let (volume, directory) = match item.trim().split_once('=') {
+        Some((name, directory)) if !name.starts_with('/') => (parse_volume(name.trim())?, directory.trim()),
+        _ => (VolumeName::Only, item.trim()),
     };
     let mut components = directory.split('/').skip(1).filter(|component| !component.is_empty()).peekable();
     if !directory.starts_with('/') || components.clone().any(|component| [".", ".."].contains(&component)) {
@@ -63,7 +75,7 @@ fn parse_mount(item: &str) -> Result<MountSpec, ConfigError> {
     };
     match SYSTEM_DIRECTORIES.contains(&directory.as_str()) {
         true => Err(ConfigError::invalid(format!("MountPoints: {directory} is a system directory of the node"))),
-        false => Ok(MountSpec { partition, directory }),
+        false => Ok(MountSpec { volume, directory }),
     }
 }
 
@@ -72,12 +84,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn mount_points_are_absolute_paths_with_optional_partition() {
-        let read = |item| parse_mount(item).ok().map(|mount| (mount.partition, mount.directory));
-        assert_eq!(read("/srv/data/"), Some((None, "/srv/data".into())));
-        assert_eq!(read(" 2 = /srv//log"), Some((Some(2), "/srv/log".into())));
-        assert_eq!(read("/srv/a=b"), Some((None, "/srv/a=b".into())));
-        for bad in ["", "srv", "0=/srv/a", "x=/srv/a", "/srv/../etc", "/", "/etc/", "1=/var/lib"] {
+    fn mount_points_are_absolute_paths_with_optional_volume() {
+        let read = |item| parse_mount(item).ok().map(|mount| (mount.volume, mount.directory));
+        assert_eq!(read("/srv/data/"), Some((VolumeName::Only, "/srv/data".into())));
+        assert_eq!(read(" 2 = /srv//log"), Some((VolumeName::Partition(2), "/srv/log".into())));
+        assert_eq!(read("san/log=/srv/log"), Some((VolumeName::Logical("san/log".into()), "/srv/log".into())));
+        assert_eq!(read("/srv/a=b"), Some((VolumeName::Only, "/srv/a=b".into())));
+        for bad in
+            ["", "srv", "0=/srv/a", "-x=/srv/a", "a/b/c=/srv/a", "=/srv/a", "/srv/../etc", "/", "/etc/", "1=/var/lib"]
+        {
             assert!(read(bad).is_none(), "{bad}");
         }
     }

@@ -20,6 +20,7 @@ use model::{
     Attempt, ClusterTime, Epoch, GroupId, GroupState, Guid, Incarnation, NodeId, ResourceId, ResourceState, Value, fold,
 };
 use resource_schema::types::libvirt_domain::LIBVIRT_DOMAIN;
+use resource_schema::types::physical_disk::{ADDITIONAL_DISKS, VOLUME_GROUP_DISKS};
 use resource_schema::{
     DISK_ID, DRBD, DRBD_RESOURCE, GROUP_DISKS, NODE_IS_SILENT, PHYSICAL_DISK, Start, VIRTUAL_MACHINE,
 };
@@ -274,18 +275,30 @@ impl State {
             name if fold::equals(name, LIBVIRT_DOMAIN) => self.with_providers(resource).into_iter().collect(),
             _ => return,
         };
-        let disk_id = |id: &ResourceId| match &self.config.resource(*id).type_name {
-            name if fold::equals(name, PHYSICAL_DISK) => self.private_sz(*id, DISK_ID).map(|id| id.trim().to_owned()),
-            name if fold::equals(name, DRBD) => {
-                self.private_sz(*id, DRBD_RESOURCE).map(|name| format!("drbd.{}", name.trim()))
-            }
-            _ => None,
-        };
-        let disks: Vec<String> = candidates.iter().filter_map(disk_id).collect();
+        let disks: Vec<String> = candidates.into_iter().flat_map(|id| self.disk_ids(id)).collect();
         properties.retain(|(name, _)| !fold::equals(name, GROUP_DISKS));
         if !disks.is_empty() {
             properties.push((GROUP_DISKS.to_owned(), Value::MultiSz(disks)));
         }
+    }
+
+    /// Returns the id of a disk resource's own disk, followed by those of the other disks of its volume group.
+    pub fn disk_ids(&self, resource: ResourceId) -> Vec<String> {
+        let type_name = self.config.resources.get(&resource).map_or("", |config| &config.type_name);
+        if fold::equals(type_name, DRBD) {
+            return Vec::from_iter(
+                self.private_sz(resource, DRBD_RESOURCE).map(|name| format!("drbd.{}", name.trim())),
+            );
+        }
+        if !fold::equals(type_name, PHYSICAL_DISK) {
+            return Vec::new();
+        }
+        let others = [ADDITIONAL_DISKS, VOLUME_GROUP_DISKS].map(|name| match self.explicit_private(resource, name) {
+            Some(Value::MultiSz(ids)) => ids.clone(),
+            _ => Vec::new(),
+        });
+        let ids = self.private_sz(resource, DISK_ID).into_iter().chain(others.concat());
+        ids.map(|id| id.trim().to_owned()).filter(|id| !id.is_empty()).collect()
     }
 
     /// Computes a group's state from its resources; the first matching rule wins. Returns Unknown for a group that does

@@ -4,16 +4,23 @@ use crate::built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass};
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
 use crate::mount_properties::{MOUNT_OPTIONS, RUN_CHECK};
 use model::property::row::{SWITCH, dword, list, text};
-use model::{Incarnation, NodeId, SET_BACKUP_MODE};
+use model::{Incarnation, NodeId, SET_BACKUP_MODE, disk_controls};
 
 pub const TYPE: BuiltInType = BuiltInType {
     private: &[
+        list(
+            ADDITIONAL_DISKS,
+            "the ids of further disks of its volume group. Needed only if they are encrypted, or if a node also sees snapshots of them",
+        )
+        .since(3),
         text(DISK_ID, "the disk, by the id that `quorate disk list` shows").required(),
         RUN_CHECK,
+        list(LOGICAL_VOLUMES, "logical volumes to activate without mounting them: san/mail").since(3),
+        text(LUKS_PASSPHRASE, "the secret that unlocks LUKS on the disk: ${secret:luks}").since(3),
         MOUNT_OPTIONS,
         list(
             MOUNT_POINTS,
-            "where its file system is mounted: /srv/data. With several partitions, prefix each with its number: 1=/srv/data,2=/srv/log",
+            "where its file system is mounted: /srv/data. With several partitions or logical volumes, name each: 1=/srv/data,2=/srv/log or data=/srv/data,log=/srv/log",
         ),
         dword("TakeFromOthers", 0, SWITCH, "take the disk even if another cluster or program has reserved it"),
         dword(
@@ -22,13 +29,14 @@ pub const TYPE: BuiltInType = BuiltInType {
             SWITCH,
             "reserve the disk for its owner. If 0, its group waits until an unreachable node is back or known to be off",
         ),
+        list(VOLUME_GROUP_DISKS, "the further disks that it has reserved for its volume group").read_only().since(3),
     ],
     level: 2,
     characteristics: CAN_BE_QUORUM,
     class: ResourceClass::Storage,
     subclass: SUBCLASS,
     is_alive_poll_interval_ms: 10_000,
-    controls: &[SET_BACKUP_MODE, CHECK_DISK],
+    controls: &[SET_BACKUP_MODE, CHECK_DISK, disk_controls::GROW],
     ..BuiltInType::new(PHYSICAL_DISK, "physical-disk", LeftoverRule::Depends(leftover))
 };
 
@@ -40,6 +48,10 @@ pub const DISK_ID: &str = "DiskId";
 pub const MOUNT_POINTS: &str = "MountPoints";
 /// The property that is set to 0 for a disk that does not support reservations.
 pub const USE_RESERVATIONS: &str = "UseReservations";
+pub const ADDITIONAL_DISKS: &str = "AdditionalDisks";
+pub const LOGICAL_VOLUMES: &str = "LogicalVolumes";
+pub const LUKS_PASSPHRASE: &str = "LuksPassphrase";
+pub const VOLUME_GROUP_DISKS: &str = "VolumeGroupDisks";
 
 /// Extra property passed to a Physical Disk that is a shared volume: the volume's name.
 pub const SHARED_VOLUME: &str = "SharedVolume";

@@ -1,19 +1,15 @@
 //! The Disks RPC: lists the disks that each node sees, and what uses them.
 
+use crate::cluster_disks;
 use crate::router::Router;
 use crate::runtime::display::node_name;
 use block_device::witness_blocks::witness_obstacle;
-use block_device::{DiskOperation, Key, ScannedDisk};
+use block_device::{DiskError, DiskOperation, Key, ScannedDisk};
 use cluster_state::State;
 use cluster_state::config::ResourceConfig;
 use model::{Epoch, NodeId, fold};
 use proto::client::{Disk, DiskPath, DisksReply, FileSystem, MissingNode};
-use resource_schema::{DISK_ID, PHYSICAL_DISK};
-use std::io::{BufRead, BufReader, Error, Result};
-use std::process::Stdio;
-use std::thread;
 use std::time::Duration;
-use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use tonic::Code;
 
@@ -33,30 +29,16 @@ pub async fn list_local(node: String) -> DisksReply {
     }
 }
 
-pub(super) async fn scan() -> Result<Vec<ScannedDisk>> {
-    match timeout(LOCAL_TIMEOUT, spawn_blocking(scan_disks)).await {
-        Ok(Ok(scanned)) => scanned,
-        Ok(Err(_)) | Err(_) => Err(Error::other("its disks do not answer")),
-    }
+pub(super) async fn scan() -> Result<Vec<ScannedDisk>, DiskError> {
+    cluster_disks::run(DiskOperation::List, LOCAL_TIMEOUT).await
 }
 
-/// Returns the Physical Disk resource that uses the disk with this id.
+/// Returns the Physical Disk resource that uses the disk with this id. The further disks of a volume group may also
+/// have idle resources of their own in Available Storage.
 pub(super) fn resource_of<'a>(state: &'a State, disk: &str) -> Option<&'a ResourceConfig> {
-    let uses_disk =
-        |id| state.private_sz(id, DISK_ID).is_some_and(|of| !disk.is_empty() && fold::equals(of.trim(), disk));
-    let mut of_type = state.config().resources.values().filter(|resource| resource.type_name == PHYSICAL_DISK);
-    of_type.find(|resource| uses_disk(resource.id)).map(|resource| &**resource)
-}
-
-/// Runs the disk process and reads its one-line output. The process may exit later, because it waits for hung disks.
-fn scan_disks() -> Result<Vec<ScannedDisk>> {
-    let mut command = ::resource_host::disk_command(&DiskOperation::List)?;
-    let mut child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
-    let mut line = String::new();
-    let read = BufReader::new(child.stdout.take().expect("output was asked to be a pipe")).read_line(&mut line);
-    thread::spawn(move || drop(child.wait()));
-    read?;
-    ScannedDisk::parse_list(&line).map_err(Error::other)
+    let position = |id| state.disk_ids(id).iter().position(|own| fold::equals(own, disk));
+    let users = cluster_disks::resources(state).filter_map(|resource| Some((position(resource.id)? == 0, resource)));
+    users.min_by_key(|(is_own_disk, _)| *is_own_disk).map(|(_, resource)| resource)
 }
 
 fn missing(node: String, why: &str) -> DisksReply {
@@ -68,13 +50,13 @@ fn to_wire(node: &str, seen: ScannedDisk) -> Disk {
         let block_device::FileSystem { partition, kind, label, uuid } = found;
         FileSystem { partition, kind, label, uuid }
     };
-    let obstacle = seen.obstacle.unwrap_or_default();
+    let (device, obstacle) = (seen.disk.display_name(), seen.obstacle.unwrap_or_default());
     Disk {
         id: seen.disk.id,
         model: seen.disk.model,
         size_bytes: seen.disk.size_bytes,
         file_systems: seen.file_systems.into_iter().map(file_system).collect(),
-        paths: vec![DiskPath { node: node.into(), device: seen.disk.name, obstacle }],
+        paths: vec![DiskPath { node: node.into(), device, obstacle }],
         takes_reservations: seen.takes_reservations,
         holder: seen.holder.map_or(0, |key| key.0),
         ..Disk::default()
@@ -121,6 +103,7 @@ fn merge(all: &mut DisksReply, reply: DisksReply) {
         known.paths.extend(disk.paths);
         // Some nodes may have been unable to read the disk.
         known.takes_reservations = known.takes_reservations.max(disk.takes_reservations);
+        known.size_bytes = known.size_bytes.max(disk.size_bytes);
         known.holder = known.holder.max(disk.holder);
         if known.file_systems.is_empty() {
             known.file_systems = disk.file_systems;

@@ -7,6 +7,7 @@ mod agent_parameters;
 mod agent_types;
 mod already_member;
 mod backup;
+mod busy_disks;
 mod command_limits;
 pub mod disks;
 mod encryption;
@@ -261,6 +262,12 @@ impl ClientApi {
         if let Command::Cluster(ClusterCommand::SetWitness { resource }) = &command {
             Box::pin(try_witness(&self.witnesses, &self.router, self.me(), resource)).await?;
         }
+        let latest = self.router.latest.get();
+        let disks = busy_disks::affected_by(&latest.state, &command);
+        if !disks.is_empty() {
+            Box::pin(busy_disks::check(self, &latest.state, disks)).await?;
+        }
+        drop(latest);
         let mut told = Vec::new();
         if library_hooks::applies_to(&command) {
             told = Box::pin(library_hooks::before(self, &command, only_at_event)).await?;

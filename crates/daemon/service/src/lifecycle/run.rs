@@ -365,6 +365,7 @@ fn spawn_background_tasks(
     runtime.spawn(crate::validate::watch(api.clone()));
     runtime.spawn(crate::power_fencing::watch(api.clone()));
     runtime.spawn(crate::tasks::systemd_units::watch(api.clone()));
+    runtime.spawn(crate::tasks::autoactivation::watch(api.clone()));
     runtime.spawn(descriptions::submit(api.clone(), described));
     runtime.spawn(crate::tasks::online_changes::watch(api.clone()));
     runtime.spawn(crate::tasks::library_notifications::watch(api.clone()));

@@ -1,6 +1,7 @@
 //! Background tasks that follow the published state and act through the client API. The event loop never waits for
 //! them.
 
+pub(crate) mod autoactivation;
 pub mod backups;
 pub(crate) mod descriptions;
 pub(crate) mod library_notifications;

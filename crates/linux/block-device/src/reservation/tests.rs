@@ -9,13 +9,13 @@ use std::rc::Rc;
 
 /// The reservation state of the fake disk, indexed by path.
 #[derive(Default, Clone, Debug)]
-struct FakeDisk {
+pub(crate) struct FakeDisk {
     keys: BTreeMap<u32, Key>,
     holder: Option<u32>,
 }
 
 impl FakeDisk {
-    fn may_write(&self, path: u32) -> bool {
+    pub(crate) fn may_write(&self, path: u32) -> bool {
         self.holder.is_none() || self.keys.contains_key(&path)
     }
 
@@ -27,7 +27,7 @@ impl FakeDisk {
 /// Runs while a path is paused, before its command reaches the disk.
 type PauseHook = Box<dyn FnMut()>;
 
-struct FakePath {
+pub(crate) struct FakePath {
     disk: Rc<RefCell<FakeDisk>>,
     path: u32,
     /// The number of commands left before the pause, and what runs during it.
@@ -35,7 +35,7 @@ struct FakePath {
 }
 
 impl FakePath {
-    fn new(disk: &Rc<RefCell<FakeDisk>>, path: u32) -> FakePath {
+    pub(crate) fn new(disk: &Rc<RefCell<FakeDisk>>, path: u32) -> FakePath {
         FakePath { disk: Rc::clone(disk), path, pause: None }
     }
 
@@ -109,13 +109,13 @@ impl Reservations for FakePath {
     }
 }
 
-fn claimant(node: u32, epoch: u64) -> Claimant {
+pub(crate) fn claimant(node: u32, epoch: u64) -> Claimant {
     let key = Key::new(NodeId(node), Epoch(epoch), ResourceId(Guid([9; 16])));
     Claimant { key, from_others: false }
 }
 
 /// Returns a disk that node 3 has reserved.
-fn reserved_by_node_3() -> Rc<RefCell<FakeDisk>> {
+pub(crate) fn reserved_by_node_3() -> Rc<RefCell<FakeDisk>> {
     let disk = Rc::new(RefCell::new(FakeDisk::default()));
     acquire(&mut FakePath::new(&disk, 3), claimant(3, 1), &|| true).expect("nobody has it");
     disk
@@ -146,8 +146,8 @@ fn paused_claimant_never_blocks_next_owner() {
                     lease.set(false);
                     was_stopped.set(true);
                     let mut second = FakePath::new(&disk, 2);
-                    for _ in 0..steps_meanwhile {
-                        step(&mut second, claimant(2, 3), &|| true).expect("nothing stands against it");
+                    for number in 0..steps_meanwhile {
+                        step(&mut second, claimant(2, 3), number > 0, &|| true).expect("nothing stands against it");
                     }
                 }
             };
@@ -198,4 +198,19 @@ fn check_removes_key_of_late_claimant() {
     disk.borrow_mut().keys.insert(1, claimant(1, 2).key);
     check(&mut FakePath::new(&disk, 3), claimant(3, 1).key).expect("it is still the owner");
     assert!(!disk.borrow().may_write(1));
+}
+
+#[test]
+fn owner_registers_again_on_its_second_path() {
+    let disk = reserved_by_node_3();
+    acquire(&mut FakePath::new(&disk, 33), claimant(3, 1), &|| true).expect("it is the owner");
+    assert!(disk.borrow().may_write(33));
+}
+
+#[test]
+fn preempted_owner_stays_fenced_when_the_lease_of_its_successor_ends() {
+    let disk = reserved_by_node_3();
+    let has_lease = || disk.borrow().may_write(3);
+    let acquired = acquire(&mut FakePath::new(&disk, 1), claimant(1, 2), &has_lease);
+    assert!(matches!(acquired, Err(AcquireError::NoLease)) && !disk.borrow().may_write(3));
 }

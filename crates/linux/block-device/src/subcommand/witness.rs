@@ -1,82 +1,82 @@
 //! The operations of `quorate resource-disk` on a witness disk. See [`crate::witness_blocks`].
 
-use super::{OperationError, OperationResult, find, open_exclusive};
+use super::release::open_exclusive;
+use super::{error_of, find};
+use crate::device::{Access, Device};
+use crate::paths::on_any_path;
 use crate::reservation::DeviceError;
 use crate::scsi_block::BlockDevice;
 use crate::witness_blocks::{LABEL_PREFIX, owner_label};
-use crate::{Disk, DiskExit, Machine, blkid};
-use std::io::{Write, stdout};
+use crate::{Disk, DiskError, DiskErrorKind, Machine, blkid};
 
-/// Runs `request` on each path to the disk until one succeeds, healthy paths first.
-fn try_paths<T>(
+fn find_by_id(machine: &Machine, id: &str) -> Result<Disk, DiskError> {
+    let found = machine.paths_to(id).into_iter().next();
+    found.ok_or_else(|| DiskError::failed(format!("this node does not see the disk {id}")))
+}
+
+/// Returns the first answer from any path. A request that arrives twice does no harm, because a write takes effect only
+/// on the content that it expects.
+fn request<T: Send + 'static>(
+    machine: &Machine,
+    disk: &Disk,
+    request: impl Fn(&BlockDevice) -> Result<T, DeviceError> + Send + Sync + 'static,
+) -> Result<T, DiskError> {
+    let shared = machine.clone();
+    let result = on_any_path(machine, machine.paths_of(disk), move |path| request(&BlockDevice::open(&shared, path)?));
+    result.map_err(|error| match error {
+        DeviceError::Unsupported => unsupported(disk),
+        error => error_of(disk)(error),
+    })
+}
+
+fn unsupported(disk: &Disk) -> DiskError {
+    let message = format!("{} does not support atomic compare-and-write, which the witness needs", disk.display_name());
+    DiskError::new(DiskErrorKind::Unsupported, message)
+}
+
+pub(super) fn read(machine: &Machine, id: &str, block: u64) -> Result<Vec<u8>, DiskError> {
+    request(machine, &find_by_id(machine, id)?, move |device| device.read(block))
+}
+
+pub(super) fn replace(
     machine: &Machine,
     id: &str,
-    request: impl Fn(&BlockDevice) -> Result<T, DeviceError>,
-) -> Result<T, OperationError> {
-    let mut paths = machine.paths_to(id);
-    paths.sort_by_key(|path| machine.path_failure(&path.name).is_some());
-    let mut last_error = OperationError::failed(format!("this node does not see the disk {id}"));
-    for disk in paths {
-        match BlockDevice::open(machine, &disk).and_then(|device| request(&device)) {
-            Ok(response) => return Ok(response),
-            Err(refused) => last_error = operation_error(&disk, refused),
+    block: u64,
+    before: String,
+    after: String,
+) -> Result<bool, DiskError> {
+    request(machine, &find_by_id(machine, id)?, move |device| device.replace(block, &before, &after))
+}
+
+pub(super) fn claim(machine: &Machine, name: &str, owner: &str) -> Result<(), DiskError> {
+    let (disk, label) = (find(machine, name)?, owner_label(owner));
+    let not_empty = |what: &str| {
+        DiskError::failed(format!("{} has {what} on it, and the witness needs an empty disk", disk.display_name()))
+    };
+    let _claims = open_exclusive(machine, std::slice::from_ref(&disk))?;
+    let first = request(machine, &disk, |device| device.read(0))?;
+    if first != label.as_bytes() {
+        Device::open(&disk, Access::Shared)
+            .and_then(|device| device.invalidate())
+            .map_err(|error| error_of(&disk)(error.into()))?;
+        let signature = blkid::signature(&disk.name)?;
+        if !signature.kind.is_empty() {
+            return Err(not_empty(&format!("a file system ({})", signature.kind)));
+        }
+        if signature.has_partition_table {
+            return Err(not_empty("partitions"));
+        }
+        if first.starts_with(LABEL_PREFIX.as_bytes()) {
+            return Err(not_empty("the witness of another cluster"));
+        }
+        let label = label.clone();
+        if !first.is_empty() || !request(machine, &disk, move |device| device.replace(0, "", &label))? {
+            return Err(not_empty("data"));
         }
     }
-    Err(last_error)
-}
-
-fn operation_error(disk: &Disk, refused: DeviceError) -> OperationError {
-    let name = &disk.name;
-    match refused {
-        DeviceError::Unsupported => OperationError(
-            DiskExit::Unsupported,
-            format!("{name} does not support atomic compare-and-write, which the witness needs"),
-        ),
-        refused => OperationError::failed(format!("{name}: {refused}")),
-    }
-}
-
-pub(super) fn read(machine: &Machine, id: &str, block: u64) -> OperationResult {
-    let text = try_paths(machine, id, |device| device.read(block))?;
-    let mut output = stdout().lock();
-    output.write_all(&text).and_then(|()| output.flush()).map_err(|error| OperationError::failed(error.to_string()))
-}
-
-pub(super) fn replace(machine: &Machine, id: &str, block: u64, before: &str, after: &str) -> OperationResult {
-    match try_paths(machine, id, |device| device.replace(block, before, after))? {
-        true => Ok(()),
-        false => Err(OperationError(DiskExit::Changed, format!("block {block} of the disk {id} has changed"))),
-    }
-}
-
-pub(super) fn claim(machine: &Machine, disk: &Disk, owner: &str) -> OperationResult {
-    let device = open_exclusive(machine, disk)?;
-    device.reread_partitions();
-    let disk = find(machine, &disk.name)?;
-    let not_empty = |what: &str| {
-        Err(OperationError(
-            DiskExit::InUse,
-            format!("{} has {what} on it, and the witness needs an empty disk", disk.name),
-        ))
-    };
-    if let Some(found) = blkid::probe(&disk).first() {
-        return not_empty(&format!("a file system ({})", found.kind));
-    }
-    if !disk.partitions.is_empty() {
-        return not_empty("partitions");
-    }
-    let device = BlockDevice::from_device(device, machine, &disk);
-    let (label, failed) = (owner_label(owner), |refused| operation_error(&disk, refused));
-    let first = device.read(0).map_err(failed)?;
-    if first.starts_with(LABEL_PREFIX.as_bytes()) && first != label.as_bytes() {
-        return not_empty("the witness of another cluster");
-    }
-    if first != label.as_bytes() && (!first.is_empty() || !device.replace(0, "", &label).map_err(failed)?) {
-        return not_empty("data");
-    }
     // Verify that the disk really compares: one that writes unconditionally could elect two leaders.
-    match device.compare_and_write(0, "", &label).map_err(failed)? {
-        true => Err(operation_error(&disk, DeviceError::Unsupported)),
+    match request(machine, &disk, move |device| device.compare_and_write(0, "", &label))? {
+        true => Err(unsupported(&disk)),
         false => Ok(()),
     }
 }

@@ -1,6 +1,7 @@
 //! Arguments of `quorate disk`.
 
-use clap::{Args, Subcommand};
+use clap::{Args, Subcommand, ValueEnum};
+use model::disk_controls::is_size;
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum DiskCommand {
@@ -8,6 +9,37 @@ pub(crate) enum DiskCommand {
     List,
     /// Add a disk as a resource and bring it online
     Add(NewDisk),
+    /// Extend an online disk after its LUN has grown: its partition, LUKS, logical volume and file system
+    Grow {
+        /// Name of the disk's resource, or its ID from `quorate disk list`
+        disk: String,
+        /// Mount point or logical volume to extend [default: all of them]
+        volume: Option<String>,
+        #[command(flatten)]
+        size: NewSize,
+    },
+    /// Ask the other nodes about a disk, on behalf of the resource host; fails unless the answer is yes
+    #[command(hide = true)]
+    AskPeers { question: PeerQuestion, subject: String },
+}
+
+#[derive(ValueEnum, Clone, Copy, Debug)]
+pub(crate) enum PeerQuestion {
+    /// Have all of them released the resource with this ID?
+    Released,
+    /// Does one of them reach the disk with this ID?
+    Reachable,
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct NewSize {
+    /// New size of the logical volume, such as 200G or +50G [default: all free space of its volume group]
+    #[arg(long, value_parser = parse_size)]
+    pub(crate) size: Option<String>,
+}
+
+fn parse_size(text: &str) -> Result<String, &'static str> {
+    is_size(text).then(|| text.to_owned()).ok_or("expected a size with a unit, such as 200G or +50G")
 }
 
 #[derive(Args, Default, Debug)]
@@ -16,14 +48,24 @@ pub(crate) struct NewDisk {
     #[arg(required_unless_present = "all_available")]
     pub(crate) disk: Option<String>,
     /// Add every unused disk that all nodes see
-    #[arg(long, conflicts_with_all = ["disk", "mount", "name"])]
+    #[arg(long, conflicts_with_all = ["disk", "mount", "name", "luks_secret", "logical_volume", "additional_disk"])]
     pub(crate) all_available: bool,
     /// Name or ID of the group to add it to [default: Available Storage]
     #[arg(long, value_name = "GROUP")]
     pub(crate) group: Option<String>,
-    /// Mount its file system on this directory; with several partitions, prefix the partition number, as in 2=/srv/log
+    /// Mount its file system on this directory; with several partitions or logical volumes, name one, as in
+    /// 2=/srv/log or log=/srv/log
     #[arg(long, value_name = "DIR")]
     pub(crate) mount: Vec<String>,
+    /// Unlock LUKS on the disk with this secret; see `quorate secret set`
+    #[arg(long, value_name = "SECRET")]
+    pub(crate) luks_secret: Option<String>,
+    /// Activate this logical volume without mounting it
+    #[arg(long, value_name = "NAME")]
+    pub(crate) logical_volume: Vec<String>,
+    /// Another disk of its volume group; needed only if it is encrypted, or if a node also sees snapshots of it
+    #[arg(long, value_name = "DISK")]
+    pub(crate) additional_disk: Vec<String>,
     /// Name of the resource [default: Cluster Disk 1 and so on]
     #[arg(long)]
     pub(crate) name: Option<String>,

@@ -1,6 +1,7 @@
 //! Arguments of `quorate volume`.
 
 use super::super::parse_duration;
+use super::disk::NewSize;
 use crate::args::workloads::resource::MaintenanceMode;
 use clap::Subcommand;
 use std::time::Duration;
@@ -30,6 +31,13 @@ pub(crate) enum VolumeCommand {
         volume: String,
         /// Name or ID of the target node [default: chosen by the cluster]
         node: Option<String>,
+    },
+    /// Extend a volume after its LUN has grown; programs that use it keep running
+    Grow {
+        /// Volume name, such as Volume1
+        volume: String,
+        #[command(flatten)]
+        size: NewSize,
     },
     /// Unmount a volume on all nodes except the one that serves it, or mount it again
     ///

@@ -1,34 +1,73 @@
 //! Implements `quorate disk`, and the disk handling that `volume`, `quorum`, `role` and `node add` share.
 
 use super::super::Session;
-use crate::args::storage::disk::{DiskCommand as Arguments, NewDisk};
+use crate::args::storage::disk::{DiskCommand as Arguments, NewDisk, NewSize};
+use crate::commands::workloads::role::level_too_low;
 use crate::exit_status::Failure;
 use crate::view::{DiskView, ResourceView};
 use crate::wait::{self, ResourceGoal};
 use crate::{render, shell};
-use client::{Disk, DiskPurpose, DisksReply, Refusal, Reply, find_disk};
-use model::{ResourceState, Win32Code, group_type};
+use client::{Disk, DiskLayers, DiskPurpose, DisksReply, GrowRequest, Refusal, Reply, find_disk};
+use model::{ResourceState, Version, Win32Code, group_type};
 use resource_schema::PHYSICAL_DISK;
 
+/// The kinds of content that `quorate disk list` shows for LVM and LUKS.
+const LVM: &str = "LVM2_member";
+const LUKS: &str = "crypto_LUKS";
+
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
-    let DisksReply { disks, missing } = session.client.disks().await?;
-    for node in &missing {
-        session.output.warn(&format!("the disks of {} are not shown: {}", node.node, node.reason));
-    }
     match command {
         Arguments::List => {
-            let views: Vec<DiskView> = disks.into_iter().map(DiskView::from).collect();
+            let views: Vec<DiskView> = list(session).await?.into_iter().map(DiskView::from).collect();
             session.output.print_result(&views, |page| render::disk_list(page, &views));
             Ok(())
         }
-        Arguments::Add(NewDisk { all_available: true, group, .. }) => add_all(session, disks, group).await,
-        Arguments::Add(new) => {
+        Arguments::Add(NewDisk { all_available: true, group, .. }) => {
+            add_all(session, list(session).await?, group).await
+        }
+        Arguments::Add(mut new) => {
+            let disks = list(session).await?;
             let disk = find_disk(&disks, new.disk.as_deref().unwrap_or_default())?;
+            for text in &mut new.additional_disk {
+                let additional = find_disk(&disks, text)?;
+                spare_resource(session, additional).await?;
+                text.clone_from(&additional.id);
+            }
             let view = add(session, disk, new).await?;
             session.output.print_result(&view, |_| wait::resource_sentence(&view));
             Ok(())
         }
+        Arguments::Grow { disk, volume, size } => match resolve(session, &disk).await? {
+            ResolvedDisk::Resource(resource) => grow(session, &resource.id, &resource.name, volume, size).await,
+            ResolvedDisk::Disk(..) => {
+                let message = format!("Disk {disk} is not a resource of the cluster");
+                Err(Failure::refused(Win32Code::ERROR_RESOURCE_NOT_FOUND, message).next("quorate disk list"))
+            }
+        },
+        Arguments::AskPeers { question, subject } => super::disk_peers::ask(session, question, &subject).await,
     }
+}
+
+async fn list(session: &Session<'_>) -> Result<Vec<Disk>, Failure> {
+    let DisksReply { disks, missing } = session.client.disks().await?;
+    for node in &missing {
+        session.output.warn(&format!("the disks of {} are not shown: {}", node.node, node.reason));
+    }
+    Ok(disks)
+}
+
+pub(super) async fn grow(
+    session: &Session<'_>,
+    resource: &str,
+    name: &str,
+    volume: Option<String>,
+    NewSize { size }: NewSize,
+) -> Result<(), Failure> {
+    let mut request = GrowRequest::default();
+    (request.volume, request.size) = (volume.unwrap_or_default(), size.unwrap_or_default());
+    session.client.grow_disk(resource, &request).await?;
+    session.report_done(Reply::Done, format!("{name} has grown"));
+    Ok(())
 }
 
 /// Runs `work` to turn the disk named by `text` into a shared volume or the witness. `work` gets the name of the disk's
@@ -203,14 +242,41 @@ async fn add(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<Resourc
 async fn create(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<String, Failure> {
     let spare = spare_resource(session, disk).await?;
     check_usable(disk, &new)?;
-    let is_assigned = new.group.is_some() || new.name.is_some() || !new.mount.is_empty();
+    let mut layers = DiskLayers::default();
+    layers.luks_secret = new.luks_secret;
+    (layers.logical_volumes, layers.additional_disks) = (new.logical_volume, new.additional_disk);
+    check_layers(session, disk, &layers, !new.mount.is_empty()).await?;
+    let is_assigned =
+        new.group.is_some() || new.name.is_some() || !new.mount.is_empty() || layers != DiskLayers::default();
     let (id, without_reservations) = (disk.id.clone(), disk.takes_reservations == Some(false));
     let new = client::NewDisk { id, group: new.group, name: new.name, mounts: new.mount, without_reservations };
     Ok(match spare {
-        Some(spare) if is_assigned => session.client.assign_disk(&spare, new).await.map(|()| spare.id)?,
+        Some(spare) if is_assigned => session.client.assign_disk_with(&spare, new, &layers).await.map(|()| spare.id)?,
         Some(spare) => spare.id,
-        None => session.client.add_disk(new).await?,
+        None => session.client.add_disk_with(new, &layers).await?,
     })
+}
+
+/// Rejects LVM and LUKS that the cluster could not open. With other content beside them, they may not be meant.
+async fn check_layers(
+    session: &Session<'_>,
+    disk: &Disk,
+    layers: &DiskLayers,
+    is_mounted: bool,
+) -> Result<(), Failure> {
+    let has_only =
+        |kinds: &[&str]| is_mounted && disk.file_systems.iter().all(|found| kinds.contains(&found.kind.as_str()));
+    let level = Version::THIRD.level.into();
+    if (has_only(&[LVM, LUKS]) || *layers != DiskLayers::default())
+        && session.client.cluster().await?.functional_level < level
+    {
+        return Err(level_too_low("A disk with LVM or LUKS", level));
+    }
+    if has_only(&[LUKS]) && layers.luks_secret.is_none() {
+        let message = "The disk is encrypted: store its passphrase as a secret, and name that with --luks-secret";
+        return Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate secret set luks"));
+    }
+    Ok(())
 }
 
 async fn bring_online(session: &Session<'_>, id: &str, should_wait: bool) -> Result<ResourceView, Failure> {

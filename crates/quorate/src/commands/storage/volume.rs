@@ -49,6 +49,10 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let group = client.volume(&volume).await?.name;
             group::run(session, GroupCommand::Move { group, node, options: MoveOptions::default() }).await
         }
+        Arguments::Grow { volume, size } => {
+            let volume = client.volume(&volume).await?;
+            disk::grow(session, &volume.resource_id, &volume.name, None, size).await
+        }
         Arguments::Maintenance { volume, mode } => {
             let volume = client.volume(&volume).await?;
             let on = mode == MaintenanceMode::On;

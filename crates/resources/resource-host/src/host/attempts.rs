@@ -12,6 +12,7 @@ use crate::monitor::reporter::{AttemptReporter, Status};
 use crate::monitor::{Completion, Monitor, StopCommand};
 use crate::process::attempt::no_lease;
 use crate::storage::checkpoints::Checkpoints;
+use crate::storage::disks::StopRequest;
 use host_proto::host::StopCause;
 use model::{Attempt, Epoch, GroupId, ResourceId, Win32Code};
 use resource_schema::Start;
@@ -22,6 +23,8 @@ use std::rc::Rc;
 use tokio::sync::mpsc;
 use tokio::task::{JoinSet, spawn_local};
 
+/// eResourceStateChangeReasonUnknown, which the service sends unless the group moves.
+const REASON_UNKNOWN: u32 = 0;
 /// eResourceStateChangeReasonShutdown.
 const REASON_SHUTDOWN: u32 = 4;
 
@@ -36,7 +39,7 @@ pub(super) struct AttemptRecord {
     pub(super) reporter: Rc<AttemptReporter>,
     pub(super) completion: Rc<Completion>,
     maintenance: Rc<Maintenance>,
-    all_nodes_are_members: Rc<Cell<bool>>,
+    stop_request: Rc<Cell<Option<StopRequest>>>,
     pub(super) library: Rc<AttemptLibrary>,
     pub(super) property_updates: Rc<PropertyUpdates>,
     pub(super) controls: ControlSender,
@@ -65,7 +68,7 @@ impl Host {
             if !record.completion.is_done() {
                 if record.refused < Some(start.attempt) {
                     record.refused = Some(start.attempt);
-                    let message = format!("attempt {} has not finished", record.attempt.0);
+                    let message = format!("attempt {} is still being stopped on this node", record.attempt.0);
                     let failure = Failure::new(Win32Code::ERROR_INVALID_STATE, message);
                     AttemptReporter::new(Rc::clone(&self.outbox), &start).report_failed(&failure, true);
                 }
@@ -83,7 +86,7 @@ impl Host {
         let (sender, commands) = mpsc::unbounded_channel();
         let completion = Rc::new(Completion::default());
         let library = Rc::new(AttemptLibrary::new(Rc::clone(&self.libraries)));
-        let (maintenance, all_nodes_are_members, property_updates) =
+        let (maintenance, stop_request, property_updates) =
             (Rc::default(), Rc::default(), Rc::<PropertyUpdates>::default());
         let (controls, control_requests) = ControlSender::for_type(&start.type_name);
         let checkpoints = Rc::new(Checkpoints::new(&std::mem::take(&mut start.checkpoints)));
@@ -97,7 +100,7 @@ impl Host {
             reporter: Rc::clone(&reporter),
             completion: Rc::clone(&completion),
             maintenance: Rc::clone(&maintenance),
-            all_nodes_are_members: Rc::clone(&all_nodes_are_members),
+            stop_request: Rc::clone(&stop_request),
             library: Rc::clone(&library),
             property_updates: Rc::clone(&property_updates),
             controls: controls.clone(),
@@ -115,14 +118,15 @@ impl Host {
         }
         let processes = self.processes_of(&start);
         let migration = self.migrations.remove(&start.resource);
-        let AttemptContext { context, processes, addresses, services } =
-            self.context_factory.build(start, processes, &reporter, all_nodes_are_members);
+        let AttemptContext { context, processes, addresses, services, disks } =
+            self.context_factory.build(start, processes, &reporter, stop_request);
         let (terminations, start_sequence) = (Rc::clone(&self.terminations), self.start_count);
         let monitor = Monitor {
             context,
             processes,
             addresses,
             services,
+            disks,
             library,
             reporter,
             commands,
@@ -163,7 +167,11 @@ impl Host {
         match self.records.get(&resource) {
             Some(record) if record.attempt == attempt && record.completion.is_done() => record.reporter.repeat_last(),
             Some(record) if record.attempt == attempt => {
-                record.all_nodes_are_members.set(all_nodes_are_members);
+                let is_move = cause.is_some_and(|cause| cause.reason != REASON_UNKNOWN);
+                // A Terminate is due to a failure, unless it follows a Stop that has not succeeded.
+                let was_plain_offline = record.stop_request.get().is_some_and(|earlier| earlier.is_plain_offline);
+                let is_plain_offline = !is_move && (command == StopCommand::Stop || was_plain_offline);
+                record.stop_request.set(Some(StopRequest { all_nodes_are_members, is_move, is_plain_offline }));
                 record.library.stop_cause.set(cause.unwrap_or_default());
                 // The attempt may finish before it reads this. Its final report is then already on its way.
                 let _ = record.commands.send(command);

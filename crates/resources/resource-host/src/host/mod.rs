@@ -394,8 +394,15 @@ impl Host {
         spawn_local(async move {
             let response = match controls {
                 Some(controls) => {
-                    let code = controls.call(request.code, request.input).await.number();
-                    Controlled { call: request.call, code, ..Controlled::default() }
+                    let (code, reason) = controls.call(request.code, request.input).await;
+                    // The output of the codes of WSFC is defined, and has no room for a reason.
+                    let output = if request.code == model::disk_controls::GROW { reason } else { String::new() };
+                    Controlled {
+                        call: request.call,
+                        code: code.number(),
+                        output: output.into(),
+                        ..Controlled::default()
+                    }
                 }
                 None => libraries::control(&libraries, running.as_deref(), opening, request).await,
             };

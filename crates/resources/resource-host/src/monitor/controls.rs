@@ -6,13 +6,14 @@ use bytes::Bytes;
 use model::Win32Code;
 use model::release::CONFIRM_STOPPED;
 use resource_schema::BuiltInType;
+use resource_types::Failure;
 use std::rc::Rc;
 use tokio::sync::{mpsc, oneshot};
 
 pub(crate) struct ControlRequest {
     pub(crate) code: u32,
     pub(crate) input: Bytes,
-    pub(crate) reply: oneshot::Sender<Win32Code>,
+    pub(crate) reply: oneshot::Sender<Result<(), Failure>>,
 }
 
 /// Sends control codes to the monitor of one attempt.
@@ -35,14 +36,19 @@ impl ControlSender {
         self.built_in.is_some_and(|built_in| built_in.has_control(code))
     }
 
-    /// Sends a control code and waits until it has been executed or the attempt has ended.
-    pub(crate) async fn call(&self, code: u32, input: Bytes) -> Win32Code {
+    /// Sends a control code and waits until it has been executed or the attempt has ended. Returns the result,
+    /// and the reason if it is a failure.
+    pub(crate) async fn call(&self, code: u32, input: Bytes) -> (Win32Code, String) {
         if code == CONFIRM_STOPPED {
-            return self.stop_retry.confirm_stopped();
+            return (self.stop_retry.confirm_stopped(), String::new());
         }
         let (reply, response) = oneshot::channel();
         // If the attempt has ended, the request is dropped.
         drop(self.monitor.send(ControlRequest { code, input, reply }));
-        response.await.unwrap_or(Win32Code::ERROR_RESOURCE_NOT_ONLINE)
+        match response.await {
+            Ok(Ok(())) => (Win32Code::ERROR_SUCCESS, String::new()),
+            Ok(Err(failure)) => (failure.code, failure.message),
+            Err(_) => (Win32Code::ERROR_RESOURCE_NOT_ONLINE, String::new()),
+        }
     }
 }

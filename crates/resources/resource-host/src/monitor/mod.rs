@@ -18,6 +18,7 @@ use crate::network::addresses::AttemptAddresses;
 use crate::process::attempt::AttemptProcesses;
 use crate::services::{AttemptServices, StopMode};
 use crate::storage::checkpoints::{Checkpoints, RestoreError};
+use crate::storage::disks::AttemptDisks;
 use crate::storage::volume_flush::flush_shared_volumes;
 use check_schedule::{ReadDelay, next_check};
 use controls::ControlRequest;
@@ -81,6 +82,7 @@ pub(crate) struct Monitor {
     pub(crate) processes: Rc<AttemptProcesses>,
     pub(crate) addresses: Rc<AttemptAddresses>,
     pub(crate) services: Rc<AttemptServices>,
+    pub(crate) disks: Rc<AttemptDisks>,
     pub(crate) library: Rc<AttemptLibrary>,
     pub(crate) reporter: Rc<AttemptReporter>,
     pub(crate) commands: mpsc::UnboundedReceiver<StopCommand>,
@@ -230,6 +232,7 @@ impl Monitor {
             resource_type.cancel(&self.context).await;
         }
         let resource_type = opened.then_some(resource_type);
+        let (disks, reporter) = (Rc::clone(&self.disks), Rc::clone(&self.reporter));
         match outcome {
             Outcome::Offline => {
                 self.finish(resource_type, false).await;
@@ -239,27 +242,21 @@ impl Monitor {
                 self.finish(resource_type, true).await;
                 self.reporter.report(Status::Offline);
             }
-            Outcome::Terminated => {
-                self.finish(resource_type, true).await;
-                self.reporter.report(Status::Gone);
-            }
+            Outcome::Terminated => report_gone(self.finish(resource_type, true), &disks, &reporter).await,
             Outcome::Failed(failure) => {
-                let reporter = Rc::clone(&self.reporter);
                 let mut finishing = pin!(self.finish(resource_type, true));
                 if timeout(ONE_REPORT_GRACE, &mut finishing).await.is_ok() {
                     reporter.report_failed(&failure, true);
                 } else {
                     reporter.report_failed(&failure, false);
-                    finishing.await;
-                    reporter.report(Status::Gone);
+                    report_gone(finishing, &disks, &reporter).await;
                 }
             }
             Outcome::Unhealthy(failure) => {
                 self.reporter.report_failed(&failure, false);
                 // The cluster sends the next command once all dependents have stopped.
                 next_command(&mut self.commands).await;
-                self.finish(resource_type, true).await;
-                self.reporter.report(Status::Gone);
+                report_gone(self.finish(resource_type, true), &disks, &reporter).await;
             }
         }
     }
@@ -379,17 +376,17 @@ impl Monitor {
         resource_type: &mut dyn ResourceType,
         request: ControlRequest,
     ) -> Result<(), StopCommand> {
-        let code = match self.call(resource_type, EntryPoint::Control(request.code, &request.input)).await {
-            Ok(()) => Win32Code::ERROR_SUCCESS,
+        let result = match self.call(resource_type, EntryPoint::Control(request.code, &request.input)).await {
+            Ok(()) => Ok(()),
             Err(CallError::Command(command)) => return Err(command),
             Err(CallError::Failed(failure) | CallError::TimedOut(failure) | CallError::Unhealthy(failure)) => {
                 let message = format!("a control request failed: {}", failure.message);
                 self.reporter.log(Stream::Host, &message);
-                failure.code
+                Err(Failure::new(failure.code, self.reporter.redact(&failure.message)))
             }
         };
         // The caller may have given up.
-        let _ = request.reply.send(code);
+        let _ = request.reply.send(result);
         Ok(())
     }
 
@@ -432,6 +429,7 @@ impl Monitor {
             Some(request) = self.control_requests.recv() => Wakeup::Control(request),
             () = self.maintenance.cleared() => Wakeup::MaintenanceEnded,
             () = sleep_until_or_never(is_alive_at) => Wakeup::IsAlive,
+            () = self.disks.stalled() => Wakeup::IsAlive,
             () = sleep_until_or_never(looks_alive_at) => Wakeup::LooksAlive,
         }
     }
@@ -510,6 +508,17 @@ impl Monitor {
         let reason = "one of its processes cannot be killed, as when a disk or a mount hangs; no node starts the resource until that process has exited";
         log_if_slow(&self.context, UNKILLABLE_WARNING_DELAY, reason, self.processes.kill_all()).await;
     }
+}
+
+/// Reports that the attempt is gone when `finishing` ends, or as soon as what is left of it can no longer do harm.
+async fn report_gone(finishing: impl Future<Output = ()>, disks: &AttemptDisks, reporter: &AttemptReporter) {
+    let mut finishing = pin!(finishing);
+    tokio::select! {
+        biased;
+        () = &mut finishing => return reporter.report(Status::Gone),
+        () = disks.fenced_off() => reporter.report(Status::Gone),
+    }
+    finishing.await;
 }
 
 /// Builds a timeout error, and appends what the call was waiting for.

@@ -10,6 +10,7 @@ pub(crate) mod freezer;
 pub(crate) mod identity;
 pub(crate) mod inherited_env;
 pub(crate) mod job;
+pub(crate) mod origin;
 pub(crate) mod output;
 pub(crate) mod procfs;
 mod quota;

@@ -37,6 +37,11 @@ fn parse_stat(text: &str) -> Option<ProcessStat> {
     Some(ProcessStat { pid: pid.parse().ok()?, exited, stopped, parent, group, start_time })
 }
 
+pub(crate) fn has_terminal(pid: i32) -> bool {
+    let text = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
+    text.rsplit_once(')').and_then(|(_, rest)| rest.split_ascii_whitespace().nth(4)).is_some_and(|tty| tty != "0")
+}
+
 /// Returns all descendants of `ancestors`, parents before their children.
 pub(crate) fn descendants(ancestors: &[ProcessStat], all: &[ProcessStat]) -> Vec<ProcessStat> {
     let mut found: Vec<ProcessStat> = ancestors.to_vec();

@@ -3,6 +3,7 @@
 
 use crate::{Call, Context, Failure, Process};
 use model::ResourceId;
+use model::disk_controls::GrowRequest;
 use std::path::{Path, PathBuf};
 
 /// Returns the directory, under the node's state directory, that contains one directory per shared volume.
@@ -16,7 +17,7 @@ pub fn volume_directory(state_dir: &Path, resource: ResourceId) -> PathBuf {
 }
 
 /// Specifies a disk and how to reserve and mount it.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct DiskSpec {
     /// The id that all nodes share: `naa.6001405...`, or `drbd.` followed by the name of a DRBD resource.
     pub id: String,
@@ -29,12 +30,43 @@ pub struct DiskSpec {
     pub reservation: Option<Reservation>,
     /// Set if the disk is dedicated to the witness of this cluster, and so is used by all nodes.
     pub witness_owner: Option<String>,
+    /// `None` if the file systems have to be directly on the disk or its partitions.
+    pub layers: Option<Layers>,
+    pub is_shared_volume: bool,
+}
+
+/// The settings for LVM and LUKS on a disk.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct Layers {
+    /// The ids of further disks to acquire. Other disks of a volume group are found without being listed.
+    pub additional_disks: Vec<String>,
+    /// The ids of the further disks that the resource had last time.
+    pub known_disks: Vec<String>,
+    /// The logical volumes to activate without mounting them.
+    pub logical_volumes: Vec<String>,
+    pub passphrase: String,
+}
+
+/// What the latest check has found.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct DiskStatus {
+    /// A problem that leaves the disk usable, such as a lost path.
+    pub warning: Option<String>,
+    /// The ids of the acquired disks, the resource's own first.
+    pub ids: Vec<String>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum VolumeName {
+    /// The whole disk or its only partition, and the only logical volume on that.
+    Only,
+    Partition(u32),
+    Logical(String),
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct MountSpec {
-    /// `None` selects the only partition, or the whole disk.
-    pub partition: Option<u32>,
+    pub volume: VolumeName,
     pub directory: String,
 }
 
@@ -48,9 +80,10 @@ pub struct Reservation {
 }
 
 /// Selects when a file system is checked before it is mounted.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum FileSystemCheck {
     /// Only if the file system reports that it needs a check.
+    #[default]
     IfNeeded,
     Always,
     Never,
@@ -58,10 +91,11 @@ pub enum FileSystemCheck {
 
 /// Gives an attempt access to the node's disks.
 pub trait Disks {
-    /// Returns the id of the disk with this device name (`sdb`), if that is the path that [`Disks::acquire`] would use.
+    /// Returns the id of the disk with this device name (`sdb`, or `dm-3` for a multipath map), unless it is a path
+    /// of a map.
     fn id_of(&self, device: &str) -> Option<String>;
 
-    /// Returns true if the device is the disk with this id or one of its partitions.
+    /// Returns true if the device is the disk with this id, one of its partitions, or a logical volume on it.
     fn has_device(&self, id: &str, device: &str) -> bool;
 
     /// Gains exclusive write access to the disk and mounts its file systems. Returns a description of the mounts for
@@ -74,6 +108,19 @@ pub trait Disks {
 
     /// Queries the disk to check that it is readable and still reserved for this attempt.
     fn check<'a>(&'a self, context: &'a Context, spec: &'a DiskSpec) -> Call<'a, Result<(), Failure>>;
+
+    /// Resolves when the disk has had no path for too long, and ends the I/O that waits for one.
+    fn watch_loss<'a>(&'a self, context: &'a Context) -> Call<'a, Failure>;
+
+    fn status(&self) -> DiskStatus;
+
+    /// Extends the acquired disk and what is on it. Fails if nothing has grown.
+    fn grow<'a>(
+        &'a self,
+        context: &'a Context,
+        spec: &'a DiskSpec,
+        request: &'a GrowRequest,
+    ) -> Call<'a, Result<(), Failure>>;
 
     /// Starts the kernel's NFS server for a shared volume that is already mounted. Resolves once nodes can use the
     /// volume, which they can for as long as the returned process runs.
@@ -89,7 +136,7 @@ pub trait Disks {
     /// Resumes writes to a shared volume. Does nothing if it is not frozen.
     fn thaw<'a>(&'a self, context: &'a Context) -> Call<'a, Result<(), Failure>>;
 
-    /// Unmounts and releases the disk, even for an attempt of an earlier incarnation. Fails if a local process still
-    /// uses it, and kills none.
+    /// Unmounts and releases the disk, even for an attempt of an earlier incarnation. After a failure and for a move, it
+    /// kills the processes that still use the file systems. Otherwise it fails while there is one.
     fn release<'a>(&'a self, context: &'a Context, spec: &'a DiskSpec) -> Call<'a, Result<(), Failure>>;
 }

@@ -46,8 +46,7 @@ fn read(context: &Context) -> Result<(&str, DiskSpec), Failure> {
             mounts: mount_properties::mounts(start.list(MOUNT_POINTS))?,
             options: mount_properties::options(start),
             check: mount_properties::check_policy(start),
-            reservation: None,
-            witness_owner: None,
+            ..DiskSpec::default()
         };
         Ok((resource, spec))
     };

@@ -12,7 +12,7 @@ mod generic_service;
 pub(crate) mod ip_address;
 mod libvirt_domain;
 mod network_name;
-mod physical_disk;
+pub(crate) mod physical_disk;
 mod power_agent;
 pub(crate) mod scheduled_task;
 pub mod virtual_machine;

@@ -12,14 +12,19 @@ pub(crate) mod shared_volume;
 
 use crate::config_error::ConfigError;
 use crate::context::disk::volume_directory;
-use crate::context::disk::{DiskSpec, MountSpec, Reservation};
+use crate::context::disk::{DiskSpec, Layers, MountSpec, Reservation, VolumeName};
 use crate::mount_properties;
-use crate::{Call, Context, Failure, ResourceType};
-use model::Win32Code;
+use crate::race::first_of;
+use crate::{Call, Context, Failure, ResourceType, StatusUpdate};
+use model::disk_controls::{GROW, GrowRequest};
+use model::{Value, Version, Win32Code};
+use resource_schema::Start;
 use resource_schema::types::physical_disk::{
-    DISK_ID, MOUNT_POINTS, NODE_IS_SILENT, SHARED_VOLUME, USE_RESERVATIONS, WITNESS_DISK,
+    ADDITIONAL_DISKS, DISK_ID, LOGICAL_VOLUMES, LUKS_PASSPHRASE, MOUNT_POINTS, NODE_IS_SILENT, SHARED_VOLUME,
+    USE_RESERVATIONS, VOLUME_GROUP_DISKS, WITNESS_DISK,
 };
 use shared_volume::ServedVolume;
+use std::future::pending;
 
 pub(super) fn create() -> Box<dyn ResourceType> {
     Box::<PhysicalDisk>::default()
@@ -29,6 +34,10 @@ pub(super) fn create() -> Box<dyn ResourceType> {
 struct PhysicalDisk {
     /// Set while the disk is served as a shared volume.
     served: Option<ServedVolume>,
+    /// The devices and mount points, as the status shows them.
+    description: String,
+    /// The status that the cluster has.
+    reported: Option<StatusUpdate>,
 }
 
 fn is_shared(context: &Context) -> bool {
@@ -64,14 +73,41 @@ fn read_spec(context: &Context) -> Result<DiskSpec, Failure> {
             }),
             // Identify the cluster by its core group: forcing quorum keeps that id but changes the cluster's own.
             witness_owner: is_witness.then(|| start.group.to_string()),
+            layers: if is_witness { None } else { read_layers(start)? },
+            is_shared_volume: is_shared(context),
         })
     };
     read().map_err(Failure::from)
 }
 
+fn read_layers(start: &Start) -> Result<Option<Layers>, ConfigError> {
+    // A node of an older version could not start the resource.
+    if start.level < Version::THIRD.level.into() {
+        return Ok(None);
+    }
+    Ok(Some(Layers {
+        additional_disks: items(start, ADDITIONAL_DISKS),
+        known_disks: items(start, VOLUME_GROUP_DISKS),
+        logical_volumes: logical_volumes(start)?,
+        passphrase: start.text(LUKS_PASSPHRASE).to_owned(),
+    }))
+}
+
+fn items(start: &Start, property: &str) -> Vec<String> {
+    start.list(property).iter().map(|item| item.trim().to_owned()).filter(|item| !item.is_empty()).collect()
+}
+
+pub(crate) fn logical_volumes(start: &Start) -> Result<Vec<String>, ConfigError> {
+    let names = items(start, LOGICAL_VOLUMES);
+    match names.iter().find(|name| !mount_properties::is_logical_volume(name)) {
+        Some(name) => Err(ConfigError::invalid(format!("{LOGICAL_VOLUMES}: `{name}` is not a name such as san/data"))),
+        None => Ok(names),
+    }
+}
+
 fn volume_mount(context: &Context) -> MountSpec {
     let directory = volume_directory(&context.node.state_dir, context.start.resource).join("disk");
-    MountSpec { partition: None, directory: directory.to_string_lossy().into_owned() }
+    MountSpec { volume: VolumeName::Only, directory: directory.to_string_lossy().into_owned() }
 }
 
 impl PhysicalDisk {
@@ -82,7 +118,55 @@ impl PhysicalDisk {
             true => self.served = Some(ServedVolume::start(context, &mounts).await?),
             false => context.set_status(&mounts),
         }
+        self.description = mounts;
+        self.reported = Some(self.status(None, context.start.list(VOLUME_GROUP_DISKS)));
+        self.report_status(context);
         Ok(())
+    }
+
+    fn status(&self, warning: Option<String>, other_disks: &[String]) -> StatusUpdate {
+        let text = self.served.as_ref().map_or(self.description.as_str(), ServedVolume::status);
+        let status = match warning {
+            Some(warning) => {
+                StatusUpdate::problem(Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED, format!("{text}; {warning}"))
+            }
+            None => StatusUpdate::healthy(text),
+        };
+        StatusUpdate { properties: vec![(VOLUME_GROUP_DISKS, Value::MultiSz(other_disks.to_vec()))], ..status }
+    }
+
+    /// Tells the cluster of lost paths and of further disks, if they have changed.
+    fn report_status(&mut self, context: &Context) {
+        let disks = context.disks().status();
+        // Without volumes the volume group was not read, so what is known of it stays.
+        let has_volumes =
+            is_shared(context) || [MOUNT_POINTS, LOGICAL_VOLUMES].iter().any(|it| !context.start.list(it).is_empty());
+        let others =
+            if has_volumes { disks.ids.get(1..).unwrap_or_default() } else { context.start.list(VOLUME_GROUP_DISKS) };
+        let status = self.status(disks.warning, others);
+        if self.reported.as_ref() != Some(&status) {
+            context.update_status(&status);
+            self.reported = Some(status);
+        }
+    }
+
+    async fn check(&mut self, context: &Context) -> Result<(), Failure> {
+        context.disks().check(context, &read_spec(context)?).await?;
+        self.report_status(context);
+        Ok(())
+    }
+
+    async fn grow(&mut self, context: &Context, input: &[u8]) -> Result<(), Failure> {
+        let refuse = |code, message: &str| Err(Failure::new(code, message));
+        let Some(request) = GrowRequest::read(input) else {
+            return refuse(Win32Code::ERROR_INVALID_PARAMETER, "the request has no valid size");
+        };
+        if self.served.as_ref().is_some_and(ServedVolume::is_frozen) {
+            return refuse(Win32Code::ERROR_INVALID_STATE, "its writes are frozen for a backup");
+        }
+        let grown = context.disks().grow(context, &read_spec(context)?, &request).await;
+        self.report_status(context);
+        grown
     }
 
     async fn release(&mut self, context: &Context) -> Result<(), Failure> {
@@ -105,11 +189,17 @@ impl ResourceType for PhysicalDisk {
     }
 
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.release(context))
+        let lost = Box::pin(async { Err(context.disks().watch_loss(context).await) });
+        Box::pin(first_of(vec![Box::pin(self.release(context)) as Call<'a, _>, lost]))
     }
 
     fn terminate<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.release(context))
+        // The release has to go on after the loss, which only ends the wait of the other nodes.
+        let watch = Box::pin(async {
+            context.disks().watch_loss(context).await;
+            pending().await
+        });
+        Box::pin(first_of(vec![Box::pin(self.release(context)) as Call<'a, _>, watch]))
     }
 
     fn looks_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
@@ -117,7 +207,7 @@ impl ResourceType for PhysicalDisk {
     }
 
     fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(async { context.disks().check(context, &read_spec(context)?).await })
+        Box::pin(self.check(context))
     }
 
     fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
@@ -131,6 +221,9 @@ impl ResourceType for PhysicalDisk {
 
     fn control<'a>(&'a mut self, context: &'a Context, code: u32, input: &'a [u8]) -> Call<'a, Result<(), Failure>> {
         Box::pin(async move {
+            if code == GROW {
+                return self.grow(context, input).await;
+            }
             let spec = read_spec(context)?;
             let Some(served) = &mut self.served else {
                 return Err(Failure::new(

@@ -3,17 +3,18 @@
 
 mod dhcp;
 mod disk_info;
+mod disk_use;
 mod disks;
 mod validation;
 
 use super::resource_control::reply_with;
 use crate::api_handle::ClientApi;
 use cluster_state::State;
-use model::{ResourceId, Win32Code};
+use model::{ResourceId, Win32Code, disk_controls};
 use proto::client::{ControlResourceReply, ControlResourceRequest};
 use resource_schema::control_codes as code;
 use resource_schema::types::{generic_application, generic_script, ip_address};
-use resource_schema::{CLOUD_WITNESS, FILE_SHARE_WITNESS, PHYSICAL_DISK};
+use resource_schema::{CLOUD_WITNESS, DRBD, FILE_SHARE_WITNESS, PHYSICAL_DISK};
 
 /// The output of a control code, or why there is none.
 type Answer = Result<Vec<u8>, Win32Code>;
@@ -22,6 +23,9 @@ type Answer = Result<Vec<u8>, Win32Code>;
 pub(super) enum Handler {
     Disk(ResourceId),
     AllDisks,
+    DiskUsers(ResourceId),
+    DiskIsReleased,
+    DiskIsReachable,
     ReleaseLease(ResourceId),
     File,
     Directory,
@@ -43,12 +47,15 @@ pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option
         }
         return match (resource_schema::find(&state.config().resources[&id].type_name)?.name, request.code) {
             (PHYSICAL_DISK, code) if disks::RESOURCE_CODES.contains(&code) => Some(Handler::Disk(id)),
+            (PHYSICAL_DISK | DRBD, disk_controls::GET_USERS) => Some(Handler::DiskUsers(id)),
             (ADDRESS, code::RELEASE_LEASE) => Some(Handler::ReleaseLease(id)),
             _ => None,
         };
     }
     match (resource_schema::find(&request.resource_type)?.name, request.code) {
         (PHYSICAL_DISK, code) if disks::TYPE_CODES.contains(&code) => Some(Handler::AllDisks),
+        (PHYSICAL_DISK, disk_controls::IS_RELEASED) => Some(Handler::DiskIsReleased),
+        (PHYSICAL_DISK, disk_controls::IS_REACHABLE) => Some(Handler::DiskIsReachable),
         (APPLICATION | SCRIPT, code::VALIDATE_PATH) => Some(Handler::File),
         (APPLICATION, code::GET_SERVICE_LOG) => Some(Handler::ServiceLog),
         (APPLICATION, code::VALIDATE_DIRECTORY) => Some(Handler::Directory),
@@ -70,6 +77,9 @@ impl Handler {
         let answer = match self {
             Handler::Disk(id) => disks::for_resource(state, id, request.code, input).await,
             Handler::AllDisks => disks::for_type(state, request.code, input).await,
+            Handler::DiskUsers(id) => disk_use::users(state, id).await,
+            Handler::DiskIsReleased => disk_use::is_released(&api.settings.state_dir, input),
+            Handler::DiskIsReachable => disk_use::is_reachable(input).await,
             Handler::ReleaseLease(id) => dhcp::release_lease(api, state, id).await,
             Handler::Usage(id) => usage(api, id).await,
             Handler::ServiceLog => crate::system::logging::recent_lines().await.ok_or(Win32Code::ERROR_NOT_READY),

@@ -14,8 +14,9 @@ const BACKUP_S_MAX: u32 = 3_600;
 
 pub(crate) struct ServedVolume {
     server: Box<dyn Process>,
-    /// The status text that the cluster shows.
+    /// The status text that the cluster shows, and that during a backup.
     status: String,
+    frozen_status: String,
     /// The process that holds the freeze, while the volume is frozen.
     frozen: Option<Box<dyn Process>>,
     lost: Option<Failure>,
@@ -33,7 +34,15 @@ impl ServedVolume {
         let server = context.disks().serve(context, context.start.list(VOLUME_MEMBERS)).await?;
         let mounts = format!("{mounts}, available on all nodes as {}", context.start.text(SHARED_VOLUME));
         context.set_status(&mounts);
-        Ok(ServedVolume { server, status: mounts, frozen: None, lost: None })
+        Ok(ServedVolume { server, status: mounts, frozen_status: String::new(), frozen: None, lost: None })
+    }
+
+    pub(crate) fn is_frozen(&self) -> bool {
+        self.frozen.is_some()
+    }
+
+    pub(crate) fn status(&self) -> &str {
+        if self.is_frozen() { &self.frozen_status } else { &self.status }
     }
 
     pub(crate) async fn watch_failure(&mut self, context: &Context) -> Failure {
@@ -72,10 +81,7 @@ impl ServedVolume {
         input: &[u8],
     ) -> Result<(), Failure> {
         if code == CHECK_DISK {
-            let result = match context.disks().check_mounted(spec) {
-                Ok(()) => context.disks().check(context, spec).await,
-                lost => lost,
-            };
+            let result = context.disks().check(context, spec).await;
             self.lost = result.clone().err();
             return result;
         }
@@ -101,8 +107,8 @@ impl ServedVolume {
         // Kill the process of any earlier freeze, which would thaw the volume too soon.
         self.frozen = None;
         self.frozen = Some(context.disks().freeze(context, seconds).await?);
-        let text = format!("{}; {BACKUP_STATUS} for up to {seconds} s for a backup", self.status);
-        context.update_status(&StatusUpdate::healthy(text));
+        self.frozen_status = format!("{}; {BACKUP_STATUS} for up to {seconds} s for a backup", self.status);
+        context.update_status(&StatusUpdate::healthy(&self.frozen_status));
         Ok(())
     }
 }

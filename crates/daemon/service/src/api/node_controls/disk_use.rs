@@ -1,0 +1,56 @@
+//! Control codes with which nodes ask each other who uses a disk ([`model::disk_controls`]).
+
+use super::Answer;
+use crate::cluster_disks;
+use block_device::{DiskOperation, Machine, Stack, mount_users};
+use cluster_state::State;
+use model::{ResourceId, Win32Code};
+use resource_host::{Origin, held_disks, origin_of};
+use resource_schema::types::{generic_application, scheduled_task};
+use resource_schema::{ADDRESS_TYPES, DRBD, NETWORK_NAME, PHYSICAL_DISK, VIRTUAL_MACHINE};
+use std::path::Path;
+use std::time::Duration;
+use tokio::task::spawn_blocking;
+
+const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Names the processes that use the disk, and that would go on running if its group were stopped.
+pub(super) async fn users(state: &State, disk: ResourceId) -> Answer {
+    let ids = state.disk_ids(disk);
+    let group = state.config().resources[&disk].group;
+    let siblings = state.config().groups[&group].resources.to_vec();
+    let knows_all = siblings.iter().all(|id| runs_below_host(&state.config().resources[id].type_name));
+    let is_foreign = move |pid: &u32| match origin_of(pid.cast_signed()) {
+        Origin::Resource(resource) => !siblings.contains(&resource),
+        Origin::UnknownResource => false,
+        Origin::Terminal => true,
+        Origin::Other => knows_all,
+    };
+    let find = move || {
+        let machine = Machine::default();
+        let users = mount_users::on_stack(&Stack::on_disks(&machine, &cluster_disks::devices(&machine, &ids)));
+        mount_users::describe(&users.into_iter().filter(is_foreign).collect::<Vec<_>>()).into_bytes()
+    };
+    spawn_blocking(find).await.map_err(|_| Win32Code::ERROR_NOT_READY)
+}
+
+/// Returns true for a type whose processes are all descendants of the resource host.
+fn runs_below_host(type_name: &str) -> bool {
+    let types =
+        [PHYSICAL_DISK, DRBD, NETWORK_NAME, VIRTUAL_MACHINE, generic_application::TYPE.name, scheduled_task::TYPE.name];
+    types.contains(&type_name) || ADDRESS_TYPES.contains(&type_name)
+}
+
+pub(super) fn is_released(state_dir: &Path, input: &[u8]) -> Answer {
+    let resource =
+        str::from_utf8(input).ok().and_then(|id| id.parse().ok()).ok_or(Win32Code::ERROR_INVALID_PARAMETER)?;
+    let is_released = held_disks(state_dir, ResourceId(resource)).is_ok_and(|ids| ids.is_empty());
+    is_released.then(Vec::new).ok_or(Win32Code::ERROR_INVALID_STATE)
+}
+
+pub(super) async fn is_reachable(input: &[u8]) -> Answer {
+    let id = str::from_utf8(input).map_err(|_| Win32Code::ERROR_INVALID_PARAMETER)?;
+    let disk = Machine::default().paths_to(id).into_iter().next().ok_or(Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED)?;
+    let paths = cluster_disks::run::<Vec<String>>(DiskOperation::Probe { disk: disk.name }, PROBE_TIMEOUT).await;
+    paths.map(|_| Vec::new()).map_err(|_| Win32Code::ERROR_NOT_READY)
+}

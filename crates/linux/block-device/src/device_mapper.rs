@@ -1,0 +1,84 @@
+//! Removes the device-mapper devices on a disk, and controls multipath maps, with `dmsetup`. Unlike `lvchange`, it needs
+//! no access to the disk, so it also works when all paths are lost.
+
+use crate::program::Program;
+use crate::stack::StackedDevice;
+use crate::{Disk, DiskError, Machine, Stack, multipathd};
+
+/// Returns the reason why the layers of a disk cannot be removed, or `None` if all are idle.
+pub(crate) fn why_in_use(stack: &Stack) -> Option<String> {
+    // LVM, cryptsetup and kpartx give their devices a UUID, and can create them again from what is on the disk. A table
+    // that somebody has loaded by hand would be lost.
+    if let Some(other) = stack.layers().find(|layer| layer.mapper_uuid.is_none()) {
+        return Some(format!("{} is built on it", display_name(other)));
+    }
+    stack.layers().next()?;
+    let arguments = ["info", "--columns", "--noheadings", "--separator", " ", "--options", "minor,open"];
+    let counts = match Program::new("dmsetup", &arguments).run() {
+        Ok(counts) => counts,
+        Err(failure) => return Some(format!("volumes are active on it, and {}", DiskError::from(failure))),
+    };
+    let open =
+        stack.layers().find(|layer| open_count(&counts, &layer.name).is_some_and(|open| open > layer.holder_count))?;
+    Some(format!("{} is on it and in use", display_name(open)))
+}
+
+fn open_count(counts: &str, device: &str) -> Option<usize> {
+    let mut lines = counts.lines().filter_map(|line| line.trim().split_once(' '));
+    lines.find(|(minor, _)| device.strip_prefix("dm-") == Some(minor))?.1.trim().parse().ok()
+}
+
+fn display_name(device: &StackedDevice) -> &str {
+    device.mapper_name.as_ref().unwrap_or(&device.name)
+}
+
+/// Removes the layers from the top down. The kernel refuses to remove one that is open.
+pub(crate) fn remove_layers(machine: &Machine, stack: &Stack) -> Result<(), DiskError> {
+    for layer in stack.layers() {
+        // Do not wait for udev, whose workers may hang on a lost path.
+        let removed = Program::new("dmsetup", &["remove", "--retry", "--noudevsync", "--", display_name(layer)]).run();
+        if machine.mapper_uuid(&layer.name) == layer.mapper_uuid {
+            removed?;
+        }
+    }
+    Ok(())
+}
+
+/// Fails the I/O that a multipath map has queued, and any further I/O that finds no path.
+pub(crate) fn fail_queued_io(map: &Disk) -> Result<(), DiskError> {
+    // multipathd would switch queueing on again. If it hangs, the message still ends the I/O that waits now.
+    let _ = multipathd::set_queueing(&map.name, false);
+    message(map, &["fail_if_no_path"])
+}
+
+/// Keeps a map from using a path until multipathd reinstates it, which it does after it has registered the path.
+pub(crate) fn fail_path(map: &Disk, path: &Disk) -> Result<(), DiskError> {
+    message(map, &["fail_path", &path.path().to_string_lossy()])
+}
+
+fn message(map: &Disk, words: &[&str]) -> Result<(), DiskError> {
+    let Some(name) = &map.map_name else { return Ok(()) };
+    Program::new("dmsetup", &[&["message", "--", name, "0"], words].concat()).run()?;
+    Ok(())
+}
+
+/// Makes the partitions of a map match its partition table. The kernel does that only for real disks.
+pub(crate) fn update_partitions(machine: &Machine, map: &Disk) -> Result<(), DiskError> {
+    let Some(name) = &map.map_name else { return Ok(()) };
+    // Keep the naming of the distribution: kpartx renames partitions that have another delimiter.
+    let existing = map.partitions.first().and_then(|partition| machine.attribute(&partition.name, "dm/name"));
+    let delimiter: &[&str] = if existing.is_none_or(|name| name.contains("-part")) { &["-p", "-part"] } else { &[] };
+    Program::new("kpartx", &[&["-u"], delimiter, &[&format!("/dev/mapper/{name}")]].concat()).run()?;
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn open_count_is_found_by_minor_number() {
+        let counts = ["dm-1", "dm-12", "dm-2"].map(|device| open_count("  12 3\n1 0\n", device));
+        assert_eq!(counts, [Some(0), Some(3), None]);
+    }
+}

@@ -1,0 +1,145 @@
+//! Cluster disks: finds them by id, reserves them under the lease, opens their layers and mounts them.
+//!
+//! Disk access can hang, so it always runs in a process of the attempt (`quorate resource-disk`, `fsck`). The host
+//! stays responsive. The attempt does not count as stopped until that process has exited, unless the disk is lost
+//! ([`AttemptDisks::fenced_off`]).
+
+mod acquire;
+pub(crate) mod command;
+mod fsck;
+mod health;
+mod multipath_key;
+mod peers;
+pub(crate) mod record;
+mod release;
+
+use crate::lease::Lease;
+use crate::storage::volumes;
+use block_device::{Disk, Key, Machine, Stack};
+use command::to_failure;
+use health::Health;
+use model::disk_controls::GrowRequest;
+use multipath_key::MultipathKey;
+use resource_types::{Call, Context, DiskSpec, DiskStatus, Disks, Failure, Process};
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+/// What the command that stops an attempt says about its disks.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct StopRequest {
+    pub(crate) all_nodes_are_members: bool,
+    /// The group is leaving this node.
+    pub(crate) is_move: bool,
+    /// The resource is being taken offline and has not failed, so nothing needs the disk elsewhere.
+    pub(crate) is_plain_offline: bool,
+}
+
+/// Disk access for one attempt.
+pub(crate) struct AttemptDisks {
+    lease: Rc<Lease>,
+    machine: Machine,
+    /// Empty for an attempt of an earlier incarnation.
+    held: RefCell<Held>,
+    health: Health,
+    /// `None` if the attempt ends without a command.
+    stop_request: Rc<Cell<Option<StopRequest>>>,
+}
+
+/// What an attempt has acquired.
+#[derive(Default)]
+struct Held {
+    /// The resource's own disk, and then the others of its volume group.
+    disks: Vec<Disk>,
+    /// The devices of its mounts and logical volumes.
+    volumes: Vec<String>,
+    /// An earlier owner had not released one of the disks.
+    was_reserved: bool,
+    multipath_keys: Vec<MultipathKey>,
+}
+
+impl AttemptDisks {
+    pub(crate) fn new(lease: Rc<Lease>, stop_request: Rc<Cell<Option<StopRequest>>>) -> AttemptDisks {
+        let (machine, held, health) = Default::default();
+        AttemptDisks { lease, machine, held, health, stop_request }
+    }
+
+    fn disks(&self) -> Vec<Disk> {
+        self.held.borrow().disks.clone()
+    }
+
+    fn device_names(&self) -> Vec<String> {
+        self.held.borrow().disks.iter().map(|disk| disk.name.clone()).collect()
+    }
+
+    fn ids(&self) -> Vec<String> {
+        self.held.borrow().disks.iter().map(|disk| disk.id.clone()).collect()
+    }
+}
+
+impl Disks for AttemptDisks {
+    fn id_of(&self, device: &str) -> Option<String> {
+        let id = self.machine.disks().into_iter().find(|disk| disk.name == device && !disk.id.is_empty())?.id;
+        self.machine.paths_to(&id).iter().any(|disk| disk.name == device).then_some(id)
+    }
+
+    fn has_device(&self, id: &str, device: &str) -> bool {
+        Stack::on_disks(&self.machine, &self.machine.paths_to(id)).contains(device)
+    }
+
+    fn acquire<'a>(&'a self, context: &'a Context, spec: &'a DiskSpec) -> Call<'a, Result<String, Failure>> {
+        Box::pin(self.hold(context, spec))
+    }
+
+    fn check_mounted(&self, spec: &DiskSpec) -> Result<(), Failure> {
+        self.check_kernel_state(spec)
+    }
+
+    fn check<'a>(&'a self, context: &'a Context, spec: &'a DiskSpec) -> Call<'a, Result<(), Failure>> {
+        Box::pin(self.check(context, spec))
+    }
+
+    fn watch_loss<'a>(&'a self, context: &'a Context) -> Call<'a, Failure> {
+        Box::pin(async { to_failure(context, self.lose(context, self.without_path().await).await) })
+    }
+
+    fn status(&self) -> DiskStatus {
+        DiskStatus { warning: self.health.warning(), ids: self.ids() }
+    }
+
+    fn grow<'a>(
+        &'a self,
+        context: &'a Context,
+        spec: &'a DiskSpec,
+        request: &'a GrowRequest,
+    ) -> Call<'a, Result<(), Failure>> {
+        Box::pin(self.grow(context, spec, request))
+    }
+
+    fn serve<'a>(&'a self, context: &'a Context, members: &'a [String]) -> Call<'a, Result<Box<dyn Process>, Failure>> {
+        Box::pin(volumes::serve(context, members))
+    }
+
+    fn stop_serving<'a>(&'a self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        Box::pin(volumes::stop_serving(context))
+    }
+
+    fn freeze<'a>(&'a self, context: &'a Context, seconds: u32) -> Call<'a, Result<Box<dyn Process>, Failure>> {
+        Box::pin(volumes::freeze(context, seconds))
+    }
+
+    fn thaw<'a>(&'a self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        Box::pin(volumes::thaw(context))
+    }
+
+    fn release<'a>(&'a self, context: &'a Context, spec: &'a DiskSpec) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async { self.release(context, spec).await.map_err(|error| to_failure(context, error)) })
+    }
+}
+
+fn key(context: &Context) -> Key {
+    Key::new(context.node.id, context.start.epoch, context.start.resource)
+}
+
+fn mount_points(spec: &DiskSpec) -> Vec<String> {
+    spec.mounts.iter().map(|mount| mount.directory.clone()).collect()
+}
