@@ -18,7 +18,6 @@ types() {
     line=$(echo "$line" | sed "s/60014051b2c9d3e4/$(id_of_lun 2 | cut -d. -f2)/")
     on "$1" env QUORATE_CLUSTER="/q/n$1/quorate.sock" sh -c "cd /q && $line" || fail "$line"
 }
-number_of_owner() { owner "$1" | tr -d n; }
 has_status() { ask resource show "$1" | tr -s ' \n' ' ' | grep -q "$2"; }
 has_event() { ask events "$1" | tr -s ' \n' ' ' | grep -q "$2"; }
 
@@ -49,7 +48,9 @@ refusals() {
     redefine $VOLUME/bad.raw "" "$(uefi /tmp/variables)"
     refused bad "UEFI variables /tmp/variables is not on"
     redefine $VOLUME/bad.raw "<tpm><backend type='emulator' version='2.0'/></tpm>"
-    refused bad "the TPM state /var/lib/libvirt/swtpm/"
+    refused bad "create a directory on a shared volume"
+    on 1 sh -c 'mkdir -p "/var/lib/libvirt/swtpm/$(virsh -q domuuid bad)/tpm2"'
+    refused bad "the TPM state /var/lib/libvirt/swtpm/[-0-9a-f]* is not on"
     redefine "/dev/$(path_to 1 1 1)"
     refused bad "name it by its path in /dev/disk/by-id"
 
@@ -57,15 +58,21 @@ refusals() {
     redefine $VOLUME/bad.raw
     on 1 virsh -q start bad
     refused bad "it is running"
-    on 1 virsh -q destroy bad
+    on 1 virsh -q managedsave bad
+    refused bad "it has saved memory"
+    on 1 virsh -q managedsave-remove bad
     on 1 virsh -q snapshot-create-as bad before --disk-only --diskspec hda,file=$VOLUME/bad.top
     refused bad "it has snapshots"
     on 1 virsh -q snapshot-delete bad before --metadata
     redefine $VOLUME/bad.raw
     on 1 virsh -q autostart bad
     define 2 bad $VOLUME/bad.raw
-    refused bad "also defined on n2"
+    refused bad "on n2, the domain bad is defined"
+    on 2 virsh -q start bad
     on 2 virsh -q undefine bad
+    refused bad "on n2, the domain bad runs"
+    on 2 virsh -q destroy bad
+    at 1 role create virtual-machine --domain Bad 2>&1 | grep "has no domain Bad" || fail "a mistyped name is not refused as such"
 
     begin "a domain that does not start is given back, with its autostart, and its disk too"
     must disk add "$(id_of_lun 1)" --name spare
@@ -93,17 +100,6 @@ take_over() {
     grep -q "machine='pc-i440fx-" /q/stored && grep -q "<cpu mode='custom'" /q/stored || fail "not fixed: $(cat /q/stored)"
     must resource set mail TerminateDelay=1000 RestartThreshold=100 IsAlivePollInterval=10000
     must group set mail FailoverThreshold=100
-}
-
-# moves GROUP NODE COMMAND...: the command moves the domain there, and its guest keeps counting.
-moves() {
-    group_name=$1 from=$(number_of_owner "$1") to=$2 start=$(starts)
-    shift 2
-    "$@"
-    await 120 "it is on n$to" is_online "$group_name" = "n$to"
-    counts "$start"
-    shows "$to" "$group_name" "State: running" && lacks "$from" "$group_name" || fail "virsh does not show it on n$to alone"
-    ask events "$group_name" | tail -3
 }
 
 migrate() {
@@ -170,21 +166,6 @@ administrator() {
     shows 1 mail "Max memory: 20480" && on 1 virsh domblklist mail | grep -q top.qcow2 || fail "it has the old XML"
 }
 
-# returns NODE GROUP START: the node is back, has no domain, and that start of the guest has written nothing more.
-returns() {
-    await 180 "n$1 has joined again" is_up "n$1"
-    await 120 "n$1 has no domain" lacks "$1" "$2"
-    await 120 "every node has the volume" has_everywhere
-    counts $(($3 + 1))
-    [ "$(sector "$3")" = "$last" ] || fail "n$1 has written $(sector "$3") over $last"
-}
-# fails_over NODE GROUP START: the domain starts on another node. Sets `last` to the counter of the earlier start.
-fails_over() {
-    await 180 "it runs elsewhere" is_online "$2" != "n$1"
-    counts $(($3 + 1))
-    last=$(sector "$3")
-}
-
 cut_off() {
     begin "its node is cut off: the domain is frozen there, starts elsewhere, and the node returns"
     qemu=$(qemu_of 1 mail) start=$(starts)
@@ -193,8 +174,9 @@ cut_off() {
     fails_over 1 mail "$start"
     ip link set v1 up
     returns 1 mail "$start"
+    await 120 "every node has the volume" has_everywhere
     has_ended "$qemu" || fail "the old QEMU is still there"
-    [ "$(on 3 stat -c %u $disk $VOLUME/mail.fd | sort -u)" = 64055 ] || fail "the old node has taken the files from QEMU"
+    [ "$(on 3 stat -c %u "$disk" $VOLUME/mail.fd | sort -u)" = 64055 ] || fail "the old node has taken the files from QEMU"
     moves mail 1 must group move mail n1
 }
 
@@ -212,8 +194,34 @@ host_dies() {
     kill -KILL "$service"
     kill -CONT "$(libvirtd_of 1)"
     returns 1 mail "$start"
+    await 120 "every node has the volume" has_everywhere
 }
 program_of() { for process in $(processes_of "$1"); do grep -lzx -e "$2" "/proc/$process/cmdline"; done 2>/dev/null | cut -d/ -f3 | head -1; }
+
+broken_moves() {
+    begin "its node dies during a migration, whose target has started a QEMU"
+    [ "$(owner mail)" = n1 ] || moves mail 1 must group move mail n1
+    start=$(starts)
+    touch /q/stall2
+    rm -f /q/stalled
+    must group move mail n2 --no-wait
+    await 120 "n2 prepares" test -e /q/stalled
+    signal -KILL n1
+    rm /q/stall2
+    fails_over 1 mail "$start"
+    returns 1 mail "$start"
+    await 120 "every node has the volume" has_everywhere
+
+    begin "it is moved while libvirtd hangs: it is killed, and starts on the target"
+    [ "$(owner mail)" = n1 ] || moves mail 1 must group move mail n1
+    qemu=$(qemu_of 1 mail) start=$(starts)
+    kill -STOP "$(libvirtd_of 1)"
+    must group move mail n2
+    has_ended "$qemu" || fail "the old QEMU is still there"
+    fails_over 1 mail "$start"
+    kill -CONT "$(libvirtd_of 1)"
+    returns 1 mail "$start"
+}
 
 late_create() {
     begin "libvirtd finishes a create after the lease has ended"
@@ -247,24 +255,59 @@ release() {
     on 1 virsh -q destroy mail
 }
 
-on_lun() {
-    begin "a domain on a LUN is taken over, which reserves the LUN, and migrated live"
-    disk=$lun
-    define 1 db "$disk"
-    at 1 role create virtual-machine --domain db TerminateDelay=1000 || fail "db is not taken over"
-    sg_persist -n -i -r "/dev/$(path_to 1 3 1)" | grep -q 'Write Exclusive' || fail "the LUN is not reserved"
+full() {
+    begin "a domain whose volume is full stands still, and resumes when there is room"
+    disk=$VOLUME/thin.raw
+    on 1 sh -c "truncate -s 1M $disk; for size in 256 128 64 32 16 8 4 2 1; do fallocate -l \${size}M $VOLUME/filler\$size; done
+        dd if=/dev/zero of=$VOLUME/filler bs=4k oflag=direct" 2>/dev/null
+    define 1 thin $disk
+    at 1 role create virtual-machine --domain thin TerminateDelay=1000 || fail "thin is not taken over"
+    await 60 "the status says why it stands still" has_status thin "its storage is full"
+    on 1 sh -c "rm $VOLUME/filler*"
     counts 1
-    moves db 2 must group move db n2
+    must group offline thin
+}
 
-    begin "all of Quorate stops on its node, so that only the reservation keeps its QEMU from writing"
-    qemu=$(qemu_of 2 db)
-    signal -STOP n2
-    fails_over 2 db 1
-    has_ended "$qemu" && fail "the test proves nothing, because the old QEMU has ended"
+installed() {
+    begin "a domain of virt-install is refused until its UEFI variables and its TPM are dealt with"
+    modprobe tun
+    for number in 1 2; do ip -n n$number link add guests type bridge; done
+    on 1 sh -ec "cp /variables.bin /var/lib/libvirt/debian.iso
+        virsh -q 'pool-create-as images dir --target $VOLUME; vol-create-as images web.qcow2 1M --format qcow2; define /web.xml'"
+    refused web "UEFI variables"
+    on 1 sh -ec "virsh dumpxml web | sed '/<nvram/d; s|</os>|<nvram>$VOLUME/web.fd</nvram>&|' >/q/web.xml; virsh -q define /q/web.xml"
+    refused web "the TPM state"
+    on 1 sh -ec "sed -i '/<tpm/,/<.tpm>/d' /q/web.xml; virsh -q define /q/web.xml"
+
+    begin "it is taken over with the path of its pool volume, and warnings of what other nodes lack"
+    at 1 role create virtual-machine --domain web TerminateDelay=1000 >/q/output 2>&1 || fail "$(cat /q/output)"
+    cat /q/output
+    grep -q "on n2, resource web cannot start without the file /var/lib/libvirt/debian.iso" /q/output || fail "no warning of the CD-ROM"
+    grep -q "on n3, resource web cannot start without the bridge guests" /q/output || fail "no warning of the bridge"
+    on 2 cp /variables.bin /var/lib/libvirt/debian.iso
+    must group move web n2
+    on 2 grep -q -e -incoming /var/log/libvirt/qemu/web.log && shows 2 web "State: running" || fail "it has not arrived"
+    [ "$(on 2 grep -c 'starting up' /var/log/libvirt/qemu/web.log)" = 1 ] || fail "it was started again: $(ask events web)"
+    on 2 virsh dumpxml --migratable --security-info web | at 2 domain set web - || fail "its live XML is not accepted"
+    on 2 virsh dumpxml web | sed "s/type='bridge'/type='brigde'/" | at 2 domain set web - && fail "a mistyped XML was accepted"
+    must group offline web
+    must group online web --node n2
+    must group offline web
+}
+
+tpm_on_volume() {
+    begin "a domain with a TPM on a shared volume moves by a restart, and an event says why"
+    disk=$VOLUME/safe.raw
+    define 1 safe $disk "<tpm><backend type='emulator' version='2.0'/></tpm>"
+    on 1 sh -ec "truncate -s 1M $disk; mkdir -p $VOLUME/tpm/tpm2 /var/lib/libvirt/swtpm
+        ln -s $VOLUME/tpm /var/lib/libvirt/swtpm/\$(virsh -q domuuid safe)"
+    at 1 role create virtual-machine --domain safe TerminateDelay=1000 || fail "safe is not taken over"
+    counts 1
+    must group move safe n2
     counts 2
-    signal -CONT n2
-    returns 2 db 1
-    must group offline db
+    has_event safe "cannot be live-migrated.*TPM" || fail "no event says why it was restarted"
+    must group offline safe
+    on 3 test -s $VOLUME/tpm/tpm2/tpm2-00.permall || fail "libvirt has deleted the state of the TPM"
 }
 
 with_tpm() {
@@ -299,6 +342,8 @@ page() {
 
 array 1 3
 modprobe -a nfsd nfs nfsv4
+# Each node has its own /run, and reaches systemd through this mount.
+has_systemd && mkdir /host && mount --bind /run /host
 nodes
 awk '/^```/ {typed = !typed; next} typed && /quorate/' /libvirt.md >/q/page
 begin "libvirt starts"
@@ -311,4 +356,4 @@ mkfs.xfs -q /dev/sda
 must volume add "$id"
 must volume move Volume1 n3
 await 120 "every node has the volume" has_everywhere
-run_steps refusals take_over migrate pause administrator cut_off host_dies late_create release on_lun with_tpm page
+run_steps refusals take_over migrate pause administrator cut_off host_dies broken_moves late_create release full installed on_lun tpm_on_volume with_tpm page
