@@ -423,6 +423,9 @@ events! {
     875 "The cluster was rebuilt from a backup."
         "An administrator ran `quorate cluster rebuild` after all machines were lost."
         "Add the other nodes again, set the witness, and review `quorate access list`.";
+    876 "A virtual machine has left its old node, and does not resume on the new one."
+        "Its disk or another resource that it depends on did not come online there, or its group was moved on or taken offline meanwhile."
+        "The events before it name the cause. `quorate explain GROUP` shows whether the machine starts by itself.";
 }
 
 #[cfg(test)]

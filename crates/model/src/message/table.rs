@@ -643,4 +643,5 @@ message_table! {
     873 GroupRunsOnForbiddenNode { group node } "Group \"{group}\" runs on {node}, and has to leave it first";
     874 RecordWasChanged { kind name how } "The {kind} \"{name}\" was {how}.";
     875 ClusterWasRebuilt { node } "The cluster was rebuilt from a backup on {node}. Changes since that backup are lost.";
+    876 MachineCannotResume { resource to } "\"{resource}\" was live-migrated to {to} but cannot resume there, so its memory is discarded; its next start is as after a power failure.";
 }

@@ -72,6 +72,7 @@ impl Apply<'_> {
                 self.start(resource);
             }
         }
+        self.discard_stranded_migrations(group);
         let runtime = self.state.group(group);
         let (arrives, may_have_stopped) = (runtime.arrival.is_some(), runtime.started || runtime.settled);
         if arrives {

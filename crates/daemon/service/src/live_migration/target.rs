@@ -80,12 +80,12 @@ impl LiveMigrations {
         UnixStream::connect(&socket).await.map_err(MigrationError::Connect)
     }
 
-    /// Stops the waiting QEMU unless the machine has moved here. A machine that another node owns cannot be running
-    /// here, so this never stops a running one.
+    /// Stops the waiting QEMU unless an attempt has started here, which has resumed or replaced it. So this never stops
+    /// a running machine.
     async fn discard_unless_migrated(&self, id: ResourceId, attempt: Attempt) {
         let me = self.api.me();
         self.wait_until(|state| !state.expects_migration(id, attempt, me)).await;
-        if !self.api.router.latest.get().state.is_owned_by(id, me) {
+        if !self.api.router.latest.get().state.may_run_on(id, me) {
             self.discard(id, attempt).await;
         }
     }

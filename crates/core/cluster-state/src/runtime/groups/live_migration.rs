@@ -4,7 +4,7 @@
 //! like any other move. The machine's `offline` transfers only the remaining memory, and its next attempt resumes from
 //! that state if it is on the target.
 
-use super::super::MoveCause;
+use super::super::{Hold, MoveCause, Recovery};
 use crate::apply::Apply;
 use crate::outcome::{Level, Reply};
 use crate::runtime::events::{name_of_node, name_of_resource};
@@ -12,7 +12,8 @@ use crate::state::State;
 use model::{
     Attempt, Epoch, GroupId, Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, Value, Version, message,
 };
-use resource_schema::{ResourceClass, Start};
+use resource_schema::types::physical_disk::{LOGICAL_VOLUMES, LUKS_PASSPHRASE, MOUNT_POINTS};
+use resource_schema::{PHYSICAL_DISK, ResourceClass, Start};
 
 /// The migration of one virtual machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -56,7 +57,7 @@ impl Apply<'_> {
     pub(crate) fn end_migrations(&mut self, group: GroupId) {
         if !self.state.runtime.migrations.is_empty() {
             for resource in self.state.resources_of(group).to_vec() {
-                self.state.runtime.migrations.remove(&resource);
+                self.discard_migration(resource);
             }
         }
     }
@@ -128,6 +129,30 @@ impl Apply<'_> {
         self.forget_migration(resource);
     }
 
+    /// Discards each machine of the group that was handed over and cannot resume soon (policies 31.7). Its disks may be
+    /// changed while it waits, and its memory would not match them any more.
+    pub(crate) fn discard_stranded_migrations(&mut self, group: GroupId) {
+        if self.state.runtime.migrations.is_empty() || self.state.version() < Version::THIRD {
+            return;
+        }
+        for resource in self.state.resources_of(group).to_vec() {
+            if self.state.is_stranded(resource) {
+                self.discard_migration(resource);
+            }
+        }
+    }
+
+    /// Ends the resource's migration, with an event if its memory was waiting on the target (policies 31.7).
+    fn discard_migration(&mut self, resource: ResourceId) {
+        let waiting = self.state.waiting_migration(resource).filter(|_| self.state.version() >= Version::THIRD);
+        self.forget_migration(resource);
+        if let Some(migration) = waiting {
+            let (name, to) = (name_of_resource(self.state, resource), name_of_node(self.state, migration.to));
+            let text = message!(MachineCannotResume { resource: name, to });
+            self.record_resource(Level::Warning, resource, "policies 31.7", text, Vec::new());
+        }
+    }
+
     /// Removes the resource's migration, so that a later move starts afresh.
     pub(crate) fn forget_migration(&mut self, resource: ResourceId) {
         if !self.state.runtime.migrations.is_empty() {
@@ -137,18 +162,54 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Returns whether the resource can be live-migrated. It cannot if it depends on a disk of its group, because the
-    /// disk cannot move ahead of it.
+    /// Returns whether the resource can be live-migrated. It cannot if it depends on storage of its group that the
+    /// target cannot open while the source owns it.
     fn can_migrate(&self, resource: ResourceId, why: MoveCause) -> bool {
         let type_of = |id: ResourceId| resource_schema::find(&self.config.resource(id).type_name);
+        let is_storage = |id: ResourceId| type_of(id).is_some_and(|known| known.class == ResourceClass::Storage);
         self.version() >= Version::SECOND
             && why.is_on_request()
             && self.resource(resource).state == ResourceState::Online
             && type_of(resource).is_some_and(|known| known.migrates)
-            && !self
-                .with_providers(resource)
-                .into_iter()
-                .any(|provider| type_of(provider).is_some_and(|known| known.class == ResourceClass::Storage))
+            && self.with_providers(resource).into_iter().all(|id| !is_storage(id) || self.is_bare_disk(id))
+    }
+
+    /// Returns whether the resource is a Physical Disk that mounts, activates and unlocks nothing. Every node can open
+    /// and read it, and only the right to write moves with the group (policies 31.6).
+    fn is_bare_disk(&self, resource: ResourceId) -> bool {
+        let is_set = |name: &str| match self.explicit_private(resource, name) {
+            Some(Value::MultiSz(items)) => items.iter().any(|item| !item.trim().is_empty()),
+            Some(Value::Sz(text) | Value::ExpandSz(text)) => !text.trim().is_empty(),
+            _ => false,
+        };
+        self.version() >= Version::THIRD
+            && model::fold::equals(&self.config.resource(resource).type_name, PHYSICAL_DISK)
+            && ![MOUNT_POINTS, LOGICAL_VOLUMES, LUKS_PASSPHRASE].into_iter().any(is_set)
+    }
+
+    /// Returns the migration of a machine that was handed over, and whose next attempt has not started yet.
+    fn waiting_migration(&self, resource: ResourceId) -> Option<Migration> {
+        let migration = *self.runtime.migrations.get(&resource).filter(|found| found.stage == HandedOver)?;
+        let runtime = self.resource(resource);
+        (!runtime.may_be_running && runtime.attempt == migration.attempt).then_some(migration)
+    }
+
+    /// Returns whether a machine that was handed over waits for anything else than its group's arrival on the target,
+    /// and providers that are about to come online there.
+    fn is_stranded(&self, resource: ResourceId) -> bool {
+        let Some(migration) = self.waiting_migration(resource) else { return false };
+        let group = self.group(self.config.resource(resource).group);
+        let is_coming = |id: ResourceId| {
+            let runtime = self.resource(id);
+            let may_start = matches!(runtime.recovery, Recovery::Free | Recovery::RestartAt(_));
+            self.desired_online(id) && may_start && runtime.hold.is_none_or(|hold| hold == Hold::Restarting)
+        };
+        let waits = group.owner == migration.to
+            && group.moving.is_none()
+            && !group.parked
+            && self.with_providers(resource).into_iter().all(is_coming);
+        let is_leaving = group.moving.is_some_and(|moving| moving.to == migration.to);
+        !is_leaving && !waits
     }
 
     /// Returns the source node and the migration of the running attempt; `None` if it has already been handed over or
@@ -236,14 +297,16 @@ impl State {
         is_expected.then(|| self.start_spec_on(resource, to, Epoch(epoch.0 + 1), attempt.next())).flatten()
     }
 
-    /// Returns whether the machine may still migrate to this node.
+    /// Returns whether the machine may still migrate to this node, or has arrived and waits there for its providers.
     pub fn expects_migration(&self, resource: ResourceId, attempt: Attempt, node: NodeId) -> bool {
         let migration = self.runtime.migrations.get(&resource);
-        !self.is_owned_by(resource, node) && migration.is_some_and(|found| found.to == node && found.attempt == attempt)
+        let is_latest = self.runtime.resources.get(&resource).is_some_and(|runtime| runtime.attempt == attempt);
+        is_latest && migration.is_some_and(|found| found.to == node && found.attempt == attempt)
     }
 
-    pub fn is_owned_by(&self, resource: ResourceId, node: NodeId) -> bool {
+    /// Returns whether an attempt of the resource may be running on this node.
+    pub fn may_run_on(&self, resource: ResourceId, node: NodeId) -> bool {
         let group = self.config.resources.get(&resource).and_then(|config| self.runtime.groups.get(&config.group));
-        group.is_some_and(|group| group.owner == node)
+        group.is_some_and(|group| group.owner == node) && self.resource(resource).may_be_running
     }
 }
