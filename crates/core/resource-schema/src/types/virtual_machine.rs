@@ -30,6 +30,8 @@ pub const TYPE: BuiltInType = BuiltInType {
         .unit("ms"),
     ],
     optional: &[
+        dword(SANDBOX, 1, SWITCH, "run QEMU as an unprivileged user and in its sandbox, as far as Options allow that")
+            .since(3),
         dword(TAKE_FROM_OTHERS, 0, SWITCH, "take its device even if another cluster or program has reserved it")
             .since(3),
         dword(
@@ -49,6 +51,7 @@ pub const TYPE: BuiltInType = BuiltInType {
 pub const VIRTUAL_MACHINE: &str = "Virtual Machine";
 pub const TERMINATE_DELAY: &str = "TerminateDelay";
 pub const IMAGE: &str = "Image";
+pub const SANDBOX: &str = "Sandbox";
 pub const TAKE_FROM_OTHERS: &str = "TakeFromOthers";
 
 /// Extra property passed to a Virtual Machine: the ids of the disk resources in its group, which do their own fencing.

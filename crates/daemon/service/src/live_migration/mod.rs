@@ -104,8 +104,9 @@ fn enable_capabilities(names: &[&str]) -> String {
     serde_json::json!({"execute": "migrate-set-capabilities", "arguments": {"capabilities": on}}).to_string()
 }
 
-/// Builds a `migrate` or `migrate-incoming` command for a local Unix socket.
+/// Builds a `migrate` or `migrate-incoming` command for a socket in QEMU's working directory. The path is relative,
+/// because an unprivileged QEMU cannot search the directories above it.
 fn migrate_command(command: &str, socket: &Path) -> String {
-    let uri = format!("unix:{}", socket.display());
+    let uri = format!("unix:{}", socket.file_name().unwrap_or_default().display());
     serde_json::json!({"execute": command, "arguments": {"uri": uri}}).to_string()
 }

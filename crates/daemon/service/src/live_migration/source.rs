@@ -20,7 +20,9 @@ use resource_host::qmp::QmpConnection;
 use resource_types::MACHINE_MEMORY;
 use serde_json::Value;
 use std::convert::Infallible;
+use std::fs::{Permissions, set_permissions};
 use std::future::pending;
+use std::os::unix::fs::PermissionsExt;
 use std::time::Duration;
 use tokio::net::UnixListener;
 use tokio::sync::mpsc;
@@ -114,6 +116,9 @@ impl LiveMigrations {
         // Remove the socket of an earlier copy.
         drop(std::fs::remove_file(&socket));
         let listener = UnixListener::bind(&socket).map_err(|error| MigrationError::file(&socket, error))?;
+        // The socket inherits the group of an unprivileged QEMU from the directory.
+        set_permissions(&socket, Permissions::from_mode(0o660))
+            .map_err(|error| MigrationError::file(&socket, error))?;
         let (frames, responses) = self.connect_to_target(id, migration, requirements).await?;
         drop(markers);
         qmp.execute(&enable_capabilities(&["pause-before-switchover", "return-path", "auto-converge"]))

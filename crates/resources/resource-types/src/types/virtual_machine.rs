@@ -7,6 +7,8 @@
 
 pub(crate) mod disk_fencing;
 pub mod disk_image;
+pub mod run_state;
+mod sandbox;
 
 use crate::config_error::ConfigError;
 use crate::context::disk::DiskSpec;
@@ -16,12 +18,14 @@ use crate::exec::health_check::{CheckError, Health};
 use crate::exec::output_tail::OutputTail;
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command;
-use crate::{Call, Context, Failure, ResourceType};
-use disk_fencing::{cache_mode, disk_to_reserve};
+use crate::{Call, Context, Failure, QmpError, ResourceType, StatusUpdate};
+use disk_fencing::{disk_to_reserve, io_options};
 use disk_image::read_format;
 use model::Win32Code;
 use resource_schema::Start;
 use resource_schema::types::virtual_machine::{IMAGE, TERMINATE_DELAY};
+use run_state::{Action, RunState, member};
+use sandbox::Sandbox;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -29,22 +33,24 @@ use std::time::Duration;
 
 /// The HealthCheck value that pings the QEMU guest agent.
 const GUEST_AGENT: &str = "guest-agent";
-/// Names of QEMU's sockets in the resource's directory.
+/// Names of QEMU's sockets in the resource's directory. QEMU serves one client on each, so the administrator has a
+/// monitor apart from the one that controls the machine.
 const MONITOR: &str = "monitor";
+const CONTROL: &str = "control";
 const AGENT: &str = "agent";
 /// Sockets for live migration: the monitor that controls it, and the stream that carries the memory out of QEMU on the
 /// source and into it on the target.
 pub const MIGRATION: &str = "migration";
 pub const MEMORY: &str = "memory";
 const QMP_HANDSHAKE: &str = r#"{"execute":"qmp_capabilities"}"#;
-const POWER_BUTTON: [&str; 2] = [QMP_HANDSHAKE, r#"{"execute":"system_powerdown"}"#];
-const STATUS: [&str; 2] = [QMP_HANDSHAKE, r#"{"execute":"query-status"}"#];
-/// Resumes the guest and announces its new location to the network's switches.
-const RESUME: [&str; 3] = [
-    QMP_HANDSHAKE,
-    r#"{"execute":"cont"}"#,
-    r#"{"execute":"announce-self","arguments":{"initial":50,"max":550,"rounds":5,"step":100}}"#,
-];
+const POWER_BUTTON: &str = r#"{"execute":"system_powerdown"}"#;
+const STATUS: &str = r#"{"execute":"query-status"}"#;
+const MIGRATION_STATUS: &str = r#"{"execute":"query-migrate"}"#;
+const DISKS: &str = r#"{"execute":"query-block"}"#;
+const CONTINUE: &str = r#"{"execute":"cont"}"#;
+const WAKE_UP: &str = r#"{"execute":"system_wakeup"}"#;
+/// Announces the guest's new location to the network's switches.
+const ANNOUNCE: &str = r#"{"execute":"announce-self","arguments":{"initial":50,"max":550,"rounds":5,"step":100}}"#;
 /// Maximum number of status polls while a migration finishes, and their interval. The service gives up long before
 /// that.
 const POLLS_MAX: u32 = 10_000;
@@ -65,6 +71,9 @@ struct VirtualMachine {
     health: Health,
     /// The device to reserve, if the image is one.
     disk: Option<DiskSpec>,
+    sandbox: Sandbox,
+    /// The reason that the status gives for a guest that stands still.
+    halt: Option<String>,
     process: Option<Box<dyn Process>>,
     output_tail: OutputTail,
 }
@@ -77,7 +86,9 @@ impl VirtualMachine {
         self.directory = context.create_resource_directory()?;
         let format = read_format(context, context.start.text(IMAGE).trim()).await?;
         self.disk = disk_to_reserve(context).await?;
-        self.arguments = arguments(&context.start, &self.directory, format, cache_mode(context).await?)?;
+        self.sandbox = Sandbox::prepare(context, &self.program, &self.directory, &options(&context.start)?).await?;
+        let drive = format!("format={format},{}{}", io_options(context).await?, self.sandbox.drive_options());
+        self.arguments = arguments(&context.start, &self.directory, &drive)?;
         self.health = Health::read(&context.start)?;
         Ok(())
     }
@@ -110,7 +121,23 @@ impl VirtualMachine {
         let lines = self.output_tail.record(context.log_lines());
         let mut arguments = self.arguments.clone();
         arguments.extend(extra_args.iter().map(|arg| (*arg).to_owned()));
-        context.start_process(self.command(&self.program.display().to_string(), &arguments, lines)).await
+        let (program, arguments) = self.sandbox.command_line(&self.program, &arguments);
+        context.start_process(self.command(&program, &arguments, lines)).await
+    }
+
+    async fn execute(&self, context: &Context, command: &str) -> Result<String, QmpError> {
+        context.probes().qmp_command(&self.directory.join(CONTROL), &[QMP_HANDSHAKE, command], MONITOR_TIMEOUT).await
+    }
+
+    async fn run_state(&self, context: &Context) -> Result<RunState, QmpError> {
+        let reply = self.execute(context, STATUS).await?;
+        let status = member(&reply, "status").unwrap_or_default();
+        let details = match status {
+            "postmigrate" => self.execute(context, MIGRATION_STATUS).await?,
+            "io-error" => self.execute(context, DISKS).await?,
+            _ => String::new(),
+        };
+        Ok(RunState::parse(status, &details))
     }
 
     async fn run(&mut self, context: &Context) -> Result<(), Failure> {
@@ -128,8 +155,7 @@ impl VirtualMachine {
     /// Starts QEMU paused (`-S`), waiting for an incoming migration.
     async fn start_incoming(&mut self, context: &Context) -> Result<(), Failure> {
         let mut process = self.start(context, &["-incoming", "defer", "-S"]).await?;
-        let socket = self.directory.join(MONITOR);
-        while context.probes().qmp_command(&socket, &STATUS, MONITOR_TIMEOUT).await.is_err() {
+        while self.execute(context, STATUS).await.is_err() {
             if let Some(exit) = process.exited_within(POLL_INTERVAL).await {
                 return Err(exit_failure(process.as_mut(), exit, &self.output_tail).await);
             }
@@ -138,29 +164,30 @@ impl VirtualMachine {
         Ok(())
     }
 
-    /// Resumes the guest after its memory has arrived and the source has exited.
+    /// Resumes the guest after its memory has arrived and the source has exited. A guest that stood still on the source
+    /// arrives in that state.
     async fn resume(&self, context: &Context) -> Result<(), Failure> {
-        let socket = self.directory.join(MONITOR);
-        let failed = |why: &dyn Display| {
-            let message = format!("the machine was migrated from another node but cannot resume: {why}");
-            Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
+        let cannot_resume =
+            |why: &dyn Display| failed(format!("the machine was migrated from another node but cannot resume: {why}"));
+        let command = match self.run_state(context).await.map_err(|error| cannot_resume(&error))? {
+            RunState::Incoming => return Err(cannot_resume(&"its memory is incomplete")),
+            RunState::Dead(why) => return Err(cannot_resume(&why)),
+            RunState::Suspended => WAKE_UP,
+            _ => CONTINUE,
         };
-        let status =
-            context.probes().qmp_command(&socket, &STATUS, MONITOR_TIMEOUT).await.map_err(|error| failed(&error))?;
-        if !has_status(&status, "paused") {
-            return Err(failed(&format!("its memory is incomplete: {status}")));
+        for command in [command, ANNOUNCE] {
+            self.execute(context, command).await.map_err(|error| cannot_resume(&error))?;
         }
-        context.probes().qmp_command(&socket, &RESUME, MONITOR_TIMEOUT).await.map(drop).map_err(|error| failed(&error))
+        Ok(())
     }
 
     /// Returns true if the migration to another node has completed. QEMU knows: it pauses the guest for the last step,
     /// and resumes it if that fails.
     async fn is_handed_over(&mut self, context: &Context) -> bool {
-        let socket = self.directory.join(MONITOR);
         for _ in 0..POLLS_MAX {
-            match context.probes().qmp_command(&socket, &STATUS, MONITOR_TIMEOUT).await {
-                Ok(status) if has_status(&status, "finish-migrate") => {}
-                status => return status.is_ok_and(|status| has_status(&status, "postmigrate")),
+            match self.run_state(context).await {
+                Ok(RunState::SwitchingOver) => {}
+                state => return state.is_ok_and(|state| state == RunState::Migrated),
             }
             let Some(process) = &mut self.process else { return false };
             if process.exited_within(POLL_INTERVAL).await.is_some() {
@@ -170,19 +197,70 @@ impl VirtualMachine {
         false
     }
 
+    /// Makes a guest that stands still run again, so that it notices the power button. Fails with the reason if it cannot.
+    async fn press_power_button(&self, context: &Context) -> Result<(), String> {
+        let execute = async |command| self.execute(context, command).await.map(drop).map_err(|error| error.to_string());
+        match self.run_state(context).await.map_err(|error| error.to_string())? {
+            RunState::Dead(why) => return Err(why.to_owned()),
+            RunState::Suspended => execute(WAKE_UP).await?,
+            RunState::DiskError { .. } | RunState::Paused | RunState::MigrationFailed => execute(CONTINUE).await?,
+            _ => {}
+        }
+        execute(POWER_BUTTON).await
+    }
+
     /// Presses the power button and waits. The host kills a guest that does not shut down.
     async fn stop(&mut self, context: &Context) {
+        let pressed = self.press_power_button(context).await;
         let Some(process) = &mut self.process else { return };
-        let socket = self.directory.join(MONITOR);
-        if let Err(why) = context.probes().qmp_command(&socket, &POWER_BUTTON, MONITOR_TIMEOUT).await {
+        if let Err(why) = pressed {
             return context.report_forced_stop(&format!("it could not be asked to shut down: {why}"));
         }
         let delay_ms = context.start.dword(TERMINATE_DELAY, 180_000);
         let poll_group = async |timeout| process.wait_for_group(timeout).await.then_some(());
         if context.wait_for_exit(Duration::from_millis(delay_ms.into()), poll_group).await.is_none() {
+            let halt = self.halt.as_ref().map(|why| format!("; {why}")).unwrap_or_default();
             context.report_forced_stop(&format!(
-                "it had not shut down {delay_ms} ms after it was asked to ({TERMINATE_DELAY})"
+                "it had not shut down {delay_ms} ms after it was asked to ({TERMINATE_DELAY}){halt}"
             ));
+        }
+    }
+
+    /// Resumes a guest that stands still if that may help, and keeps the status up to date. Returns whether the guest
+    /// has been running, so that a health check says something about it.
+    async fn check_run_state(&mut self, context: &Context) -> Result<bool, Failure> {
+        let state = match self.run_state(context).await {
+            Ok(state) => state,
+            // The guest may run all the same: only a health check can tell.
+            Err(why) => {
+                self.show_halt(context, Some(format!("QEMU does not say whether the machine runs: {why}")));
+                return Ok(true);
+            }
+        };
+        let command = match state.action() {
+            Action::Fail(why) => return Err(failed(why.to_owned())),
+            Action::Continue => Some(CONTINUE),
+            Action::WakeUp => Some(WAKE_UP),
+            Action::Wait => None,
+        };
+        if let Some(command) = command
+            && let Err(why) = self.execute(context, command).await
+        {
+            context.log(Stream::Host, &format!("the machine cannot be resumed: {why}"));
+        }
+        if state != RunState::SwitchingOver {
+            self.show_halt(context, state.reason());
+        }
+        Ok(state == RunState::Running)
+    }
+
+    fn show_halt(&mut self, context: &Context, halt: Option<String>) {
+        if self.halt != halt {
+            context.update_status(&match &halt {
+                Some(why) => StatusUpdate::problem(Win32Code::ERROR_RESOURCE_NOT_AVAILABLE, why),
+                None => StatusUpdate::healthy("the machine runs again"),
+            });
+            self.halt = halt;
         }
     }
 
@@ -193,29 +271,42 @@ impl VirtualMachine {
         if let Some(exit) = process.exited_within(Duration::ZERO).await {
             return Err(exit_failure(process.as_mut(), exit, &self.output_tail).await);
         }
+        if !self.check_run_state(context).await? {
+            return Ok(());
+        }
         let check = async |line: &str, timeout| self.run_check(context, line, timeout).await;
-        self.health
-            .run_check(context, check)
-            .await
-            .map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("its health check failed: {why}")))
+        match self.health.run_check(context, check).await {
+            // A restart would lose the memory of a guest that was paused during the check.
+            Err(why) if self.check_run_state(context).await? => Err(failed(format!("its health check failed: {why}"))),
+            _ => Ok(()),
+        }
     }
 }
 
-fn has_status(reply: &str, status: &str) -> bool {
-    reply.contains(&format!("\"{status}\""))
+fn failed(message: String) -> Failure {
+    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
 }
 
 async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &OutputTail) -> Failure {
     process.output_received().await;
+    let exit = sandbox::exit_of_qemu(exit);
     let message = match output_tail.cause() {
         _ if exit.success() => "the machine was shut down from inside".to_owned(),
         line if line.is_empty() => format!("QEMU {exit}"),
         line => format!("QEMU {exit}: {line}"),
     };
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
+    failed(message)
 }
 
-fn arguments(start: &Start, directory: &Path, format: &str, cache: &str) -> Result<Vec<String>, ConfigError> {
+fn options(start: &Start) -> Result<Vec<String>, ConfigError> {
+    match start.text("Options").trim() {
+        "" => Ok(Vec::new()),
+        line => split_command_line(line).map_err(|source| ConfigError::CommandLine { property: "Options", source }),
+    }
+}
+
+/// `drive` has the options of the machine's disk.
+fn arguments(start: &Start, directory: &Path, drive: &str) -> Result<Vec<String>, ConfigError> {
     // QEMU treats a single comma as an option separator.
     let quoted = |path: &Path| path.display().to_string().replace(',', ",,");
     let machine = if std::env::consts::ARCH == "x86_64" { "q35" } else { "virt" };
@@ -233,25 +324,18 @@ fn arguments(start: &Start, directory: &Path, format: &str, cache: &str) -> Resu
         ("-cpu", "max".into()),
         ("-m", format!("{}M", start.dword("Memory", 1024))),
         ("-smp", start.dword("Processors", 1).to_string()),
-        (
-            "-drive",
-            format!("file={},format={format},if=virtio,cache={cache}", quoted(Path::new(start.text(IMAGE).trim()))),
-        ),
+        ("-drive", format!("file={},if=virtio,{drive}", quoted(Path::new(start.text(IMAGE).trim())))),
         ("-nic", network),
         ("-display", "none".into()),
         ("-qmp", format!("unix:{}", socket(MONITOR))),
+        ("-qmp", format!("unix:{}", socket(CONTROL))),
         ("-qmp", format!("unix:{}", socket(MIGRATION))),
         ("-chardev", format!("socket,id=agent,path={}", socket(AGENT))),
         ("-device", "virtio-serial".into()),
         ("-device", "virtserialport,chardev=agent,name=org.qemu.guest_agent.0".into()),
     ];
     let mut arguments: Vec<String> = pairs.into_iter().flat_map(|(name, value)| [name.to_owned(), value]).collect();
-    match start.text("Options").trim() {
-        "" => {}
-        line => arguments.extend(
-            split_command_line(line).map_err(|source| ConfigError::CommandLine { property: "Options", source })?,
-        ),
-    }
+    arguments.extend(options(start)?);
     Ok(arguments)
 }
 
@@ -269,6 +353,7 @@ impl ResourceType for VirtualMachine {
             if let Some(disk) = &self.disk {
                 context.disks().acquire(context, disk).await?;
             }
+            context.set_status(&self.sandbox.status);
             match self.process {
                 Some(_) => self.resume(context).await,
                 None => self.run(context).await,
@@ -317,7 +402,7 @@ impl ResourceType for VirtualMachine {
         Box::pin(async {
             self.process = None;
             let directory = context.resource_directory();
-            for socket in [MONITOR, AGENT, MIGRATION, MEMORY] {
+            for socket in [MONITOR, CONTROL, AGENT, MIGRATION, MEMORY] {
                 let _ = std::fs::remove_file(directory.join(socket));
             }
             // This succeeds only if the directory is empty.
@@ -334,7 +419,7 @@ impl ResourceType for VirtualMachine {
     }
 
     fn needs_looks_alive(&self) -> bool {
-        self.health.has_check()
+        true
     }
 }
 
@@ -346,7 +431,7 @@ mod tests {
     fn machine(properties: &[(&str, &str)]) -> String {
         let properties: Vec<_> = properties.iter().map(|(name, text)| (*name, Value::Sz((*text).into()))).collect();
         let start = crate::fixture::start("Virtual Machine", &properties);
-        arguments(&start, Path::new("/run/vm"), "qcow2", "none").unwrap().join(" ")
+        arguments(&start, Path::new("/run/vm"), "format=qcow2,cache=none").unwrap().join(" ")
     }
 
     #[test]
@@ -354,7 +439,7 @@ mod tests {
         let line = machine(&[("Image", "/srv/a,b.qcow2")]);
         for part in [
             "-uuid 01010101-0101-0101-0101-010101010101 ",
-            "-m 1024M -smp 1 -drive file=/srv/a,,b.qcow2,format=qcow2,if=virtio,cache=none",
+            "-m 1024M -smp 1 -drive file=/srv/a,,b.qcow2,if=virtio,format=qcow2,cache=none",
             "-nic user,model=virtio-net-pci,mac=52:54:00:01:01:01",
             "-qmp unix:/run/vm/monitor,server=on,wait=off",
         ] {

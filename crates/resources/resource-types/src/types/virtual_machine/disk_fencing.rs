@@ -16,11 +16,15 @@ fn image(context: &Context) -> UserPath<'_> {
     UserPath::new(context, context.start.text(IMAGE).trim(), context.start.call_timeout())
 }
 
-/// Returns QEMU's `cache` option. On file systems without direct I/O, each write at least waits for the disk.
-pub(crate) async fn cache_mode(context: &Context) -> Result<&'static str, ConfigError> {
-    match image(context).run("sh", &["-c", r#"exec dd if="$0" iflag=direct count=0"#]).await {
-        Ok(_) => Ok("none"),
-        Err(PathError::Failed { .. }) => Ok("writethrough"),
+/// Returns QEMU's options for reading and writing the image. On file systems without direct I/O, each write at least
+/// waits for the disk. The kernel's asynchronous I/O saves a thread switch for each request, but only a device is sure
+/// to accept a request without blocking.
+pub(crate) async fn io_options(context: &Context) -> Result<&'static str, ConfigError> {
+    let script = r#"dd if="$0" iflag=direct count=0 && if [ -b "$0" ]; then echo device; fi"#;
+    match image(context).run("sh", &["-c", script]).await {
+        Ok(kind) if kind == "device" => Ok("cache=none,aio=native"),
+        Ok(_) => Ok("cache=none"),
+        Err(PathError::Failed { .. }) => Ok("cache=writethrough"),
         Err(error @ PathError::TimedOut { .. }) => Err(error.into()),
     }
 }
@@ -52,5 +56,5 @@ pub(crate) async fn disk_to_reserve(context: &Context) -> Result<Option<DiskSpec
     let from_others = start.dword(TAKE_FROM_OTHERS, 0) == 1;
     let reservation = Some(Reservation { from_others, node_was_missing: start.dword(NODE_IS_SILENT, 0) == 1 });
     let (mounts, options, check) = (Vec::new(), String::new(), FileSystemCheck::Never);
-    Ok(Some(DiskSpec { id, mounts, options, check, reservation, witness_owner: None }))
+    Ok(Some(DiskSpec { id, mounts, options, check, reservation, ..DiskSpec::default() }))
 }
