@@ -95,7 +95,7 @@ says_what_it_lacks() { ask resource log disk | grep "lacks writes of data that $
 refuses() {
     sed "$1" /q/drbd.conf >/etc/drbd-1.conf
     quorate --cluster /q/n1/quorate.sock group online DB --node n1 >/q/answer 2>&1 && fail "it starts after $1"
-    ask resource show disk | grep "$2" || fail "it does not say why: $(cat /q/answer)"
+    ask resource show disk | grep "^Status.*$2" || fail "it does not say why: $(cat /q/answer)"
     must group offline DB
 }
 # Checks that the replica on a node has every acknowledged block.
@@ -150,7 +150,7 @@ must resource set disk RestartAction=0
 cp /etc/drbd-1.conf /q/drbd.conf
 refuses 's|fence-peer ".*"|fence-peer "/usr/lib/drbd/crm-fence-peer.sh"|' "without the handler"
 refuses '/handlers/d' "without the handler"
-refuses 's|on n2 .*|& on n3 { address 10.1.0.3:7789; }|' "replicas\|hosts\|host sections"
+refuses 's|on n2 .*|& on n3 { address 10.1.0.3:7789; }|' "has 3 replicas"
 cp /q/drbd.conf /etc/drbd-1.conf
 must resource set disk RestartAction=2
 

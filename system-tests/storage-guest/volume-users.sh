@@ -18,7 +18,7 @@ keeps_file_through() {
     rm -f /q/held /q/held.stop
     on 2 python3 /shared.py hold $VOLUME/held /q/held &
     await 60 "the program writes" test -s /q/held
-    "$@"
+    "$@" || fail "$* has failed"
     serve_on n3
     await 60 "the program goes on" has_written_more "$(wc -l </q/held)"
     on 1 python3 /shared.py locked $VOLUME/held || fail "the lock is lost"
@@ -44,15 +44,13 @@ full() {
 
 emptied() {
     begin "everything else on the volume is deleted, and then it moves"
-    keeps_file_through on 3 find $VOLUME -mindepth 1 ! -name held -delete
+    keeps_file_through on 3 find $VOLUME -mindepth 1 -maxdepth 1 ! -name held -exec rm -r {} +
 }
 
 unmounted() {
     begin "somebody unmounts the volume, and nothing can be written in its place"
-    signal -STOP n3
-    on 3 umount -l $VOLUME
-    on 3 sh -c "echo x >$VOLUME/lost" 2>/dev/null && fail "a program writes to the node's own disk"
-    signal -CONT n3
+    # The write succeeds on the volume if the service has been faster.
+    on 3 sh -c "umount $VOLUME && echo x >$VOLUME/lost" 2>/dev/null && ! on 1 test -e $VOLUME/lost && fail "a program writes to the node's own disk"
     await 30 "it is mounted again" is_mounted 3
     await 30 "an event says so" sh -c "quorate --cluster /q/n1/quorate.sock events Volume1 | grep -q 'it was unmounted'"
     begin "somebody unmounts its network namespace too"
