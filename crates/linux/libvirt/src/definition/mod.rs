@@ -14,6 +14,9 @@ use roxmltree::{Document, Node};
 use std::path::Path;
 pub use storage_uses::{Purpose, StorageUse};
 
+/// Limits the recursion that follows a backing chain. libvirt accepts a chain of 200 images.
+const DEPTH_MAX: usize = 256;
+
 /// A well-formed definition of a QEMU domain that has a name and a UUID.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Definition {
@@ -29,6 +32,9 @@ impl Definition {
         let domain = document.root_element();
         if !domain.has_tag_name("domain") || !matches!(domain.attribute("type"), Some("kvm" | "qemu")) {
             return Err(Error::unusable("the XML is not that of a domain of the type kvm or qemu"));
+        }
+        if domain.descendants().any(|node| node.ancestors().nth(DEPTH_MAX).is_some()) {
+            return Err(Error::unusable(format!("the XML is nested more than {DEPTH_MAX} levels deep")));
         }
         let text_of = |name| select(domain, name).first().map(|element| text(*element)).unwrap_or_default();
         let (name, uuid) = (text_of("name"), text_of("uuid"));

@@ -28,10 +28,12 @@ fn storage(top: &str, devices: &str) -> Result<Vec<String>, String> {
 #[test]
 fn anything_but_a_named_qemu_domain_is_refused() {
     let nested = format!("<domain type='kvm'>{}", "<a>".repeat(100_000));
+    let chain = format!("{nested}{}</domain>", "</a>".repeat(100_000));
     for (xml, why) in [
         ("", "not well-formed"),
         ("<domain type='kvm'>", "not well-formed"),
         (&nested, "not well-formed"),
+        (&chain, "levels deep"),
         ("<!DOCTYPE domain [<!ENTITY a 'b'>]><domain/>", "not well-formed"),
         ("<network/>", "not that of a domain"),
         ("<domain type='lxc'/>", "kvm or qemu"),
