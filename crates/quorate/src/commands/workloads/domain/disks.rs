@@ -9,7 +9,7 @@ use crate::shell;
 use client::{ResourceView, find_disk};
 use libvirt::storage::{Located, Place, locate};
 use libvirt::{ChildProcesses, Definition, Error, Purpose, StorageUse, devices};
-use model::Win32Code;
+use model::{Win32Code, shell_word};
 use resource_schema::types::libvirt_domain::TPM_STATE;
 use resource_schema::{DRBD, DRBD_RESOURCE, MOUNT_POINTS};
 use std::path::Path;
@@ -136,6 +136,7 @@ pub(super) async fn spare_resource(
         return Ok(Some(resource));
     }
     let message = format!("Disk {name} belongs to group {}, so the domain has to join that group", group.name);
-    let next = shell::quorate(&["role", "create", "virtual-machine", &group.name, "--domain", domain]);
+    let next =
+        format!("quorate role create virtual-machine {} --domain {}", shell_word(&group.name), shell_word(domain));
     Err(Failure::refused(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(next))
 }
