@@ -14,10 +14,9 @@ on_logical_volume() {
     must resource offline san
     must resource set san LogicalVolumes=san/app
     must resource online san
-    first=$(number_of_owner "Available Storage")
-    [ "$first" != 3 ] || fail "the disk is on n3 already"
-    define "$first" app $disk
-    at "$first" role create virtual-machine --domain app TerminateDelay=1000 || fail "app is not taken over"
+    [ "$(owner "Available Storage")" = n1 ] || must group move "Available Storage" n1
+    define 1 app $disk
+    at 1 role create virtual-machine --domain app TerminateDelay=1000 || fail "app is not taken over"
     must group move app n3
     counts 2
 }
