@@ -1,6 +1,7 @@
 //! Detects the file systems on a disk with `blkid` from util-linux. This reads from the disk.
 
 use crate::program::Program;
+use crate::sysfs::SECTOR_BYTES;
 use crate::{Disk, DiskError};
 use serde::{Deserialize, Serialize};
 use std::process::{Command, Stdio};
@@ -31,7 +32,24 @@ pub(crate) struct Signature {
 }
 
 pub(crate) fn signature(device: &str) -> Result<Signature, DiskError> {
-    let text = match Program::new("blkid", &["-p", "-o", "export", &format!("/dev/{device}")]).run() {
+    signature_at(device, 0)
+}
+
+/// Returns what is on a disk and on each partition in its table. Another node may have written that table, so this
+/// machine need not have devices for the partitions.
+pub(crate) fn signatures_on(disk: &str) -> Result<Vec<Signature>, DiskError> {
+    let whole = signature(disk)?;
+    if !whole.has_partition_table {
+        return Ok(vec![whole]);
+    }
+    let starts = Program::new("partx", &["--noheadings", "--output", "START", "-", &format!("/dev/{disk}")]).run()?;
+    let starts = starts.split_whitespace().filter_map(|sector| sector.parse::<u64>().ok());
+    starts.map(|sector| signature_at(disk, sector * SECTOR_BYTES)).collect()
+}
+
+fn signature_at(device: &str, offset: u64) -> Result<Signature, DiskError> {
+    let arguments = ["-p", "-O", &offset.to_string(), "-o", "export", &format!("/dev/{device}")];
+    let text = match Program::new("blkid", &arguments).run() {
         // It has this status for a device that it cannot read, too, but then says so.
         Err(failure) if failure.status == Some(NOTHING_FOUND) && failure.stderr.is_empty() => String::new(),
         result => result?,

@@ -11,7 +11,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 /// Unit of the sysfs attribute `size`, regardless of the disk's own sector size.
-const SECTOR_BYTES: u64 = 512;
+pub(crate) const SECTOR_BYTES: u64 = 512;
 /// SCSI device types that are disks: direct access and zoned.
 const DISK_TYPES: [&str; 2] = ["0", "20"];
 /// Device states in which a path can no longer do I/O.

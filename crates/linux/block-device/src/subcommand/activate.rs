@@ -90,7 +90,7 @@ fn search(machine: &Machine, acquired: &[Disk]) -> Vec<(String, String)> {
     let mut others = machine.disks();
     others.retain(|disk| !disk.id.is_empty() && acquired.iter().all(|own| own.id != disk.id));
     let uuids_on = |disk: &Disk| {
-        let signatures = disk.devices().filter_map(|device| blkid::signature(device).ok());
+        let signatures = blkid::signatures_on(&disk.name).unwrap_or_default().into_iter();
         let members = signatures.filter(|signature| signature.kind == PHYSICAL_VOLUME);
         Ok(members.map(|signature| (signature.uuid, disk.id.clone())).collect::<Vec<_>>())
     };
