@@ -68,8 +68,19 @@ pub(crate) fn update_partitions(machine: &Machine, map: &Disk) -> Result<(), Dis
     // Keep the naming of the distribution: kpartx renames partitions that have another delimiter.
     let existing = map.partitions.first().and_then(|partition| machine.attribute(&partition.name, "dm/name"));
     let delimiter: &[&str] = if existing.is_none_or(|name| name.contains("-part")) { &["-p", "-part"] } else { &[] };
-    Program::new("kpartx", &[&["-u"], delimiter, &[&format!("/dev/mapper/{name}")]].concat()).run()?;
+    let device = format!("/dev/mapper/{name}");
+    let update = || Program::new("kpartx", &[&["-u"], delimiter, &[&device]].concat()).run();
+    // udev runs kpartx too after a write to the table, and two that resize a mounted partition defeat each other.
+    update().or_else(|_| {
+        wait_for_udev();
+        update()
+    })?;
     Ok(())
+}
+
+/// Gives udev time to handle its events. There may be no udev, or it may hang on another disk.
+pub(crate) fn wait_for_udev() {
+    drop(Program::new("udevadm", &["settle", "--timeout", "10"]).run());
 }
 
 #[cfg(test)]

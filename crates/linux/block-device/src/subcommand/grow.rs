@@ -105,6 +105,7 @@ impl Grower<'_> {
         // The kernel cannot reread the table of a disk that is in use, but can resize a single partition.
         let arguments = ["--quiet", "--no-reread", "--no-tell-kernel", "--wipe", "never", "-N", &number, &path];
         Program::new("sfdisk", &arguments).input(b", +\n").run()?;
+        device_mapper::wait_for_udev();
         match disk.map_name {
             Some(_) => device_mapper::update_partitions(self.machine, &find(self.machine, &disk.name)?),
             None => Ok(Program::new("partx", &["--update", "--nr", &number, &path]).run().map(drop)?),
