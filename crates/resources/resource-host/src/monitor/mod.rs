@@ -429,7 +429,7 @@ impl Monitor {
             Some(request) = self.control_requests.recv() => Wakeup::Control(request),
             () = self.maintenance.cleared() => Wakeup::MaintenanceEnded,
             () = sleep_until_or_never(is_alive_at) => Wakeup::IsAlive,
-            () = self.disks.stalled() => Wakeup::IsAlive,
+            () = self.disks.needs_check() => Wakeup::IsAlive,
             () = sleep_until_or_never(looks_alive_at) => Wakeup::LooksAlive,
         }
     }

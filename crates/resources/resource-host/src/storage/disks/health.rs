@@ -38,6 +38,7 @@ pub(super) struct Health {
     pub(super) is_lost: Cell<bool>,
     lost: Notify,
     no_path_ticks: Cell<u32>,
+    was_path_failed: Cell<bool>,
     /// The latest sample of [`block_device::Machine::completed_while_busy`] for each disk.
     completed: RefCell<Vec<Option<u64>>>,
     /// The most paths that each disk has had. The kernel forgets a path that stays away.
@@ -226,8 +227,29 @@ impl AttemptDisks {
         }
     }
 
-    /// Resolves when a shared volume has I/O in flight that does not complete. Cancel-safe.
-    pub(crate) async fn stalled(&self) {
+    /// Resolves when the disks should be checked ahead of schedule. Cancel-safe.
+    pub(crate) async fn needs_check(&self) {
+        tokio::select! {
+            () = self.path_failed() => {}
+            () = self.stalled() => {}
+        }
+    }
+
+    /// Resolves once for each failure. Otherwise the application would use up its restarts on a disk that still counts
+    /// as online, and the group would leave a node that has another path.
+    async fn path_failed(&self) {
+        while !self.held.borrow().disks.is_empty() {
+            sleep(TICK).await;
+            let is_failed = self.worst_state() == PathState::Failed;
+            if !self.health.was_path_failed.replace(is_failed) && is_failed {
+                return;
+            }
+        }
+        pending().await
+    }
+
+    /// Resolves when a shared volume has I/O in flight that does not complete.
+    async fn stalled(&self) {
         while self.health.is_volume.get() {
             sleep(STALL_INTERVAL).await;
             let now: Vec<_> = self.device_names().iter().map(|disk| self.machine.completed_while_busy(disk)).collect();
