@@ -11,7 +11,7 @@
 //! A module imports only from modules that come before it in this list. The test `service_layers` of the `tidy` crate
 //! reads the list and enforces that.
 //!
-//! 1. Foundations: [`system`], [`settings`], [`finding`], [`secrets`], [`runtime`].
+//! 1. Foundations: [`system`], [`settings`], [`finding`], [`secrets`], [`runtime`], [`cluster_disks`].
 //! 2. Connections to other nodes and to the resource host: [`heartbeat`], [`peers`], [`host`].
 //! 3. Parts of the handle that requests and tasks share, and that handle: [`router`], [`vault`], [`access`],
 //!    [`witness`], [`planner`], [`web_login`], [`api_handle`].
