@@ -93,6 +93,39 @@ plug() { ip route del blackhole "127.0.$1.$2/32" table local; }
 
 seconds() { now | cut -d. -f1; }
 state() { ask -o json resource show "$1" | member state; }
+failures() { ask events | grep -c ' failed on '; }
+# rejects WORDS COMMAND...: the quorate command fails with these words.
+rejects() {
+    words=$1
+    shift
+    timeout 300 quorate --cluster "/q/n$(cat /q/good)/quorate.sock" "$@" >/q/answer 2>&1 && fail "quorate $* has succeeded"
+    cat /q/answer
+    tr -s ' \n' ' ' </q/answer | grep -q -e "$words" || fail "quorate $* does not say: $words"
+}
+# start_writer OPTION...: starts the group DB on n1, with a disk that is added with these options and a program that writes
+# to /srv/data.
+start_writer() {
+    rm -f /q/taken
+    must group create DB
+    must group set DB FailoverThreshold=10
+    must disk add "$@" --group DB --name disk
+    must group offline DB
+    # All nodes share one kernel, which refuses to mount the same file system UUID twice.
+    must resource set disk MountOptions=nouuid
+    must resource create writer --group DB --type "Generic Application" CommandLine="/usr/bin/python3 /blocks.py write" CurrentDirectory=/
+    must resource depend writer --add disk
+    must group online DB --node n1
+    await 60 "the application writes" has_taken_more 0
+}
+keeps_writing() { await "${1:-60}" "the application writes" has_taken_more "$(taken)"; }
+on_owner() { on "$(owner DB | tr -d n)" "$@"; }
+# Checks all that the program has written, and deletes its group.
+end_writer() {
+    must resource offline writer
+    on_owner python3 /blocks.py check || fail "blocks are lost or wrong"
+    must group offline DB
+    must group delete DB --force
+}
 # run_steps STEP...: runs these functions, or those that STEPS names, and ends the test.
 run_steps() {
     for name in $(echo "${STEPS:-$*}" | tr , ' '); do $name; done

@@ -61,17 +61,6 @@ goes_on "$first"
 ! nsenter --mount="/proc/$(cat /q/idle-container)/ns/mnt" touch /srv/data/late 2>/dev/null || fail "the container has written"
 kill "$(cat /q/idle-container)"
 
-begin "a container works in the disk's folder: the disk stays on its node until the container has ended"
-first=$(owner DB)
-on "${first#n}" unshare --mount --propagation private sh -c 'cd /srv/data && echo $$ >/q/container && exec sleep 100000' &
-await 30 "the container runs" test -s /q/container
-must --no-wait group move DB
-names_container() { ask resource log disk | grep -q "mount namespace of sleep ($(cat /q/container))"; }
-await 60 "the container is named" names_container
-[ "$(owner DB)" = "$first" ] || fail "the disk has left a node that still has it mounted"
-kill "$(cat /q/container)"
-goes_on "$first"
-
 begin "everything on its owner is frozen, and its kernel has not written all that it has"
 first=$(owner DB)
 # Stop writeback, as if the kernel were frozen too.

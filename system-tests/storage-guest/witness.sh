@@ -58,15 +58,17 @@ share() {
 }
 
 erase() { dd if=/dev/zero of="/dev/$(path_of 1)" bs=1M count=2 conv=fsync 2>/dev/null || fail "the disk cannot be erased"; }
+# claim NODE OWNER: prints the operation that makes the disk a witness.
+claim() { printf '{"Claim":{"disk":"%s","owner":"%s"}}' "$(path_of "$1")" "$2"; }
 
 disk_alone() {
     begin "the contract of places holds on a disk"
     WITNESS_DISK=$id DISK_PROGRAM=/race on 1 /places --test-threads=1 || fail "see above"
     begin "three paths to one disk"
     erase
-    on 1 /race resource-disk claim "$(path_of 1)" race || fail "the disk cannot be claimed"
+    on 1 /race resource-disk "$(claim 1 race)" || fail "the disk cannot be claimed"
     race "$id"
-    on 2 /race resource-disk claim "$(path_of 2)" another && fail "two clusters can claim one disk"
+    on 2 /race resource-disk "$(claim 2 another)" && fail "two clusters can claim one disk"
     erase
 }
 
