@@ -181,7 +181,11 @@ impl Machine {
         let stat = self.attribute(device, "stat")?;
         let fields: Vec<u64> = stat.split_whitespace().filter_map(|field| field.parse().ok()).collect();
         let completed = [0, 4, 11, 15].iter().filter_map(|index| fields.get(*index)).sum();
-        (*fields.get(8)? > 0).then_some(completed)
+        // The block layer does not count a cache flush as in flight, but SCSI does.
+        let has_commands = |path: &str| self.attribute(path, "device/device_busy").is_some_and(|count| count != "0");
+        let is_busy =
+            *fields.get(8)? > 0 || has_commands(device) || self.slaves(device).iter().any(|it| has_commands(it));
+        is_busy.then_some(completed)
     }
 
     /// Returns true if this path still leads to the same disk.

@@ -45,6 +45,7 @@ impl Volumes {
             tokio::select! {
                 () = volumes.forward_requests(frames, volumes.group_keeper(volume, attempt), writer) => {}
                 () = volumes.forward_responses(volume, reader, responses) => {}
+                () = volumes.replaced(volume) => {}
             }
         };
         let member = (from, Incarnation(first.incarnation));
@@ -52,6 +53,14 @@ impl Volumes {
             true => Ok(receiver),
             false => Err(Status::unavailable("this incarnation of the node is not a member")),
         }
+    }
+
+    /// Resolves when another node serves the volume. The server here can outlive that if it has lost its disk.
+    async fn replaced(&self, volume: ResourceId) {
+        let mut latest = self.api.router.latest.clone();
+        while latest.get().state.coordinator(volume).is_none_or(|(node, _)| node == self.api.me())
+            && latest.changed().await
+        {}
     }
 
     /// Forwards requests to the server. The sender of a frame knew of all removals up to its index and may already run

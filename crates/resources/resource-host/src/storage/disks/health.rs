@@ -25,7 +25,7 @@ const SILENCE_TIMEOUT_S: u32 = 30;
 /// The same for a shared volume, if another node reaches the disk. Programs only wait while a volume moves.
 const VOLUME_SILENCE_TIMEOUT_S: u32 = 3;
 /// Interval at which the I/O of a shared volume is sampled. If none completes between two samples, it is checked.
-const STALL_INTERVAL: Duration = Duration::from_secs(1);
+const STALL_INTERVAL: Duration = Duration::from_millis(500);
 /// Time to unmount a disk whose I/O fails at once. If that succeeds, the resource can restart here on another path.
 const UNMOUNT_GRACE: Duration = Duration::from_secs(5);
 
@@ -259,6 +259,27 @@ impl AttemptDisks {
             }
         }
         pending().await
+    }
+
+    /// Waits until no I/O hangs on a path of a lost disk: the path has returned, or the kernel has given it up.
+    pub(super) async fn wait_for_hung_io(&self, context: &Context) {
+        let paths_of = |disk: Disk| if disk.map_name.is_some() { self.machine.paths_of(&disk) } else { vec![disk] };
+        let paths: Vec<Disk> = self.disks().into_iter().flat_map(paths_of).collect();
+        for path in paths.iter().filter(|_| self.health.is_lost.get()) {
+            let completed = || self.machine.completed_while_busy(&path.name);
+            let is_blocked = || self.machine.state_of(path) == PathState::Blocked;
+            let mut before = completed();
+            loop {
+                sleep(TICK).await;
+                context.progress();
+                let now = completed();
+                let is_hung = now.is_some() && before.is_none_or(|before| Some(before) == now);
+                if !is_hung && !is_blocked() {
+                    break;
+                }
+                before = now;
+            }
+        }
     }
 
     /// Resolves when other nodes need not wait any longer for the attempt to end, because its disk is lost. The unmount

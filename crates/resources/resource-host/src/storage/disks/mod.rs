@@ -120,7 +120,11 @@ impl Disks for AttemptDisks {
     }
 
     fn stop_serving<'a>(&'a self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(volumes::stop_serving(context))
+        Box::pin(async {
+            // The kernel waits for the server's threads with a lock that all NFS servers of the machine need.
+            self.wait_for_hung_io(context).await;
+            volumes::stop_serving(context).await
+        })
     }
 
     fn freeze<'a>(&'a self, context: &'a Context, seconds: u32) -> Call<'a, Result<Box<dyn Process>, Failure>> {
