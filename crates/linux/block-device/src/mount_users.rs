@@ -25,14 +25,15 @@ pub fn describe(pids: &[u32]) -> String {
 /// A mount namespace that has some of the file systems mounted.
 struct Namespace {
     link: PathBuf,
-    /// Its oldest process.
+    /// One of its processes.
     pid: u32,
     mounts: Vec<Mount>,
 }
 
 fn namespaces(is_match: &impl Fn(&Mount) -> bool) -> Vec<Namespace> {
     let (mut seen, mut found) = (BTreeSet::new(), Vec::new());
-    for pid in pids() {
+    // Begin with this process: a kernel thread shares its namespace, but may still have the root of the initramfs.
+    for pid in std::iter::once(std::process::id()).chain(pids()) {
         let Some(link) = namespace_of(pid).filter(|link| !seen.contains(link)) else { continue };
         let mounts = mounts::parse(&read(pid, "mountinfo"));
         // A process in a chroot sees only part of its namespace.
