@@ -202,6 +202,14 @@ fn partially_written_settings_are_ignored() {
     assert!(!unfinished.exists());
 }
 
+/// Automatic backups outlive the node. Whether one exists depends on how long the node has run.
+#[track_caller]
+fn assert_state_is_removed(state_dir: &std::path::Path) {
+    let names = std::fs::read_dir(state_dir).unwrap().map(|entry| entry.unwrap().file_name());
+    let left: Vec<_> = names.filter(|name| name != "backups").collect();
+    assert!(left.is_empty(), "{left:?}");
+}
+
 #[test]
 fn destroyed_cluster_leaves_machines_unconfigured() {
     let dir = tempfile::tempdir().unwrap();
@@ -221,7 +229,7 @@ fn destroyed_cluster_leaves_machines_unconfigured() {
     assert_eq!(destroyed["code"], 0);
     for id in 1..=2 {
         assert!(!settings_file(&services, id).exists());
-        assert_eq!(std::fs::read_dir(services.files(id).join("state")).unwrap().count(), 0);
+        assert_state_is_removed(&services.files(id).join("state"));
         assert_eq!(services.refused(id, &["node", "list"])["code"], 5932);
         assert!(services.log(id).contains("the cluster was destroyed"));
     }
@@ -271,7 +279,7 @@ fn evicted_node_is_reset_and_rejoins() {
 
     assert!(reset(&["--force"]).status.success());
     assert!(!settings_file(&services, 2).exists());
-    assert_eq!(std::fs::read_dir(&state).unwrap().count(), 0);
+    assert_state_is_removed(state.as_ref());
     assert!(reset(&["--force"]).status.success(), "twice does no harm");
 
     services.node(2).start();
