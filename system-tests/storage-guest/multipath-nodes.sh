@@ -24,7 +24,7 @@ multipath_nodes() {
             for controller in 1 2; do attach $number "$(path_to $controller $number "$lun")"; done
         done
         on $number sh -c 'mkdir -p /run/udev /run/lock/lvm /run/cryptsetup && mount --bind /q/udev /run/udev'
-        on $number python3 /relay.py $MULTIPATHD_SOCKET /q/multipathd.sock &
+        on $number python3 /socket_relay.py $MULTIPATHD_SOCKET /q/multipathd.sock &
         install_lvm $number
     done
 }
@@ -54,7 +54,7 @@ overrides {
 END
     multipathd -d >/q/multipathd.log 2>&1 &
     await 60 "multipathd answers" multipathd show daemon
-    python3 /relay.py /q/multipathd.sock $MULTIPATHD_SOCKET &
+    python3 /socket_relay.py /q/multipathd.sock $MULTIPATHD_SOCKET &
 }
 
 # Gives the node an LVM whose devices have their own UUIDs, and get their own names as soon as they are active.

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""relay.py FROM TO: relays connections between two Unix sockets. A name that starts with @ is an abstract one, which
+"""socket_relay.py FROM TO: relays connections between two Unix sockets. A name that starts with @ is an abstract one, which
 exists only in one network namespace."""
 
 import socket
