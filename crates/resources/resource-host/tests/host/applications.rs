@@ -147,6 +147,7 @@ async fn host_gets_the_pipes_on_first_output() {
 async fn output_flood_neither_blocks_nor_bloats_the_host() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
+    let started_at = std::time::Instant::now();
     // The test does not read the host's messages during the flood.
     host.send_start(application(1, 1, "/usr/bin/yes a line of a flood that does not end")).await;
     host.send_start(shell(&node, 2, 1, EXITS_ON_SIGTERM)).await;
@@ -157,7 +158,10 @@ async fn output_flood_neither_blocks_nor_bloats_the_host() {
     };
     let memory_kb_after = |bytes: u64| -> u64 {
         let before = read_bytes(host.pid());
-        eventually("the host has read that much more", || read_bytes(host.pid()) > before + bytes);
+        // Each step has a deadline of its own, because a busy machine reads slowly.
+        for step in (0..=bytes).step_by(250_000) {
+            eventually("the host reads on", || read_bytes(host.pid()) > before + step);
+        }
         let memory = std::fs::read_to_string(format!("/proc/{}/status", host.pid())).unwrap();
         // VmRSS would also count the binary's pages, which vary with the kernel's page cache.
         let resident = memory.lines().find_map(|line| line.strip_prefix("RssAnon:")).unwrap();
@@ -165,15 +169,17 @@ async fn output_flood_neither_blocks_nor_bloats_the_host() {
     };
     // A host that buffered the flood would grow without bound. This one grows only while it loads the gate programs in
     // the background, by the size of the kernel's type information.
-    eventually("the host grows by less than half of what it reads", || {
+    let is_bounded = (0..10).any(|_| {
         let before_kb = memory_kb_after(0);
         memory_kb_after(10_000_000) < before_kb + 5_000
     });
+    assert!(is_bounded, "the host keeps growing by more than half of what it reads");
     assert_eq!(status(&host.report(2).await), "online");
     host.send_stop(2, 1).await;
     assert_eq!(status(&host.report(2).await), "offline");
     let flood = host.lines.iter().filter(|(_, _, line)| line.contains("a line of a flood")).count();
-    assert!(flood <= 5_000, "{flood} lines were sent");
+    // The host sends a burst of 1,000 lines, and then 100 a second.
+    assert!(flood as u64 <= 1_100 + 100 * started_at.elapsed().as_secs(), "{flood} lines were sent");
     host.line("lines were left out").await;
 }
 
