@@ -129,7 +129,6 @@ shared_volume() {
     echo , | sfdisk -q "$(on_n3 2)" 2>/dev/null
     kpartx -as -p -part "$(on_n3 2)"
     mkfs.xfs -q -f "$(on_n3 2)-part1"
-    kpartx -d "$(on_n3 2)"
     must volume add "$(id_of_lun 2)"
     await 60 "every node has the volume" has_everywhere
     grow_lun 2 900

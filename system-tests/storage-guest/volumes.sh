@@ -163,7 +163,8 @@ application() {
 
 mkdir -p /q
 mv /quorate /nice /usr/bin/
-commands >/q/page
+# This LUN cannot grow; layers.sh runs that command.
+commands | grep -v "volume grow" >/q/page
 begin "the disk is made, with a path for each node"
 disk
 mkdir -p /dev/disk/by-id
