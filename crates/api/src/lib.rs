@@ -5,11 +5,14 @@
 pub mod alert;
 pub mod answer;
 pub mod command;
+pub mod copies;
 pub mod creation;
 pub mod history;
+pub mod hooks;
 pub mod keys;
 pub mod name_server;
 pub mod new_ids;
+pub mod node_check;
 mod operation;
 pub mod record;
 pub mod rolling_update;

@@ -5,6 +5,7 @@ use crate::alert::ALERTS;
 use crate::command::{BatchStep, Command, RegistryCommand};
 use crate::history::{ChangedObject, changed_object};
 use crate::keys::{FILE_CHECKPOINTS, REGISTRY_CHECKPOINTS, RESOURCES};
+use crate::node_check::NODE_CHECKS;
 use model::fold::equals;
 use model::hive::{Hive, Key, diff_subkeys, join};
 
@@ -13,10 +14,14 @@ pub const SECRETS: &str = "ClusterSecrets";
 /// Value of a secret's key: the secret, [sealed](crate::sealed) for the cluster name resource.
 pub const SECRET_VALUE: &str = "Value";
 
+/// The top-level keys whose subkeys are records.
+const CLASSES: [&str; 3] = [ALERTS, SECRETS, NODE_CHECKS];
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RecordKind {
     Alert,
     Secret,
+    NodeCheck,
     FileCheckpoint,
     /// The list of a resource's checkpointed keys.
     KeyCheckpoints,
@@ -29,6 +34,7 @@ impl RecordKind {
         match (parts.next()?, parts.next()?, parts.next(), parts.count()) {
             (class, _, None, _) if equals(class, ALERTS) => Some(RecordKind::Alert),
             (class, _, None, _) if equals(class, SECRETS) => Some(RecordKind::Secret),
+            (class, _, None, _) if equals(class, NODE_CHECKS) => Some(RecordKind::NodeCheck),
             (class, ..) if !equals(class, RESOURCES) => None,
             (_, _, Some(list), 1) if equals(list, FILE_CHECKPOINTS) => Some(RecordKind::FileCheckpoint),
             (_, _, Some(list), 0) if equals(list, REGISTRY_CHECKPOINTS) => Some(RecordKind::KeyCheckpoints),
@@ -40,6 +46,7 @@ impl RecordKind {
         match self {
             RecordKind::Alert => "alert",
             RecordKind::Secret => "secret",
+            RecordKind::NodeCheck => "node check",
             RecordKind::FileCheckpoint => "checkpoint",
             RecordKind::KeyCheckpoints => "checkpoint list",
         }
@@ -53,7 +60,9 @@ pub fn resource_of(path: &str) -> Option<&str> {
 
 pub fn changes_a_record(command: &Command) -> bool {
     let Command::Registry(command) = command else { return false };
-    let is_record = |path: &str| RecordKind::of(path).is_some() || equals(path, ALERTS) || equals(path, SECRETS);
+    let is_record = |path: &str| {
+        RecordKind::of(path).is_some() || CLASSES.iter().any(|class| equals(path.trim_matches('\\'), class))
+    };
     match command {
         RegistryCommand::CreateKey { path }
         | RegistryCommand::DeleteKey { path, .. }
@@ -76,7 +85,7 @@ pub fn changed_records(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
         let pairs = diff_subkeys(before.key(parent), after.key(parent));
         pairs.into_iter().filter_map(|(old, new)| changed_object(parent, old, new)).collect()
     };
-    let mut changed = [below(ALERTS), below(SECRETS)].concat();
+    let mut changed = CLASSES.map(below).concat();
     for (old, new) in diff_subkeys(before.key(RESOURCES), after.key(RESOURCES)) {
         let resource = join(RESOURCES, new.or(old).map_or("", Key::name));
         changed.extend(below(&join(&resource, FILE_CHECKPOINTS)));

@@ -64,6 +64,8 @@ impl GroupGoal {
     fn is_reached(&self, before: &client::GroupView, now: &client::GroupView) -> bool {
         match self {
             GroupGoal::Online(_) => now.state() == GroupState::Online,
+            // A copy on a drained node is on standby.
+            GroupGoal::RunningAgain if before.persistent_state != 0 && now.persistent_state == 0 => true,
             GroupGoal::RunningAgain => {
                 [GroupState::Online, before.state()].contains(&now.state()) && (before.unwell || !now.unwell)
             }
@@ -124,14 +126,21 @@ pub(crate) async fn group(
     goal: &GroupGoal,
 ) -> Result<client::GroupView, Failure> {
     let progress = Progress::start(session, &goal.progress_message(&before.name));
-    let mut stall = StallDetector::default();
-    let until = |now: &client::GroupView| {
-        progress.show(&format!("{}: {} on {}", now.name, now.state, now.owner));
-        let status =
-            (now.state() != GroupState::Pending).then(|| format!("{} {} {}", now.state, now.owner_id, now.epoch));
-        goal.is_reached(&before, now) || stall.is_stalled(status)
+    let started = Instant::now();
+    let waited = loop {
+        let mut stall = StallDetector::default();
+        let until = |now: &client::GroupView| {
+            progress.show(&format!("{}: {} on {}", now.name, now.state, now.owner));
+            let status =
+                (now.state() != GroupState::Pending).then(|| format!("{} {} {}", now.state, now.owner_id, now.epoch));
+            goal.is_reached(&before, now) || stall.is_stalled(status)
+        };
+        let remaining = session.global.timeout.saturating_sub(started.elapsed());
+        match session.client.wait_for_group(&before.id, until, remaining).await {
+            Ok(now) if !goal.is_reached(&before, &now) && waits_for_pending_provider(session, &now).await => {}
+            waited => break waited,
+        }
     };
-    let waited = session.client.wait_for_group(&before.id, until, session.global.timeout).await;
     progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Group", &before.name, goal.verb()))?;
     if goal.is_reached(&before, &now) {
@@ -141,6 +150,18 @@ pub(crate) async fn group(
     let reason = view.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
     let message = format!("Group {} did not {}; {}{reason}", view.name, goal.verb(), group_state(&view));
     Err(unexpected_state(&view.state, message).next(shell::quorate(&["group", "show", &view.name])))
+}
+
+async fn waits_for_pending_provider(session: &Session<'_>, group: &client::GroupView) -> bool {
+    // The group itself comes last, because it starts the moment that its provider is online.
+    for name in group.depends_on.iter().chain([&group.id]).filter(|_| !group.waiting.is_empty()) {
+        let is_changing =
+            |it: client::GroupView| it.state() == GroupState::Pending || it.id == group.id && it.state != group.state;
+        if session.client.group(name).await.is_ok_and(is_changing) {
+            return true;
+        }
+    }
+    false
 }
 
 /// Fails if the group has ended up on another node than the one it was sent to, as after a failed start there.

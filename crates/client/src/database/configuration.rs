@@ -32,11 +32,11 @@ pub struct DoneTogether {
 
 impl Client {
     /// Returns a consistent snapshot of the cluster's objects as the database stores them, without timestamps, security
-    /// descriptors or application data.
+    /// descriptors, application data, or the copies that the cluster derives from templates.
     pub async fn configuration(&self) -> Result<Hive, Refusal> {
         let only = keys::CLASSES
             .iter()
-            .chain(&[keys::PARAMETERS, api::alert::ALERTS, api::record::SECRETS])
+            .chain(&[keys::PARAMETERS, api::alert::ALERTS, api::record::SECRETS, api::node_check::NODE_CHECKS])
             .map(ToString::to_string)
             .collect();
         let keys = self.query_key_tree(KeyTreeQuery { path: String::new(), depth: DEPTH, only }).await?;
@@ -49,7 +49,7 @@ impl Client {
                 hive.value(&name, value)?;
             }
         }
-        Ok(hive.finish())
+        Ok(api::copies::without_copies(&hive.finish()))
     }
 
     /// Returns the newest `limit` configuration changes with a number above `after`, oldest first. A `limit` of 0

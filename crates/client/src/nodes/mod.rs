@@ -5,4 +5,5 @@ pub(crate) mod fault_domain;
 pub(crate) mod hand_over;
 pub(crate) mod joining;
 pub(crate) mod node;
+mod node_check;
 pub(crate) mod power_fencing;

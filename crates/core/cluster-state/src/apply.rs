@@ -25,6 +25,8 @@ pub struct Apply<'a> {
     touched: BTreeSet<ResourceId>,
     /// Groups to reconcile before the entry completes.
     pub(crate) dirty: BTreeSet<GroupId>,
+    /// Templates whose copies may no longer match them.
+    pub(crate) changed_templates: BTreeSet<GroupId>,
     /// Set when something that may have blocked a queued move has changed, so that queued moves are retried.
     pub(crate) obstacles_changed: bool,
     /// Nodes whose drain may have finished.
@@ -57,8 +59,10 @@ impl State {
         apply.request = entry.request;
         let result = apply.handle(&entry.command);
         let reply = result.map(|result| result.map_err(|refusal| apply.state.with_suggestion(refusal, &entry.command)));
+        apply.sync_copies();
         apply.reconcile_dirty();
         apply.finish_deletions();
+        apply.sync_copies();
         // Another group may have been waiting for a deleted group, or for the capacity that it used.
         apply.reconcile_dirty();
         let Apply { notifications, touched, batch, .. } = apply;
@@ -89,6 +93,7 @@ impl<'a> Apply<'a> {
             notifications: Vec::new(),
             touched: BTreeSet::new(),
             dirty: BTreeSet::new(),
+            changed_templates: BTreeSet::new(),
             obstacles_changed: false,
             drains: BTreeSet::new(),
             batch: None,
@@ -104,6 +109,7 @@ impl<'a> Apply<'a> {
         self.notifications.clear();
         self.touched.clear();
         self.dirty.clear();
+        self.changed_templates.clear();
         self.obstacles_changed = false;
         self.drains.clear();
         self.batch = None;

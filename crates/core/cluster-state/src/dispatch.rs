@@ -66,6 +66,8 @@ impl Apply<'_> {
             MemberCommand::WitnessLatency { ms } => self.set_witness_latency(*ms),
             MemberCommand::Rejoin(rejoin) => self.rejoin_node(rejoin),
             MemberCommand::Thawed(thawed) => self.record_survived_pause(*thawed),
+            MemberCommand::CheckResults(results) => self.set_check_results(results),
+            MemberCommand::HookFailed(failure) => self.record_hook_failure(failure),
             MemberCommand::Compare => self.start_comparison(),
             MemberCommand::Digest { node, incarnation, index, digest } => {
                 self.compare_state(*node, *incarnation, *index, digest)

@@ -2,7 +2,7 @@
 //! and undone (policies 29). Requires functional level 2.
 
 use crate::apply::Apply;
-use crate::command::Command;
+use crate::command::{Command, RegistryCommand};
 use crate::outcome::Level;
 use crate::outcome::Reply;
 use crate::state::State;
@@ -67,6 +67,13 @@ impl History {
 }
 
 impl State {
+    fn may_change_configuration(&self, command: &Command) -> bool {
+        let is_batch_on_class = matches!(command, Command::Registry(RegistryCommand::Batch { root, .. }) if matches!(keys::classify_path(root), keys::PathKind::Class(_)));
+        (self.version() >= Version::SECOND && command.is_configuration())
+            || (self.version() >= Version::THIRD && is_batch_on_class)
+            || self.is_record_change(command)
+    }
+
     pub(crate) fn is_record_change(&self, command: &Command) -> bool {
         self.version() >= Version::THIRD && record::changes_a_record(command)
     }
@@ -79,20 +86,31 @@ impl State {
 impl Apply<'_> {
     /// Executes a client command and records its configuration changes in the history.
     pub(crate) fn apply_with_history(&mut self, command: &Command) -> Result<Reply, Refused> {
-        if self.state.version() < Version::SECOND
-            || !(command.is_configuration() || self.state.is_record_change(command))
-        {
+        if !self.state.may_change_configuration(command) {
             return self.apply_client_command(command);
         }
-        let (before, deleting) = (self.state.hive.clone(), self.state.config.deleting.clone());
+        let before = self.state.clone();
         let reply = self.apply_client_command(command)?;
         let gone: Vec<GroupId> =
-            self.state.config.deleting.iter().filter(|id| !deleting.contains(*id)).copied().collect();
+            self.state.config.deleting.iter().filter(|id| !before.config.deleting.contains(*id)).copied().collect();
         let after = if gone.is_empty() { self.state.hive.clone() } else { self.state.hive_without(&gone) };
-        let mut changed = changed_objects(&before, &after);
+        let mut changed = changed_objects(&before.hive, &after);
         if self.state.version() >= Version::THIRD {
-            let records = changed_records(&before, &after);
+            let records = changed_records(&before.hive, &after);
+            // These rules span several objects, so they need not hold between the steps of a transaction.
+            let checked = self
+                .state
+                .check_copies(&before, &changed)
+                .and_then(|()| self.state.check_node_checks(&changed, &records));
+            if let Err(refused) = checked {
+                self.roll_back(before);
+                return Err(refused);
+            }
+            changed.retain(|object| before.copy_at(&object.path).is_none());
             records.iter().take(RECORD_EVENTS_MAX).for_each(|record| self.announce_record(record));
+            if !records.is_empty() {
+                self.forget_deleted_checks();
+            }
             changed.extend(records);
         }
         self.push_history(changed);

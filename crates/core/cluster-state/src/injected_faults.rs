@@ -40,6 +40,10 @@ pub struct InjectedFaults {
     pub ignore_start_order: bool,
     /// Forced quorum does not advance the epochs in its log (violates policies 14).
     pub forget_epochs: bool,
+    /// Groups stay on a node that fails their checks (violates policies 32.3).
+    pub ignore_node_checks: bool,
+    /// A copy stops under the groups that depend on it (violates policies 33.8).
+    pub ignore_copy_dependents: bool,
 }
 
 #[cfg(feature = "fault-injection")]

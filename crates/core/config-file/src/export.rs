@@ -2,14 +2,14 @@
 
 use crate::file_format::{ALERT, ALERT_VALUES, FieldType};
 use crate::file_format::{API_VERSION, SCOPE_CLUSTER, VERSION_FIELD};
-use crate::properties::PropertySchema;
+use crate::properties::{ExpectedType, PropertySchema};
 use crate::relations;
 use crate::stored;
 use crate::stored::{NameIndex, is_core_group, list, number, objects, text};
 use crate::value::write;
 use crate::writer::{Entries, Tree, to_yaml};
 use api::history::name_of;
-use api::keys;
+use api::{keys, node_check};
 use model::fold::{equals, fold};
 use model::hive::{Key, join};
 use model::{Hive, Refusal, Win32Code, near_name, shell_word};
@@ -55,6 +55,13 @@ pub fn export(hive: &Hive, names: &[String]) -> Result<Exported, Refusal> {
         let mut cluster = Entries::default();
         push_properties(&mut cluster, PropertySchema::of(ObjectKind::Cluster), hive.root());
         file.push("cluster", Tree::Map(cluster));
+    }
+    match names.is_empty() {
+        true => file.push("nodeChecks", exporter.node_checks(|_| true)),
+        false => file.push_non_empty(
+            "nodeChecks",
+            exporter.node_checks(|name| chosen.iter().any(|path| names_check(hive, path, name))),
+        ),
     }
     for (class, section) in CLASSES {
         let is_selected = |key: &&Key| match names.is_empty() {
@@ -102,6 +109,11 @@ fn find_objects(hive: &Hive, name: &str) -> Result<Vec<String>, Refusal> {
     Err(Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, message).next(next))
 }
 
+fn names_check(hive: &Hive, group: &str, check: &str) -> bool {
+    let listed = hive.value(group, node_check::GROUP_CHECKS).map_or(&[][..], Value::texts);
+    listed.iter().filter_map(|text| node_check::CheckReference::parse(text)).any(|named| equals(&named.name, check))
+}
+
 struct Exporter<'a> {
     hive: &'a Hive,
     names: NameIndex,
@@ -144,6 +156,19 @@ impl Exporter<'_> {
             entries.push("resources", self.objects(keys::RESOURCES, members));
         }
         entries
+    }
+
+    fn node_checks(&self, is_selected: impl Fn(&str) -> bool) -> Tree {
+        let mut checks = Entries::default();
+        for key in objects(self.hive, node_check::NODE_CHECKS).filter(|key| is_selected(key.name())) {
+            let mut settings = Entries::default();
+            for (row, value) in node_check::SETTINGS.iter().filter_map(|row| Some((row, key.value(row.name)?))) {
+                let (tree, note) = write(value, ExpectedType::Row(row));
+                settings.push_with_comment(row.name, tree, note);
+            }
+            checks.push(key.name(), Tree::Map(settings));
+        }
+        Tree::Map(checks)
     }
 
     fn alerts(&self) -> Tree {

@@ -5,7 +5,7 @@ use crate::properties::is_property;
 use crate::yaml_parser::{Content, Key, Node};
 use model::fold::{Folded, fold};
 use model::name::shorten;
-use model::property::parse_switch;
+use model::property::{Property, parse_switch};
 use model::{ObjectKind, near_name};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -41,9 +41,11 @@ pub(crate) enum FieldType {
     Properties,
     /// Arbitrary private properties by name.
     PrivateProperties,
+    /// A mapping from names to mappings of these settings.
+    Records(&'static [Property]),
 }
 
-const fn field(name: &'static str, field_type: FieldType, description: &'static str) -> Field {
+pub(crate) const fn field(name: &'static str, field_type: FieldType, description: &'static str) -> Field {
     Field { name, description, field_type }
 }
 
@@ -58,6 +60,7 @@ pub(crate) const FILE: &[Field] = &[
     ),
     field("cluster", FieldType::Object(ObjectKind::Cluster, CLUSTER), "the settings of the cluster itself"),
     field("faultDomains", FieldType::Objects(ObjectKind::FaultDomain, FAULT_DOMAIN), "sites, racks and chassis"),
+    field("nodeChecks", FieldType::Records(api::node_check::SETTINGS), "probes that every node runs"),
     field("groups", FieldType::Objects(ObjectKind::Group, GROUP), "groups with their resources"),
     field("groupSets", FieldType::Objects(ObjectKind::GroupSet, GROUP_SET), "groups that start before or after others"),
     field(

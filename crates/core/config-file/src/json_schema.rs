@@ -48,6 +48,14 @@ fn field_schema(field: &Field, kind: ObjectKind) -> Json {
             // The properties of a resource depend on its type.
             json!({ "type": ["object", "null"], "properties": rows, "additionalProperties": kind == ObjectKind::Resource })
         }
+        FieldType::Records(rows) => {
+            let mut settings: Map<String, Json> = rows.iter().map(property_schema).collect();
+            for duration in rows.iter().filter(|row| !row.unit.is_empty()) {
+                settings[duration.name]["type"] = json!(["integer", "string", "null"]);
+            }
+            let record = json!({ "type": "object", "properties": settings, "additionalProperties": false });
+            json!({ "type": ["object", "null"], "additionalProperties": record })
+        }
         FieldType::PrivateProperties => json!({ "type": ["object", "null"] }),
     };
     schema["description"] = json!(field.description);

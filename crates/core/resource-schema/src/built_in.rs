@@ -59,6 +59,8 @@ pub struct BuiltInType {
     pub leftover: LeftoverRule,
     /// The type supports live migration.
     pub migrates: bool,
+    /// Resources of the type may run on several nodes at once, as copies.
+    pub can_be_copied: bool,
 }
 
 impl BuiltInType {
@@ -85,6 +87,7 @@ impl BuiltInType {
             controls: &[],
             leftover,
             migrates: false,
+            can_be_copied: false,
         }
     }
 

@@ -16,7 +16,7 @@
 //! 3. Parts of the handle that requests and tasks share, and that handle: [`router`], [`vault`], [`access`],
 //!    [`witness`], [`planner`], [`web_login`], [`api_handle`].
 //! 4. Features: [`name_resolution`], [`power_fencing`], [`alerts`], [`validate`], [`volumes`], [`live_migration`],
-//!    [`metrics`], [`rolling_update`], [`tasks`].
+//!    [`metrics`], [`node_checks`], [`hooks`], [`rolling_update`], [`tasks`].
 //! 5. Entry points: [`web`], [`api`], [`event_loop`], [`server`].
 //! 6. Wiring: [`lifecycle`], and `fake` for tests.
 //!
@@ -35,11 +35,13 @@ mod event_loop;
 pub mod fake;
 mod finding;
 mod heartbeat;
+mod hooks;
 mod host;
 mod lifecycle;
 mod live_migration;
 mod metrics;
 mod name_resolution;
+mod node_checks;
 mod peers;
 mod planner;
 mod power_fencing;

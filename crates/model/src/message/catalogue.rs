@@ -417,7 +417,7 @@ events! {
     871 "A resource cannot be stopped, so no node starts it."
         "Its `stop` or `terminate` keeps failing, for example because of a wrong parameter."
         "Fix the cause, or stop it by hand and run `quorate resource confirm-stopped RESOURCE`.";
-    874 "An alert, a secret or a checkpoint was created, changed or deleted."
+    874 "An alert, a secret, a node check or a checkpoint was created, changed or deleted."
         "Somebody has asked for it."
         "Nothing. `quorate history` shows the change, and `quorate revert` undoes it.";
     875 "The cluster was rebuilt from a backup."
@@ -426,6 +426,30 @@ events! {
     876 "A virtual machine has left its old node, and does not resume on the new one."
         "Its disk or another resource that it depends on did not come online there, or its group was moved on or taken offline meanwhile."
         "The events before it name the cause. `quorate explain GROUP` shows whether the machine starts by itself.";
+    900 "A node check fails on a node. Groups that name the check leave that node if another one is better."
+        "Its probe has failed as often in a row as its `fall` says. The event has the last error."
+        "Repair what the check tests. `quorate node-check list` shows the results of all nodes.";
+    901 "A node check passes again. Groups with AutoFailbackType=1 that prefer the node return."
+        "Its probe has succeeded as often in a row as its `rise` says."
+        "Nothing.";
+    902 "A group moves to a healthier node. This does not count as a failover."
+        "Its owner fails a node check, or a copy that the group depends on is not online there."
+        "`quorate explain NODE` shows what is wrong with the old owner.";
+    910 "OnActiveCommand or OnStandbyCommand has failed. The group is not affected, and the command is not repeated."
+        "It did not exit with status 0 within HookTimeout."
+        "Fix the cause, and run the command on that node by hand.";
+    912 "A group stops until a node is fit for it."
+        "No node has an online copy that the group depends on, or it has StopWhenChecksFail=1 and its checks forbid every node."
+        "`quorate explain GROUP` shows what each node lacks. The group starts again by itself.";
+    934 "A restart of all copies has ended early, so that a bad configuration does not stop all of them."
+        "The copy that was being restarted has failed, or its node was lost."
+        "Read `quorate resource log RESOURCE@NODE`, fix the cause and restart the resource again.";
+    935 "The copies of a resource were restarted one at a time."
+        "It was requested with `quorate resource restart`."
+        "Nothing.";
+    936 "A copy stops, and starts again when it is needed and its node is available."
+        "Its node is drained or about to stop, or the number of copies was lowered."
+        "Nothing.";
 }
 
 #[cfg(test)]

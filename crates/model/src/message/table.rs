@@ -644,4 +644,36 @@ message_table! {
     874 RecordWasChanged { kind name how } "The {kind} \"{name}\" was {how}.";
     875 ClusterWasRebuilt { node } "The cluster was rebuilt from a backup on {node}. Changes since that backup are lost.";
     876 MachineCannotResume { resource to } "\"{resource}\" was live-migrated to {to} but cannot resume there, so its memory is discarded; its next start is as after a power failure.";
+    // Node checks.
+    900 NodeCheckFailed { check node why } "Node check \"{check}\" fails on {node}: {why}.";
+    901 NodeCheckRecovered { check node } "Node check \"{check}\" passes on {node} again.";
+    902 GroupLeavesUnhealthyNode { group target why } "Group \"{group}\" moves to {target}, because {why}.";
+    903 FailsNodeCheck { check } "fails the node check \"{check}\"";
+    904 HasNoCheckResult { check } "has no result of the node check \"{check}\" yet";
+    905 ThatNodeIsHealthier {} "that node is healthier";
+    906 NodeCheckIsInvalid { check why } "The node check \"{check}\" cannot be used: {why}";
+    907 TooManyNodeChecks { most } "A cluster can have at most {most} node checks";
+    908 GroupNeedsNodeCheck { group check } "Group \"{group}\" names the node check \"{check}\", which would not exist";
+    909 CheckReferenceIsInvalid { text most } "NodeChecks takes each check once, as NAME or as NAME:WEIGHT with a weight from 1 to {most}, not \"{text}\"";
+    910 HookFailed { role group node why } "The {role} hook of group \"{group}\" failed on {node}: {why}.";
+    911 NameIsReservedAtLevel { what version } "{what} is in use, and has a meaning of its own at functional level {version}: delete it first";
+    912 GroupStopsOnUnhealthyNode { group why } "Group \"{group}\" stops, because {why}.";
+    // Copies.
+    920 LacksOnlineCopy { template } "has no online copy of \"{template}\"";
+    921 IsNotNodeOfCopy { group } "is not the node of the copy \"{group}\"";
+    922 CopyDoesNotFailOver {} "a copy never leaves its node";
+    923 CopyIsDerived { name template } "\"{name}\" is a copy, which takes its configuration from \"{template}\"";
+    924 GroupCannotHaveCopies { group why } "Group \"{group}\" cannot have copies: {why}";
+    925 ResourceMustRunOnce { resource } "its resource \"{resource}\" must not run on two nodes at once";
+    926 ItBelongsToTheCluster {} "it belongs to the cluster itself";
+    927 ItHasPlacementRules {} "it would also have node checks, an affinity rule or a group set";
+    928 CopiesChangeWhileOffline { name } "\"{name}\" has to be offline before it gets copies or loses them";
+    929 TemplateDoesNotRun { name } "\"{name}\" runs as copies, and this request cannot be applied to all of them";
+    930 CopiesAreOnline { online all } "{online} of {all} copies online";
+    931 AndCopyHasFailed { copies node why } "{copies}; failed on {node}: {why}";
+    932 CopyIsOnStandby { group why } "The copy \"{group}\" is on standby, because {why}";
+    933 EnoughCopiesRun {} "enough other nodes have one";
+    934 RollingRestartWasAborted { resource node } "The restart of \"{resource}\" was aborted, because its copy on {node} did not come back. The remaining copies keep running.";
+    935 RollingRestartIsComplete { resource } "All copies of \"{resource}\" were restarted.";
+    936 CopyGoesOnStandby { group why } "The copy \"{group}\" goes on standby, because {why}.";
 }

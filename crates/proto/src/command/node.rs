@@ -52,6 +52,8 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<NodeCommand, Decod
         | Wire::Described(_)
         | Wire::MemoryCopied(_)
         | Wire::MissingVolumes(_)
+        | Wire::HookFailed(_)
+        | Wire::CheckResults(_)
         | Wire::WitnessLatencyMs(_)
         | Wire::Compare(_)
         | Wire::Digest(_)

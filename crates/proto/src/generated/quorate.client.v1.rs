@@ -163,7 +163,7 @@ pub struct QueryRequest {
     pub supposed: ::prost::alloc::vec::Vec<Supposition>,
     #[prost(
         oneof = "query_request::Query",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 160, 161, 120, 121, 122, 123, 180, 370, 371, 340, 300, 301, 302, 303, 380, 381, 383, 384, 761, 762, 763, 780"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 160, 161, 120, 121, 122, 123, 180, 370, 371, 340, 300, 301, 302, 303, 380, 381, 383, 384, 761, 762, 763, 780, 900"
     )]
     pub query: ::core::option::Option<query_request::Query>,
 }
@@ -247,6 +247,8 @@ pub mod query_request {
         Losses(super::Everything),
         #[prost(message, tag = "780")]
         Changes(super::ChangesQuery),
+        #[prost(message, tag = "900")]
+        NodeChecks(super::Everything),
     }
 }
 /// A hypothetical step in a plan.
@@ -460,7 +462,7 @@ pub struct QueryReply {
     pub more: bool,
     #[prost(
         oneof = "query_reply::Result",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 160, 120, 121, 180, 370, 371, 340, 300, 301, 380, 384, 761, 762, 763, 780"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 160, 120, 121, 180, 370, 371, 340, 300, 301, 380, 384, 761, 762, 763, 780, 900"
     )]
     pub result: ::core::option::Option<query_reply::Result>,
 }
@@ -520,6 +522,8 @@ pub mod query_reply {
         Losses(super::LossViews),
         #[prost(message, tag = "780")]
         Changes(super::ChangeViews),
+        #[prost(message, tag = "900")]
+        NodeChecks(super::NodeCheckViews),
     }
 }
 /// Each kind is sorted by name, except nodes, which are sorted by number. Resources are sorted by group first.
@@ -1788,6 +1792,56 @@ pub struct ControlResourceReply {
     /// No library implements this resource type, so the caller need not ask again.
     #[prost(bool, tag = "4")]
     pub built_in: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NodeCheckViews {
+    #[prost(message, repeated, tag = "1")]
+    pub checks: ::prost::alloc::vec::Vec<NodeCheckView>,
+}
+/// A probe that every node runs, with its results.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NodeCheckView {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// command, http, tcp, process, link or ping.
+    #[prost(string, tag = "2")]
+    pub probe: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub target: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub user: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "5")]
+    pub interval_ms: u32,
+    #[prost(uint32, tag = "6")]
+    pub timeout_ms: u32,
+    #[prost(uint32, tag = "7")]
+    pub rise: u32,
+    #[prost(uint32, tag = "8")]
+    pub fall: u32,
+    #[prost(bool, tag = "9")]
+    pub invert: bool,
+    /// The groups that name the check.
+    #[prost(string, repeated, tag = "10")]
+    pub groups: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// One for each node.
+    #[prost(message, repeated, tag = "11")]
+    pub results: ::prost::alloc::vec::Vec<NodeCheckResult>,
+}
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NodeCheckResult {
+    #[prost(string, tag = "1")]
+    pub node: ::prost::alloc::string::String,
+    /// Passing, Failing, or Unknown if the node is down or has no result yet.
+    #[prost(string, tag = "2")]
+    pub state: ::prost::alloc::string::String,
+    /// Why the check began to fail.
+    #[prost(string, tag = "3")]
+    pub reason: ::prost::alloc::string::String,
+    /// RFC 3339, UTC; empty if the state is Unknown.
+    #[prost(string, tag = "4")]
+    pub since: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]

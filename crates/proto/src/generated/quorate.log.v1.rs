@@ -504,12 +504,41 @@ pub struct MissingVolume {
 pub struct NodeCommand {
     #[prost(
         oneof = "node_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774, 860, 861, 862"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774, 860, 861, 862, 900, 901"
     )]
     pub command: ::core::option::Option<node_command::Command>,
 }
 /// Nested message and enum types in `NodeCommand`.
 pub mod node_command {
+    /// The node checks whose results have changed on a node.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct CheckResults {
+        #[prost(uint32, tag = "1")]
+        pub node: u32,
+        #[prost(uint64, tag = "2")]
+        pub incarnation: u64,
+        #[prost(message, repeated, tag = "3")]
+        pub results: ::prost::alloc::vec::Vec<CheckResult>,
+    }
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct HookFailure {
+        #[prost(uint32, tag = "1")]
+        pub node: u32,
+        #[prost(bytes = "bytes", tag = "2")]
+        pub group: ::prost::bytes::Bytes,
+        #[prost(string, tag = "3")]
+        pub role: ::prost::alloc::string::String,
+        #[prost(string, tag = "4")]
+        pub reason: ::prost::alloc::string::String,
+    }
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct CheckResult {
+        #[prost(string, tag = "1")]
+        pub name: ::prost::alloc::string::String,
+        /// Absent if the check passes.
+        #[prost(string, optional, tag = "2")]
+        pub failure: ::core::option::Option<::prost::alloc::string::String>,
+    }
     /// An isolated incarnation has cleaned up the groups that it lost, and becomes a member again.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Rejoin {
@@ -806,6 +835,10 @@ pub mod node_command {
         Rejoin(Rejoin),
         #[prost(message, tag = "862")]
         Thawed(Thawed),
+        #[prost(message, tag = "900")]
+        CheckResults(CheckResults),
+        #[prost(message, tag = "901")]
+        HookFailed(HookFailure),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -131,6 +131,12 @@ pub(crate) enum Command {
     /// Manage nodes: list, add, drain, resume, evict, reset
     #[command(subcommand)]
     Node(topology::node::NodeCommand),
+    /// Manage node checks: probes that every node runs, and that steer groups away from unhealthy nodes
+    ///
+    /// A group names its checks in the property NodeChecks: NAME forbids a node where the check fails, and NAME:WEIGHT
+    /// lowers its rank.
+    #[command(subcommand)]
+    NodeCheck(topology::node_check::NodeCheckCommand),
     /// Manage groups, the units of ownership and failover
     #[command(subcommand)]
     Group(workloads::group::GroupCommand),

@@ -96,6 +96,7 @@ fn can_be_planned(command: &Command) -> bool {
     match command {
         Command::Group(_)
         | Command::GroupSet(_)
+        | Command::NodeCheck(_)
         | Command::Affinity(_)
         | Command::FaultDomain(_)
         | Command::Network(_)

@@ -2,6 +2,7 @@
 
 pub(crate) mod cloud_witness;
 pub(crate) mod nagios_range;
+pub(crate) mod node_check;
 pub(crate) mod property_value;
 pub(crate) mod text_file;
 pub(crate) mod timestamp;

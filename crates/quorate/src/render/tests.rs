@@ -109,6 +109,8 @@ fn a_pipe_has_one_whole_line_for_each_object() {
 #[test]
 fn one_group_with_its_resources() {
     let detail = GroupDetailView {
+        node_checks: Vec::new(),
+        copies: None,
         forbidden_nodes: Vec::new(),
         group: group("Web", "Online", "n2", "It was moved from n1 by request"),
         resource_details: vec![

@@ -35,7 +35,7 @@ pub(crate) fn plan(role: &Role, disks: &[DomainDisk], xml: &str, tpm_state: Opti
         group: role.name.clone(),
         group_type: VIRTUAL_MACHINE_GROUP,
         resiliency_period_s: Some(RESILIENCY_PERIOD_S),
-        resources: Vec::new(),
+        ..RolePlan::default()
     };
     let mut dependencies = Vec::new();
     for (index, disk) in disks.iter().enumerate() {

@@ -1,6 +1,7 @@
 //! Plans the group and resources of `quorate role create` from its arguments, before any of them exists. Does not
 //! contact the cluster.
 
+mod address;
 mod client_access;
 pub(crate) mod domain;
 mod file_server;
@@ -10,6 +11,8 @@ mod workload;
 use crate::args::properties::Assignment;
 use crate::args::workloads::role::{Role, RoleKind};
 use crate::exit_status::Failure;
+use client::PropertyChange;
+use model::Value;
 use resource_schema::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK};
 
 /// ResiliencyPeriod of the roles that take longer to recover from a failover than a typical pause lasts.
@@ -17,13 +20,19 @@ const RESILIENCY_PERIOD_S: u32 = 10;
 const VIRTUAL_MACHINE_GROUP: u32 = 111;
 
 /// A group and its resources.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct RolePlan {
     pub(crate) group: String,
     /// CLUSGROUP_TYPE.
     pub(crate) group_type: u32,
     pub(crate) resiliency_period_s: Option<u32>,
     pub(crate) resources: Vec<PlannedResource>,
+    /// Common properties of the group that need functional level 3.
+    pub(crate) properties: Vec<(&'static str, Value)>,
+    /// The node checks to create, each with its settings.
+    pub(crate) checks: Vec<(String, Vec<PropertyChange>)>,
+    /// The group that runs as copies, and on which this one depends.
+    pub(crate) template: Option<Box<RolePlan>>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -42,7 +51,7 @@ pub(crate) fn plan(kind: &RoleKind) -> Result<RolePlan, Failure> {
         group: role.name.clone(),
         group_type: group_type(kind),
         resiliency_period_s: resiliency_period_s(kind),
-        resources: Vec::new(),
+        ..RolePlan::default()
     };
     if role.disk.is_some() && role.mount.is_none() {
         return Err(Failure::usage("--disk needs --mount, except with --domain"));
@@ -52,6 +61,7 @@ pub(crate) fn plan(kind: &RoleKind) -> Result<RolePlan, Failure> {
         plan.add(PlannedResource::new(format!("{}-disk", role.name), PHYSICAL_DISK, properties))
     });
     match kind {
+        RoleKind::Address(arguments) => address::add(&mut plan, arguments)?,
         RoleKind::FileServer(server) => file_server::add(&mut plan, server, disk)?,
         _ => workload::add(&mut plan, kind, disk),
     }
@@ -60,6 +70,7 @@ pub(crate) fn plan(kind: &RoleKind) -> Result<RolePlan, Failure> {
 
 pub(crate) fn role_of(kind: &RoleKind) -> &Role {
     match kind {
+        RoleKind::Address(address) => &address.role,
         RoleKind::Application(application) => &application.role,
         RoleKind::Service(service) => &service.role,
         RoleKind::Script(script) => &script.role,
@@ -77,7 +88,7 @@ fn group_type(kind: &RoleKind) -> u32 {
         RoleKind::Service(_) => 108,
         RoleKind::Script(_) => 109,
         RoleKind::VirtualMachine(_) => VIRTUAL_MACHINE_GROUP,
-        RoleKind::Container(_) => model::group_type::UNKNOWN,
+        RoleKind::Address(_) | RoleKind::Container(_) => model::group_type::UNKNOWN,
     }
 }
 
@@ -90,6 +101,17 @@ fn resiliency_period_s(kind: &RoleKind) -> Option<u32> {
 }
 
 impl RolePlan {
+    /// Plans a group that has the name of its only resource, and runs on every node.
+    fn template_for(resource: PlannedResource) -> RolePlan {
+        RolePlan {
+            group: resource.name.clone(),
+            group_type: model::group_type::UNKNOWN,
+            resources: vec![resource],
+            properties: vec![(api::copies::COPIES, Value::Dword(api::copies::ALL_NODES))],
+            ..RolePlan::default()
+        }
+    }
+
     fn add(&mut self, resource: PlannedResource) -> usize {
         self.resources.push(resource);
         self.resources.len() - 1

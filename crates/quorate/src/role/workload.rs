@@ -35,7 +35,7 @@ pub(super) fn add(plan: &mut RolePlan, kind: &RoleKind, disk: Option<usize>) {
             properties.extend(machine.bridge.iter().map(|bridge| assignment("Bridge", bridge)));
             ("Virtual Machine", properties)
         }
-        RoleKind::FileServer(_) => unreachable!("it may have several shares"),
+        RoleKind::Address(_) | RoleKind::FileServer(_) => unreachable!("they have their own modules"),
     };
     let mut resource = PlannedResource::new(role.name.clone(), type_name, with_overrides(properties, &role.properties));
     resource.dependencies = access_point.map(|access_point| access_point.dependencies()).unwrap_or_default();
@@ -45,6 +45,7 @@ pub(super) fn add(plan: &mut RolePlan, kind: &RoleKind, disk: Option<usize>) {
 
 fn clients_of(kind: &RoleKind) -> Option<&crate::args::workloads::role::ClientAccess> {
     match kind {
+        RoleKind::Address(address) => Some(&address.clients),
         RoleKind::Application(application) => Some(&application.clients),
         RoleKind::Service(service) => Some(&service.clients),
         RoleKind::Script(script) => Some(&script.clients),

@@ -30,7 +30,13 @@ fn field_names_of_groups() {
     assert_eq!(names(&group), without_url);
     let group = GroupView::from(wire::GroupView { url: "http://h/".to_owned(), ..wire::GroupView::default() });
     assert_eq!(names(&group), format!("{without_url} url"));
-    let detail = GroupDetailView { forbidden_nodes: Vec::new(), group, resource_details: Vec::new() };
+    let detail = GroupDetailView {
+        node_checks: Vec::new(),
+        copies: None,
+        forbidden_nodes: Vec::new(),
+        group,
+        resource_details: Vec::new(),
+    };
     assert!(names(&detail).contains("resource_details"));
 }
 

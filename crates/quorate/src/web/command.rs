@@ -8,6 +8,7 @@ use crate::args::storage::volume::VolumeCommand;
 use crate::args::topology::cluster::ClusterCommand;
 use crate::args::topology::network::{NetworkCommand, NetworkInterfaceCommand};
 use crate::args::topology::node::NodeCommand;
+use crate::args::topology::node_check::NodeCheckCommand;
 use crate::args::topology::quorum::QuorumCommand;
 use crate::args::workloads::group::GroupCommand;
 use crate::args::workloads::resource::ResourceCommand;
@@ -69,6 +70,7 @@ fn is_read_only(command: &Command) -> bool {
         Command::Status { .. } | Command::Explain(_) | Command::Plan(_) | Command::History(_) => true,
         Command::Cluster(command) => matches!(command, ClusterCommand::Show),
         Command::Node(command) => matches!(command, NodeCommand::List | NodeCommand::Show { .. }),
+        Command::NodeCheck(command) => matches!(command, NodeCheckCommand::List | NodeCheckCommand::Show { .. }),
         Command::Group(command) => matches!(command, GroupCommand::List | GroupCommand::Show { .. }),
         Command::Resource(command) => matches!(command, ResourceCommand::List { .. } | ResourceCommand::Show { .. }),
         Command::Network(command) => matches!(

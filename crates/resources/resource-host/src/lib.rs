@@ -39,6 +39,7 @@ pub mod wire;
 pub use host::run;
 pub use lease::clock::boot_now;
 pub use lease::watchdog::VARIABLE as WATCHDOG;
+pub use network::probes::run_probe;
 pub use process::cgroup::check as check_cgroups;
 pub use process::origin::{Origin, origin_of};
 pub use process::procfs::{own_children, own_descendants};

@@ -6,6 +6,9 @@
 use std::error::Error;
 use std::path::Path;
 
+/// Messages that the client crate exports, and that may gain fields. A released message cannot be added here.
+const NON_EXHAUSTIVE: [&str; 2] = ["NodeCheckView", "NodeCheckResult"];
+
 /// A crate with schemas in `proto/`, and the protobuf packages whose types it imports from another crate.
 pub struct Schemas {
     pub package: &'static str,
@@ -47,6 +50,9 @@ pub fn generate(crates: &Path, schemas: &Schemas, into: &Path) -> Result<(), Box
     builder = builder.include_file("generated.rs").out_dir(into);
     for (package, path) in schemas.extern_paths {
         builder = builder.extern_path(*package, *path);
+    }
+    for message in NON_EXHAUSTIVE {
+        builder = builder.message_attribute(format!(".quorate.client.v1.{message}"), "#[non_exhaustive]");
     }
     builder.compile_fds(descriptors)?;
     Ok(())

@@ -104,7 +104,8 @@ impl Client {
 }
 
 fn parse_backup(file: &[u8]) -> Result<Backup, Refusal> {
-    decode_backup(file).map_err(|error| Refusal {
+    let configured = |backup: Backup| Backup { hive: api::copies::without_copies(&backup.hive), ..backup };
+    decode_backup(file).map(configured).map_err(|error| Refusal {
         message: format!("This is not a valid backup of a cluster database ({error})"),
         ..decode_failed(&error)
     })

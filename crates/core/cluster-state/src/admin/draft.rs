@@ -4,6 +4,7 @@
 //! Most requests change a single value, so the first value change is only validated and deferred; the commit then
 //! applies it in place. A second change, or reading the draft's hive, flushes it to the clone.
 
+use super::runtime_writes::PERSISTENT_STATE;
 use crate::apply::Apply;
 use crate::command::PropertyScope;
 use crate::config::{GroupSetConfig, TakesEffect, effect_timing};
@@ -87,6 +88,10 @@ impl Draft {
     pub(crate) fn hive(&mut self) -> &Hive {
         self.flush_deferred();
         &self.hive
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.deferred.is_none() && self.registry.is_empty()
     }
 
     /// Returns the objects affected by the changes so far.
@@ -283,6 +288,8 @@ impl Apply<'_> {
         let Draft { hive, deferred, now, touched, mut registry, properties } = draft;
         let ignored = self.state.config.cluster.ignore_persistent_state_on_startup;
         let was_in_maintenance = self.state.config.cluster.in_maintenance;
+        // Both before and after, because the change may end a relation to a template or begin one.
+        self.mark_templates(touched.iter());
         match deferred {
             None => {
                 self.state.hive = hive;
@@ -301,6 +308,12 @@ impl Apply<'_> {
         }
         for ((object, scope), changes) in &properties {
             self.announce_properties(object, *scope, changes);
+        }
+        self.mark_templates(touched.iter().chain(properties.keys().map(|(object, _)| object)));
+        for ((object, scope), changes) in &properties {
+            if *scope == PropertyScope::Common && changes.iter().any(|change| change.name == PERSISTENT_STATE) {
+                self.propagate_persistent_state(object);
+            }
         }
         self.update_lease_lengths();
         if self.state.config.cluster.ignore_persistent_state_on_startup != ignored {

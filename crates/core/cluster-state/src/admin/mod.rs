@@ -12,6 +12,7 @@ pub(crate) mod draft;
 pub(crate) mod groups;
 mod network;
 mod network_report;
+mod node_checks;
 pub(crate) mod placement;
 pub(crate) mod resources;
 mod runtime_writes;

@@ -9,7 +9,7 @@ use api::keys::{self, Object};
 use model::property::Access;
 use model::{GroupId, NodeId, Refused, ResourceId, Value};
 
-const PERSISTENT_STATE: &str = "PersistentState";
+pub(super) const PERSISTENT_STATE: &str = "PersistentState";
 
 impl Apply<'_> {
     /// Persists the pause flag, so that a paused node is still paused after a restart.

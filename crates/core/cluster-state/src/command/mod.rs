@@ -89,7 +89,11 @@ impl LogCommand {
             ) => Version::SECOND,
             LogCommand::Planned { .. } => Version::SECOND,
             LogCommand::Member(
-                MemberCommand::WitnessLatency { .. } | MemberCommand::Rejoin(_) | MemberCommand::Thawed(_),
+                MemberCommand::WitnessLatency { .. }
+                | MemberCommand::Rejoin(_)
+                | MemberCommand::Thawed(_)
+                | MemberCommand::CheckResults(_)
+                | MemberCommand::HookFailed(_),
             ) => Version::THIRD,
             _ => Version::FIRST,
         }
@@ -243,6 +247,8 @@ pub enum MemberCommand {
     },
     Rejoin(Rejoin),
     Thawed(Thawed),
+    CheckResults(CheckResults),
+    HookFailed(HookFailure),
     /// Makes every node checksum its state as of this entry (policies 23).
     Compare,
     /// A node's checksums in response to `Compare`.
@@ -264,6 +270,25 @@ pub struct Rejoin {
     pub generation: u64,
     pub version: String,
     pub pid: u32,
+}
+
+/// The node checks whose results have changed on a node (policies 32.2). Requires functional level 3.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct CheckResults {
+    pub node: NodeId,
+    pub incarnation: Incarnation,
+    /// The name of each check, and the reason if it fails.
+    pub results: Vec<(String, Option<String>)>,
+}
+
+/// A hook of a group has failed on a node (policies 32.11). Requires functional level 3.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct HookFailure {
+    pub node: NodeId,
+    pub group: GroupId,
+    /// `active` or `standby`.
+    pub role: String,
+    pub reason: String,
 }
 
 /// A node has a lease again, and has thawed its resources (leases 29). Requires functional level 3.

@@ -5,10 +5,11 @@
 
 use super::lease_lengths::lease_for_witness_ms;
 use super::{
-    ClusterConfig, Config, Demands, FailbackWindow, GroupConfig, LeasesByDistance, NodeConfig, ResourceConfig,
-    TypeConfig, WitnessConfig,
+    ClusterConfig, Config, Demands, FailbackWindow, GroupConfig, GroupKind, LeasesByDistance, NodeConfig,
+    ResourceConfig, TypeConfig, WitnessConfig,
 };
 use api::keys::{self, Object};
+use api::node_check::STOP_WHEN_CHECKS_FAIL;
 use model::ObjectKind;
 use model::dependency::{self, Expression};
 use model::fold::{self, Folded, fold};
@@ -199,19 +200,49 @@ impl Config {
         let Some(reader) = reader else {
             self.groups.remove(&id);
             self.deleting.remove(&id);
+            self.checked_groups.remove(&id);
             self.unindex_classes(id, old.as_ref());
             unindex_name(&mut self.group_names, old_name, &id);
             if let Some(old) = old {
                 self.group_dependencies.unindex_group(&old);
+                self.index_kind(id, old.kind, GroupKind::Ordinary);
             }
             return Ok(());
         };
+        let group = self.read_group(id, resources, &reader)?;
+        self.index_kind(id, old.as_ref().map_or(GroupKind::Ordinary, |old| old.kind), group.kind);
+        self.index_checks(&group);
+        if old.as_ref().is_none_or(|old| old.anti_affinity != group.anti_affinity) {
+            self.unindex_classes(id, old.as_ref());
+            self.index_classes(id, &group.anti_affinity);
+        }
+        index_name(&mut self.group_names, old_name, &group.name, id, &reader)?;
+        if group.deleting != old.as_ref().is_some_and(|old| old.deleting) {
+            match group.deleting {
+                true => self.deleting.insert(id),
+                false => self.deleting.remove(&id),
+            };
+        }
+        self.group_dependencies.update_group(old.as_deref(), &group);
+        self.groups.insert(id, Arc::new(group));
+        Ok(())
+    }
+
+    fn read_group(
+        &self,
+        id: GroupId,
+        resources: Vec<ResourceId>,
+        reader: &KeyReader<'_>,
+    ) -> Result<GroupConfig, Corruption> {
         let mut group = GroupConfig {
             id,
             name: reader.required_text(keys::NAME)?,
             group_type: reader.number(ObjectKind::Group, keys::GROUP_TYPE)?,
             preferred_owners: reader.ids(keys::PREFERRED_OWNERS)?.unwrap_or_default(),
             resources,
+            kind: self.read_kind(reader)?,
+            checks: self.read_checks(reader),
+            stop_when_checks_fail: self.level_3_value(reader, STOP_WHEN_CHECKS_FAIL) == Some(&Value::Dword(1)),
             failback_window: reader.failback_window()?,
             core: self.cluster.cluster_group == Some(id) || self.cluster.available_storage == Some(id),
             deleting: reader.dword(keys::DELETING)?.unwrap_or(0) != 0,
@@ -232,21 +263,13 @@ impl Config {
             cold_start: false,
             start_delay_ms: 0,
         };
-        group.read_numeric_properties(&reader)?;
-        if old.as_ref().is_none_or(|old| old.anti_affinity != group.anti_affinity) {
-            self.unindex_classes(id, old.as_ref());
-            self.index_classes(id, &group.anti_affinity);
-        }
-        index_name(&mut self.group_names, old_name, &group.name, id, &reader)?;
-        if group.deleting != old.as_ref().is_some_and(|old| old.deleting) {
-            match group.deleting {
-                true => self.deleting.insert(id),
-                false => self.deleting.remove(&id),
-            };
-        }
-        self.group_dependencies.update_group(old.as_deref(), &group);
-        self.groups.insert(id, Arc::new(group));
-        Ok(())
+        group.read_numeric_properties(reader)?;
+        Ok(group)
+    }
+
+    /// Returns a value that has a meaning from functional level 3 on, and is user data below it.
+    pub(super) fn level_3_value<'a>(&self, reader: &KeyReader<'a>, name: &str) -> Option<&'a Value> {
+        reader.key.value(name).filter(|_| self.cluster.version >= Version::THIRD)
     }
 
     fn derive_resource(&mut self, id: ResourceId, reader: Option<KeyReader<'_>>) -> Result<(), Corruption> {
@@ -277,6 +300,7 @@ impl Config {
             type_name: of_type.name.clone(),
             of_type: Arc::clone(&of_type),
             group,
+            copy_of: self.read_copy_of(&reader)?,
             possible_owners,
             demands: Demands { needs, restricted: restricted.into() },
             dependencies: reader.dependencies()?,
@@ -367,6 +391,7 @@ impl Config {
                 )));
             }
         }
+        self.check_copy_references()?;
         self.check_start_order()
     }
 }

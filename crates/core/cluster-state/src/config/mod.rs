@@ -3,22 +3,26 @@
 //!
 //! An object's private properties are the values under `<class>\<id>\Parameters`.
 
+mod copies;
 pub(crate) mod derive;
 mod derive_network;
 mod derive_placement;
 mod group_dependencies;
 mod lease_lengths;
+mod node_checks;
 mod numeric_properties;
 mod resolve;
 pub mod topology;
 mod versions;
 
+pub use copies::GroupKind;
 pub use derive::Corruption;
 pub(crate) use group_dependencies::GroupDependencies;
 pub use lease_lengths::{LeasesByDistance, WITNESS_LATENCY_MS_MAX};
 pub(crate) use model::name::{shorten, truncate};
 pub(crate) use numeric_properties::{TakesEffect, effect_timing};
 
+use api::node_check::CheckReference;
 use imbl::{OrdMap, OrdSet};
 use model::dependency::Expression;
 use model::fold::Folded;
@@ -63,6 +67,12 @@ pub struct Config {
     pub(crate) demands: OrdMap<GroupId, Demands>,
     /// Groups to be deleted once all their resources have stopped.
     pub(crate) deleting: OrdSet<GroupId>,
+    /// Groups that run as copies.
+    pub(crate) templates: OrdSet<GroupId>,
+    /// The copies of each template, by node. Templates without any have no entry.
+    pub(crate) copies: OrdMap<GroupId, OrdMap<NodeId, GroupId>>,
+    /// Groups that name node checks.
+    pub(crate) checked_groups: OrdSet<GroupId>,
 }
 
 /// Cluster-wide settings, from the root key.
@@ -178,6 +188,10 @@ pub struct GroupConfig {
     pub id: GroupId,
     pub name: String,
     pub group_type: u32,
+    pub kind: GroupKind,
+    /// NodeChecks (policies 32).
+    pub checks: Vec<CheckReference>,
+    pub stop_when_checks_fail: bool,
     pub preferred_owners: Vec<NodeId>,
     /// The group's resources, in the order in which they were added.
     pub resources: Vec<ResourceId>,
@@ -251,6 +265,8 @@ pub struct ResourceConfig {
     /// The same value as in [`Config::types`]; a resource is derived again when its type changes.
     pub of_type: Arc<TypeConfig>,
     pub group: GroupId,
+    /// In a copy, the resource of the template.
+    pub copy_of: Option<ResourceId>,
     /// Possible owners; `None` = all nodes, including those added later.
     pub possible_owners: Option<Vec<NodeId>>,
     pub dependencies: Expression<ResourceId>,

@@ -186,7 +186,9 @@ impl ChangeTracker {
             lasts_ms: timeline
                 .filter(|_| !effect.is_permanent() && !self.untimed.contains(&id))
                 .map(|timeline| timeline.down_ms),
-            because: waiting.map(|waiting| state.describe_wait(&waiting)),
+            because: waiting
+                .map(|waiting| state.describe_wait(&waiting))
+                .or_else(|| state.is_on_standby(id).then(|| state.standby_reason(id))),
             refused: rejection.map(|event| event.refused.clone()).unwrap_or_default(),
             resources,
         })
@@ -198,11 +200,12 @@ impl ChangeTracker {
             (None, None) => return None,
             (None, _) => return Some(Effect::Created),
             (_, None) => return Some(Effect::Deleted),
-            (Some(was), Some(is)) => was.owner != is.owner,
+            (Some(was), Some(is)) => was.owner != is.owner && !state.config.is_template(id),
         };
         let (before, after) = (self.before.group_state(id), state.group_state(id));
         match (runs(before), runs(after)) {
             (true, true) if moved => Some(Effect::Moves),
+            (true, true) if state.config.is_template(id) => None,
             (true, true) if resources.iter().any(|resource| resource.restarts) => Some(Effect::Restarts),
             (false, true) => Some(Effect::Starts),
             (true, false) => Some(Effect::Stops),

@@ -36,6 +36,16 @@ impl State {
             && config.affinity_rules.ptr_eq(&known.affinity_rules)
             && config.fault_domains.ptr_eq(&known.fault_domains)
             && config.cluster == known.cluster
+            && self.runtime.nodes.values().map(|node| &node.check_results).eq(other
+                .runtime
+                .nodes
+                .values()
+                .map(|node| &node.check_results))
+            && config
+                .copies
+                .values()
+                .flat_map(|copies| copies.values())
+                .all(|copy| self.group_state(*copy) == other.group_state(*copy))
             && self.roster == other.roster
             && (self.runtime.owned.ptr_eq(&other.runtime.owned) || self.runtime.owned == other.runtime.owned)
     }
@@ -49,7 +59,9 @@ fn plan_node_loss(baseline: &Simulation, node: NodeId, noticed_ms: u64) -> NodeL
     simulation.fail_nodes(&[node], noticed_ms);
     simulation.settle();
     let events = simulation.state.events_after(baseline.state.next_event - 1, usize::MAX);
-    let groups = simulation.changes.groups(&simulation.state, &events);
+    let mut groups = simulation.changes.groups(&simulation.state, &events);
+    // A copy is meant to go down with its node. If it was the last one, its template stops.
+    groups.retain(|group| !baseline.state.config.is_copy(group.id));
     let moves = groups.iter().filter(|group| group.effect == Effect::Moves).count();
     let stops = groups.into_iter().filter(|group| group.effect == Effect::Stops).collect();
     NodeLoss { node, moves, stops }

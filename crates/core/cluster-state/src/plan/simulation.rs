@@ -117,7 +117,9 @@ impl Simulation {
             self.pending.iter().filter(|(_, report)| nodes.contains(&report.node)).map(|(id, _)| *id).collect();
         unsent.into_iter().for_each(|id| self.unschedule(id));
         for node in nodes {
-            self.changes.mark_lost(&self.state, &self.state.groups_owned_by(*node), self.now);
+            let mut lost = self.state.groups_owned_by(*node);
+            lost.retain(|group| !self.state.config.is_template(*group));
+            self.changes.mark_lost(&self.state, &lost, self.now);
         }
         self.advance(self.now.plus_ms(noticed_ms));
         let (cause, silent_ms) = (DownCause::LeaseExpired, u32::try_from(noticed_ms).unwrap_or(u32::MAX));

@@ -18,6 +18,8 @@ impl GroupRuntime {
             drained_from: None,
             drain_error: None,
             parked: false,
+            standby: false,
+            tolerated_weight: 0,
             settled: false,
             started: false,
             leftover_wait: None,
@@ -74,6 +76,7 @@ impl ResourceRuntime {
             status_text: None,
             stop_failure: None,
             needs_restart: false,
+            rolling_restart: None,
             durations: Durations::default(),
         }
     }
@@ -81,7 +84,8 @@ impl ResourceRuntime {
 
 impl Apply<'_> {
     pub(crate) fn group_created(&mut self, group: GroupId, owner: NodeId) {
-        let runtime = GroupRuntime::new(owner, self.state.wall);
+        let runtime =
+            GroupRuntime { standby: self.state.config.is_copy(group), ..GroupRuntime::new(owner, self.state.wall) };
         self.state.runtime.groups.insert(group, Arc::new(runtime));
         self.state.runtime.owned.entry(owner).or_default().insert(group);
         self.dirty.insert(group);

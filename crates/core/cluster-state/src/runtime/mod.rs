@@ -17,6 +17,7 @@ pub mod placement;
 
 pub mod cluster;
 mod config_hooks;
+mod copies;
 mod events;
 pub mod groups;
 mod mutation;
@@ -36,6 +37,7 @@ pub use cluster::comparison::{Comparison, Digest};
 use cluster::startup::StartKind;
 pub(crate) use cluster::startup::StartOptions;
 pub use cluster::startup::{StartStage, Starting, Startup};
+pub use copies::RestartStage;
 pub(crate) use groups::dependencies::ProviderIndex;
 pub use groups::dependencies::{GroupSetRuntime, Provider, ProviderWait, Readiness};
 pub use groups::failback::Failback;
@@ -45,10 +47,12 @@ pub use groups::live_migration::{Migration, MigrationStage};
 use imbl::{OrdMap, OrdSet, Vector};
 use model::Message;
 use model::flags::MoveFlags;
+use model::fold::Folded;
 use model::{
     Attempt, ClusterTime, Epoch, GroupId, GroupSetId, GroupState, Incarnation, LocalTime, NetInterfaceId, NodeId,
     NodeState, ResourceId, ResourceState, WallTime,
 };
+pub use nodes::checks::CheckResult;
 pub use nodes::drain::{Drain, DrainStatus};
 pub use nodes::hand_over::{HAND_OVER_MS_MAX, HandOverLease};
 pub use nodes::isolation::RemovedIncarnation;
@@ -182,6 +186,8 @@ pub struct NodeRuntime {
     pub unreachable_interfaces: BTreeSet<NetInterfaceId>,
     /// Disks of the shared volumes that are unavailable on the node, each with the reason (policies 17.6).
     pub missing_volumes: BTreeMap<ResourceId, String>,
+    /// The results of the node checks, by name. A check that the incarnation has not reported has no entry.
+    pub check_results: OrdMap<Folded, CheckResult>,
     /// Set while the node may not join (policies 13).
     pub quarantine: Option<Quarantine>,
     /// The incarnation that was removed for its silence, until it is known to be gone or the node joins (leases 28, 32).
@@ -208,6 +214,11 @@ pub struct GroupRuntime {
     pub drain_error: Option<u32>,
     /// The group is kept offline on a node that cannot run it, until a suitable node is available (policies 9).
     pub parked: bool,
+    /// The copy is not among those that should run now, whatever its persistent state (policies 33.5).
+    pub standby: bool,
+    /// The weight of failing checks for which the group does not leave its owner, because it was sent there although
+    /// they were failing (policies 32.8).
+    pub tolerated_weight: u32,
     /// The owner has been accepted for what runs or is about to run. Affinity and capacity are checked again only at
     /// the next start or move (policies 9.27).
     pub settled: bool,
@@ -273,6 +284,8 @@ pub enum MoveCause {
     Failback,
     /// Clients can no longer reach this address on the owner (policies 16.25).
     CutOff(ResourceId),
+    /// The target is healthier than the owner (policies 32.3, 33.7).
+    Unhealthy,
 }
 
 impl MoveCause {
@@ -346,6 +359,8 @@ pub struct ResourceRuntime {
     pub stop_failure: Option<String>,
     /// The current attempt was started with properties that have changed since.
     pub needs_restart: bool,
+    /// The part of a copy in the restart of all copies (policies 33.9).
+    pub rolling_restart: Option<RestartStage>,
     /// Durations of the last start and stop.
     pub durations: Durations,
 }

@@ -39,6 +39,7 @@ impl Apply<'_> {
         if let Some(config) = self.state.config.resources.get(&id) {
             let group = config.group;
             self.dirty.insert(group);
+            self.wake_related_groups(group);
             if allocation_changed {
                 self.update_allocation(group);
             }
@@ -82,6 +83,7 @@ impl Apply<'_> {
         self.index_starting(id, starting, starting_now);
         self.index_window_wait(id, waits_for_window);
         self.dirty.insert(id);
+        self.wake_related_groups(id);
         self.update_allocation(id);
         if owner_now != owner {
             self.disown(owner, id);
@@ -123,6 +125,7 @@ impl Apply<'_> {
         self.move_timer(Timer::Quarantine(id), due, due_now);
         self.move_timer(Timer::Resiliency(id), resiliency_due, resiliency_due_now);
         self.refresh_roster();
+        self.dirty.extend(self.state.config.templates.iter().copied());
         if state_now != state {
             self.notify_node_state(id);
         }

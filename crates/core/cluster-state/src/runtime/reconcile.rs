@@ -9,6 +9,7 @@ use super::events::{name_of_group, name_of_node, name_of_resource};
 use super::resources::dependency_order::{self, Member, Steps};
 use super::{Hold, Recovery};
 use crate::apply::Apply;
+use crate::config::GroupKind;
 use crate::injected_faults::injected;
 use crate::outcome::{Level, ObjectKind, Subject};
 use crate::state::State;
@@ -35,19 +36,22 @@ impl Apply<'_> {
                 // Reconciling the group has marked it dirty again.
                 self.dirty.remove(&group);
             }
-            if !std::mem::take(&mut self.obstacles_changed) || self.state.runtime.queued.is_empty() {
+            if !std::mem::take(&mut self.obstacles_changed) {
                 break;
             }
             self.dirty.extend(self.state.runtime.queued.iter().copied());
+            self.dirty.extend(self.state.groups_on_unhealthy_owners());
         }
         self.finish_drains();
     }
 
     fn reconcile(&mut self, group: GroupId) {
-        match self.state.is_steady(group) {
-            true if cfg!(debug_assertions) => self.assert_steady(group),
-            true => {}
-            false => self.reconcile_in_steps(group),
+        match self.state.config.kind(group) {
+            GroupKind::Template { .. } => self.reconcile_template(group),
+            GroupKind::Copy { template, node } => self.reconcile_copy(group, template, node),
+            GroupKind::Ordinary if !self.state.is_steady(group) => self.reconcile_in_steps(group),
+            GroupKind::Ordinary if cfg!(debug_assertions) => self.assert_steady(group),
+            GroupKind::Ordinary => {}
         }
     }
 
@@ -55,12 +59,19 @@ impl Apply<'_> {
         loop {
             let progressed =
                 self.cancel_resiliency_wait(group) || self.end_holds(group) || self.advance_operations(group);
-            if progressed || self.settle_owner(group) || self.advance_failback(group) {
+            if progressed
+                || self.settle_owner(group)
+                || self.leave_unhealthy_owner(group)
+                || self.advance_failback(group)
+            {
                 continue;
             }
             let steps = self.state.plan_group(group);
             if steps.is_empty() {
                 break;
+            }
+            if !steps.stop.is_empty() {
+                self.record_stop_for_health(group);
             }
             for resource in steps.terminate {
                 self.change_resource(resource, |resource| resource.terminating = true);
@@ -194,7 +205,8 @@ impl State {
         let (config, runtime) = (self.config.group(group), self.group(group));
         let may_start = self.start_obstacle_of(group, runtime).is_none();
         let stays = runtime.moving.is_none() || self.is_being_copied(group);
-        let may_run = stays && runtime.preempted_by.is_none() && !config.deleting;
+        let may_run =
+            stays && runtime.preempted_by.is_none() && !config.deleting && self.must_stop_for_health(group).is_none();
         let nothing = Expression::default();
         let members = self.members_of(config).map(|member| {
             let resource = member.runtime;
@@ -219,7 +231,16 @@ impl State {
             }
         });
         let members: Vec<Member<'_>> = members.collect();
-        dependency_order::plan_steps(&members)
+        let steps = dependency_order::plan_steps(&members);
+        match !steps.is_empty() && self.copy_waits_for_dependents(group) {
+            true => Steps { terminate: steps.terminate, ..Steps::default() },
+            false => steps,
+        }
+    }
+
+    /// Returns whether the group has failed, nothing of it runs, and no restart is near.
+    pub fn has_given_up(&self, group: GroupId) -> bool {
+        !self.group_may_be_running(group) && self.permanently_failed(group).is_some()
     }
 
     /// Returns a failed resource that is not about to be restarted.

@@ -14,7 +14,10 @@ impl Apply<'_> {
     /// Returns whether the group must be reconciled after a change to a numeric setting that only operations in
     /// progress read.
     pub(crate) fn needs_reconcile_after_setting_change(&mut self, group: GroupId) -> bool {
-        if self.dirty.contains(&group) || self.state.has_operation_in_progress(group) {
+        if self.dirty.contains(&group)
+            || !self.state.config.is_ordinary(group)
+            || self.state.has_operation_in_progress(group)
+        {
             return true;
         }
         if cfg!(debug_assertions) {
@@ -40,6 +43,8 @@ impl State {
         if self.has_operation_in_progress(group)
             || config.failback_allowed
             || config.deleting
+            || runtime.tolerated_weight > 0
+            || self.depends_on_node_health(group)
             || !config.forbidden_nodes.is_empty()
             || !self.config.group_dependencies.is_empty()
         {

@@ -42,6 +42,12 @@ impl State {
             return message!(ItHasNoResources).to_string();
         }
         let state = self.group_state(group);
+        if self.is_on_standby(group) {
+            return format!("on standby, because {}", self.standby_reason(group));
+        }
+        if self.config.is_template(group) && state != GroupState::Failed {
+            return self.describe_copies(group);
+        }
         let cannot_stop =
             |id: &ResourceId| Some((*id, self.resource_runtime(*id).filter(|it| it.stop_failure.is_some())?));
         if state == GroupState::Pending

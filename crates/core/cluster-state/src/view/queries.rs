@@ -93,7 +93,8 @@ impl State {
     /// Returns whether a failed resource of the group is scheduled for an automatic restart.
     pub fn is_recovering(&self, group: GroupId) -> bool {
         let resources = self.config.groups.get(&group).into_iter().flat_map(|group| &group.resources);
-        resources.filter_map(|id| self.resource_runtime(*id)).any(|resource| resource.recovery.due().is_some())
+        let resources = resources.flat_map(|id| self.config.with_copies(*id));
+        resources.filter_map(|id| self.resource_runtime(id)).any(|resource| resource.recovery.due().is_some())
     }
 
     /// Returns the sets and groups that are configured to start after this set.

@@ -21,6 +21,7 @@ pub(crate) fn check(before: &State, entry: &Entry, outcome: &Outcome, after: &St
     dependents_run_on_providers(after);
     nothing_runs_in_a_parked_group(after);
     awaited_providers_exist(after);
+    copies_stay_and_templates_run_nothing(after);
     next_due_matches_object_timers(after);
     groups_start_after_providers(before, after);
     changed_resources_are_touched(before, outcome, after);
@@ -95,6 +96,16 @@ fn nothing_runs_in_a_parked_group(state: &State) {
     }
 }
 
+/// Policies 33.1, 33.4.
+fn copies_stay_and_templates_run_nothing(after: &State) {
+    for template in after.config().groups.values().filter(|group| after.config().is_template(group.id)) {
+        assert!(!runs(after, template), "the template \"{}\" runs", template.name);
+        for (node, copy) in after.config().copies_of(template.id) {
+            assert_eq!(after.group_runtime(copy).unwrap().owner, node);
+        }
+    }
+}
+
 /// Policies 11.21: no group waits for a deleted provider, which the timeout event could not name.
 fn awaited_providers_exist(after: &State) {
     for group in after.config().groups.values() {
@@ -122,7 +133,7 @@ fn attempts_are_started_once(before: &State, after: &State) {
 
 /// Online and pending resources have residue (may be running); Offline resources have none.
 fn residue_matches_resource_state(after: &State) {
-    for resource in after.config().resources.values() {
+    for resource in after.config().resources.values().filter(|it| !after.config().is_template(it.group)) {
         let Some(runtime) = after.resource_runtime(resource.id) else { panic!("\"{}\" has no runtime", resource.name) };
         match runtime.state {
             ResourceState::Online | ResourceState::OnlinePending | ResourceState::OfflinePending => {
@@ -178,9 +189,19 @@ fn enforced_anti_affinity_holds(before: &State, after: &State) {
     if !after.config().cluster.enforced_anti_affinity || !before.config().cluster.enforced_anti_affinity {
         return;
     }
-    for group in after.config().groups.values().filter(|group| !group.anti_affinity.is_empty()) {
+    for group in after
+        .config()
+        .groups
+        .values()
+        .filter(|group| !group.anti_affinity.is_empty() && !after.config().is_copy(group.id))
+    {
         let Some(node) = newly_chosen_node(before, after, group) else { continue };
-        for other in after.config().groups.values().filter(|other| other.id != group.id) {
+        for other in after
+            .config()
+            .groups
+            .values()
+            .filter(|other| other.id != group.id && (!after.config().is_copy(other.id) || runs(before, other)))
+        {
             let shares = group.anti_affinity.iter().any(|class| other.anti_affinity.contains(class));
             let on_node = after.group_runtime(other.id).is_some_and(|other| other.owner == node);
             assert!(
@@ -226,7 +247,7 @@ fn runs(state: &State, group: &GroupConfig) -> bool {
 
 /// Policies 2: no resource runs or starts unless its providers are online; one that has lost them is stopping.
 fn dependents_run_on_providers(after: &State) {
-    for resource in after.config().resources.values() {
+    for resource in after.config().resources.values().filter(|it| !after.config().is_template(it.group)) {
         let Some(runtime) = after.resource_runtime(resource.id) else { continue };
         if !matches!(runtime.state, ResourceState::Online | ResourceState::OnlinePending) {
             continue;
@@ -289,7 +310,11 @@ fn groups_start_after_providers(before: &State, after: &State) {
             [before, after].iter().any(|state| state.group_state(*id) == GroupState::Online)
                 || config.groups.get(id).is_some_and(|group| group.resources.iter().copied().any(in_between))
         };
-        assert!(group.depends_on.iter().all(online), "\"{}\" started before its groups", group.name);
+        assert!(
+            group.depends_on.iter().all(|id| online(id) || config.is_template(*id)),
+            "\"{}\" started before its groups",
+            group.name
+        );
         let own_set = config.set_of(group.id).and_then(|set| config.group_sets.get(&set));
         let global = own_set.is_some_and(|set| set.is_global);
         let globals = config.group_sets.values().filter(|set| set.is_global && !global).map(|set| set.id);

@@ -6,6 +6,7 @@
 //! All objects get their keys first, so that they can refer to each other in any order. Then [`objects`] and
 //! [`properties`] fill them in.
 
+mod node_checks;
 mod objects;
 mod properties;
 mod records;
@@ -176,6 +177,7 @@ impl Builder<'_> {
             self.positions.insert(String::new(), node.position);
             self.properties(&cluster, crate::properties::PropertySchema::of(model::ObjectKind::Cluster))?;
         }
+        self.node_checks(file, &groups, is_whole_cluster)?;
         self.records(file, resources.iter().flatten(), is_whole_cluster)
     }
 

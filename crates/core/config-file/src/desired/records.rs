@@ -5,13 +5,14 @@ use super::{Builder, FileObject, NOW};
 use crate::error::{ConfigFileError, Position};
 use crate::file_format::{self, ALERT, ALERT_VALUES, Field, FieldType, Fields};
 use crate::stored;
-use crate::yaml_parser::Node;
+use crate::yaml_parser::{Key, Node};
 use api::alert::{self, ALERTS, Alert};
 use api::keys::{FILE_CHECKPOINTS, FUNCTIONAL_LEVEL, REGISTRY_CHECKPOINTS};
 use api::record::changed_records;
 use model::fold::equals;
 use model::hive::join;
 use model::{Value, Version, name};
+use std::sync::Arc;
 
 impl Builder<'_> {
     pub(super) fn records<'f>(
@@ -66,14 +67,21 @@ impl Builder<'_> {
         for (key, node) in entries {
             self.alert(&key.text, key.position, &Fields::read(node, "an alert", ALERT)?)?;
         }
-        for old in stored::objects(self.current, ALERTS).filter(|_| is_whole_cluster) {
+        if is_whole_cluster {
+            self.prune_records(ALERTS, entries);
+        }
+        Ok(())
+    }
+
+    /// Handles the records of a class that the file does not list.
+    pub(super) fn prune_records(&mut self, class: &str, entries: &[(Key, Arc<Node>)]) {
+        for old in stored::objects(self.current, class) {
             match self.prune {
                 _ if entries.iter().any(|(key, _)| equals(&key.text, old.name())) => {}
-                true => self.delete(ALERTS, old.name()),
+                true => self.delete(class, old.name()),
                 false => self.unpruned += 1,
             }
         }
-        Ok(())
     }
 
     fn alert(&mut self, name: &str, position: Position, fields: &Fields<'_>) -> Result<(), ConfigFileError> {

@@ -1,4 +1,4 @@
-//! Plans changes to alerts, secrets and checkpoints, which are plain keys.
+//! Plans changes to alerts, secrets, node checks and checkpoints, which are plain keys.
 
 use super::PlannedCommand;
 use super::properties::registry_command;

@@ -19,6 +19,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         dword(TERMINATE_DELAY, 10_000, Range::Any, "how long it may take to stop before it is killed").unit("ms"),
     ],
     level: 2,
+    can_be_copied: true,
     ..BuiltInType::new("Container", "container", LeftoverRule::Always(Leftover::Nothing))
 };
 

@@ -32,6 +32,7 @@ pub const TYPE: BuiltInType = BuiltInType {
     )
     .unit("ms")],
     controls: &[crate::control_codes::SEND_SIGNAL],
+    can_be_copied: true,
     ..BuiltInType::new("Generic Application", "generic-application", LeftoverRule::Always(Leftover::Nothing))
 };
 

@@ -15,7 +15,8 @@ pub const TYPE: BuiltInType = BuiltInType {
         "timeout for `terminate` when the node releases all its resources; 0 for a script that starts nothing outside its own processes",
     )
     .unit("ms")],
-    ..BuiltInType::new("Generic Script", "generic-script", LeftoverRule::Depends(leftover))
+    can_be_copied: true,
+..BuiltInType::new("Generic Script", "generic-script", LeftoverRule::Depends(leftover))
 };
 
 fn leftover(resource: &ResourceSettings<'_>) -> Leftover {

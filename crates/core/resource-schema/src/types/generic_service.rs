@@ -12,6 +12,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         dword("UseNetworkName", 0, SWITCH, "the service sees the network name of its group as its host name"),
     ],
     level: 2,
+    can_be_copied: true,
     ..BuiltInType::new(GENERIC_SERVICE, "generic-service", LeftoverRule::Always(Leftover::Nothing))
 };
 

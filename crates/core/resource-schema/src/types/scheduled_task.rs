@@ -24,6 +24,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         USER,
     ],
     controls: &[crate::control_codes::RUN_TASK],
+    can_be_copied: true,
     ..BuiltInType::new("Scheduled Task", "scheduled-task", LeftoverRule::Always(Leftover::Nothing))
 };
 

@@ -3,7 +3,7 @@
 use super::message::Message;
 use crate::api_handle::ClientApi;
 use crate::system::http_post::{PostError, post};
-use crate::system::subprocess::{Program, ProgramError};
+use crate::system::subprocess::{Program, ProgramError, shell_args};
 use api::alert::Way;
 use cluster_state::State;
 use model::Refusal;
@@ -70,14 +70,6 @@ fn sendmail() -> Option<String> {
     directories.find_map(|directory| {
         directory.join("sendmail").into_os_string().into_string().ok().filter(|it| Path::new(it).exists())
     })
-}
-
-fn shell_args<'a>(line: &'a str, user: &'a str) -> Vec<&'a str> {
-    let shell = ["/bin/sh", "-c", line];
-    match user {
-        "" => shell.to_vec(),
-        user => [&["runuser", "-u", user, "--"][..], &shell].concat(),
-    }
 }
 
 /// Decrypts text that was encrypted for the cluster name resource, which every cluster has.

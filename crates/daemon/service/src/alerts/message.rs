@@ -203,7 +203,8 @@ mod tests {
     use state_fixture::joined;
 
     fn message() -> Message {
-        let published = PublishedState { state: joined(1), status: Status::default(), handing_over: false };
+        let published =
+            PublishedState { state: joined(1), status: Status::default(), handing_over: false, is_stopping: false };
         let event = published.state.events_after(0, usize::MAX).pop().expect("the node has joined");
         Message::from_event(&published, "n1", "ops", &event, 3)
     }

@@ -83,16 +83,19 @@ pub fn stream_all(
     request: ResourceLogRequest,
 ) -> Result<Streaming<ResourceLogLine>, Refusal> {
     let published = router.latest.get();
-    let resource = published.state.resolve_resource(&request.resource)?.to_string();
-    let request = ResourceLogRequest { resource, ..request };
-    let nodes: Vec<(NodeId, String)> =
-        published.state.config().nodes.keys().map(|node| (*node, node_name(&published.state, *node))).collect();
+    let (resource, config) = (published.state.resolve_resource(&request.resource)?, published.state.config());
+    let nodes = Vec::from_iter(config.nodes.keys().map(|node| {
+        // The log of a template is that of all its copies.
+        let local =
+            config.copies_of_resource(resource).find(|(owner, _)| owner == node).map_or(resource, |(_, copy)| copy);
+        (*node, node_name(&published.state, *node), ResourceLogRequest { resource: local.to_string(), ..request })
+    }));
     let (router, logs) = (router.clone(), logs.clone());
     let (sender, receiver) = mpsc::channel(BACKLOG);
     tokio::spawn(async move {
         let mut sources = Vec::new();
-        for (node, name) in nodes {
-            let (router, logs, request) = (router.clone(), logs.clone(), request.clone());
+        for (node, name, request) in nodes {
+            let (router, logs) = (router.clone(), logs.clone());
             sources.push(tokio::spawn(async move {
                 let lines: Streaming<ResourceLogLine> = if node == me {
                     Box::pin(ReceiverStream::new(stream_local(&logs, name.clone(), &request)))

@@ -67,7 +67,12 @@ impl Shell for EventLoop {
         let current = (status.term, status.role, status.leader, handing_over);
         if state.is_some() || current != self.loop_state.published_status {
             let state = state.unwrap_or_else(|| self.node.state().clone());
-            self.publisher.publish(PublishedState { state, status: status.clone(), handing_over });
+            self.publisher.publish(PublishedState {
+                state,
+                status: status.clone(),
+                handing_over,
+                is_stopping: self.is_stop_requested(),
+            });
             self.loop_state.published_status = current;
         }
     }

@@ -209,6 +209,7 @@ mod tests {
             state: State::empty(),
             status: Default::default(),
             handing_over: false,
+            is_stopping: false,
         });
         (ResourceLogs { dir: dir.to_owned(), latest, queue, followers, dropped: Arc::default() }, lines)
     }

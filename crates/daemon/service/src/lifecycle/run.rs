@@ -8,6 +8,7 @@ use crate::api_handle::ValidationCache;
 use crate::event_loop::hand_over::{HandOverAssets, Inherited};
 use crate::event_loop::{EventLoop, ExitReason, LoopState};
 use crate::heartbeat::Heartbeats;
+use crate::hooks::Hooks;
 use crate::host::controls::HostControls;
 use crate::host::descriptions::DescriptionSender;
 use crate::host::resource_log::ResourceLogs;
@@ -190,10 +191,14 @@ fn run_incarnation(
         .build()?;
     let (events, inbox) = EventSender::channel();
     runtime.spawn(forward_stop_requests(stop.clone(), events.clone()));
-    let event_loop = start(opened, &runtime, events, stop)?;
+    let (event_loop, hooks) = start(opened, &runtime, events, stop)?;
     let exit_reason = event_loop.run(&inbox);
     if let Err(error) = shared_volume::abandon(&places) {
         tracing::warn!(%error, "shared volumes are still mounted; they are unmounted when the service next starts");
+    }
+    // A service that restarts must not be delayed. Its next incarnation runs the hooks that are due.
+    if !matches!(exit_reason, ExitReason::IncarnationEnded(cause) if cause != EndCause::Evicted) {
+        runtime.block_on(hooks.finish());
     }
     runtime.shutdown_timeout(Duration::from_millis(500));
     drop(std::fs::remove_file(&settings.socket));
@@ -264,7 +269,7 @@ fn start(
     runtime: &Runtime,
     events: EventSender,
     stop: StopRequests,
-) -> Result<EventLoop, Failure> {
+) -> Result<(EventLoop, Hooks), Failure> {
     let OpenedService { context, listeners, log, snapshots, mut node, locked_at, lock, host } = opened;
     let (hand_over_assets, secret) = (context.hand_over_assets(lock, &listeners, stop)?, context.secret());
     let Listeners { udp, unix, peer, client } = listeners;
@@ -306,10 +311,11 @@ fn start(
     };
     let service = context.peer_service(keys.trust().clone(), peer_handler(&api, &heartbeats, runtime));
     let zone = spawn_background_tasks(runtime, &context, &api, link_events, described);
+    let hooks = Hooks::start(api.clone(), runtime);
     let routes = crate::server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
     let extra_listeners = ExtraListeners::new(context.settings.peer_listen, service, routes, runtime.handle().clone());
     announce(&context, node.state());
-    Ok(EventLoop {
+    let event_loop = EventLoop {
         node,
         log_writer: LogWriter::start(log, snapshots, events.clone()),
         heartbeats,
@@ -327,7 +333,8 @@ fn start(
         peer_address: context.settings.peer_listen,
         tick: Duration::from_millis(timing::INITIAL_TICK_MS),
         loop_state: LoopState::default(),
-    })
+    };
+    Ok((event_loop, hooks))
 }
 
 fn start_peers(context: &ServiceContext, node: &mut Node, router: &Router, runtime: &Runtime) -> Peers {
@@ -349,7 +356,12 @@ fn peer_handler(api: &ClientApi, heartbeats: &Heartbeats, runtime: &Runtime) -> 
 }
 
 fn initial_published_state(node: &Node) -> PublishedState {
-    PublishedState { state: node.state().clone(), status: node.status().clone(), handing_over: node.is_handing_over() }
+    PublishedState {
+        state: node.state().clone(),
+        status: node.status().clone(),
+        handing_over: node.is_handing_over(),
+        is_stopping: false,
+    }
 }
 
 /// Spawns the background tasks, which run until the service exits.
@@ -369,6 +381,7 @@ fn spawn_background_tasks(
     runtime.spawn(descriptions::submit(api.clone(), described));
     runtime.spawn(crate::tasks::online_changes::watch(api.clone()));
     runtime.spawn(crate::tasks::library_notifications::watch(api.clone()));
+    runtime.spawn(crate::node_checks::watch(api.clone()));
     runtime.spawn(node_loss::watch(api.clone()));
     runtime.spawn(crate::tasks::backups::watch(api.clone()));
     runtime.spawn(crate::rolling_update::watch(api.clone()));

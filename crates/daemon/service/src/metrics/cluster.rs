@@ -25,6 +25,15 @@ pub fn write(text: &mut TextEncoder, published: &PublishedState, scope: MetricsS
             samples.add(&[&node.name], state.survived_pauses(node.id));
         }
     });
+    text.add(&of::NODE_CHECK, |samples| {
+        for check in state.node_checks() {
+            for node in state.config().nodes.values() {
+                if let Some(result) = state.check_result(node.id, &check.name) {
+                    samples.add(&[&check.name, &node.name], u8::from(result.failure.is_none()));
+                }
+            }
+        }
+    });
     text.add(&of::NETWORK_STATE, |samples| {
         for network in state.config().networks.values() {
             samples.add(&[&network.name, state.network_state(network.id).name()], 1);
@@ -62,7 +71,7 @@ fn write_groups(text: &mut TextEncoder, published: &PublishedState, scope: Metri
     let groups: Vec<_> = groups.collect();
     text.add(&of::GROUP_STATE, |samples| {
         for (group, owner) in &groups {
-            let should_be_online = group.resources.iter().any(|resource| state.persistent_online(*resource));
+            let should_be_online = group.resources.iter().any(|resource| state.expected_online(*resource));
             let desired = if should_be_online { "online" } else { "offline" };
             samples.add(&[&group.name, owner, state.group_state(group.id).name(), desired], 1);
         }

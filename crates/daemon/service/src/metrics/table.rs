@@ -62,6 +62,7 @@ metrics! {
     VOTES_NEEDED Gauge "quorate_votes_needed" [] "Votes needed for quorum";
     NODE_STATE Gauge "quorate_node_state" ["node" "state"] "1 for the present state of each node: Up, Down, Paused, Joining";
     PAUSES Counter "quorate_pauses_survived_total" ["node"] "Times that a node's lease expired and it continued with its frozen resources";
+    NODE_CHECK Gauge "quorate_node_check_passing" ["check" "node"] "1 if a node check passes on a node, 0 if it fails; absent without a result";
     NETWORK_STATE Gauge "quorate_network_state" ["network" "state"] "1 for the present state of each network: Up, Down, Partitioned, Unavailable";
     GROUP_STATE Gauge "quorate_group_state" ["group" "owner" "state" "wanted"]
         "1 for the present state of each group: Online, Offline, Failed, PartialOnline, Pending; wanted is online or offline";

@@ -10,8 +10,8 @@ use model::flags::{DrainFlags, ResumeFailback};
 use model::{GroupId, GroupState, NodeId, NodeState};
 use std::time::Duration;
 
-/// Time that the previous node gets to regain its vote.
-const VOTE_TIMEOUT: Duration = Duration::from_secs(30);
+/// Time that the previous node gets to regain its vote, and to pass its node checks.
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(super) enum Decision {
     Wait,
@@ -61,13 +61,10 @@ fn check(published: &PublishedState, me: NodeId, run: &UpdateRun, elapsed: Durat
     if let Some(why) = missing_node(state) {
         return Decision::Fail(why);
     }
+    let may_recover = elapsed < RECOVERY_TIMEOUT && !run.done.is_empty();
     if !run.reboot.is_empty() && !published.has_quorum_without(&[me].into()) {
         let why = "the cluster would have no quorum without it; two nodes need a witness";
-        return if elapsed < VOTE_TIMEOUT && !run.done.is_empty() {
-            Decision::Wait
-        } else {
-            Decision::Fail(why.into())
-        };
+        return if may_recover { Decision::Wait } else { Decision::Fail(why.into()) };
     }
     if state.config().groups.keys().any(|id| state.group_state(*id) == GroupState::Pending) {
         return Decision::Wait;
@@ -77,12 +74,10 @@ fn check(published: &PublishedState, me: NodeId, run: &UpdateRun, elapsed: Durat
         Err(refusal) => return Decision::Fail(refusal.message),
     };
     let runs_elsewhere = |id| after.group_runtime(id).is_some_and(|group| group.owner != me && is_running(group.state));
-    match state
-        .config()
-        .groups
-        .values()
-        .find(|group| is_running(state.group_state(group.id)) && !runs_elsewhere(group.id))
-    {
+    match state.config().groups.values().find(|group| {
+        !state.config().is_copy(group.id) && is_running(state.group_state(group.id)) && !runs_elsewhere(group.id)
+    }) {
+        Some(_) if may_recover => Decision::Wait,
         Some(group) => Decision::Fail(format!("group {} could not run without it", group.name)),
         None => Decision::Advance,
     }
@@ -97,7 +92,7 @@ pub(super) fn missing_node(state: &State) -> Option<String> {
 fn await_groups(state: &State, run: &UpdateRun) -> Decision {
     let groups = run.groups.iter().filter_map(|id| state.config().groups.get(&id.parse::<GroupId>().ok()?));
     let mut decision = Decision::Advance;
-    for group in groups {
+    for group in groups.filter(|group| !state.is_on_standby(group.id)) {
         let has_failed =
             |id: &_| state.resource_runtime(*id).is_some_and(|it| it.state == model::ResourceState::Failed);
         if group.resources.iter().any(has_failed) {

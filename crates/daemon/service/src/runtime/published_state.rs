@@ -14,6 +14,8 @@ pub struct PublishedState {
     pub status: Status,
     /// A hand-over is in progress, or has not been reported as complete yet.
     pub handing_over: bool,
+    /// The service was asked to stop.
+    pub is_stopping: bool,
 }
 
 impl PublishedState {

@@ -167,6 +167,8 @@ fn allowed_origin(command: &LogCommand) -> AllowedOrigin {
             | MemberCommand::Digest { node, .. },
         ) => AllowedOrigin::Node(*node),
         LogCommand::Member(MemberCommand::Rejoin(rejoin)) => AllowedOrigin::Node(rejoin.node),
+        LogCommand::Member(MemberCommand::CheckResults(report)) => AllowedOrigin::Node(report.node),
+        LogCommand::Member(MemberCommand::HookFailed(failure)) => AllowedOrigin::Node(failure.node),
         LogCommand::Member(MemberCommand::Thawed(thawed)) => AllowedOrigin::Node(thawed.node),
         LogCommand::Vault(VaultCommand::NodeKeys { node, .. }) => AllowedOrigin::KeyOwner(*node),
         LogCommand::Member(

@@ -1,5 +1,5 @@
-//! Runs a local program with given input and captures the tail of its standard error. Used for alert commands and fence
-//! agents.
+//! Runs a local program with given input and captures the tail of its standard error. Used for alert commands, fence
+//! agents, node checks and hooks.
 
 use rustix::process::{Pid, Signal, kill_process_group};
 use std::process::{ExitStatus, Stdio};
@@ -36,7 +36,7 @@ pub enum ProgramError {
     Spawn { program: String, source: std::io::Error },
     #[error("its exit status cannot be determined: {0}")]
     Wait(#[source] std::io::Error),
-    #[error("it took longer than {} s", .0.as_secs())]
+    #[error("it took longer than {} s", .0.as_secs_f32())]
     TimedOut(Duration),
     #[error("{}", describe_failure(.0))]
     Failed(ProgramExit),
@@ -46,6 +46,11 @@ impl Program<'_> {
     /// Runs the program at low priority and waits for it. Anything but exit status 0 is an error.
     pub async fn run_niced(mut self, limit: Duration) -> Result<(), ProgramError> {
         self.args.splice(..0, ["nice", "-n", "10"]);
+        self.run(limit).await
+    }
+
+    /// Runs the program and waits for it. Anything but exit status 0 is an error.
+    pub async fn run(self, limit: Duration) -> Result<(), ProgramError> {
         let exit = timeout(limit, self.run_to_end()).await;
         let exit = exit.map_err(|_| ProgramError::TimedOut(limit))??;
         if exit.status.success() { Ok(()) } else { Err(ProgramError::Failed(exit)) }
@@ -78,6 +83,15 @@ impl Program<'_> {
             stderr: String::from_utf8_lossy(&captured).into_owned(),
             is_truncated: captured.len() == STDERR_BYTES_MAX,
         })
+    }
+}
+
+/// Returns the arguments that run a shell command, as `user` unless that is empty.
+pub fn shell_args<'a>(line: &'a str, user: &'a str) -> Vec<&'a str> {
+    let shell = ["/bin/sh", "-c", line];
+    match user {
+        "" => shell.to_vec(),
+        user => [&["runuser", "-u", user, "--"][..], &shell].concat(),
     }
 }
 

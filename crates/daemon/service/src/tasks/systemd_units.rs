@@ -52,7 +52,7 @@ pub async fn watch(api: ClientApi) {
 fn desired_units(state: &State) -> DesiredUnits {
     // Below the second functional level this name is a user-defined type.
     let resources = state.config().resources.values().filter(|_| state.version() >= Version::SECOND);
-    let of_type = resources.filter(|resource| resource.type_name == GENERIC_SERVICE);
+    let of_type = resources.filter(|resource| resource.type_name == GENERIC_SERVICE && resource.copy_of.is_none());
     let name =
         |id| unit_name(&state.private_sz(id, SERVICE_NAME)?).ok().filter(|name| check_service_name(name).is_ok());
     of_type.filter_map(|resource| Some((name(resource.id)?, resource.id))).collect()
@@ -111,6 +111,11 @@ async fn stop_if_unmanaged(api: &ClientApi, service: &Service, resource: Resourc
 /// cluster.
 async fn runs_unmanaged(api: &ClientApi, service: &Service, resource: ResourceId) -> Result<bool, UnitError> {
     let state = &api.router.latest.get().state;
-    let is_here = state.assignment_for(resource).is_some_and(|(node, _)| node == api.me());
+    let is_here = state
+        .config()
+        .with_copies(resource)
+        .into_iter()
+        .filter_map(|id| state.assignment_for(id))
+        .any(|(node, _)| node == api.me());
     Ok(!is_here && !service.permit().exists() && service.active_state().await?.is_running())
 }

@@ -16,6 +16,7 @@ const FLAPPING_MINUTES: u64 = 15;
 
 pub fn findings(state: &State, now: WallTime) -> Vec<Finding> {
     let mut found = interfaces(state);
+    found.extend(failing_checks(state));
     let mut failures: BTreeMap<String, usize> = BTreeMap::new();
     for event in state.events_after(0, usize::MAX) {
         if event.wall.0 + FLAPPING_MINUTES * 60_000 > now.0 && topics_of(&event).contains(&Topic::ResourceFailed) {
@@ -28,6 +29,22 @@ pub fn findings(state: &State, now: WallTime) -> Vec<Finding> {
     if state.config().cluster.in_maintenance {
         let text = "the cluster is in maintenance mode: failed resources are not recovered";
         found.push(finding(Warning, "", "maintenance", text, "quorate cluster maintenance off"));
+    }
+    found
+}
+
+fn failing_checks(state: &State) -> Vec<Finding> {
+    let mut found = Vec::new();
+    for check in state.node_checks() {
+        let next = format!("quorate node-check show {}", shell_word(&check.name));
+        for node in state.config().nodes.values() {
+            let failure = state.check_result(node.id, &check.name).and_then(|result| result.failure.as_ref());
+            // On a drained node, a check of a copy is expected to fail.
+            let why = failure.filter(|_| state.drain_of(node.id).is_none());
+            found.extend(why.map(|why| {
+                finding(Warning, &node.name, "node check", format!("node check {} fails: {why}", check.name), &next)
+            }));
+        }
     }
     found
 }

@@ -97,6 +97,7 @@ mod tests {
             state: joined(2),
             status: Status { leader, ..Status::default() },
             handing_over: false,
+            is_stopping: false,
         };
         let at = |ms| BootTime(0).plus_ms(ms);
         let lease_status =
@@ -112,7 +113,7 @@ mod tests {
         let mut state = joined(2);
         let (id, owner) = (GroupId(Guid([7; 16])), NodeId(2));
         apply_ok(&mut state, Command::Group(GroupCommand::Create { id, name: "Web".into(), group_type: 9999, owner }));
-        let published = PublishedState { state, status: Status::default(), handing_over: false };
+        let published = PublishedState { state, status: Status::default(), handing_over: false, is_stopping: false };
         let check = |node, group: &str| {
             let lease_status = LeaseStatus {
                 me: NodeId(node),

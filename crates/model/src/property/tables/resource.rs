@@ -5,6 +5,7 @@ use crate::property::Range::{Any, Listed, Within};
 use crate::property::row::{ALL_BITS, SWITCH, dword, list, qword, text};
 
 pub(in crate::property) const RESOURCE: &[Property] = &[
+    text("CopyOf", "in a copy, the id of the template's resource").read_only().since(3),
     dword("CpuNeeded", 0, Any, "CPU time the resource needs; 0 for no requirement").unit("% of a CPU"),
     dword("DeadlockTimeout", 300_000, Within(1000, ALL_BITS), "timeout of one call to the resource type").unit("ms"),
     text("Description", "comment"),

@@ -5,4 +5,5 @@ pub(crate) mod dns;
 pub(crate) mod fault_domain;
 pub(crate) mod network;
 pub(crate) mod node;
+pub(crate) mod node_check;
 pub(crate) mod quorum;

@@ -2,6 +2,7 @@
 
 use crate::args::ValueError;
 use crate::args::properties::{Assignment, parse_assignment};
+use crate::args::topology::node_check::Timing;
 use clap::builder::{ArgPredicate, Resettable};
 use clap::{Arg, Args, Subcommand, ValueEnum};
 use std::net::IpAddr;
@@ -18,6 +19,8 @@ pub(crate) enum RoleCommand {
 
 #[derive(Subcommand, Clone, Debug)]
 pub(crate) enum RoleKind {
+    /// Create a role for an address that goes to a healthy node, as with keepalived
+    Address(FloatingAddress),
     /// Create a role for a program that runs in the foreground
     Application(Application),
     /// Create a role for a systemd service
@@ -32,6 +35,32 @@ pub(crate) enum RoleKind {
     FileServer(FileServer),
     /// Create a role for a virtual machine: a libvirt domain, or an image that QEMU runs
     VirtualMachine(VirtualMachine),
+}
+
+#[derive(Args, Clone, Debug)]
+#[command(mut_arg("address", |arg| arg.required(true)))]
+pub(crate) struct FloatingAddress {
+    #[command(flatten)]
+    pub(crate) role: Role,
+    #[command(flatten)]
+    pub(crate) clients: ClientAccess,
+    /// What a node has to pass: an http URL, tcp:HOST:PORT, process:NAME, link:INTERFACE, ping:HOST or a command
+    #[arg(long, value_name = "PROBE", value_parser = parse_non_empty)]
+    pub(crate) check: Vec<String>,
+    #[command(flatten)]
+    pub(crate) timing: Timing,
+    /// Run this systemd unit on every node, and keep the address on a node where it runs
+    #[arg(long, value_name = "UNIT", value_parser = parse_non_empty)]
+    pub(crate) service: Option<String>,
+    /// Like --service, for a program that runs in the foreground
+    #[arg(long, value_name = "LINE", value_parser = parse_non_empty, conflicts_with = "service")]
+    pub(crate) command: Option<String>,
+    /// A shell command for the node that gets the address
+    #[arg(long, value_name = "LINE", value_parser = parse_non_empty)]
+    pub(crate) on_active: Option<String>,
+    /// A shell command for a node that loses the address, or starts without it
+    #[arg(long, value_name = "LINE", value_parser = parse_non_empty)]
+    pub(crate) on_standby: Option<String>,
 }
 
 #[derive(Args, Clone, Debug)]

@@ -7,4 +7,5 @@ pub(crate) mod fault_domain;
 pub(crate) mod network;
 pub(crate) mod node;
 pub(crate) mod node_add;
+pub(crate) mod node_check;
 pub(crate) mod quorum;

@@ -5,6 +5,7 @@ use super::node_add::{self, NodePaths, NodeSpec};
 use crate::args::topology::node::{DrainOptions, Failback, NodeCommand as Arguments};
 use crate::commands::monitoring::status;
 use crate::commands::properties;
+use crate::commands::workloads::group::WAITING_IN_QUEUE_FOR_MOVE;
 use crate::exit_status::Failure;
 use crate::output::Output;
 use crate::render;
@@ -104,9 +105,29 @@ async fn resume(session: &Session<'_>, node: &str, failback: Failback) -> Result
         running_groups(session, |group| failback == ResumeFailback::Immediate && group.drained_from == name).await?;
     session.client.resume_node_with(node, failback).await?;
     if !session.global.no_wait {
+        wait_for_queued_moves(session, &returning).await?;
         wait::running_again(session, returning).await?;
     }
     session.report_done(Reply::Done, format!("Resumed node {node}"));
+    Ok(())
+}
+
+/// A returning group waits until the node's copies have started and its checks pass.
+async fn wait_for_queued_moves(session: &Session<'_>, groups: &[client::GroupView]) -> Result<(), Failure> {
+    let is_due = |now: &client::GroupView| {
+        now.status_information & WAITING_IN_QUEUE_FOR_MOVE == 0 || !now.locked_since.is_empty()
+    };
+    for group in groups {
+        match session.client.wait_for_group(&group.id, is_due, session.global.timeout).await {
+            Err(refusal) if refusal.code == Win32Code::ERROR_TIMEOUT => {
+                let message =
+                    format!("The node was resumed, but group {} is still waiting to return to it", group.name);
+                return Err(Failure::refused(refusal.code, message).next(shell::quorate(&["explain", &group.name])));
+            }
+            Err(refusal) if refusal.code != Win32Code::ERROR_GROUP_NOT_FOUND => return Err(refusal.into()),
+            _ => {}
+        }
+    }
     Ok(())
 }
 

@@ -1,15 +1,15 @@
 //! Implements `quorate group`.
 
 use super::super::Session;
-use super::{group_online, group_set};
+use super::{copies, group_online, group_set};
 use crate::args::workloads::group::{GroupCommand as Arguments, MoveOptions, OnlineOptions};
 use crate::args::workloads::resource::MaintenanceMode;
 use crate::commands::properties;
 use crate::exit_status::Failure;
 use crate::render;
-use crate::view::DecodedProperty;
 use crate::view::{GroupDetailView, GroupView, ResourceView};
 use crate::wait::{self, GroupGoal};
+use api::node_check::GROUP_CHECKS;
 use client::ObjectKind;
 use client::{Command, Object, PropertyScope, Reply};
 use model::flags::{MoveFlags, OfflineGroupFlags, OfflineResourceFlags, OnlineGroupFlags};
@@ -17,7 +17,7 @@ use model::{NodeId, Refusal, ResourceState, Value, Win32Code};
 use proto::command::types::ResourceCommand;
 
 /// CLUSGRP_STATUS_WAITING_IN_QUEUE_FOR_MOVE.
-const WAITING_IN_QUEUE_FOR_MOVE: u64 = 0x4;
+pub(crate) const WAITING_IN_QUEUE_FOR_MOVE: u64 = 0x4;
 const FORBIDDEN_NODES: &str = "ForbiddenNodes";
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
@@ -69,8 +69,10 @@ pub(crate) async fn show(session: &Session<'_>, name: &str) -> Result<(), Failur
     let group = GroupView::from(session.client.group(name).await?);
     let resources = session.client.resources_of(&group.id).await?.into_iter();
     let resource_details = resources.map(ResourceView::from).collect();
-    let forbidden_nodes = forbidden_nodes(session, &group.id).await?.unwrap_or_default();
-    let view = GroupDetailView { group, resource_details, forbidden_nodes };
+    let forbidden_nodes = list_property(session, &group.id, FORBIDDEN_NODES).await?.unwrap_or_default();
+    let node_checks = list_property(session, &group.id, GROUP_CHECKS).await?.unwrap_or_default();
+    let copies = copies::of_group(session, &group).await?;
+    let view = GroupDetailView { group, resource_details, forbidden_nodes, node_checks, copies };
     session.output.print_result(&view, |page| render::group_page(page, &view));
     Ok(())
 }
@@ -171,8 +173,7 @@ pub(crate) async fn run_operation(
     } else {
         session.client.group(&before.id).await?
     };
-    let view = GroupView::from(after);
-    session.output.print_result(&view, |_| wait::group_sentence(&view));
+    copies::print_group_state(session, &GroupView::from(after)).await;
     Ok(())
 }
 
@@ -206,15 +207,12 @@ async fn pin(session: &Session<'_>, group: &str, pinned: bool) -> Result<(), Fai
 }
 
 /// Returns `None` below functional level 3, where a group has no such list.
-async fn forbidden_nodes(session: &Session<'_>, group: &str) -> Result<Option<Vec<String>>, Failure> {
-    let mut properties = session.client.properties(Object::Group(group), PropertyScope::Common).await?.into_iter();
-    Ok(properties
-        .find(|it| it.name == FORBIDDEN_NODES)
-        .and_then(|it| Some(DecodedProperty::new(it).value?.texts().to_vec())))
+async fn list_property(session: &Session<'_>, group: &str, name: &str) -> Result<Option<Vec<String>>, Failure> {
+    Ok(copies::group_property(session, group, name).await?.map(|value| value.texts().to_vec()))
 }
 
 async fn set_allowed(session: &Session<'_>, group: &str, nodes: &[String], allowed: bool) -> Result<(), Failure> {
-    let (client, forbidden) = (&session.client, forbidden_nodes(session, group).await?);
+    let (client, forbidden) = (&session.client, list_property(session, group, FORBIDDEN_NODES).await?);
     // A ban from a lower functional level is in the possible owners of the resources.
     if forbidden.is_none() || allowed && !client.resources_of(group).await?.is_empty() {
         for_each_resource(session, group, nodes, |resource, node| match allowed {

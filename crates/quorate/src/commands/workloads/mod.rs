@@ -2,6 +2,7 @@
 
 pub(crate) mod affinity;
 pub(crate) mod checkpoint;
+mod copies;
 pub(crate) mod domain;
 pub(crate) mod group;
 mod group_online;

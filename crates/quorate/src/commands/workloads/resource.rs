@@ -2,6 +2,7 @@
 
 use super::super::Session;
 use super::checkpoint;
+use super::copies;
 use crate::args::properties::{Assignment, Set};
 use crate::args::workloads::resource::{
     DependencyChange, MaintenanceMode, OfflineOptions, OnlineOptions, ResourceCommand as Arguments,
@@ -130,7 +131,12 @@ async fn send_signal(session: &Session<'_>, resource: &str, signal: &str) -> Res
         Failure::usage(format!("{signal:?} is not a signal that can be sent")).next("quorate resource signal --help")
     };
     let signal = resource_types::context::process::Signal::parse(signal).ok_or_else(unknown)?.to_string();
-    control(session, &session.client.resource(resource).await?, SEND_SIGNAL, &signal).await?;
+    let view = session.client.resource(resource).await?;
+    let mut targets = copies::of_resource(session, &view).await?.unwrap_or_default();
+    targets.retain(|copy| copy.state() == ResourceState::Online);
+    for target in if targets.is_empty() { vec![view] } else { targets } {
+        control(session, &target, SEND_SIGNAL, &signal).await?;
+    }
     session.report_done(Reply::Done, format!("Sent {signal} to {resource}"));
     Ok(())
 }
@@ -291,8 +297,7 @@ async fn run_operation(
     } else {
         session.client.resource(&before.id).await?
     };
-    let view = ResourceView::from(after);
-    session.output.print_result(&view, |_| wait::resource_sentence(&view));
+    copies::print_resource_state(session, &ResourceView::from(after)).await;
     Ok(())
 }
 

@@ -11,7 +11,7 @@ use crate::render;
 use crate::role::{PlannedResource, RolePlan, plan, role_of};
 use crate::view::RolePlanView;
 use crate::wait::{self, GroupGoal};
-use client::{Command, NewDisk, Object, ObjectKind, PropertyScope, Reply, ResourceView, find_disk};
+use client::{Command, GroupDependency, NewDisk, Object, ObjectKind, PropertyScope, Reply, ResourceView, find_disk};
 use model::property::{self, Access, Property};
 use model::{GroupId, Guid, NodeId, Value, Win32Code, fold, near_name, shell_word};
 use proto::command::types::GroupCommand;
@@ -30,15 +30,36 @@ pub(crate) async fn run(session: &Session<'_>, command: RoleCommand) -> Result<(
         session.output.print_result(&view, |page| render::role_plan_page(page, &view));
         return Ok(());
     }
-    let group = create(session, &plan, role, spare).await?;
+    let mut created = Created::default();
+    let group = match create(session, &plan, role, spare, &mut created).await {
+        Ok(group) => group,
+        Err(failure) => return Err(created.roll_back(session, failure).await),
+    };
     if role.offline {
         return group::show(session, &group).await;
     }
+    // A role that fails to come online is kept: its log shows why, and fixing a property may be enough.
+    let copies = match &plan.template {
+        Some(template) => start_copies(session, &template.group).await,
+        None => Ok(()),
+    };
     match session.client.online_group(&group, None).await {
-        // A role that fails to come online is kept: its log shows why, and fixing a property may be enough.
-        Ok(reply) => group::run_operation(session, &group, async { Ok(reply) }, GroupGoal::Online(None)).await,
-        Err(refusal) => Err(roll_back(session, &plan, &group, refusal.into()).await),
+        Ok(reply) => {
+            copies?;
+            group::run_operation(session, &group, async { Ok(reply) }, GroupGoal::Online(None)).await
+        }
+        Err(refusal) => Err(created.roll_back(session, refusal.into()).await),
     }
+}
+
+/// Waits for all copies, so that the role starts on its owner rather than beside the fastest copy.
+async fn start_copies(session: &Session<'_>, template: &str) -> Result<(), Failure> {
+    let before = session.client.group(template).await?;
+    session.client.online_group(template, None).await?;
+    if !session.global.no_wait {
+        wait::group(session, before, &GroupGoal::Online(None)).await?;
+    }
+    Ok(())
 }
 
 /// A disk that the role takes from Available Storage.
@@ -74,8 +95,15 @@ async fn resolve_disk(session: &Session<'_>, plan: &mut RolePlan, role: &Role) -
 
 /// Checks for every refusal that can be predicted before anything is created.
 async fn check(session: &Session<'_>, plan: &RolePlan) -> Result<(), Failure> {
-    check_group(session, plan).await?;
-    check_resources(session, &plan.resources).await
+    let (level, needed) = (session.client.cluster().await?.functional_level, model::Version::THIRD.level.into());
+    for plan in [plan].into_iter().chain(plan.template.as_deref()) {
+        if let Some((name, _)) = plan.properties.first().filter(|_| level < needed) {
+            return Err(level_too_low(&format!("The property {name}"), needed));
+        }
+        check_group(session, plan).await?;
+        check_resources(session, &plan.resources).await?;
+    }
+    Ok(())
 }
 
 pub(super) async fn check_group(session: &Session<'_>, plan: &RolePlan) -> Result<(), Failure> {
@@ -136,23 +164,32 @@ pub(crate) fn level_too_low(what: &str, level: u32) -> Failure {
     Failure::refused(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade --check")
 }
 
-/// Creates the group and its resources, and returns the group's ID.
+/// Creates the role's checks, groups and resources, and returns the ID of its main group.
 async fn create(
     session: &Session<'_>,
     plan: &RolePlan,
     role: &Role,
     spare: Option<SpareDisk>,
+    created: &mut Created,
 ) -> Result<String, Failure> {
     let client = &session.client;
     let owner = match &role.owner {
         Some(node) => client.node(node).await?.id,
         None => client.status().await?.node_id,
     };
-    let group = client.create_group_on(&plan.group, plan.group_type, NodeId(owner)).await?.to_string();
-    match create_resources(session, plan, &group, spare).await {
-        Ok(()) => Ok(group),
-        Err(failure) => Err(roll_back(session, plan, &group, failure).await),
+    for (name, settings) in &plan.checks {
+        client.create_node_check(name, settings.clone()).await?;
+        created.checks.push(name.clone());
     }
+    let mut create_group = async |plan: &RolePlan, spare| {
+        let group = client.create_group_on(&plan.group, plan.group_type, NodeId(owner)).await?.to_string();
+        created.groups.push((plan.group.clone(), group.clone()));
+        create_resources(session, plan, &group, spare).await.map(|()| group)
+    };
+    if let Some(template) = &plan.template {
+        create_group(template, None).await?;
+    }
+    create_group(plan, spare).await
 }
 
 async fn create_resources(
@@ -166,6 +203,13 @@ async fn create_resources(
         client
             .set_property(Object::Group(group), PropertyScope::Common, "ResiliencyPeriod", Some(Value::Dword(seconds)))
             .await?;
+    }
+    for (name, value) in &plan.properties {
+        client.set_property(Object::Group(group), PropertyScope::Common, name, Some(value.clone())).await?;
+    }
+    if let Some(template) = &plan.template {
+        let change = GroupDependency::Add { provider: template.group.clone() };
+        client.execute(&Command::Group(GroupCommand::Depend { group: group.into(), change })).await?;
     }
     let mut ids = Vec::new();
     for resource in &plan.resources {
@@ -187,15 +231,33 @@ async fn create_resources(
     Ok(())
 }
 
-/// Deletes the partly created role, and returns the error that caused the rollback.
-async fn roll_back(session: &Session<'_>, plan: &RolePlan, group: &str, cause: Failure) -> Failure {
-    let deleted = match session.client.delete_group(group, true).await {
-        Ok(Reply::Pending) => wait::group_deleted(session, &plan.group, group).await,
-        response => response.map(drop).map_err(Failure::from),
-    };
-    if deleted.is_err() {
-        let next = format!("quorate group delete {} --force", shell_word(&plan.group));
-        session.output.warn(&format!("the partly created role {} could not be deleted; run: {next}", plan.group));
+/// What exists of a role so far.
+#[derive(Default)]
+struct Created {
+    checks: Vec<String>,
+    /// Name and ID of each group.
+    groups: Vec<(String, String)>,
+}
+
+impl Created {
+    /// Deletes the partly created role, and returns the error that caused the rollback.
+    async fn roll_back(self, session: &Session<'_>, cause: Failure) -> Failure {
+        let warn =
+            |next: String| session.output.warn(&format!("the partly created role could not be deleted; run: {next}"));
+        for (name, id) in self.groups.iter().rev() {
+            let deleted = match session.client.delete_group(id, true).await {
+                Ok(Reply::Pending) => wait::group_deleted(session, name, id).await,
+                response => response.map(drop).map_err(Failure::from),
+            };
+            if deleted.is_err() {
+                warn(format!("quorate group delete {} --force", shell_word(name)));
+            }
+        }
+        for name in &self.checks {
+            if session.client.delete_node_check(name).await.is_err() {
+                warn(format!("quorate node-check delete {}", shell_word(name)));
+            }
+        }
+        cause
     }
-    cause
 }

@@ -25,7 +25,7 @@ pub(crate) fn group_page(page: &Page, detail: &GroupDetailView) -> String {
     let mut list = vec![
         ("Group", Cell::new(&group.name)),
         ("State", Cell::state(&group.state)),
-        ("Owner", Cell::new(or_dash(group.owner.as_deref()))),
+        ("Owner", Cell::new(or_dash(group.owner.as_deref().filter(|_| detail.copies.is_none())))),
     ];
     if let Some(status) = status_flags::of_group(group.status_information) {
         list.push(("Condition", Cell::new(status)));
@@ -50,6 +50,9 @@ pub(crate) fn group_page(page: &Page, detail: &GroupDetailView) -> String {
     if !detail.forbidden_nodes.is_empty() {
         list.push(("Forbidden nodes", Cell::new(names(&detail.forbidden_nodes))));
     }
+    if !detail.node_checks.is_empty() {
+        list.push(("Node checks", Cell::new(names(&detail.node_checks))));
+    }
     if let Some(failback) = &group.failback {
         list.push(("Failback", Cell::new(failback)));
     }
@@ -69,6 +72,10 @@ pub(crate) fn group_page(page: &Page, detail: &GroupDetailView) -> String {
         text.push_str("No resources.\n");
     } else {
         text.push_str(&resources_of_group(page, detail));
+    }
+    if let Some(copies) = &detail.copies {
+        text.push('\n');
+        text.push_str(&group_list(page, copies));
     }
     text
 }

@@ -1,8 +1,9 @@
 //! Renders the plan of a role, for `role create --dry-run`.
 
 use super::super::{Cell, Column, Page};
-use crate::render::table;
+use crate::render::{printable, table};
 use crate::view::RolePlanView;
+use std::collections::BTreeMap;
 
 pub(crate) fn role_plan_page(page: &Page, plan: &RolePlanView) -> String {
     let columns =
@@ -11,18 +12,31 @@ pub(crate) fn role_plan_page(page: &Page, plan: &RolePlanView) -> String {
         .resources
         .iter()
         .map(|resource| {
-            let setting = |(name, value): (&String, &String)| match value.lines().count() {
-                0 | 1 => format!("{name}={value}"),
-                lines => format!("{name}=({lines} lines; see -o json)"),
-            };
-            let settings: Vec<String> = resource.properties.iter().map(setting).collect();
             vec![
                 Cell::new(&resource.name),
                 Cell::new(resource.type_name),
-                Cell::new(settings.join("; ")),
+                Cell::new(settings(&resource.properties)),
                 Cell::new(if resource.dependencies.is_empty() { "-" } else { &resource.dependencies }),
             ]
         })
         .collect();
-    format!("Group {} would have these resources:\n\n{}", plan.group, table(page, &columns, &rows))
+    let mut text = format!("Group {} would have these resources:\n\n{}", plan.group, table(page, &columns, &rows));
+    if !plan.properties.is_empty() {
+        text += &format!("\nIts properties: {}\n", printable(&settings(&plan.properties)));
+    }
+    for (name, check) in &plan.node_checks {
+        text += &format!("Node check {name}: {}\n", printable(&settings(check)));
+    }
+    if let Some(template) = &plan.template {
+        text += &format!("\n{}", role_plan_page(page, template));
+    }
+    text
+}
+
+fn settings(values: &BTreeMap<String, String>) -> String {
+    let setting = |(name, value): (&String, &String)| match value.lines().count() {
+        0 | 1 => format!("{name}={value}"),
+        lines => format!("{name}=({lines} lines; see -o json)"),
+    };
+    Vec::from_iter(values.iter().map(setting)).join("; ")
 }

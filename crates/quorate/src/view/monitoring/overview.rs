@@ -177,7 +177,7 @@ impl Problem {
     pub(crate) fn of_finding(finding: &wire::Finding) -> Option<Problem> {
         let is_degraded = match finding.check.as_str() {
             "witness" => finding.severity() == wire::Severity::Error,
-            check => ["interface", "flapping"].contains(&check),
+            check => ["interface", "flapping", "node check"].contains(&check),
         };
         let text =
             if finding.node.is_empty() { finding.text.clone() } else { format!("{}: {}", finding.node, finding.text) };

@@ -4,4 +4,5 @@ pub(crate) mod cluster;
 pub(crate) mod dns;
 pub(crate) mod network;
 pub(crate) mod node;
+pub(crate) mod node_check;
 pub(crate) mod quorum;

@@ -88,4 +88,9 @@ pub(crate) struct GroupDetailView {
     pub(crate) group: GroupView,
     pub(crate) resource_details: Vec<ResourceView>,
     pub(crate) forbidden_nodes: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) node_checks: Vec<String>,
+    /// Present only for a template.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) copies: Option<Vec<GroupView>>,
 }

@@ -1,5 +1,6 @@
 //! JSON output of `role create --dry-run`.
 
+use crate::input::property_value::display;
 use crate::role::RolePlan;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -11,6 +12,15 @@ pub(crate) struct RolePlanView {
     pub(crate) group_type: &'static str,
     /// Resources in creation order.
     pub(crate) resources: Vec<PlannedResourceView>,
+    /// Properties of the group.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) properties: BTreeMap<String, String>,
+    /// The settings of each new node check.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) node_checks: BTreeMap<String, BTreeMap<String, String>>,
+    /// The group that runs as copies, and on which this one depends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) template: Option<Box<RolePlanView>>,
 }
 
 #[derive(Serialize, Debug)]
@@ -36,10 +46,19 @@ impl From<&RolePlan> for RolePlanView {
                 .collect(),
             dependencies: plan.expression(resource, |index| plan.resources[index].name.clone()),
         });
+        let setting =
+            |it: &client::PropertyChange| (it.name.clone(), it.value.as_ref().map(display).unwrap_or_default());
         RolePlanView {
             group: plan.group.clone(),
             group_type: model::group_type::name(plan.group_type),
             resources: resources.collect(),
+            properties: plan.properties.iter().map(|(name, value)| ((*name).into(), display(value))).collect(),
+            node_checks: plan
+                .checks
+                .iter()
+                .map(|(name, settings)| (name.clone(), settings.iter().map(setting).collect()))
+                .collect(),
+            template: plan.template.as_deref().map(|template| Box::new(template.into())),
         }
     }
 }

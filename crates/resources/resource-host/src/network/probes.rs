@@ -63,7 +63,8 @@ async fn run_qmp_commands(socket: &Path, lines: &[&str]) -> Result<String, QmpEr
     Ok(response)
 }
 
-async fn run_probe(target: &ProbeTarget) -> Result<(), ProbeError> {
+/// Connects to the target, and requests its path if it has one. The caller limits the time.
+pub async fn run_probe(target: &ProbeTarget) -> Result<(), ProbeError> {
     let ProbeTarget { host, port, path } = target;
     let authority = if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") };
     let connected = TcpStream::connect((host.as_str(), *port)).await;

@@ -94,6 +94,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "quorate",
         &[
             "model",
+            "api",
             "resource-schema",
             "resource-types",
             "config-file",

@@ -2,15 +2,17 @@
 
 use super::adapters::{adapters_from_wire, adapters_to_wire};
 use super::version_from_wire;
-use cluster_state::command::{Description, Digest, DownCause, LogCommand, MemberCommand, NewNode, Rejoin, Thawed};
+use cluster_state::command::{
+    CheckResults, Description, Digest, DownCause, HookFailure, LogCommand, MemberCommand, NewNode, Rejoin, Thawed,
+};
 use model::{Attempt, Epoch, GroupId, Incarnation, NetInterfaceId, NodeId, ReleaseCause, ResourceId, VersionRange};
 use proto::command::{value_from_wire, value_to_wire};
 use proto::error::{decode_all, decode_guid, encode_guid, required};
 use proto::{DecodeError, log as wire};
 use wire::node_command::{
-    Adapters, Command as Wire, Compare, Described, Digest as WireDigest, Down, HandOver, HandedOver, Join,
-    MemoryCopied, MissingVolumes, RanBeside, Rejoin as WireRejoin, Released, Stopping, SwitchedOff,
-    Thawed as WireThawed, Unreached,
+    Adapters, CheckResult, CheckResults as WireCheckResults, Command as Wire, Compare, Described, Digest as WireDigest,
+    Down, HandOver, HandedOver, HookFailure as WireHookFailure, Join, MemoryCopied, MissingVolumes, RanBeside,
+    Rejoin as WireRejoin, Released, Stopping, SwitchedOff, Thawed as WireThawed, Unreached,
 };
 
 pub fn new_node_to_wire(node: &NewNode) -> wire::NewNode {
@@ -83,6 +85,8 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
         MemberCommand::Evict { node } => Wire::Evict(node.clone()),
         MemberCommand::WitnessLatency { ms } => Wire::WitnessLatencyMs(*ms),
         MemberCommand::Rejoin(rejoin) => Wire::Rejoin(rejoin_to_wire(rejoin)),
+        MemberCommand::CheckResults(report) => Wire::CheckResults(check_results_to_wire(report)),
+        MemberCommand::HookFailed(failure) => Wire::HookFailed(hook_failure_to_wire(failure.clone())),
         MemberCommand::Thawed(thawed) => Wire::Thawed(thawed_to_wire(*thawed)),
         MemberCommand::Compare => Wire::Compare(Compare {}),
         MemberCommand::Digest { node, incarnation, index, digest } => {
@@ -186,6 +190,8 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, Decode
         Wire::WitnessLatencyMs(ms) => MemberCommand::WitnessLatency { ms },
         Wire::Rejoin(rejoin) => MemberCommand::Rejoin(rejoin_from_wire(rejoin)),
         Wire::Thawed(thawed) => MemberCommand::Thawed(thawed_from_wire(thawed)),
+        Wire::CheckResults(report) => MemberCommand::CheckResults(check_results_from_wire(report)),
+        Wire::HookFailed(failure) => MemberCommand::HookFailed(hook_failure_from_wire(failure)?),
         Wire::Compare(Compare {}) => MemberCommand::Compare,
         Wire::Digest(report) => digest_from_wire(report),
         request => return client_command_from_wire(request),
@@ -233,6 +239,26 @@ pub(crate) fn missing_to_wire<'a>(
 
 pub(crate) fn missing_from_wire(missing: Vec<wire::MissingVolume>) -> Result<Vec<(ResourceId, String)>, DecodeError> {
     decode_all(missing, |one| Ok((ResourceId(decode_guid(&one.resource, "missing_volume.resource")?), one.reason)))
+}
+
+fn check_results_to_wire(report: &CheckResults) -> WireCheckResults {
+    let results = report.results.iter().cloned().map(|(name, failure)| CheckResult { name, failure }).collect();
+    WireCheckResults { node: report.node.0, incarnation: report.incarnation.0, results }
+}
+
+fn check_results_from_wire(report: WireCheckResults) -> CheckResults {
+    let results = report.results.into_iter().map(|result| (result.name, result.failure)).collect();
+    CheckResults { node: NodeId(report.node), incarnation: Incarnation(report.incarnation), results }
+}
+
+fn hook_failure_to_wire(HookFailure { node, group, role, reason }: HookFailure) -> WireHookFailure {
+    WireHookFailure { node: node.0, group: encode_guid(group.0), role, reason }
+}
+
+fn hook_failure_from_wire(
+    WireHookFailure { node, group, role, reason }: WireHookFailure,
+) -> Result<HookFailure, DecodeError> {
+    Ok(HookFailure { node: NodeId(node), group: GroupId(decode_guid(&group, "hook_failed.group")?), role, reason })
 }
 
 fn missing_volumes_to_wire(node: NodeId, incarnation: Incarnation, missing: &[(ResourceId, String)]) -> MissingVolumes {

@@ -164,6 +164,18 @@ pub struct Node {
     pub generation: u64,
     #[prost(uint64, tag = "862")]
     pub survived_pauses: u64,
+    #[prost(message, repeated, tag = "900")]
+    pub check_results: ::prost::alloc::vec::Vec<CheckResult>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckResult {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Absent if the check passes.
+    #[prost(string, optional, tag = "2")]
+    pub failure: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(uint64, tag = "3")]
+    pub since_wall_ms: u64,
 }
 /// An incarnation that was removed for its silence, and may still have frozen resources.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -274,6 +286,11 @@ pub struct Group {
     pub state_changed_wall_ms: u64,
     #[prost(message, optional, tag = "371")]
     pub last_move: ::core::option::Option<LastMove>,
+    /// From functional level 3 on.
+    #[prost(bool, tag = "900")]
+    pub standby: bool,
+    #[prost(uint32, tag = "901")]
+    pub tolerated_weight: u32,
 }
 /// Leftovers that may still run on a node that the group has left.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -491,6 +508,9 @@ pub struct Resource {
     /// From functional level 3 on: its properties have changed since its start.
     #[prost(bool, tag = "871")]
     pub needs_restart: bool,
+    /// Set while a copy takes part in a rolling restart: whether it is its turn.
+    #[prost(bool, optional, tag = "900")]
+    pub restart_in_progress: ::core::option::Option<bool>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Recovery {
@@ -716,6 +736,7 @@ pub enum MoveCause {
     Parked = 144,
     /// The move is caused by `failed_resource` being cut off.
     CutOff = 450,
+    Unhealthy = 900,
 }
 impl MoveCause {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -731,6 +752,7 @@ impl MoveCause {
             Self::Cancelled => "MOVE_CAUSE_CANCELLED",
             Self::Parked => "MOVE_CAUSE_PARKED",
             Self::CutOff => "MOVE_CAUSE_CUT_OFF",
+            Self::Unhealthy => "MOVE_CAUSE_UNHEALTHY",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -743,6 +765,7 @@ impl MoveCause {
             "MOVE_CAUSE_CANCELLED" => Some(Self::Cancelled),
             "MOVE_CAUSE_PARKED" => Some(Self::Parked),
             "MOVE_CAUSE_CUT_OFF" => Some(Self::CutOff),
+            "MOVE_CAUSE_UNHEALTHY" => Some(Self::Unhealthy),
             _ => None,
         }
     }

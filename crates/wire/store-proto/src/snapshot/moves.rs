@@ -19,6 +19,7 @@ pub(super) fn moving_to_wire(moving: Moving) -> wire::Moving {
         MoveCause::Resumed => (Wire::Resumed, None),
         MoveCause::Returning(resource) => (Wire::Returning, Some(resource)),
         MoveCause::Cancelled => (Wire::Cancelled, None),
+        MoveCause::Unhealthy => (Wire::Unhealthy, None),
         MoveCause::CutOff(resource) => (Wire::CutOff, Some(resource)),
     };
     wire::Moving {
@@ -43,6 +44,7 @@ pub(super) fn moving_from_wire(moving: wire::Moving) -> Result<Moving, DecodeErr
         (Ok(Wire::Resumed), _) => MoveCause::Resumed,
         (Ok(Wire::Returning), resource) => MoveCause::Returning(required(resource, "moving.failed_resource")?),
         (Ok(Wire::Cancelled), _) => MoveCause::Cancelled,
+        (Ok(Wire::Unhealthy), _) => MoveCause::Unhealthy,
         (Ok(Wire::CutOff), resource) => MoveCause::CutOff(required(resource, "moving.failed_resource")?),
         (Err(_), _) => return Err(DecodeError::Invalid("moving.cause")),
     };

@@ -6,9 +6,10 @@ use super::message::{message_from_wire, message_to_wire};
 use super::{cluster_start, moves, wire};
 use crate::command::{adapters_from_wire, adapters_to_wire, missing_from_wire, missing_to_wire};
 use cluster_state::runtime::{
-    Durations, GroupRuntime, HandOverLease, Hold, LastMove, LeftoverWait, NodeRuntime, Recovery, RemovedIncarnation,
-    ResourceRuntime,
+    CheckResult, Durations, GroupRuntime, HandOverLease, Hold, LastMove, LeftoverWait, NodeRuntime, Recovery,
+    RemovedIncarnation, ResourceRuntime, RestartStage,
 };
+use model::fold::{Folded, fold};
 use model::{
     Attempt, ClusterTime, Epoch, GroupId, GroupState, Incarnation, NetInterfaceId, NodeId, NodeState, ResourceId,
     ResourceState, WallTime,
@@ -40,6 +41,7 @@ pub(super) fn node_to_wire(id: NodeId, node: &NodeRuntime) -> wire::Node {
         adapters: node.adapters.as_deref().map(|adapters| wire::Adapters { adapters: adapters_to_wire(adapters) }),
         unreached: node.unreachable_interfaces.iter().map(|interface| encode_guid(interface.0)).collect(),
         missing_volumes: missing_to_wire(node.missing_volumes.iter()),
+        check_results: node.check_results.iter().map(check_result_to_wire).collect(),
         removed: node.removed.as_ref().map(removed_to_wire),
         generation: node.generation,
         survived_pauses: node.survived_pauses,
@@ -73,11 +75,20 @@ pub(super) fn node_from_wire(node: wire::Node) -> Result<(NodeId, NodeRuntime), 
         .into_iter()
         .collect(),
         missing_volumes: missing_from_wire(node.missing_volumes)?.into_iter().collect(),
+        check_results: node.check_results.into_iter().map(check_result_from_wire).collect(),
         removed: node.removed.map(removed_from_wire).transpose()?,
         generation: node.generation,
         survived_pauses: node.survived_pauses,
     };
     Ok((NodeId(node.id), runtime))
+}
+
+fn check_result_to_wire((name, result): (&Folded, &CheckResult)) -> wire::CheckResult {
+    wire::CheckResult { name: name.as_str().into(), failure: result.failure.clone(), since_wall_ms: result.since.0 }
+}
+
+fn check_result_from_wire(result: wire::CheckResult) -> (Folded, CheckResult) {
+    (fold(&result.name), CheckResult { failure: result.failure, since: WallTime(result.since_wall_ms) })
 }
 
 fn removed_to_wire(removed: &RemovedIncarnation) -> wire::RemovedIncarnation {
@@ -110,6 +121,8 @@ pub(super) fn group_to_wire(id: GroupId, group: &GroupRuntime) -> wire::Group {
         epoch: group.epoch.0,
         moving: group.moving.map(moves::moving_to_wire),
         parked: group.parked,
+        standby: group.standby,
+        tolerated_weight: group.tolerated_weight,
         started: group.started,
         provider_wait: group.provider_wait.as_ref().map(wait_to_wire),
         remains: group.leftover_wait.map(|LeftoverWait { node, until, mounted }| wire::Remains {
@@ -142,6 +155,8 @@ pub(super) fn group_from_wire(group: wire::Group) -> Result<(GroupId, GroupRunti
         epoch: Epoch(group.epoch),
         moving: group.moving.map(moves::moving_from_wire).transpose()?,
         parked: group.parked,
+        standby: group.standby,
+        tolerated_weight: group.tolerated_weight,
         started: group.started,
         provider_wait: group.provider_wait.map(wait_from_wire).transpose()?,
         leftover_wait: group.remains.map(|wire::Remains { node, until_ms, mounted }| LeftoverWait {
@@ -190,6 +205,7 @@ pub(super) fn resource_to_wire(id: ResourceId, resource: &ResourceRuntime) -> wi
         status_text,
         stop_failure: resource.stop_failure.clone(),
         needs_restart: resource.needs_restart,
+        restart_in_progress: resource.rolling_restart.map(|stage| stage == RestartStage::InProgress),
         status_said,
         asked: resource.requested_online,
         locked: resource.locked,
@@ -221,6 +237,9 @@ pub(super) fn resource_from_wire(resource: wire::Resource) -> Result<(ResourceId
         stop_failure: resource.stop_failure,
         needs_restart: resource.needs_restart,
         status_text: Some(status_text).filter(|text| !text.is_empty()),
+        rolling_restart: resource
+            .restart_in_progress
+            .map(|now| if now { RestartStage::InProgress } else { RestartStage::Queued }),
         requested_online: resource.asked,
         locked: resource.locked,
         force_stop: resource.force_stop,

@@ -22,6 +22,7 @@ fn id(number: u8) -> Guid {
 
 fn resource(state: ResourceState, recovery: Recovery, hold: Option<Hold>) -> Arc<ResourceRuntime> {
     Arc::new(ResourceRuntime {
+        rolling_restart: Some(cluster_state::runtime::RestartStage::InProgress),
         state,
         state_sequence: 7,
         state_changed: WallTime(1_700_000_000_003),
@@ -93,6 +94,12 @@ fn adapter() -> Adapter {
 
 fn add_nodes(runtime: &mut Runtime) {
     let node = NodeRuntime {
+        check_results: [("proxy", None), ("uplink", Some("it is down".into()))]
+            .into_iter()
+            .map(|(name, failure)| {
+                (model::fold::fold(name), cluster_state::runtime::CheckResult { failure, since: WallTime(5) })
+            })
+            .collect(),
         state: NodeState::Paused,
         incarnation: Some(Incarnation(u64::MAX)),
         release_key: Bytes::from_static(b"key"),
@@ -177,6 +184,8 @@ fn add_runtime(runtime: &mut Runtime) {
 
 fn add_groups(runtime: &mut Runtime) {
     let group = GroupRuntime {
+        standby: true,
+        tolerated_weight: 10,
         owner: NodeId(1),
         epoch: Epoch(8),
         moving: Some(Moving {

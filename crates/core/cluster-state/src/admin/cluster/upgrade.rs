@@ -63,7 +63,11 @@ impl Apply<'_> {
             return Err(Refused::new(Win32Code::ERROR_CLUSTER_UPGRADE_IN_PROGRESS, message)
                 .next("quorate cluster upgrade --clear"));
         }
-        match (self.state.upgrade_path()?, action) {
+        let path = self.state.upgrade_path()?;
+        if matches!(path, UpgradePath::NextLevel(version) if version.level == Version::THIRD.level) {
+            self.state.check_level_3_names_are_free()?;
+        }
+        match (path, action) {
             (UpgradePath::NextLevel(version), UpgradeAction::Perform) => self.raise_level(version),
             (UpgradePath::SameLevel(version), UpgradeAction::Perform) if version != cluster.version => {
                 self.write_version(version, false);

@@ -41,7 +41,7 @@ impl Apply<'_> {
         self.state.check_rules(&mut draft)?;
         let reply = self.state.reply_for_change(&object, scope, &changed);
         if let (Reply::Stored, Object::Resource(resource)) = (&reply, &object) {
-            self.require_restart(*resource);
+            self.state.config.with_copies(*resource).into_iter().for_each(|id| self.require_restart(id));
         }
         self.commit_and_record(draft);
         Ok(reply)
@@ -153,12 +153,13 @@ impl State {
         let Object::Resource(id) = object else {
             return Reply::Done;
         };
-        let running = self.runtime.resources.get(id).is_some_and(|resource| {
-            matches!(
-                resource.state,
-                ResourceState::Online | ResourceState::OnlinePending | ResourceState::OfflinePending
-            )
-        });
+        let running =
+            self.config.with_copies(*id).iter().filter_map(|id| self.runtime.resources.get(id)).any(|resource| {
+                matches!(
+                    resource.state,
+                    ResourceState::Online | ResourceState::OnlinePending | ResourceState::OfflinePending
+                )
+            });
         let at_start = |name: &String| READ_AT_START.contains(&name.as_str());
         match scope {
             PropertyScope::Private if running && self.applies_while_online(*id, changed) => Reply::Done,

@@ -135,7 +135,7 @@ impl State {
 
     /// Returns whether the resource is Offline, Failed or Initializing, and nothing of it can still be running.
     pub(crate) fn is_resource_stopped(&self, resource: ResourceId) -> bool {
-        self.runtime.resources.get(&resource).is_none_or(|runtime| {
+        self.config.with_copies(resource).iter().filter_map(|id| self.runtime.resources.get(id)).all(|runtime| {
             matches!(runtime.state, ResourceState::Offline | ResourceState::Failed | ResourceState::Initializing)
                 && !runtime.may_be_running
         })

@@ -1,6 +1,8 @@
 //! Commands that configure groups and group sets, including their start order.
 
 pub(crate) mod availability_set;
+mod copies;
+mod copy_rules;
 pub(crate) mod delete;
 pub(crate) mod dependencies;
 pub(crate) mod group;

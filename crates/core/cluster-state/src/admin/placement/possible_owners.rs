@@ -44,7 +44,10 @@ impl Apply<'_> {
         }
         let is_owner = self.state.runtime.groups.get(&config.group).is_some_and(|group| group.owner == node);
         let state = self.state.runtime.resources.get(&id).map_or(ResourceState::Offline, |runtime| runtime.state);
-        if is_owner && (state == ResourceState::Online || state.is_pending()) {
+        if is_owner
+            && !self.state.config.is_template(config.group)
+            && (state == ResourceState::Online || state.is_pending())
+        {
             let message = message!(ResourceRunsOn { resource: config.name, state, node: node_name });
             let next = self.state.suggest_move_or(config.group, resource_command("show", &config.name));
             return Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(next));

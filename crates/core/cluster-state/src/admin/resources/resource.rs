@@ -12,7 +12,7 @@ use model::{GroupId, Refused, ResourceId, ResourceState, Value, Win32Code, fold,
 
 /// CLUS_CHAR_DELETE_REQUIRES_ALL_NODES, _SINGLE_CLUSTER_INSTANCE, _SINGLE_GROUP_INSTANCE.
 const DELETE_REQUIRES_ALL_NODES: u32 = 0x2;
-const SINGLE_CLUSTER_INSTANCE: u32 = 0x40;
+pub(crate) const SINGLE_CLUSTER_INSTANCE: u32 = 0x40;
 const SINGLE_GROUP_INSTANCE: u32 = 0x80;
 
 impl Apply<'_> {
@@ -56,7 +56,7 @@ impl Apply<'_> {
     }
 
     /// Sends RESOURCE_ADDED for the resource and RESOURCE_GAINED for the group.
-    fn notify_gained(&mut self, id: ResourceId, group: GroupId) {
+    pub(crate) fn notify_gained(&mut self, id: ResourceId, group: GroupId) {
         let notification = Notification {
             object_type: crate::notifications::object_type::GROUP,
             flag: group_flag::RESOURCE_ADDED,

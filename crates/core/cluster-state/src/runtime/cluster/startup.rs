@@ -133,7 +133,7 @@ impl Apply<'_> {
             self.enter_start(group);
         }
         if self.state.node_state(first) == NodeState::Paused {
-            for group in self.state.groups_owned_by(first) {
+            for group in self.state.movable_groups_on(first) {
                 if !self.state.waits_for_node(group) {
                     self.leave_paused_owner(group);
                 }
@@ -180,7 +180,7 @@ impl Apply<'_> {
 
     /// Prevents the resources that should be online from starting automatically.
     fn hold_offline(&mut self, group: GroupId, hold: Hold, rule: &str, why: Message) {
-        let held = |id: &ResourceId| self.state.desired_online(*id) && self.state.resource(*id).hold != Some(hold);
+        let held = |id: &ResourceId| self.state.is_requested_online(*id) && self.state.resource(*id).hold != Some(hold);
         let wanted: Vec<ResourceId> = self.state.resources_of(group).iter().copied().filter(held).collect();
         if wanted.is_empty() {
             return;
@@ -193,10 +193,10 @@ impl Apply<'_> {
         self.record_group(Level::Information, group, rule, text, Vec::new());
     }
 
-    /// Enrolls a group in the startup. Core groups start before all others and wait for nothing.
+    /// Enrolls a group in the startup. Core groups and copies start before all others and wait for nothing.
     fn enter_start(&mut self, group: GroupId) {
         let config = self.state.config.group(group).clone();
-        if config.core || !self.state.should_auto_start(group) {
+        if config.core || !self.state.config.is_ordinary(group) || !self.state.should_auto_start(group) {
             return;
         }
         let awaited = self.state.awaited_node(group);

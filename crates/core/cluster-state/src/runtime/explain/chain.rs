@@ -210,6 +210,9 @@ fn causes(event: &Event) -> Vec<Cause> {
             causes_of_reason(event, because, Some((from, to)))
         }
         MessageKind::GroupStaysOffline { because, .. } => causes_of_reason(event, because, None),
+        MessageKind::GroupLeavesUnhealthyNode { why, .. } | MessageKind::GroupStopsOnUnhealthyNode { why, .. } => {
+            causes_of_reason(event, why, None)
+        }
         MessageKind::GroupWaitsForOwner { node, .. } => event_about(Node, node, is_node_down),
         MessageKind::GroupGoesWith { with, .. } => vec![Cause::Group(with.to_string())],
         MessageKind::GroupMakesRoom { group, .. } => event_about(Group, group, |sentence| {
@@ -300,6 +303,14 @@ fn causes_of_reason(event: &Event, because: &MessageArg, route: Option<(&Message
         }),
         (MessageKind::ItPrefersThatNode {}, _) => {
             own(|sentence| matches!(sentence, MessageKind::GroupFailsBack { .. } | MessageKind::GroupGoesWith { .. }))
+        }
+        (MessageKind::ThatNodeIsHealthier {}, _) => own(|sentence| {
+            matches!(sentence, MessageKind::GroupLeavesUnhealthyNode { .. } | MessageKind::GroupGoesWith { .. })
+        }),
+        (MessageKind::NodeAndObstacle { node, obstacle: MessageArg::Nested(obstacle) }, _)
+            if matches!(obstacle.id(), MessageKind::FailsNodeCheck { .. }) =>
+        {
+            event_about(Node, node, |sentence| matches!(sentence, MessageKind::NodeCheckFailed { .. }))
         }
         (MessageKind::ItsMoveWasCancelled {}, _) => {
             own(|sentence| matches!(sentence, MessageKind::MoveWasCancelledAndGoesBack { .. }))

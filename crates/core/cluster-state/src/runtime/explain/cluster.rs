@@ -6,7 +6,7 @@ use crate::state::State;
 use api::keys::Object;
 use model::{GroupState, NodeState};
 
-/// Maximum number of groups listed. `quorate status` shows the rest.
+/// Maximum number of groups and failing checks listed. `quorate status` shows the rest.
 const GROUPS_MAX: usize = 20;
 
 impl State {
@@ -46,7 +46,8 @@ impl State {
             let text = format!("Group \"{}\" is {state}{because}.", group.name);
             Some(Statement::new(text).with_rule(rule).next(self.explain_group_command(group.id)))
         });
-        of_nodes.chain(of_groups.take(GROUPS_MAX)).collect()
+        let of_checks = self.config.nodes.keys().flat_map(|node| self.failing_checks_on(*node));
+        of_nodes.chain(of_groups.chain(of_checks).take(GROUPS_MAX)).collect()
     }
 
     fn cluster_upcoming(&self) -> Vec<Statement> {

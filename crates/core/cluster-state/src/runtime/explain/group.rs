@@ -35,11 +35,14 @@ impl State {
         }
     }
 
-    fn group_summary(&self, id: GroupId, waiting: Option<&WaitReason>) -> String {
+    pub(super) fn group_summary(&self, id: GroupId, waiting: Option<&WaitReason>) -> String {
         let (config, runtime, state) = (self.config.group(id), self.group(id), self.group_state(id));
         let prefix = format!("Group \"{}\" is {state} on {}", config.name, self.node_name(runtime.owner));
         if config.deleting {
             return format!("{prefix}, and is being deleted.");
+        }
+        if runtime.standby {
+            return format!("{prefix}, and is on standby because {}.", self.standby_reason(id));
         }
         if let Some(moving) = runtime.moving {
             return format!("{prefix}, and is moving to {}.", self.node_name(moving.to));
@@ -132,6 +135,7 @@ impl State {
                 found.extend(self.offline_statement(config));
             }
         }
+        found.extend(self.unhealthy_owner_statement(id));
         found.extend(self.volume_obstacles(id));
         if let Some(refused) = self.queue_obstacle(id) {
             let text = format!("Its queued move waits: {}.", refused.message);
@@ -163,13 +167,13 @@ impl State {
         Statement::new(text).with_rule(waiting.rule()).next(self.remedy_for_wait(id, waiting))
     }
 
-    fn offline_statement(&self, config: &GroupConfig) -> Option<Statement> {
+    pub(super) fn offline_statement(&self, config: &GroupConfig) -> Option<Statement> {
         if config.resources.is_empty() {
             return Some(
                 Statement::new("It has no resources: there is nothing to run.").next("quorate resource create --help"),
             );
         }
-        let is_offline = self.group_state(config.id) != GroupState::Online;
+        let is_offline = self.group_state(config.id) != GroupState::Online && !self.is_on_standby(config.id);
         let next = || self.suggest_group_online(config.id).unwrap_or_else(|| group_command("show", &config.name));
         is_offline.then(|| {
             Statement::new("It is set to stay offline: only a request starts it.")
@@ -280,6 +284,9 @@ impl State {
             .keys()
             .any(|node| self.node_state(*node) == NodeState::Up && *node != self.group(config.id).owner);
         match left.attempts {
+            _ if self.config.is_copy(config.id) => {
+                Statement::new("It is a copy, and never leaves its node.").with_rule("policies 33.4")
+            }
             _ if !others => Statement::new("It has nowhere to go if its owner fails: no other node is up.")
                 .with_rule("policies 9.5"),
             0 if failover_limit(config, self.config.nodes.len()) == 0 => {

@@ -6,9 +6,11 @@
 
 mod chain;
 mod cluster;
+mod copies;
 mod group;
 mod network;
 mod node;
+mod node_checks;
 mod past;
 mod remedy;
 mod resource;
@@ -122,6 +124,10 @@ impl State {
     pub fn explain(&self, kind: Option<ObjectKind>, name: &str) -> Result<Explanation, Refused> {
         let (object, others) = self.resolve_explained(kind, name)?;
         let explained = match object {
+            Object::Group(id) if self.config.is_template(id) => self.explain_template(&object, id),
+            Object::Resource(id) if self.config.is_in_template(id) => {
+                self.explain_template(&object, self.config.resource(id).group)
+            }
             Object::Group(id) => self.explain_group(id),
             Object::Resource(id) => self.explain_resource(id),
             Object::Node(id) => self.explain_node(id),

@@ -62,10 +62,11 @@ impl State {
         if runtime.drain.is_some_and(|drain| drain.status == DrainStatus::Failed) {
             let failed = |event: &Event| matches!(event.text.id(), MessageKind::DrainFailed { .. });
             let recorded = self.latest_about(ObjectKind::Node, &id.to_string(), failed).map(Statement::from_event);
-            let left = self.groups_owned_by(id).first().map(|group| self.explain_group_command(*group));
+            let left = self.movable_groups_on(id).first().map(|group| self.explain_group_command(*group));
             let short = || Statement::new("Its drain has failed.").with_rule("policies 12.16");
             found.push(recorded.unwrap_or_else(short).next(left.unwrap_or_default()));
         }
+        found.extend(self.failing_checks_on(id));
         if runtime.avoid_placement {
             let text = "It takes a group only if no other node can: it has the status AvoidPlacement.";
             found.push(Statement::new(text).with_rule("policies 9.21"));

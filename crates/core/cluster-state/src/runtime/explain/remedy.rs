@@ -95,6 +95,7 @@ impl State {
             WaitReason::ForNode { .. } | WaitReason::ForTurn | WaitReason::StartDelay(_) | WaitReason::Held(_) => {
                 self.suggest_group_online(group)
             }
+            WaitReason::Unhealthy(_, problem) => Some(problem.show_command()),
             WaitReason::OwnerIsolated { .. } => self.suggest_move(group),
             WaitReason::OwnerPaused(node) => self.suggest_resume(*node).or_else(|| self.suggest_move(group)),
             WaitReason::Provider(Provider::Group(provider)) => self.suggest_group_online(*provider),

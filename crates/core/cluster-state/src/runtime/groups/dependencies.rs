@@ -4,7 +4,8 @@
 //! set of two groups as in one of thousands. A waiting group is indexed under the single provider that it waits for,
 //! and only those groups are rechecked when the provider becomes ready.
 //!
-//! Dependencies only order starts. Nothing here ever stops a group.
+//! Dependencies only order starts. Nothing here ever stops a group. A dependency on a template is
+//! stronger, and `runtime::copies` handles it.
 
 use super::super::{GroupRuntime, Timer};
 use super::waiting::WaitReason;
@@ -382,7 +383,7 @@ impl State {
             return None;
         }
         let online = |id: &&GroupId| self.runtime.providers.by_group.get(*id) == Some(&ProviderStatus::Online);
-        if let Some(provider) = group.depends_on.iter().find(|id| !online(id)) {
+        if let Some(provider) = group.depends_on.iter().find(|id| !online(id) && !self.config.is_template(**id)) {
             return Some(Provider::Group(*provider));
         }
         let set = order.set_of.get(&id).copied();

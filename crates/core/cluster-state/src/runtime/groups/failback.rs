@@ -73,7 +73,9 @@ impl Apply<'_> {
         let (config, runtime) = (self.state.config.group(group), self.state.group(group));
         let failback = runtime.failback;
         // A moving group, including one that returns to a resumed node, is checked once it has arrived.
-        let moving = runtime.moving.is_some_and(|moving| failback.is_none() || moving.why == MoveCause::Resumed);
+        let moving = runtime.moving.is_some_and(|moving| {
+            failback.is_none() || matches!(moving.why, MoveCause::Resumed | MoveCause::Unhealthy)
+        });
         if moving || (failback.is_none() && !config.failback_allowed) {
             return false;
         }

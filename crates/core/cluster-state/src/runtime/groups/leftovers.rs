@@ -127,7 +127,8 @@ impl State {
         group: GroupId,
         released: Option<&[(GroupId, Epoch)]>,
     ) -> Option<LeftoverWait> {
-        if self.config.cluster.version < Version::SECOND {
+        // A copy starts again only on its own node, whose host cleans up first.
+        if self.config.cluster.version < Version::SECOND || self.config.is_copy(group) {
             return None;
         }
         let node = self.group(group).owner;

@@ -168,7 +168,7 @@ impl State {
         let type_of = |id: ResourceId| resource_schema::find(&self.config.resource(id).type_name);
         let is_storage = |id: ResourceId| type_of(id).is_some_and(|known| known.class == ResourceClass::Storage);
         self.version() >= Version::SECOND
-            && why.is_on_request()
+            && (why.is_on_request() || why == MoveCause::Unhealthy)
             && self.resource(resource).state == ResourceState::Online
             && type_of(resource).is_some_and(|known| known.migrates)
             && self.with_providers(resource).into_iter().all(|id| !is_storage(id) || self.is_bare_disk(id))

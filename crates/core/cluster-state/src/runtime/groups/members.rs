@@ -13,19 +13,21 @@ pub(crate) struct Member<'a> {
     pub config: &'a ResourceConfig,
     pub runtime: &'a ResourceRuntime,
     /// The resource should be online now. This is its persistent state, unless the last request overrode that
-    /// temporarily.
+    /// temporarily, or it belongs to a copy on standby.
     pub desired_online: bool,
 }
 
 impl State {
     /// Returns the group's members in the order in which they were added.
     pub(crate) fn members_of<'a>(&'a self, group: &'a GroupConfig) -> impl Iterator<Item = Member<'a>> {
-        group.resources.iter().map(|id| {
+        let standby = self.is_on_standby(group.id);
+        group.resources.iter().map(move |id| {
             let (config, runtime) = (&**self.config.resource(*id), self.resource(*id));
             Member {
                 config,
                 runtime,
-                desired_online: runtime.requested_online.unwrap_or_else(|| config.persistent_online_in(group)),
+                desired_online: !standby
+                    && runtime.requested_online.unwrap_or_else(|| config.persistent_online_in(group)),
             }
         })
     }
@@ -48,7 +50,17 @@ impl State {
 
     /// Returns [`Member::desired_online`] for one resource.
     pub(crate) fn desired_online(&self, resource: ResourceId) -> bool {
+        self.is_requested_online(resource) && !self.is_on_standby(self.config.resource(resource).group)
+    }
+
+    /// Like [`State::desired_online`], but also for a copy that is on standby.
+    pub(crate) fn is_requested_online(&self, resource: ResourceId) -> bool {
         self.resource(resource).requested_online.unwrap_or_else(|| self.persistent_online(resource))
+    }
+
+    /// Returns the persistent state as monitoring has to see it: a copy on standby is not missed.
+    pub fn expected_online(&self, resource: ResourceId) -> bool {
+        self.persistent_online(resource) && !self.is_on_standby(self.config.resource(resource).group)
     }
 
     /// Returns whether the resource's persistent state is online (policies 2): its own if set, else its group's.

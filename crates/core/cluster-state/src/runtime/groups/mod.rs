@@ -5,6 +5,7 @@
 pub(crate) mod dependencies;
 pub(crate) mod failback;
 pub(crate) mod failover_phases;
+mod hooks;
 pub(crate) mod leftovers;
 pub(crate) mod live_migration;
 pub(crate) mod locked_mode;
@@ -12,4 +13,5 @@ pub(crate) mod members;
 pub(crate) mod moves;
 pub(crate) mod owner_change;
 pub(crate) mod requests;
+mod unhealthy_owner;
 pub mod waiting;

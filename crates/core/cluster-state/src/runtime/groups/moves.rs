@@ -32,6 +32,7 @@ impl Apply<'_> {
     ) -> Result<Reply, Refused> {
         let flags = check_move_flags(flags)?;
         self.state.check_parameters(parameters)?;
+        self.state.check_runs_itself(group)?;
         self.state.check_group_idle(group)?;
         if node == Some(self.state.group(group).owner) {
             return Ok(Reply::Done);
@@ -189,7 +190,7 @@ impl State {
             self.check_may_be_moved(group).map_err(|refusal| MoveObstacle { refusal, is_temporary: true })?;
         }
         let ignore_rules = flags.has(MoveFlags::IGNORE_AFFINITY_RULE);
-        let obstacle = |node| self.obstacle(group, node, ignore_rules);
+        let obstacle = |node| self.obstacle(group, node, ignore_rules).or_else(|| self.health_obstacle(group, node));
         match node {
             Some(node) => {
                 let is_temporary = obstacle(node).is_none_or(|obstacle| obstacle.is_temporary());
@@ -239,7 +240,9 @@ impl State {
     /// Returns the best node on which to bring the group online, which may be its owner (BEST_POSSIBLE_NODE).
     pub(crate) fn best_node(&self, group: GroupId) -> NodeId {
         let owner = self.group(group).owner;
-        let can_run = |node: &NodeId| self.obstacle(group, *node, false).is_none();
+        let can_run = |node: &NodeId| {
+            self.obstacle(group, *node, false).is_none() && self.health_obstacle(group, *node).is_none()
+        };
         let preferred = self.config.group(group).preferred_owners.iter().copied().find(can_run);
         let other = || self.plan_placement(group, PlacementTrigger::Request).node;
         preferred.or_else(|| can_run(&owner).then_some(owner)).or_else(other).unwrap_or(owner)

@@ -33,6 +33,7 @@ impl Apply<'_> {
     /// Gives the group to another node. Nothing of it may be running (R0). Its resources start afresh there: failures
     /// on the old owner are forgotten (policies 6, step 4). Without a reason, no event is recorded.
     pub(crate) fn change_owner(&mut self, group: GroupId, to: NodeId, parked: bool, reason: Option<MoveReason>) {
+        assert!(!self.state.config.is_copy(group), "the copy {group} leaves its node");
         let resources = self.state.resources_of(group).to_vec();
         for id in &resources {
             let running = self.state.resource(*id).may_be_running;
@@ -41,6 +42,9 @@ impl Apply<'_> {
         let from = self.state.group(group).owner;
         let moving = self.state.group(group).moving;
         let on_request = moving.is_some_and(|moving| moving.why.is_on_request() || moving.why.is_drain());
+        let tolerated_weight = moving.map_or(0, |moving| self.state.weight_to_tolerate(group, to, moving.why));
+        // The resources of a template only show the states of its copies.
+        let resources = if self.state.config.is_template(group) { Vec::new() } else { resources };
         for id in resources {
             self.change_resource(id, |resource| {
                 // A temporarily offline resource stays offline when an administrator moves the group (policies 10.10).
@@ -62,6 +66,7 @@ impl Apply<'_> {
             group.epoch = Epoch(group.epoch.0 + 1);
             group.moving = None;
             group.parked = parked;
+            group.tolerated_weight = tolerated_weight;
             group.arrival = match moving {
                 Some(Moving { why: MoveCause::Requested, flags, .. }) if !parked => Some(Arrival { from, flags }),
                 _ => None,
@@ -106,8 +111,8 @@ impl Apply<'_> {
         let alone = flags.has(MoveFlags::IGNORE_AFFINITY_RULE) || why == MoveCause::Parked;
         let companions = if alone { Vec::new() } else { self.state.companions(group) };
         self.start_single_move(group, to, why, flags);
-        // Companions inherit the cause of a drain, resume or failback.
-        let why = if why.is_on_request() { why } else { MoveCause::Requested };
+        // Companions inherit the cause of a drain, resume, failback or node check.
+        let why = if why.is_on_request() || why == MoveCause::Unhealthy { why } else { MoveCause::Requested };
         for companion in companions {
             let (name, with) = (name_of_group(self.state, companion), name_of_group(self.state, group));
             let to_name = name_of_node(self.state, to);
@@ -218,6 +223,12 @@ impl Apply<'_> {
                 let because = message!(ItPrefersThatNode);
                 MoveReason { level: Level::Information, rule: "policies 7.4", because, refused }
             }
+            MoveCause::Unhealthy => MoveReason {
+                level: Level::Warning,
+                rule: "policies 32.3",
+                because: message!(ThatNodeIsHealthier),
+                refused,
+            },
             MoveCause::CutOff(resource) => {
                 let because = message!(ClientsDoNotReach { resource: name_of_resource(self.state, resource) });
                 MoveReason { level: Level::Warning, rule: "policies 16.25", because, refused }
@@ -276,6 +287,9 @@ impl Apply<'_> {
     /// Moves the group off an evicted owner. If no node is active, any other node becomes the owner, and the group
     /// waits there until one joins.
     pub(crate) fn leave_evicted_owner(&mut self, group: GroupId) {
+        if self.state.config.is_copy(group) {
+            return self.delete_stopped_group(group);
+        }
         let owner = self.state.group(group).owner;
         let because = message!(NodeIsEvicted { node: name_of_node(self.state, owner) });
         let Placement { node, refused } = self.state.plan_placement(group, PlacementTrigger::Failure);
@@ -303,6 +317,9 @@ impl Apply<'_> {
     /// group that is not parked stays on an owner that is paused or about to stop.
     pub(crate) fn settle_owner(&mut self, group: GroupId) -> bool {
         let runtime = self.state.group(group);
+        if self.state.config.is_copy(group) {
+            return self.mark_settled(group);
+        }
         if runtime.waits_for_node() {
             return false;
         }

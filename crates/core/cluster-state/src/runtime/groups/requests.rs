@@ -20,6 +20,11 @@ impl Apply<'_> {
     /// 5959, 5960, 5005, 70, 5071. Nothing here blocks: the caller implements SYNCHRONOUS.
     pub(crate) fn online_group(&mut self, group: GroupId, node: Option<NodeId>, flags: u32) -> Result<Reply, Refused> {
         let flags = OnlineGroupFlags::from_bits(flags)?;
+        if self.state.config.is_template(group) && node.is_none() {
+            return Ok(self.request_template(group, true));
+        }
+        self.state.check_runs_itself(group)?;
+        self.state.check_not_on_standby(group)?;
         self.state.check_group_idle(group)?;
         let owner = self.state.group(group).owner;
         let ignore_rules = flags.has(OnlineGroupFlags::IGNORE_AFFINITY_RULE);
@@ -83,6 +88,12 @@ impl Apply<'_> {
     /// Takes all resources of the group offline, dependents first. Refuses with 87, 5012, 5023, 5959, 5960.
     pub(crate) fn offline_group(&mut self, group: GroupId, flags: u32) -> Result<Reply, Refused> {
         let flags = OfflineGroupFlags::from_bits(flags)?;
+        if self.state.config.is_template(group) {
+            if !flags.has(OfflineGroupFlags::IGNORE_RESOURCE_STATUS) {
+                self.state.config.copies_of(group).try_for_each(|(_, copy)| self.state.check_group_not_locked(copy))?;
+            }
+            return Ok(self.request_template(group, false));
+        }
         self.state.check_group_idle(group)?;
         if !flags.has(OfflineGroupFlags::IGNORE_RESOURCE_STATUS) {
             self.state.check_group_not_locked(group)?;
@@ -122,7 +133,7 @@ impl Apply<'_> {
     }
 
     /// Clears the hold and failure of a resource whose group is going offline.
-    fn reset_for_offline(&mut self, resource: ResourceId) {
+    pub(crate) fn reset_for_offline(&mut self, resource: ResourceId) {
         self.change_resource(resource, |resource| {
             resource.hold = None;
             resource.requested_online = None;
@@ -189,7 +200,7 @@ impl State {
         // A group may stay where it already runs (policies 9.27).
         let settled = self.group(group).settled && self.group(group).owner == node;
         let obstacle = if settled { self.unsuitable(group, node) } else { self.obstacle(group, node, ignore_rules) };
-        let Some(obstacle) = obstacle else { return Ok(()) };
+        let Some(obstacle) = obstacle.or_else(|| self.health_obstacle(group, node)) else { return Ok(()) };
         let (group, name) = (name_of_group(self, group), name_of_node(self, node));
         let code = obstacle.code();
         let message = message!(GroupCannotRunOn { group, node: name, obstacle: obstacle.describe() });
@@ -208,6 +219,13 @@ impl State {
     }
 
     pub(crate) fn choose_target(&self, group: GroupId, ignore_rules: bool) -> Result<NodeId, Refused> {
+        if self.config.is_copy(group) {
+            let message = message!(NoNodeCanTakeGroup {
+                group: name_of_group(self, group),
+                reasons: vec![message!(CopyDoesNotFailOver)]
+            });
+            return Err(Refused::new(Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE, message).next("quorate group list"));
+        }
         let choice = match ignore_rules {
             true => self.plan_placement_ignoring_rules(group, PlacementTrigger::Request),
             false => self.plan_placement(group, PlacementTrigger::Request),
@@ -232,7 +250,10 @@ pub(crate) fn suggest_for_obstacle(obstacle: &Unsuitable, node: &str) -> String 
         Unsuitable::Paused => node_command("resume", node),
         Unsuitable::NotPossibleOwner(resource) => resource_command("owners", resource),
         Unsuitable::TypeNotInstalled(of_type) => type_command("show", of_type),
-        Unsuitable::Forbidden(group) | Unsuitable::AntiAffinity { group, .. } => group_command("show", group),
+        Unsuitable::Unhealthy(problem) => problem.show_command(),
+        Unsuitable::Forbidden(group) | Unsuitable::NotNodeOfCopy(group) | Unsuitable::AntiAffinity { group, .. } => {
+            group_command("show", group)
+        }
         Unsuitable::Affinity { rule, .. } => affinity_command("show", rule),
         Unsuitable::Companion { .. } => "quorate affinity list".into(),
         Unsuitable::LacksCapacity { .. } => node_command("properties", node),

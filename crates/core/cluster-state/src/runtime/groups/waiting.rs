@@ -16,7 +16,7 @@
 use super::super::{GroupRuntime, Hold, LeftoverWait, Provider, StartStage};
 use crate::next_command::node_command;
 use crate::runtime::events::{duration, name_of_group, name_of_node};
-use crate::runtime::placement::Unsuitable;
+use crate::runtime::placement::{HealthProblem, Unsuitable};
 use crate::state::State;
 use model::Message;
 use model::{ClusterTime, GroupId, NodeId, NodeState, ResourceState, message};
@@ -67,6 +67,8 @@ pub enum WaitReason {
     Preempting(NodeId),
     /// Parked: no eligible node has enough capacity (policies 9.22).
     NoCapacity,
+    /// The owner lacks a copy or fails a check, and no node is better (policies 32.6, 33.7).
+    Unhealthy(NodeId, HealthProblem),
 }
 
 impl WaitReason {
@@ -84,7 +86,7 @@ impl WaitReason {
             WaitReason::OwnerIsolated { .. } => status::UNMONITORED,
             WaitReason::Preempted(_) => status::PREEMPTED,
             WaitReason::NoCapacity | WaitReason::Preempting(_) => status::PHYSICAL_RESOURCES_LACKING,
-            WaitReason::Provider(_) => status::WAITING_FOR_DEPENDENCIES,
+            WaitReason::Provider(_) | WaitReason::Unhealthy(..) => status::WAITING_FOR_DEPENDENCIES,
             WaitReason::AntiAffinity | WaitReason::Affinity => status::OFFLINE_DUE_TO_ANTIAFFINITY_CONFLICT,
         }
     }
@@ -109,6 +111,7 @@ impl WaitReason {
             WaitReason::Affinity => "policies 9.36",
             WaitReason::Preempting(_) => "policies 8.13",
             WaitReason::NoCapacity => "policies 9.22",
+            WaitReason::Unhealthy(_, problem) => problem.stop_rule(),
         }
     }
 }
@@ -133,6 +136,9 @@ impl State {
         }
         if let Some(obstacle) = self.owner_obstacle(runtime) {
             return Some(obstacle);
+        }
+        if let Some(problem) = self.must_wait_for_health(group) {
+            return Some(WaitReason::Unhealthy(runtime.owner, problem));
         }
         if runtime.started {
             return None;
@@ -168,6 +174,9 @@ impl State {
     pub fn waiting(&self, group: GroupId) -> Option<WaitReason> {
         if self.group(group).moving.is_some() || self.config.group(group).deleting {
             return None;
+        }
+        if self.config.is_template(group) {
+            return self.template_waiting(group);
         }
         if let Some(until) = self.waits_for_owner_until(group) {
             return Some(WaitReason::OwnerIsolated { node: self.group(group).owner, until });
@@ -248,6 +257,9 @@ impl State {
                 message!(RoomIsMadeOn { node: name_of_node(self, *node) })
             }
             WaitReason::NoCapacity => message!(NoNodeHasRoom),
+            WaitReason::Unhealthy(node, problem) => {
+                self.unsuitable_sentence(*node, &Unsuitable::Unhealthy(problem.clone()))
+            }
         }
     }
 }

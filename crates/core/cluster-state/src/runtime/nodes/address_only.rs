@@ -16,7 +16,8 @@ impl State {
             return false;
         }
         let mut serves_address = false;
-        for id in self.runtime.owned.get(&node).into_iter().flatten().flat_map(|group| self.resources_of(*group)) {
+        // No other node takes a copy over, so nothing has to wait until it has stopped.
+        for id in self.movable_groups_on(node).into_iter().flat_map(|group| self.resources_of(group)) {
             let type_name = &self.config.resource(*id).type_name;
             let is_among = |types: &[&str]| types.iter().any(|name| fold::equals(name, type_name));
             if is_among(&ADDRESS_TYPES) {

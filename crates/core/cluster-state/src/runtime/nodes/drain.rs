@@ -54,7 +54,7 @@ impl Apply<'_> {
             runtime.state = NodeState::Paused;
             runtime.avoid_placement = flags.has(DrainFlags::AVOID_PLACEMENT);
         });
-        let count = counted(self.state.groups_owned_by(node).len(), CountUnit::Group);
+        let count = counted(self.state.movable_groups_on(node).len(), CountUnit::Group);
         let to = target.map(|target| message!(MovedAwayTo { node: name_of_node(self.state, target) }));
         let text = message!(NodeIsDrained { node: name, to, count });
         self.record_node(Level::Information, node, "policies 12.6", text, Vec::new());
@@ -84,7 +84,7 @@ impl Apply<'_> {
 
     fn start_drain(&mut self, node: NodeId, drain: Drain) {
         self.change_node(node, |runtime| runtime.drain = Some(drain));
-        let mut groups = self.state.groups_owned_by(node);
+        let mut groups = self.state.movable_groups_on(node);
         groups.sort_by_key(|group| (Reverse(self.state.config.group(*group).priority), *group));
         for group in groups {
             self.change_group(group, |group| group.drain_error = None);
@@ -99,7 +99,10 @@ impl Apply<'_> {
         let runtime = self.state.group(group);
         let owner = runtime.owner;
         let Some(drain) = self.state.draining(owner) else { return false };
-        if runtime.drain_error.is_some() || self.state.check_group_may_move(group).is_err() {
+        if self.state.config.is_copy(group)
+            || runtime.drain_error.is_some()
+            || self.state.check_group_may_move(group).is_err()
+        {
             return false;
         }
         let forbidden = self.state.check_may_be_moved(group).err();
@@ -108,6 +111,19 @@ impl Apply<'_> {
         let name = name_of_group(self.state, group);
         match (forbidden, choice.node) {
             (Some(refusal), _) if stays_on_error => self.drain_failed(group, refusal.code, refusal.message, Vec::new()),
+            (_, Some(to)) if stays_on_error && self.state.is_less_fit_than_owner(group, to) => {
+                let why = self
+                    .state
+                    .unfit_for(group, to)
+                    .map(|obstacle| message!(CandidateRefused { why: obstacle.describe() }));
+                let refused = Vec::from_iter(why.map(|why| (to, why)));
+                self.drain_failed(
+                    group,
+                    Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE,
+                    message!(NoOtherNodeCanRunIt),
+                    refused,
+                );
+            }
             (forbidden, Some(to)) => {
                 if let Some(refusal) = forbidden {
                     let text = message!(LockedGroupIsDrained { group: name, because: refusal.message });
@@ -196,9 +212,10 @@ impl Apply<'_> {
     pub(crate) fn finish_drains(&mut self) {
         for node in std::mem::take(&mut self.drains) {
             let Some(drain) = self.state.draining(node) else { continue };
-            let groups = self.state.groups_owned_by(node);
+            let groups = self.state.movable_groups_on(node);
             let error_of = |group: &GroupId| self.state.group(*group).drain_error;
             let (status, error) = match groups.first() {
+                None if self.state.runs_copies(node) => continue,
                 None => (DrainStatus::Completed, None),
                 Some(_) if self.state.node_state(node) == NodeState::Down => {
                     (DrainStatus::Failed, Some(Win32Code::ERROR_CLUSTER_NODE_DOWN))
@@ -227,7 +244,7 @@ impl Apply<'_> {
         };
         let nodes: Vec<NodeId> = self.state.runtime.nodes.keys().copied().filter(retries).collect();
         for node in nodes {
-            for group in self.state.groups_owned_by(node) {
+            for group in self.state.movable_groups_on(node) {
                 if self.state.group(group).drain_error.is_some() {
                     self.change_group(group, |group| group.drain_error = None);
                 }
@@ -299,7 +316,9 @@ impl State {
 
     /// Chooses the drain's target if the group can run there, else the best other node.
     fn plan_drain(&self, group: GroupId, drain: &Drain) -> crate::runtime::placement::Placement {
-        let target = drain.target.map(|target| (target, self.obstacle(group, target, false)));
+        let target = drain
+            .target
+            .map(|target| (target, self.obstacle(group, target, false).or_else(|| self.unfit_for(group, target))));
         if let Some((target, None)) = target {
             return crate::runtime::placement::Placement { node: Some(target), refused: Vec::new() };
         }

@@ -34,6 +34,7 @@ impl NodeRuntime {
             adapters: None,
             unreachable_interfaces: BTreeSet::new(),
             missing_volumes: BTreeMap::new(),
+            check_results: imbl::OrdMap::new(),
             quarantine: None,
             removed: None,
             generation: 0,
@@ -265,8 +266,13 @@ impl Apply<'_> {
         released: Option<&[(GroupId, Epoch)]>,
     ) {
         for group in self.state.by_priority(groups) {
+            if self.state.config.is_template(group) {
+                continue;
+            }
             let leftovers = self.state.leftover_wait_for(group, released);
-            self.start_failover_timing(group, silent_ms);
+            if !self.state.config.is_copy(group) {
+                self.start_failover_timing(group, silent_ms);
+            }
             self.leave_dead_owner(group, end);
             if let Some(leftovers) = leftovers {
                 self.wait_for_leftovers(group, leftovers);

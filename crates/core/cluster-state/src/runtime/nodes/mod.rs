@@ -1,6 +1,7 @@
 //! Policies for nodes: join, failure, pause, eviction, drain, resume, quarantine and service hand-over.
 
 pub(crate) mod address_only;
+pub(crate) mod checks;
 pub(crate) mod drain;
 pub(crate) mod hand_over;
 pub(crate) mod isolation;

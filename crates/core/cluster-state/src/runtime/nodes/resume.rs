@@ -80,6 +80,8 @@ impl Apply<'_> {
 
     fn move_back(&mut self, group: GroupId, node: NodeId) -> bool {
         let (name, to) = (name_of_group(self.state, group), name_of_node(self.state, node));
+        // The node's copies are only just starting, and its checks may need them.
+        let is_unfit = self.state.health_obstacle(group, node).is_some();
         let unsuitable =
             self.state.obstacle(group, node, false).map(|obstacle| self.state.unsuitable_sentence(node, &obstacle));
         let obstacle = unsuitable.or_else(|| self.state.check_may_be_moved(group).err().map(|refusal| refusal.message));
@@ -88,8 +90,8 @@ impl Apply<'_> {
             self.record_group(Level::Warning, group, "policies 12.23", text, Vec::new());
             return false;
         }
-        if self.state.check_group_may_move(group).is_err() {
-            // Queue the move until the group is idle.
+        if is_unfit || self.state.check_group_may_move(group).is_err() {
+            // Queue the move until the group is idle and the node is fit for it.
             let queued = QueuedMove { to: Some(node), flags: MoveFlags::QUEUE_ENABLED };
             self.change_group(group, |group| group.queued = Some(queued));
             return true;

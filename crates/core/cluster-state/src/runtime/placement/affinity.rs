@@ -89,12 +89,17 @@ impl State {
             return Vec::new();
         }
         let owner = self.group(group).owner;
+        self.same_node_groups(group, |other| self.runs_on(other, owner))
+    }
+
+    /// Returns the other groups that SameNode rules tie to this one, directly or through groups that `counts` accepts.
+    pub(crate) fn same_node_groups(&self, group: GroupId, counts: impl Fn(GroupId) -> bool) -> Vec<GroupId> {
         let mut found = BTreeSet::from([group]);
         let mut open = vec![group];
         while let Some(next) = open.pop() {
             let same_node = |kind: AffinityType| kind == AffinityType::SameNode;
             for (_, rule, _) in self.enabled_rules(next).filter(|(.., kind)| same_node(*kind)) {
-                for other in rule.groups.iter().filter(|other| self.runs_on(**other, owner)) {
+                for other in rule.groups.iter().filter(|other| counts(**other)) {
                     if found.insert(*other) {
                         open.push(*other);
                     }

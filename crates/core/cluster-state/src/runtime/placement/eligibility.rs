@@ -1,5 +1,7 @@
 //! Placement filters that depend only on the node: its state and the possible owners (policies 9.5, the first filters).
 
+use super::HealthProblem;
+use crate::config::GroupKind;
 use crate::config::ResourceConfig;
 use crate::runtime::events::name_of_node;
 use crate::state::State;
@@ -17,6 +19,10 @@ pub enum Unsuitable {
     NotPossibleOwner(String),
     /// The node is among the ForbiddenNodes of the named group.
     Forbidden(String),
+    /// The named group is the copy of another node.
+    NotNodeOfCopy(String),
+    /// The node is unfit for the group, and its owner is not.
+    Unhealthy(HealthProblem),
     /// The node is not a possible owner of the named resource type.
     TypeNotInstalled(String),
     /// The node has another group of the same anti-affinity class, and anti-affinity is enforced.
@@ -54,6 +60,8 @@ impl Unsuitable {
             Unsuitable::Stopping => message!(IsAboutToStop),
             Unsuitable::NotPossibleOwner(resource) => message!(IsNotPossibleOwner { resource }),
             Unsuitable::Forbidden(group) => message!(IsForbidden { group }),
+            Unsuitable::NotNodeOfCopy(group) => message!(IsNotNodeOfCopy { group }),
+            Unsuitable::Unhealthy(problem) => problem.describe(),
             Unsuitable::TypeNotInstalled(name) => message!(LacksResourceType { of_type: name }),
             Unsuitable::AntiAffinity { class, group } => {
                 message!(HasAntiAffineGroup { group, class })
@@ -72,13 +80,17 @@ impl Unsuitable {
     /// (policies 10.4).
     pub fn is_temporary(&self) -> bool {
         match self {
-            Unsuitable::NotPossibleOwner(_) | Unsuitable::Forbidden(_) | Unsuitable::TypeNotInstalled(_) => false,
+            Unsuitable::NotPossibleOwner(_)
+            | Unsuitable::Forbidden(_)
+            | Unsuitable::NotNodeOfCopy(_)
+            | Unsuitable::TypeNotInstalled(_) => false,
             Unsuitable::Companion { why, .. } => why.is_temporary(),
             Unsuitable::Down
             | Unsuitable::Paused
             | Unsuitable::Stopping
             | Unsuitable::AntiAffinity { .. }
             | Unsuitable::Affinity { .. }
+            | Unsuitable::Unhealthy(_)
             | Unsuitable::LacksCapacity { .. } => true,
         }
     }
@@ -94,6 +106,8 @@ impl Unsuitable {
             | Unsuitable::TypeNotInstalled(_)
             | Unsuitable::AntiAffinity { .. }
             | Unsuitable::Forbidden(_)
+            | Unsuitable::Unhealthy(_)
+            | Unsuitable::NotNodeOfCopy(_)
             | Unsuitable::LacksCapacity { .. } => Win32Code::ERROR_NODE_CANT_HOST_RESOURCE,
         }
     }
@@ -104,6 +118,8 @@ impl Unsuitable {
             Unsuitable::Down | Unsuitable::Paused | Unsuitable::Stopping => "policies 9.5",
             Unsuitable::NotPossibleOwner(_) | Unsuitable::TypeNotInstalled(_) => "policies 9.16",
             Unsuitable::Forbidden(_) => "policies 9.52",
+            Unsuitable::NotNodeOfCopy(_) => "policies 33.4",
+            Unsuitable::Unhealthy(problem) => problem.rule(),
             Unsuitable::AntiAffinity { .. } => "policies 9.25",
             Unsuitable::Affinity { .. } | Unsuitable::Companion { .. } => "policies 9.36",
             Unsuitable::LacksCapacity { .. } => "policies 9.22",
@@ -142,6 +158,9 @@ impl State {
 
     /// Checks only the possible owners. A group may run only where all of its resources may.
     pub(in crate::runtime) fn not_possible_owner(&self, group: GroupId, node: NodeId) -> Option<Unsuitable> {
+        if matches!(self.config.kind(group), GroupKind::Copy { node: own, .. } if own != node) {
+            return Some(Unsuitable::NotNodeOfCopy(self.config.group(group).name.clone()));
+        }
         if let forbidden @ Some(_) = self.forbidden(group, node) {
             return forbidden;
         }

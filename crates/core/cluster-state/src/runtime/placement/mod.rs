@@ -6,8 +6,8 @@
 //! 1. `order`: the preferred owners, then the other nodes in pseudo-random order (9.2 to 9.4).
 //! 2. `eligibility`: filters on the node itself: its state and the possible owners (9.15, 9.20).
 //! 3. `constraints`: filters on what else runs there: anti-affinity, affinity rules and free capacity (9.22 to 9.36).
-//! 4. `preference`: penalties that rank a suitable node below others: AvoidPlacement, soft anti-affinity and sites
-//!    (9.21, 9.24, 9.37, 9.38).
+//! 4. `preference`: penalties that rank a suitable node below others: its `health` (32, 33.7), AvoidPlacement, soft
+//!    anti-affinity and sites (9.21, 9.24, 9.37, 9.38).
 //!
 //! The first suitable candidate without a penalty is chosen immediately, so a typical placement examines only one or
 //! two nodes.
@@ -15,6 +15,7 @@
 pub(crate) mod affinity;
 mod constraints;
 mod eligibility;
+mod health;
 pub(crate) mod occupancy;
 mod order;
 pub(crate) mod preemption;
@@ -28,6 +29,8 @@ use preference::{Penalty, Preference};
 use roster::RosterEntry;
 
 pub use eligibility::Unsuitable;
+pub use health::HealthProblem;
+pub(super) use health::{Health, Unreported};
 
 /// The reason for a placement (policies 9, choice of node).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -67,7 +70,11 @@ impl State {
     /// Chooses a failover target among the nodes that are connected to the networks of the group's addresses (policies
     /// 16.22).
     pub(super) fn plan_placement_with_networks(&self, group: GroupId) -> Placement {
-        self.plan_among(group, PlacementTrigger::Failure, false, |node| {
+        self.plan_among_connected(group, PlacementTrigger::Failure)
+    }
+
+    pub(super) fn plan_among_connected(&self, group: GroupId, trigger: PlacementTrigger) -> Placement {
+        self.plan_among(group, trigger, false, |node| {
             let network = self.network_missing_for(group, node)?;
             Some(message!(HasNoInterfaceIn { network: self.config.networks[&network].name }))
         })
@@ -89,11 +96,13 @@ impl State {
         let preference = Preference::new(self, group, trigger);
         let mut rejected: Vec<(NodeId, Rejection)> = Vec::new();
         // The best candidate so far: its penalty, the node, and the number of candidates rejected before it.
-        let mut best: Option<(u32, NodeId, usize)> = None;
+        let mut best: Option<((Health, u32), NodeId, usize)> = None;
         let mut chosen = None;
         for entry in candidates {
             let node = entry.node;
-            if let Some(obstacle) = self.obstacle_at(group, entry, ignore_rules) {
+            if let Some(obstacle) =
+                self.obstacle_at(group, entry, ignore_rules).or_else(|| self.health_obstacle(group, node))
+            {
                 rejected.push((node, Rejection::Unsuitable(obstacle)));
                 continue;
             }
@@ -156,7 +165,9 @@ impl State {
     pub(super) fn is_good_target(&self, group: GroupId, node: NodeId) -> bool {
         let is_unpenalized =
             |entry| Preference::new(self, group, PlacementTrigger::Request).has_only_site_penalty(entry);
-        self.obstacle(group, node, false).is_none() && self.roster_entry(node).is_some_and(is_unpenalized)
+        self.obstacle(group, node, false).is_none()
+            && self.is_as_healthy_as_owner(group, node)
+            && self.roster_entry(node).is_some_and(is_unpenalized)
     }
 
     /// Returns the penalty that a suitable node would get in a failover: the end of a sentence that starts with the

@@ -334,7 +334,7 @@ fn compute_allocation(config: &Config, runtime: &Runtime, id: GroupId) -> Option
     let mut tags: Vec<AffinityTag> = group.anti_affinity.iter().cloned().map(AffinityTag::Class).collect();
     let enabled = |rule: &&Folded| config.affinity_rules.get(*rule).is_some_and(|rule| rule.enabled);
     tags.extend(config.rules_by_group.get(&id).into_iter().flatten().filter(enabled).cloned().map(AffinityTag::Rule));
-    if tags.is_empty() && needs.is_zero() {
+    if (tags.is_empty() && needs.is_zero()) || config.is_template(id) {
         return None;
     }
     let (mut runs, mut desired) = (false, false);
@@ -345,7 +345,7 @@ fn compute_allocation(config: &Config, runtime: &Runtime, id: GroupId) -> Option
         desired |= resource.persistent_online.unwrap_or(group.persistent_online)
             && facts.hold.is_none_or(|hold| hold == Hold::Restarting);
     }
-    desired &= !group.deleting && !facts.starting.is_some_and(Starting::waits);
+    desired &= !group.deleting && !facts.standby && !facts.starting.is_some_and(Starting::waits);
     let to_be_started = desired;
     desired &= !facts.parked;
     // A waiting group is allocated only where capacity is being freed for it, or on the node that it returns to.

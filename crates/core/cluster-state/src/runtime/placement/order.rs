@@ -28,9 +28,12 @@ enum Rest {
 }
 
 impl<'a> Candidates<'a> {
-    /// Returns `None` if the group does not exist.
+    /// Returns `None` if the group does not exist, or is a copy.
     pub fn new(state: &'a State, group: GroupId, trigger: PlacementTrigger) -> Option<Candidates<'a>> {
         let (config, runtime) = (state.config.groups.get(&group)?, state.runtime.groups.get(&group)?);
+        if state.config.is_copy(group) {
+            return None;
+        }
         let owner = runtime.owner;
         let preferred = match trigger {
             PlacementTrigger::Request => config.preferred_owners.clone(),

@@ -114,7 +114,7 @@ impl State {
         let mut candidates: Vec<(u32, GroupId, Needs)> = self
             .groups_owned_by(node)
             .into_iter()
-            .filter(|other| self.may_be_preempted(*other, group))
+            .filter(|other| self.config.is_ordinary(*other) && self.may_be_preempted(*other, group))
             .filter_map(|other| Some((self.config.group(other).priority, other, self.allocation(other)?.needs)))
             .filter(|(.., needs)| !needs.is_zero())
             .collect();

@@ -1,8 +1,8 @@
 //! Soft placement preferences: penalties that rank a suitable node below others (policies 9.21, 9.24, 9.37, 9.38).
 //!
-//! AvoidPlacement weighs most, then anti-affinity that is not enforced, then sites. Candidate order breaks ties.
+//! Health weighs most, then AvoidPlacement, anti-affinity that is not enforced, and sites. Candidate order breaks ties.
 
-use super::PlacementTrigger;
+use super::{Health, HealthProblem, PlacementTrigger, Unreported};
 use crate::runtime::placement::occupancy::Allocation;
 use crate::runtime::placement::roster::RosterEntry;
 use crate::state::State;
@@ -22,7 +22,8 @@ pub(super) struct Preference<'a> {
 /// Why a node is chosen only if there is no better one.
 pub(super) struct Penalty {
     /// Total penalty; lower is better.
-    pub weight: u32,
+    pub weight: (Health, u32),
+    problem: Option<HealthProblem>,
     avoid: bool,
     anti_affine: bool,
 }
@@ -30,6 +31,9 @@ pub(super) struct Penalty {
 impl Penalty {
     /// Returns the rule that events and explanations cite.
     pub fn rule(&self) -> &'static str {
+        if let Some(problem) = &self.problem {
+            return problem.rule();
+        }
         match (self.avoid, self.anti_affine) {
             (true, _) => "policies 9.21",
             (_, true) => "policies 9.24",
@@ -59,16 +63,25 @@ impl<'a> Preference<'a> {
         let weight = if entry.avoid { AVOID_PLACEMENT_WEIGHT } else { 0 }
             + if anti_affine { ANTI_AFFINITY_WEIGHT } else { 0 }
             + rank as u32;
-        (weight > 0).then_some(Penalty { weight, avoid: entry.avoid, anti_affine })
+        let (health, problem) = self.state.assess_health(self.group, entry.node, Unreported::Fails);
+        (weight > 0 || problem.is_some()).then_some(Penalty {
+            weight: (health, weight),
+            problem,
+            avoid: entry.avoid,
+            anti_affine,
+        })
     }
 
-    /// Returns whether the node has no penalty other than its site.
+    /// Returns whether the node has no penalty other than its site and its health.
     pub fn has_only_site_penalty(&self, entry: &RosterEntry) -> bool {
         self.penalty(entry).is_none_or(|penalty| !penalty.avoid && !penalty.anti_affine)
     }
 
     /// Describes the penalty as the end of a sentence that starts with the node.
     pub fn describe(&self, penalty: &Penalty, node: NodeId) -> Message {
+        if let Some(problem) = &penalty.problem {
+            return problem.describe();
+        }
         if penalty.avoid {
             return message!(HasAvoidPlacement);
         }

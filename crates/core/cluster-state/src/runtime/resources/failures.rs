@@ -221,6 +221,9 @@ impl State {
     }
 
     fn check_failover(&self, id: GroupId) -> FailoverCheck {
+        if self.config.is_copy(id) {
+            return FailoverCheck { choice: Placement::default(), obstacle: Some(message!(CopyDoesNotFailOver)) };
+        }
         let (config, group) = (self.config.group(id), self.group(id));
         let name = &config.name;
         let limit = recovery::failover_limit(config, self.config.nodes.len());

@@ -20,6 +20,9 @@ use model::{Refused, ResourceId, ResourceState, message};
 impl Apply<'_> {
     /// Turns maintenance mode on or off. Idempotent.
     pub(crate) fn set_maintenance(&mut self, id: ResourceId, on: bool) -> Result<Reply, Refused> {
+        for (_, copy) in Vec::from_iter(self.state.config.copies_of_resource(id)) {
+            self.set_maintenance(copy, on)?;
+        }
         if self.state.config.resource(id).in_maintenance == on {
             return Ok(Reply::Done);
         }

@@ -11,7 +11,7 @@ impl Apply<'_> {
         let is_stored = self.state.version() >= Version::THIRD;
         let Some(runtime) = self.state.runtime.resources.get_mut(&id) else { return };
         if runtime.state == ResourceState::Online || runtime.state.is_pending() {
-            self.to_restart.insert(id);
+            self.to_restart.insert(self.state.config.resource(id).copy_of.unwrap_or(id));
             // No decision depends on the flag, so the group need not be reconciled.
             Arc::make_mut(runtime).needs_restart = is_stored && runtime.may_be_running;
         }

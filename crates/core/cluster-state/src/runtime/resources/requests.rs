@@ -18,6 +18,12 @@ impl Apply<'_> {
     /// Brings the resource and its providers online. Refuses with 87, 5012, 5023, 5960, 5005, 70, 5015.
     pub(crate) fn online_resource(&mut self, resource: ResourceId, flags: u32) -> Result<Reply, Refused> {
         let flags = OnlineResourceFlags::from_bits(flags)?;
+        if self.state.config.is_in_template(resource) && !flags.has(OnlineResourceFlags::DO_NOT_UPDATE_PERSISTENT_STATE)
+        {
+            return Ok(self.online_copies(resource));
+        }
+        self.state.check_runs_itself(self.state.config.resource(resource).group)?;
+        self.state.check_not_on_standby(self.state.config.resource(resource).group)?;
         self.state.check_resource_idle(resource)?;
         let needed = self.state.with_providers(resource);
         if !flags.has(OnlineResourceFlags::IGNORE_RESOURCE_STATUS) {
@@ -68,6 +74,12 @@ impl Apply<'_> {
     /// Failed, and the request is refused with 5038 after the persistent state was written.
     pub(crate) fn offline_resource(&mut self, resource: ResourceId, flags: u32) -> Result<Reply, Refused> {
         let flags = OfflineResourceFlags::from_bits(flags)?;
+        if self.state.config.is_in_template(resource)
+            && !flags.has(OfflineResourceFlags::DO_NOT_UPDATE_PERSISTENT_STATE)
+        {
+            return self.offline_copies(resource, flags);
+        }
+        self.state.check_runs_itself(self.state.config.resource(resource).group)?;
         let force = flags.has(OfflineResourceFlags::FORCE_WITH_TERMINATION);
         // A forced request terminates a hung start. Level 1 releases refuse it.
         let starts = self.state.resource(resource).state == ResourceState::OnlinePending;
@@ -126,8 +138,10 @@ impl Apply<'_> {
                 Refused::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, message).next(resource_command("online", &name))
             );
         }
-        self.state.check_none_locked(self.state.with_dependents(resource).into_iter())?;
-        self.state.check_may_start(resource, false)?;
+        if self.state.config.is_in_template(resource) {
+            return self.start_rolling_restart(resource);
+        }
+        self.state.check_may_restart(resource)?;
         self.record_resource(
             Level::Information,
             resource,
@@ -142,6 +156,7 @@ impl Apply<'_> {
     /// Fails the resource on an administrator's request; recovery runs as for a real failure. Refuses with 5012, 5023.
     pub(crate) fn fail_resource(&mut self, resource: ResourceId) -> Result<Reply, Refused> {
         self.state.check_not_deleting(self.state.config.resource(resource).group)?;
+        self.state.check_runs_itself(self.state.config.resource(resource).group)?;
         let state = self.state.resource(resource).state;
         let name = name_of_resource(self.state, resource);
         if !matches!(state, ResourceState::Online | ResourceState::OnlinePending | ResourceState::OfflinePending) {
@@ -161,6 +176,11 @@ impl Apply<'_> {
 }
 
 impl State {
+    pub(crate) fn check_may_restart(&self, resource: ResourceId) -> Result<(), Refused> {
+        self.check_none_locked(self.with_dependents(resource).into_iter())?;
+        self.check_may_start(resource, false)
+    }
+
     fn check_resource_idle(&self, resource: ResourceId) -> Result<(), Refused> {
         let config = self.config.resource(resource);
         self.check_not_deleting(config.group)?;
@@ -227,7 +247,7 @@ impl State {
     }
 
     /// Returns the resource and its transitive dependents.
-    fn with_dependents(&self, resource: ResourceId) -> BTreeSet<ResourceId> {
+    pub(crate) fn with_dependents(&self, resource: ResourceId) -> BTreeSet<ResourceId> {
         let members = &self.config.group(self.config.resource(resource).group).resources;
         let mut found = BTreeSet::from([resource]);
         let mut open = vec![resource];

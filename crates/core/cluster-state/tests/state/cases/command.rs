@@ -1,7 +1,7 @@
 //! Parses a step of a case into a command.
 
 use super::tokenizer::{Tokens, duration_ms};
-use super::{checkpoints, descriptions, networks, registry, services, sets, transactions, volumes};
+use super::{checkpoints, descriptions, networks, node_checks, registry, services, sets, transactions, volumes};
 use crate::case_error::CaseError;
 use crate::world::World;
 use api::keys::Object;
@@ -138,6 +138,8 @@ fn node(world: &mut World, tokens: &mut Tokens) -> Parsed<LogCommand> {
         "describes" => descriptions::describes(world, world.node(&name)?, tokens)?,
         "ran-beside" => services::ran_beside(world, world.node(&name)?, tokens)?,
         "copied" => services::memory_copied(world, world.node(&name)?, tokens)?,
+        "checks" => node_checks::results(world, world.node(&name)?, tokens),
+        "hook-failed" => node_checks::hook_failure(world, world.node(&name)?, tokens)?,
         "lacks-volumes" => volumes::lacks(world, world.node(&name)?, tokens)?,
         "evict" => MemberCommand::Evict { node: name },
         "digest" => digest(world, world.node(&name)?, tokens)?,

@@ -13,6 +13,7 @@ mod descriptions;
 mod explained;
 mod networks;
 mod next_command;
+mod node_checks;
 mod registry;
 mod rules;
 mod script;

@@ -1,6 +1,7 @@
 //! Property test with random requests, reports, node deaths and delays, checking every invariant after every entry. The
 //! cluster is then healed and must converge, with everything online that should be.
 
+mod copies_and_checks;
 mod placement;
 mod plans;
 mod start_order;
@@ -12,6 +13,7 @@ use cluster_state::command::{
     Command, DownCause, GroupCommand, LogCommand, MemberCommand, NodeCommand, PropertyChange, PropertyScope,
     ReportStatus, ResourceCommand,
 };
+use cluster_state::runtime::groups::waiting::WaitReason;
 use cluster_state::runtime::{Hold, Recovery};
 use model::{Attempt, GroupId, NodeId, ReleaseCause, ResourceId, ResourceState, Value};
 use proptest::prelude::*;
@@ -435,13 +437,17 @@ fn check_converged(state: &State) {
         assert!(!runtime.state.is_pending(), "\"{}\" is {} in a healthy cluster", resource.name, runtime.state);
         let (group, config) = (state.group_runtime(resource.group).unwrap(), &state.config().groups[&resource.group]);
         assert!(group.moving.is_none(), "\"{}\" goes on moving in a healthy cluster", config.name);
+        if state.config().is_template(resource.group) {
+            continue;
+        }
         let persistent = resource.persistent_online.unwrap_or(config.persistent_online);
-        let wanted = runtime.requested_online.unwrap_or(persistent);
+        let wanted = runtime.requested_online.unwrap_or(persistent) && !group.standby;
+        let is_unfit = matches!(state.start_obstacle(resource.group), Some(WaitReason::Unhealthy(..)));
         let free = wanted && runtime.hold.is_none() && runtime.recovery == Recovery::Free && !config.deleting;
         let provided = resource.dependencies.satisfied(|provider| {
             state.resource_runtime(*provider).is_some_and(|provider| provider.state == ResourceState::Online)
         });
-        let possible = state.unsuitable(resource.group, group.owner).is_none() && !group.parked;
+        let possible = state.unsuitable(resource.group, group.owner).is_none() && !group.parked && !is_unfit;
         let somewhere = state.config().nodes.keys().any(|node| state.obstacle(resource.group, *node, false).is_none());
         assert!(!group.parked || !somewhere, "\"{}\" stays parked in a healthy cluster", config.name);
         assert!(runtime.hold != Some(Hold::Restarting), "\"{}\" is held for a restart forever", resource.name);

@@ -160,8 +160,12 @@ mod tests {
 
     #[test]
     fn chunks_have_the_target_size_and_add_up_to_the_list() {
-        let published =
-            PublishedState { state: cluster_state::State::empty(), status: Default::default(), handing_over: false };
+        let published = PublishedState {
+            state: cluster_state::State::empty(),
+            status: Default::default(),
+            handing_over: false,
+            is_stopping: false,
+        };
         let new_list = || {
             let to_view = |_: &PublishedState, number: u32| {
                 (number != 7).then(|| wire::NodeView { id: number, name: "n".repeat(100), ..Default::default() })

@@ -2,6 +2,7 @@
 
 pub(crate) mod explanation;
 pub(crate) mod network;
+pub mod node_checks;
 pub(crate) mod placement;
 
 use crate::runtime::display::{group_name, node_name, rfc3339};
@@ -107,7 +108,7 @@ pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::
         epoch: runtime.map_or(0, |runtime| runtime.epoch.0),
         group_type: group.group_type,
         type_name: model::group_type::name(group.group_type).into(),
-        persistent_state: u32::from(group.persistent_online),
+        persistent_state: u32::from(group.persistent_online && !state.is_on_standby(group.id)),
         preferred_owners: group.preferred_owners.iter().map(|node| node_name(state, *node)).collect(),
         resources: group.resources.iter().map(|resource| resource_name(state, *resource)).collect(),
         priority: group.priority,
@@ -142,7 +143,7 @@ pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::
 }
 
 fn is_unhealthy(state: &State, resource: ResourceId) -> bool {
-    state.resource_runtime(resource).is_some_and(|found| found.state.is_unwell(state.persistent_online(resource)))
+    state.resource_runtime(resource).is_some_and(|found| found.state.is_unwell(state.expected_online(resource)))
 }
 
 pub fn group_set(state: &State, set: &GroupSetConfig) -> wire::GroupSetView {
@@ -186,7 +187,7 @@ pub fn resource(state: &State, resource: &ResourceConfig) -> wire::ResourceView 
         state: runtime.map(|runtime| runtime.state.to_string()).unwrap_or_default(),
         attempt: runtime.map_or(0, |runtime| runtime.attempt.0),
         epoch: group.map_or(0, |group| group.epoch.0),
-        persistent_state: u32::from(state.persistent_online(resource.id)),
+        persistent_state: u32::from(state.expected_online(resource.id)),
         dependencies: resource.dependencies.clone().map(|provider| resource_name(state, provider)).to_string(),
         possible_owners: owners.iter().map(|node| node_name(state, *node)).collect(),
         status_text: runtime.map(|runtime| runtime.status_string()).unwrap_or_default(),

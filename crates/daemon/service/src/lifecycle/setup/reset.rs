@@ -51,7 +51,9 @@ pub fn reset(settings_file: &Path, state_dir: &Path) -> std::result::Result<Rese
     let key = state_dir.join(crate::secrets::key_file::KEY_FILE_NAME);
     let mark = crate::lifecycle::log_loss::mark_file(settings_file);
     let log = state_dir.join("log");
-    for path in [settings_file.to_owned(), mark, key, state_dir.join("snapshots")] {
+    for path in
+        [settings_file.to_owned(), mark, key, state_dir.join("snapshots"), state_dir.join(crate::hooks::FILE_NAME)]
+    {
         if remove(&path).map_err(failed)? {
             removed.push(path);
         }

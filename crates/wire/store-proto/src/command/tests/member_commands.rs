@@ -84,6 +84,13 @@ pub(super) fn member() -> impl Strategy<Value = LogCommand> {
         (node_id(), incarnation(), vec((resource_id(), text()), 0..3))
             .prop_map(|(node, incarnation, missing)| MissingVolumes { node, incarnation, missing }),
         text().prop_map(|node| Evict { node }),
+        (node_id(), incarnation(), vec((text(), proptest::option::of(text())), 0..3)).prop_map(
+            |(node, incarnation, results)| MemberCommand::CheckResults(cluster_state::command::CheckResults {
+                node,
+                incarnation,
+                results
+            })
+        ),
         Just(Compare),
         any::<u32>().prop_map(|ms| WitnessLatency { ms }),
         pause_command(),

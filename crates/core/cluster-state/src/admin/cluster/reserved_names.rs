@@ -1,0 +1,35 @@
+//! Keeps an upgrade from turning application data into settings that start programs (policies 18.16).
+
+use crate::state::State;
+use api::copies::{COPIES, COPY_NODE, COPY_OF};
+use api::node_check::{GROUP_CHECKS, NODE_CHECKS, STOP_WHEN_CHECKS_FAIL};
+use api::{hooks, keys};
+use model::hive::{Key, join};
+use model::{Refused, Version, Win32Code, message, shell_word};
+
+const RESERVED_VALUES: [(&str, &[&str]); 2] = [
+    (
+        keys::GROUPS,
+        &[COPIES, COPY_OF, COPY_NODE, GROUP_CHECKS, STOP_WHEN_CHECKS_FAIL, hooks::ON_ACTIVE, hooks::ON_STANDBY],
+    ),
+    (keys::RESOURCES, &[COPY_OF]),
+];
+
+impl State {
+    pub(super) fn check_level_3_names_are_free(&self) -> Result<(), Refused> {
+        let refuse = |path: &str, value: &str| {
+            let what = if value.is_empty() { path.to_owned() } else { join(path, value) };
+            let message = message!(NameIsReservedAtLevel { what, version: Version::THIRD });
+            Err(Refused::new(Win32Code::ERROR_ALREADY_EXISTS, message)
+                .next(format!("quorate db get {}", shell_word(path))))
+        };
+        for (class, names) in RESERVED_VALUES {
+            for key in self.hive.key(class).into_iter().flat_map(Key::subkeys) {
+                if let Some(name) = names.iter().find(|name| key.value(name).is_some()) {
+                    return refuse(&join(class, key.name()), name);
+                }
+            }
+        }
+        self.hive.key(NODE_CHECKS).map_or(Ok(()), |_| refuse(NODE_CHECKS, ""))
+    }
+}

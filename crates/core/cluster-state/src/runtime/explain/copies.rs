@@ -1,0 +1,39 @@
+//! Explains a template by the states of its copies.
+
+use super::{Explanation, Statement};
+use crate::state::State;
+use api::keys::Object;
+use model::{GroupId, NodeId, message};
+
+impl State {
+    /// `object` is the template, or one of its resources.
+    pub(super) fn explain_template(&self, object: &Object, template: GroupId) -> Explanation {
+        let state = match object {
+            Object::Resource(id) => self.resource(*id).state.to_string(),
+            _ => self.group_state(template).to_string(),
+        };
+        let of_copy = |(node, copy): (NodeId, GroupId)| Statement {
+            node: self.node_name(node),
+            possible: self.has_online_copy(template, node),
+            ..Statement::new(self.group_summary(copy, self.waiting(copy).as_ref()))
+                .next(self.explain_group_command(copy))
+        };
+        let is_missing =
+            |(node, copy): &(NodeId, GroupId)| !self.has_online_copy(template, *node) && !self.is_on_standby(*copy);
+        let should_run = self.group_desired_online(template);
+        let (missing, others): (Vec<_>, Vec<_>) =
+            self.config.copies_of(template).partition(|copy| should_run && is_missing(copy));
+        let offline = self.offline_statement(self.config.group(template)).filter(|_| !should_run);
+        let summary = format!("\"{}\" is {state}, with {}.", self.subject(object).name, self.describe_copies(template));
+        Explanation {
+            nodes: others.into_iter().map(of_copy).collect(),
+            obstacles: missing.into_iter().map(of_copy).chain(offline).collect(),
+            ..self.base_explanation(object, state, summary)
+        }
+    }
+
+    pub(crate) fn describe_copies(&self, template: GroupId) -> String {
+        let online = self.config.copies_of(template).filter(|(node, _)| self.has_online_copy(template, *node)).count();
+        message!(CopiesAreOnline { online, all: self.wanted_copies(template) }).to_string()
+    }
+}

@@ -1,0 +1,53 @@
+//! Reads the hooks of a group from its properties, and runs one.
+
+use super::role::Role;
+use crate::system::subprocess::{Program, ProgramError, shell_args};
+use api::stored::{number, text};
+use api::{hooks, keys};
+use model::hive::Key;
+use model::{ObjectKind, Value, property};
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(super) struct GroupHooks {
+    pub group: String,
+    on_active: String,
+    on_standby: String,
+    user: String,
+    timeout_ms: u32,
+}
+
+impl GroupHooks {
+    /// Returns `None` for a group without hooks.
+    pub fn read(group: &Key) -> Option<GroupHooks> {
+        let [on_active, on_standby] =
+            [hooks::ON_ACTIVE, hooks::ON_STANDBY].map(|name| text(group, name).trim().to_owned());
+        if on_active.is_empty() && on_standby.is_empty() {
+            return None;
+        }
+        let default = property::find(property::table(ObjectKind::Group), hooks::TIMEOUT).map(property::default_value);
+        let Some(Value::Dword(default_ms)) = default else { unreachable!("HookTimeout is a number") };
+        Some(GroupHooks {
+            group: text(group, keys::NAME).into(),
+            on_active,
+            on_standby,
+            user: text(group, hooks::USER).trim().into(),
+            timeout_ms: number(group, hooks::TIMEOUT).unwrap_or(default_ms),
+        })
+    }
+
+    pub async fn run(&self, role: Role, node: &str) -> Result<(), ProgramError> {
+        let line = if matches!(role, Role::Active { .. }) { &self.on_active } else { &self.on_standby };
+        if line.is_empty() {
+            return Ok(());
+        }
+        let (role, cause) = role.names();
+        let env =
+            [("QUORATE_NODE", node), ("QUORATE_GROUP", &self.group), ("QUORATE_ROLE", role), ("QUORATE_CAUSE", cause)];
+        let env = env.map(|(name, value)| (name, value.to_owned())).into();
+        Program { args: shell_args(line, &self.user), env, input: Vec::new() }
+            .run(Duration::from_millis(self.timeout_ms.into()))
+            .await
+    }
+}

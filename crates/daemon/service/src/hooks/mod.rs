@@ -1,0 +1,203 @@
+//! Runs OnActiveCommand when this node gets a group, and OnStandbyCommand when it loses it.
+//!
+//! Hooks are notifications: no move waits for them. Those of one group run one at a time. A file records the roles, so
+//! that a service which was killed runs the standby hooks at its next start, even without quorum.
+
+mod command;
+mod role;
+
+use crate::api_handle::ClientApi;
+use crate::peers::new_request_id;
+use crate::runtime::published_state::PublishedState;
+use crate::system::clock::boot_time;
+use crate::system::files::write_atomically;
+use api::keys::GROUPS;
+use cluster_state::State;
+use cluster_state::command::{HookFailure, MemberCommand};
+use cluster_state::config::GroupKind;
+use command::GroupHooks;
+use model::hive::{Key, diff_subkeys};
+use model::{GroupId, Version};
+use role::{Membership, Role, next_role};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::runtime::Runtime;
+use tokio::sync::oneshot;
+use tokio::task::{JoinHandle, JoinSet, spawn_blocking};
+use tokio::time::sleep;
+
+pub const FILE_NAME: &str = "hook-roles.json";
+/// A lease expires without a change of the state, so it is polled.
+const LEASE_POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// Minimum time between two looks at a changing state.
+const STATE_POLL_INTERVAL: Duration = Duration::from_millis(10);
+/// Limits the processes that the failover of many groups starts at once.
+const RUNNING_MAX: usize = 64;
+
+pub struct Hooks {
+    stop: oneshot::Sender<()>,
+    task: JoinHandle<()>,
+}
+
+impl Hooks {
+    pub fn start(api: ClientApi, runtime: &Runtime) -> Hooks {
+        let (stop, stopped) = oneshot::channel();
+        Hooks { stop, task: runtime.spawn(Runner::load(api).run(stopped)) }
+    }
+
+    /// Runs the standby hooks of the groups that were still active, and waits for all hooks.
+    pub async fn finish(self) {
+        drop(self.stop);
+        drop(self.task.await);
+    }
+}
+
+/// The last role of which a group's hooks were notified. Active counts from the start of its hook, and standby from the
+/// end, so that no standby hook is lost.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+struct Notified {
+    role: Role,
+    incarnation: u64,
+    hooks: GroupHooks,
+}
+
+struct Runner {
+    api: ClientApi,
+    groups_key: Option<Arc<Key>>,
+    configured: BTreeMap<GroupId, GroupHooks>,
+    notified: BTreeMap<GroupId, Notified>,
+    saved: BTreeMap<GroupId, Notified>,
+    busy: BTreeSet<GroupId>,
+    running: JoinSet<(GroupId, Notified)>,
+}
+
+impl Runner {
+    fn load(api: ClientApi) -> Runner {
+        // Without the file, every group gets the hook of its present role.
+        let file = std::fs::read(api.settings.state_dir.join(FILE_NAME)).unwrap_or_default();
+        let saved: BTreeMap<String, Notified> = serde_json::from_slice(&file).unwrap_or_default();
+        let still_counts =
+            |it: &Notified| it.incarnation == api.incarnation.0 || matches!(it.role, Role::Active { .. });
+        let saved: BTreeMap<GroupId, _> = saved
+            .into_iter()
+            .filter(|(_, it)| still_counts(it))
+            .filter_map(|(id, it)| Some((id.parse().ok()?, it)))
+            .collect();
+        let (groups_key, configured, busy, running) = Default::default();
+        Runner { api, groups_key, configured, notified: saved.clone(), saved, busy, running }
+    }
+
+    async fn run(mut self, mut stop: oneshot::Receiver<()>) {
+        let (mut latest, mut is_stopped) = (self.api.router.latest.clone(), false);
+        loop {
+            let due = self.due(&latest.get(), is_stopped);
+            due.into_iter().for_each(|(group, next)| self.spawn(group, next));
+            self.save().await;
+            if is_stopped && self.running.is_empty() {
+                return;
+            }
+            tokio::select! {
+                Some(Ok((group, done))) = self.running.join_next() => {
+                    self.busy.remove(&group);
+                    self.notified.insert(group, done);
+                }
+                _ = &mut stop, if !is_stopped => is_stopped = true,
+                true = latest.changed() => sleep(STATE_POLL_INTERVAL).await,
+                () = sleep(LEASE_POLL_INTERVAL), if !self.configured.is_empty() || !self.notified.is_empty() => {}
+            }
+        }
+    }
+
+    fn due(&mut self, published: &PublishedState, is_stopped: bool) -> Vec<(GroupId, Notified)> {
+        let (state, me, incarnation) = (&published.state, self.api.me(), self.api.incarnation);
+        let is_member = state.active_incarnation(me) == Some(incarnation);
+        if is_member && state.version() >= Version::THIRD {
+            self.read_configuration(state);
+        }
+        let membership = match is_member && self.api.contacts.lease_until() > boot_time() {
+            _ if is_stopped => Membership::Stopped,
+            false if published.is_stopping => Membership::Stopped,
+            // A successor has neither its state nor its lease at once, although its groups keep running.
+            false if published.handing_over => return Vec::new(),
+            true => Membership::Leased,
+            false => Membership::NoLease,
+        };
+        let groups: BTreeSet<GroupId> = self.configured.keys().chain(self.notified.keys()).copied().collect();
+        let due = groups.difference(&self.busy).filter_map(|group| {
+            let last = self.notified.get(group);
+            let has_crashed = last.is_some_and(|last| last.incarnation != incarnation.0);
+            let role = next_role(
+                state,
+                me,
+                if has_crashed { Membership::NoLease } else { membership },
+                *group,
+                last.map(|it| it.role),
+            )?;
+            let hooks = self.configured.get(group).or(last.map(|last| &last.hooks))?.clone();
+            Some((*group, Notified { role, incarnation: incarnation.0, hooks }))
+        });
+        due.take(RUNNING_MAX - self.busy.len()).collect()
+    }
+
+    fn read_configuration(&mut self, state: &State) {
+        let current = state.hive().shared_key(GROUPS);
+        for (old, new) in diff_subkeys(self.groups_key.as_deref(), current.as_deref()) {
+            let Some(id) = new.or(old).and_then(|key| key.name().parse().ok()) else { continue };
+            let may_run_here = match state.config().kind(id) {
+                GroupKind::Ordinary => true,
+                GroupKind::Template { .. } => false,
+                GroupKind::Copy { node, .. } => node == self.api.me(),
+            };
+            match new.filter(|_| may_run_here).and_then(GroupHooks::read) {
+                Some(hooks) => self.configured.insert(id, hooks),
+                None => self.configured.remove(&id),
+            };
+        }
+        self.groups_key = current;
+        self.notified.retain(|group, last| match self.configured.get(group) {
+            Some(hooks) => {
+                last.hooks.clone_from(hooks);
+                true
+            }
+            // A group that was deleted while it ran here still gets its standby hook.
+            None => matches!(last.role, Role::Active { .. }) && state.group_runtime(*group).is_none(),
+        });
+    }
+
+    fn spawn(&mut self, group: GroupId, next: Notified) {
+        if matches!(next.role, Role::Active { .. }) {
+            self.notified.insert(group, next.clone());
+        }
+        self.busy.insert(group);
+        let api = self.api.clone();
+        self.running.spawn(async move {
+            if let Err(error) = next.hooks.run(next.role, &api.settings.node_name).await {
+                let (role, _) = next.role.names();
+                tracing::warn!(group = next.hooks.group, "the {role} hook failed: {error}");
+                let failure = HookFailure { node: api.me(), group, role: role.into(), reason: error.to_string() };
+                // Without quorum, only the log above has the failure.
+                tokio::spawn(async move {
+                    api.router.execute(new_request_id().into(), MemberCommand::HookFailed(failure).into()).await
+                });
+            }
+            (group, next)
+        });
+    }
+
+    async fn save(&mut self) {
+        if self.saved == self.notified {
+            return;
+        }
+        self.saved = self.notified.clone();
+        let by_id: BTreeMap<_, _> = self.saved.iter().map(|(id, notified)| (id.to_string(), notified)).collect();
+        let (file, bytes) =
+            (self.api.settings.state_dir.join(FILE_NAME), serde_json::to_vec(&by_id).expect("the keys are strings"));
+        if let Ok(Err(error)) = spawn_blocking(move || write_atomically(&file, &bytes, 0o600)).await {
+            tracing::warn!(
+                "after a crash, standby hooks would wait for quorum, because {FILE_NAME} cannot be written: {error}"
+            );
+        }
+    }
+}

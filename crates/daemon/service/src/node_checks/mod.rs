@@ -1,0 +1,122 @@
+//! Runs the node checks on this node, and reports each change of a result to the cluster (policies 32.2).
+//!
+//! Every check has its own task, so that a probe which hangs delays no other. Checks need no lease: they start nothing.
+
+mod hysteresis;
+mod probe;
+
+use crate::api_handle::ClientApi;
+use crate::peers::new_request_id;
+use crate::runtime::key_watcher::KeyWatcher;
+use api::node_check::{NODE_CHECKS, NodeCheck, REASON_CHARS_MAX};
+use cluster_state::State;
+use cluster_state::command::{CheckResults, MemberCommand};
+use hysteresis::Hysteresis;
+use model::name::truncate;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::{Notify, watch};
+use tokio::task::JoinHandle;
+use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
+
+/// Minimum time between two reports, which bounds the load that flapping checks put on the log.
+const REPORT_INTERVAL: Duration = Duration::from_millis(100);
+/// Time after which a report is repeated if the state still does not show it.
+const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The result after rise and fall; `None` until there is one.
+type Verdict = Option<Result<(), String>>;
+
+/// Dropping it stops the check, and kills its command.
+struct RunningCheck {
+    check: NodeCheck,
+    verdict: watch::Receiver<Verdict>,
+    task: JoinHandle<()>,
+}
+
+impl Drop for RunningCheck {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
+}
+
+pub async fn watch(api: ClientApi) {
+    let (mut latest, mut definitions) = (api.router.latest.clone(), KeyWatcher::new([NODE_CHECKS]));
+    let (mut running, changed) = (Vec::new(), Arc::new(Notify::new()));
+    loop {
+        let published = latest.get();
+        // Before the node has joined, its state may have checks that were deleted long ago.
+        let is_member = published.state.active_incarnation(api.me()) == Some(api.incarnation);
+        if is_member && definitions.has_changed(&published.state) {
+            restart_changed(&api, &published.state, &mut running, &changed);
+        }
+        let results = if is_member { unreported(&api, &published.state, &running) } else { Vec::new() };
+        drop(published);
+        if !results.is_empty() {
+            report(&api, results).await;
+            continue;
+        }
+        tokio::select! {
+            () = changed.notified() => {}
+            is_open = async { sleep(REPORT_INTERVAL).await; latest.changed().await } => if !is_open { return },
+        }
+    }
+}
+
+fn restart_changed(api: &ClientApi, state: &State, running: &mut Vec<RunningCheck>, changed: &Arc<Notify>) {
+    let mut checks = state.node_checks();
+    running.retain(|old| checks.contains(&old.check));
+    checks.retain(|check| running.iter().all(|old| old.check != *check));
+    for check in checks {
+        // After an edit or a hand-over, the stored result stands until rise or fall overturns it.
+        let passing = state.check_result(api.me(), &check.name).map(|result| result.failure.is_none());
+        let (sender, verdict) = watch::channel(None);
+        let task = tokio::spawn(run(check.clone(), api.settings.node_name.clone(), passing, sender, changed.clone()));
+        running.push(RunningCheck { check, verdict, task });
+    }
+}
+
+async fn run(
+    check: NodeCheck,
+    node: String,
+    passing: Option<bool>,
+    verdict: watch::Sender<Verdict>,
+    changed: Arc<Notify>,
+) {
+    let mut hysteresis = Hysteresis::new(check.rise, check.fall, passing);
+    let mut ticks = interval(check.interval);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        ticks.tick().await;
+        let result = probe::run(&check, &node).await;
+        if hysteresis.observe(result.is_ok()) == Some(result.is_ok()) {
+            verdict.send_replace(Some(result.map_err(|why| truncate(&why.to_string(), REASON_CHARS_MAX))));
+            changed.notify_one();
+        }
+    }
+}
+
+fn is_stored(api: &ClientApi, state: &State, name: &str, fails: bool) -> bool {
+    state.check_result(api.me(), name).is_some_and(|stored| stored.failure.is_some() == fails)
+}
+
+fn unreported(api: &ClientApi, state: &State, running: &[RunningCheck]) -> Vec<(String, Option<String>)> {
+    let results = running.iter().filter_map(|it| Some((it.check.name.clone(), it.verdict.borrow().clone()?.err())));
+    results.filter(|(name, failure)| !is_stored(api, state, name, failure.is_some())).collect()
+}
+
+/// Sends the results, and waits until this node has applied them, so that they are not sent twice.
+async fn report(api: &ClientApi, results: Vec<(String, Option<String>)>) {
+    let (pause, mut latest) = (sleep(REPORT_INTERVAL), api.router.latest.clone());
+    let report = CheckResults { node: api.me(), incarnation: api.incarnation, results: results.clone() };
+    let is_applied = |state: &State| {
+        results
+            .iter()
+            .any(|(name, failure)| !state.has_node_check(name) || is_stored(api, state, name, failure.is_some()))
+    };
+    if api.router.execute(new_request_id().into(), MemberCommand::CheckResults(report).into()).await.is_ok() {
+        let applied = async { while !is_applied(&latest.get().state) && latest.changed().await {} };
+        let _ = timeout(REPORT_TIMEOUT, applied).await;
+    }
+    pause.await;
+}

@@ -1,0 +1,39 @@
+//! Implements `quorate node-check`.
+
+use crate::args::topology::node_check::NodeCheckCommand;
+use crate::commands::Session;
+use crate::exit_status::Failure;
+use crate::input::node_check::settings;
+use crate::render::topology::node_check::{node_check_list, node_check_page};
+use crate::view::topology::node_check::NodeCheckView;
+
+pub(crate) async fn run(session: &Session<'_>, command: NodeCheckCommand) -> Result<(), Failure> {
+    let client = &session.client;
+    match command {
+        NodeCheckCommand::List => {
+            let views = Vec::from_iter(client.node_checks().await?.into_iter().map(NodeCheckView::from));
+            session.output.print_result(&views, |page| node_check_list(page, &views));
+            Ok(())
+        }
+        NodeCheckCommand::Show { check } => {
+            let view = NodeCheckView::from(client.node_check(&check).await?);
+            session.output.print_result(&view, |page| node_check_page(page, &view));
+            Ok(())
+        }
+        NodeCheckCommand::Create(definition) => {
+            let name = &definition.check;
+            let sentence = format!("Created node check {name}; to use it, set NodeChecks={name} on a group");
+            session.apply_change(client.create_node_check(name, settings(&definition)?), sentence).await
+        }
+        NodeCheckCommand::Set(definition) => {
+            let (name, settings) = (&definition.check, settings(&definition)?);
+            if settings.is_empty() {
+                return Err(Failure::usage("Give at least one setting to change").next("quorate node-check set --help"));
+            }
+            session.apply_change(client.set_node_check(name, settings), format!("Changed node check {name}")).await
+        }
+        NodeCheckCommand::Delete { check } => {
+            session.apply_change(client.delete_node_check(&check), format!("Deleted node check {check}")).await
+        }
+    }
+}
