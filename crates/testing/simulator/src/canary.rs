@@ -29,6 +29,8 @@ pub enum Canary {
     ForgetFailovers,
     ForgetQueue,
     IgnoreStartOrder,
+    IgnoreNodeChecks,
+    IgnoreCopyDependents,
     ForgetChildren,
     GrantToLaggingNode,
     ForgetLongLease,
@@ -95,6 +97,8 @@ pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::ForgetFailovers, "failovers are not counted (policies 6.8)"),
     (Canary::ForgetQueue, "queued moves are not retried (policies 10.4)"),
     (Canary::IgnoreStartOrder, "groups start without their dependencies (policies 11.1)"),
+    (Canary::IgnoreNodeChecks, "groups stay on nodes that fail their checks (policies 32.3)"),
+    (Canary::IgnoreCopyDependents, "a copy stops under the groups that need it (policies 33.8)"),
     (Canary::ForgetChildren, "an application counts as stopped while its children still run (leases 8)"),
     (Canary::GrantToLaggingNode, "a node that lags behind the log keeps its lease (leases 18)"),
     (Canary::ForgetLongLease, "a running long lease is not announced after a hand-over (leases 17)"),
@@ -198,6 +202,8 @@ impl Canary {
             Canary::ForgetRestarts | Canary::ForgetFailovers => "thresholds",
             Canary::ForgetQueue => "queues",
             Canary::IgnoreStartOrder => "group_dependencies",
+            Canary::IgnoreNodeChecks => "node_checks",
+            Canary::IgnoreCopyDependents => "copies",
             Canary::GrantToLaggingNode => "restarted_in_time",
             Canary::ThawWithoutLease | Canary::ThawLostAttempts => "thaw_only_as_owner",
             Canary::SkipGracePeriod | Canary::StayOnOneNetwork => "healthy_nodes_stay",
@@ -228,6 +234,7 @@ impl Canary {
 
     /// Adjusts the profile so that the broken rule matters, which for some rules is rare otherwise.
     pub(crate) fn adjust_profile(self, profile: &mut Profile) {
+        profile.copies_and_checks |= matches!(self, Canary::IgnoreNodeChecks | Canary::IgnoreCopyDependents);
         profile.hand_overs |= matches!(
             self,
             Canary::AcceptPredecessorsGrant
@@ -380,6 +387,8 @@ impl Canary {
             forget_failovers: self == Canary::ForgetFailovers,
             forget_queue: self == Canary::ForgetQueue,
             ignore_start_order: self == Canary::IgnoreStartOrder,
+            ignore_node_checks: self == Canary::IgnoreNodeChecks,
+            ignore_copy_dependents: self == Canary::IgnoreCopyDependents,
             forget_epochs: self == Canary::ForgetEpochs,
         }
     }

@@ -134,7 +134,8 @@ impl World {
             let running: BTreeSet<ResourceId> = hosts.flat_map(|host| host.running()).map(|(id, _)| *id).collect();
             let is_online =
                 |id: &ResourceId| state.resource_runtime(*id).is_some_and(|r| r.state == ResourceState::Online);
-            let ended = resources().find(|id| is_online(id) && !running.contains(id))?;
+            let ended = resources()
+                .find(|id| is_online(id) && !state.config().is_in_template(**id) && !running.contains(id))?;
             Some(format!("\"{}\" has ended, and the state does not know it", state.config().resources[ended].name))
         })
     }
@@ -185,6 +186,9 @@ fn unsettled_reason(state: &State, id: ResourceId) -> Option<String> {
     if runtime.state.is_pending() || runtime.may_be_running && runtime.terminating {
         return Some(format!("\"{name}\" is {}", runtime.state));
     }
+    if state.config().is_template(config.group) {
+        return None;
+    }
     if group.moving.is_some() {
         return Some(format!("group \"{}\" is moving", group_config.name));
     }
@@ -192,14 +196,14 @@ fn unsettled_reason(state: &State, id: ResourceId) -> Option<String> {
         return Some(format!("group \"{}\" is kept offline although a node can run it", group_config.name));
     }
     let persistent = config.persistent_online.unwrap_or(group_config.persistent_online);
-    let should_be_online = runtime.requested_online.unwrap_or(persistent) && !group_config.deleting;
+    let should_be_online = runtime.requested_online.unwrap_or(persistent) && !group_config.deleting && !group.standby;
     let waiting = state.waiting(config.group);
     if let Some(WaitReason::ForNode { .. } | WaitReason::ForTurn | WaitReason::StartDelay(_)) = waiting {
         return Some(format!("group \"{}\" waits to be started", group_config.name));
     }
     let startable = should_be_online
         && !group.parked
-        && !matches!(waiting, Some(WaitReason::Provider(_)))
+        && !matches!(waiting, Some(WaitReason::Provider(_) | WaitReason::Unhealthy(..)))
         && runtime.hold.is_none()
         && state.possible_owners(id).contains(&group.owner)
         && config.dependencies.satisfied(|provider| {

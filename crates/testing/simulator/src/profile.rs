@@ -88,6 +88,8 @@ pub(crate) struct Profile {
     pub only_pauses: bool,
     /// Most faults silence one node for about as long as its groups wait for it.
     pub isolates_nodes: bool,
+    /// Some groups have copies or depend on them, and node checks fail and recover.
+    pub copies_and_checks: bool,
 }
 
 /// Scenarios that occur only in some runs.
@@ -133,6 +135,8 @@ pub enum Rare {
     Pauses,
     /// Most faults silence one node for about as long as its groups wait for it.
     Isolation,
+    /// Some groups have copies or depend on them, and node checks fail and recover.
+    CopiesAndChecks,
     /// Only harmless faults occur: no lease may expire.
     Quiet,
 }
@@ -187,6 +191,7 @@ impl Profile {
         profile.busy_witness = profile.witness_failover && scenario_random.chance(30);
         profile.cloned_node = profile.witness_failover && scenario_random.chance(30);
         profile.freeze_timeout_s = scenario_random.weighted(&[(1, 0), (1, 2), (4, DEFAULT_FREEZE_TIMEOUT_S)]);
+        profile.copies_and_checks = scenario_random.chance(35) && conditions.canary == Canary::None;
         // Scenarios that run only on request.
         for rare in conditions.always.iter().filter(|rare| RARE_PERCENT.iter().all(|(drawn, _)| drawn != *rare)) {
             profile.add(*rare);
@@ -207,6 +212,7 @@ impl Profile {
             Rare::Beats => self.beats = true,
             Rare::StalledLoops => (self.faults, self.stalled_loops) = (true, true),
             Rare::FalseWords => self.forged_releases = true,
+            Rare::CopiesAndChecks => self.copies_and_checks = true,
             Rare::Sites => self.sites = true,
             Rare::Quiet => {
                 (self.faults, self.loss_percent, self.late_percent) = (false, 0, 0);
@@ -320,6 +326,7 @@ impl Profile {
             freeze_timeout_s: DEFAULT_FREEZE_TIMEOUT_S,
             only_pauses: false,
             isolates_nodes: false,
+            copies_and_checks: false,
         }
     }
 }

@@ -186,7 +186,8 @@ impl World {
 
     /// Plans the commands that create a group with a chain of dependent resources and bring it online.
     fn create_group(&mut self, client: usize) -> Command {
-        if self.oracle.state().config().groups.len() >= GROUPS_MAX {
+        let config = self.oracle.state().config();
+        if config.groups.keys().filter(|id| !config.is_copy(**id)).count() >= GROUPS_MAX {
             return self.write_counter(client);
         }
         let number = self.new_number();
@@ -202,6 +203,9 @@ impl World {
         for pair in names.windows(2) {
             let (provider, resource) = (pair[0].clone(), pair[1].clone());
             plan.push_back(Command::Resource(ResourceCommand::AddDependency { resource, provider }));
+        }
+        if self.profile.copies_and_checks {
+            plan.extend(self.configure_copies_and_checks(&group));
         }
         plan.push_back(Command::Group(GroupCommand::Online { group: group.clone(), node: None, flags: 0 }));
         if self.random.chance(50) {

@@ -102,8 +102,13 @@ impl World {
     }
 
     fn next_command(&mut self, client: usize) -> LogCommand {
-        let planned = self.clients[client].plan.pop_front();
-        planned.unwrap_or_else(|| self.random_command(client)).into()
+        if let Some(planned) = self.clients[client].plan.pop_front() {
+            return planned.into();
+        }
+        match self.random_check_results() {
+            Some(results) => LogCommand::Member(results),
+            None => self.random_command(client).into(),
+        }
     }
 
     fn any_node(&mut self) -> NodeId {

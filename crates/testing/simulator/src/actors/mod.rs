@@ -4,5 +4,6 @@
 pub(crate) mod administrator;
 pub(crate) mod client;
 pub(crate) mod configuration;
+pub(crate) mod copies_and_checks;
 pub(crate) mod operator;
 pub(crate) mod witness_setup;

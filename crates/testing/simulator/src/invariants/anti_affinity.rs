@@ -55,7 +55,7 @@ impl AntiAffinity {
                 Command::Group(GroupCommand::Online { .. }) | Command::Resource(ResourceCommand::Online { .. })
             )
         );
-        for group in after.config().groups.values() {
+        for group in after.config().groups.values().filter(|group| after.config().is_ordinary(group.id)) {
             let Some(node) = newly_placed_on(before, after, group.id) else { continue };
             let ran_here = self.ran.get(&group.id).copied() == after.group_runtime(group.id).map(|group| group.epoch);
             // The group was placed earlier and was waiting to start. Later changes only affect its next placement.

@@ -15,7 +15,7 @@ impl Invariant for Dependents {
 
     fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         let Fact::TookEffect { index, after, .. } = fact else { return Ok(()) };
-        for resource in after.config().resources.values() {
+        for resource in after.config().resources.values().filter(|it| !after.config().is_template(it.group)) {
             let Some(runtime) = after.resource_runtime(resource.id) else {
                 return Err(InvariantError(format!("after entry {index} \"{}\" has no runtime part", resource.name)));
             };

@@ -86,7 +86,7 @@ fn unready_provider(before: &State, state: &State, group: &GroupConfig) -> Optio
         [before, state].iter().any(|state| state.group_state(*id) == GroupState::Online)
             || resources(id).iter().copied().any(in_between)
     };
-    if let Some(provider) = group.depends_on.iter().find(|id| !online(id)) {
+    if let Some(provider) = group.depends_on.iter().find(|id| !online(id) && !state.config().is_template(**id)) {
         let name = state.config().groups.get(provider).map_or("", |group| &group.name);
         return Some(format!("\"{name}\" ({}, then {})", before.group_state(*provider), state.group_state(*provider)));
     }

@@ -6,6 +6,7 @@
 mod acknowledged_writes;
 mod anti_affinity;
 mod attempt_once;
+mod copies;
 mod dependents;
 mod epoch_order;
 mod equal_states;
@@ -16,6 +17,7 @@ mod lease_end_before_removal;
 mod lease_from_sending;
 mod linearizable;
 mod no_run_without_lease;
+mod node_checks;
 mod one_owner;
 mod one_witness_record;
 mod owner_by_release;
@@ -78,6 +80,8 @@ impl Invariants {
             Box::new(anti_affinity::AntiAffinity::default()),
             Box::new(persistent_state::PersistentState::default()),
             Box::new(thresholds::Thresholds::default()),
+            Box::new(copies::Copies),
+            Box::new(node_checks::NodeChecks),
             Box::new(queues::Queues),
             Box::new(recovery_wait::RecoveryWait::default()),
             Box::new(restarted_in_time::RestartedInTime::default()),
@@ -145,6 +149,8 @@ fn may_run(state: &State, id: ResourceId) -> bool {
     let possible = owner.is_some_and(|owner| state.possible_owners(id).contains(&owner));
     !has_failed_permanently
         && possible
+        && !state.config().is_template(config.group)
+        && !state.is_on_standby(config.group)
         && runtime.hold.is_none()
         && state.waiting(config.group).is_none()
         && config.dependencies.satisfied(online)

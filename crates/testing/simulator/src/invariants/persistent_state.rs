@@ -41,17 +41,21 @@ impl PersistentState {
             Command::Resource(ResourceCommand::Offline { resource, flags }) => {
                 let is_persistent = flags & OfflineResourceFlags::DO_NOT_UPDATE_PERSISTENT_STATE.bits() == 0;
                 if let Ok(id) = before.resolve_resource(resource) {
-                    self.requested_online.insert(id, is_persistent.then_some(false));
+                    self.request(before, id, is_persistent.then_some(false));
                 }
             }
             _ => {}
         }
     }
 
+    fn request(&mut self, before: &State, resource: ResourceId, online: Option<bool>) {
+        self.requested_online.extend(before.config().with_copies(resource).into_iter().map(|id| (id, online)));
+    }
+
     fn request_group(&mut self, before: &State, group: &str, online: bool) {
         let Ok(id) = before.resolve_group(group) else { return };
         for resource in before.config().groups.get(&id).into_iter().flat_map(|group| &group.resources) {
-            self.requested_online.insert(*resource, Some(online));
+            self.request(before, *resource, Some(online));
         }
     }
 
@@ -60,7 +64,7 @@ impl PersistentState {
         let mut seen = BTreeSet::new();
         while let Some(id) = open.pop() {
             if seen.insert(id) {
-                self.requested_online.insert(id, requested);
+                self.request(before, id, requested);
                 let config = before.config().resources.get(&id);
                 open.extend(config.into_iter().flat_map(|config| config.dependencies.providers()));
             }
@@ -94,7 +98,9 @@ impl Invariant for PersistentState {
 
     fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
-            Fact::TookEffect { entry, outcome, before, .. } => {
+            Fact::TookEffect { entry, outcome, before, after, .. } => {
+                // A copy that is created again has its former ID.
+                self.requested_online.retain(|id, _| after.config().resources.contains_key(id));
                 let is_retry = entry.request.is_some_and(|request| !self.applied_requests.insert(request.0));
                 let is_accepted = match &outcome.reply {
                     Some(Ok(_)) => true,

@@ -61,7 +61,9 @@ fn check_queued_moves_are_blocked(state: &State) -> Result<(), InvariantError> {
         let Some(queued) = group.queued else { continue };
         let is_possible = |node: &NodeId| {
             let ignore_rules = queued.flags.has(MoveFlags::IGNORE_AFFINITY_RULE);
-            *node != group.owner && state.obstacle(config.id, *node, ignore_rules).is_none()
+            *node != group.owner
+                && state.obstacle(config.id, *node, ignore_rules).is_none()
+                && state.unfit_for(config.id, *node).is_none()
         };
         let free = match &queued.to {
             Some(node) => Some(*node).filter(is_possible),

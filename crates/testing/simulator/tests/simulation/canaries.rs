@@ -127,6 +127,16 @@ fn ignored_group_start_order_is_caught() {
     assert_caught(Canary::IgnoreStartOrder);
 }
 
+#[test]
+fn ignored_node_checks_are_caught() {
+    assert_caught(Canary::IgnoreNodeChecks);
+}
+
+#[test]
+fn copy_that_stops_under_its_dependents_is_caught() {
+    assert_caught(Canary::IgnoreCopyDependents);
+}
+
 /// Needs several failovers of one group.
 #[test]
 fn uncounted_failovers_are_caught() {
