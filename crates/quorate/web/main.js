@@ -1,6 +1,7 @@
 // The page layout, and the routing from the URL to a view.
 
 import { ChangeDialog } from './change.js';
+import { Checks } from './checks.js';
 import { Detail } from './detail.js';
 import * as door from './door.js';
 import { Events } from './events.js';
@@ -19,6 +20,7 @@ const VIEWS = [
     ['overview', 'Overview', Overview, null],
     ['groups', 'Groups', Groups, () => cluster.groups.size],
     ['nodes', 'Nodes', Nodes, () => cluster.nodes.size],
+    ['checks', 'Checks', Checks, null],
     ['networks', 'Networks', Networks, () => cluster.networks.length],
     ['storage', 'Storage', Storage, null],
     ['events', 'Events', Events, null],

@@ -5,7 +5,7 @@ import { ask, refusalOf } from './door.js';
 import { refused } from './explanation.js';
 import { table } from './grid.js';
 import { Component, h } from './preact.js';
-import { size, state } from './words.js';
+import { size, statesByNode } from './words.js';
 
 /** @type {import('./grid.js').Column<Disk>[]} */
 const DISKS = [
@@ -21,13 +21,6 @@ const DISKS = [
     { name: 'Why unavailable', class: 'text', cell: disk => disk.paths.find(({ obstacle }) => obstacle)?.obstacle },
 ];
 
-/** The state of a volume on each node. Nodes with the same state are in one line. @param {Volume} volume */
-const onNodes = ({ nodes }) =>
-    [...Map.groupBy(nodes, it => `${it.state}: ${it.reason ?? ''}`).values()].map(same => {
-        const [{ state: now, reason }] = same;
-        return h('div', null, state(now), ` ${same.map(({ node }) => node).join(', ')}`, reason && `: ${reason}`);
-    });
-
 /** @type {import('./grid.js').Column<Volume>[]} */
 const VOLUMES = [
     // The link leads to the group of the volume, where it can be moved.
@@ -41,7 +34,7 @@ const VOLUMES = [
         name: 'Coordinator',
         cell: ({ coordinator, maintenance }) => (maintenance ? `${coordinator}, in maintenance mode` : coordinator),
     },
-    { name: 'State by node', class: 'text', cell: onNodes },
+    { name: 'State by node', class: 'text', cell: volume => statesByNode(volume.nodes) },
     {
         name: 'In use by',
         class: 'text',

@@ -188,6 +188,16 @@ interface Disk {
     available: boolean;
 }
 
+interface NodeCheck {
+    name: string;
+    probe: string;
+    target: string;
+    interval_ms: number;
+    invert: boolean;
+    groups: string[];
+    results: { node: string; state: string; reason: string | null }[];
+}
+
 interface Volume {
     name: string;
     folder: string;

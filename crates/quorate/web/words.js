@@ -7,6 +7,7 @@ const MEANINGS = {
     Online: 'good',
     Up: 'good',
     Passed: 'good',
+    Passing: 'good',
     direct: 'good',
     redirected: 'good',
     paused: 'held',
@@ -26,6 +27,16 @@ export const meaning = state => MEANINGS[state] ?? 'bad';
 
 /** The state is always written out, never shown by colour alone. @param {string} name */
 export const state = name => h('span', { class: `state ${meaning(name)}` }, name);
+
+/**
+ * One line for all nodes with the same state and reason.
+ * @param {{ node: string, state: string, reason: string | null }[]} nodes
+ */
+export const statesByNode = nodes =>
+    [...Map.groupBy(nodes, it => `${it.state}: ${it.reason ?? ''}`).values()].map(same => {
+        const [{ state: now, reason }] = same;
+        return h('div', null, state(now), ` ${same.map(({ node }) => node).join(', ')}`, reason && `: ${reason}`);
+    });
 
 /** @param {string | null | undefined} iso RFC 3339 */
 export function time(iso) {

@@ -20,6 +20,7 @@ const FILES: &[(&str, &str, &[u8])] = files! {
     CSS "style.css"
     ICON "icon.svg"
     SCRIPT "change.js"
+    SCRIPT "checks.js"
     SCRIPT "detail.js"
     SCRIPT "door.js"
     SCRIPT "drawing.js"

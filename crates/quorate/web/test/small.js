@@ -22,6 +22,7 @@ for (const view of ['Overview', 'Groups', 'Nodes', 'Networks', 'Storage', 'Event
     await checkAccess(page, view);
 }
 
+await showsNodeChecks();
 await secretStaysHidden(page);
 await textsStayTexts();
 await focusStays();
@@ -92,4 +93,15 @@ async function deathOfTheServer() {
     await page.getByText(`The service of ${served.node} does not answer`).waitFor({ state: 'hidden' });
     await goTo(page, 'Overview');
     await page.getByText('Everything is running as expected').waitFor();
+}
+
+async function showsNodeChecks() {
+    await goTo(page, 'Checks');
+    await page.getByText('No node checks').waitFor();
+    quorate('node-check', 'create', 'uplink', '--command', 'echo "<b>down</b>" >&2; test "$QUORATE_NODE" != n2');
+    await page.getByText(/Failing n2: .*<b>down<\/b>/).waitFor();
+    await page.getByText('Passing n1, n3').waitFor();
+    await checkAccess(page, 'Checks');
+    quorate('node-check', 'delete', 'uplink');
+    await goTo(page, 'Events');
 }
