@@ -86,3 +86,25 @@ fn items(group: HGROUP, kind: CLUSTER_GROUP_ENUM) -> Vec<(u32, String)> {
         items.collect()
     }
 }
+
+#[test]
+fn copies_are_ordinary_objects() {
+    // SAFETY: names are NUL-terminated.
+    unsafe {
+        let template = group("Everywhere");
+        resource(template, "Everywhere Application");
+        quorate(&["group", "set", "Everywhere", "Copies=all"]);
+        assert_eq!(OnlineClusterGroup(template, None), ERROR_IO_PENDING.0);
+        wait_for_group(template, ClusterGroupOnline);
+
+        let copy = OpenClusterGroup(cluster(), w!("Everywhere@n2"));
+        let application = OpenClusterResource(cluster(), w!("Everywhere Application@n2"));
+        wait_for_resource(application, ClusterResourceOnline);
+        assert_eq!(owner(copy), "n2");
+        assert_eq!(OfflineClusterResource(application), ERROR_IO_PENDING.0);
+        wait_for_group(copy, ClusterGroupOffline);
+
+        assert_eq!(DestroyClusterGroup(template), 0);
+        assert!(OpenClusterGroup(cluster(), w!("Everywhere@n2")).is_invalid());
+    }
+}
