@@ -1,6 +1,6 @@
 //! The faults that are injected into the owner node, and their repair.
 
-use crate::subject::{Failure, Subject, start_application};
+use crate::subject::{Failure, Subject};
 use clap::ValueEnum;
 use lab::{Lab, Networks};
 use rustix::process::Signal;
@@ -11,7 +11,9 @@ pub enum Fault {
     ServiceKilled,
     /// SIGKILL to all daemons at once; the application and the address in the kernel remain
     DaemonsKilled,
-    /// The owner loses power
+    /// SIGKILL to HAProxy
+ProxyKilled,
+/// The owner loses power
     NodeLost,
     /// Both networks drop all traffic, but the links stay up
     CutOff,
@@ -39,7 +41,8 @@ impl Fault {
         match self {
             Fault::ServiceKilled => node.kill_at_once(|process| subject.is_service(process)),
             Fault::DaemonsKilled => node.kill_at_once(|process| subject.is_daemon(process)),
-            Fault::NodeLost => lab.power_off(owner),
+            Fault::ProxyKilled => node.kill_at_once(|process| subject.application().matches(process)),
+Fault::NodeLost => lab.power_off(owner),
             Fault::CutOff => lab.isolate(owner, Networks::Both),
             Fault::LinkDown => lab.link_down(owner, Networks::Both),
             Fault::ClientLinkDown => lab.link_down(owner, Networks::Client),
@@ -65,14 +68,10 @@ impl Fault {
             Fault::CutOff | Fault::LinkDown | Fault::ClientLinkDown | Fault::NetworkLost => {
                 lab.heal(owner, Networks::Both);
             }
-            Fault::Frozen | Fault::FrozenAll => lab.thaw(owner),
+            Fault::ProxyKilled => subject.start_application(lab, owner)?,
+Fault::Frozen | Fault::FrozenAll => lab.thaw(owner),
             Fault::Move => subject.end_move(lab, owner)?,
         }
         Ok(())
     }
-}
-
-/// Starts the application on every node, for subjects that do not start it themselves.
-pub fn start_applications(lab: &Lab) -> Result<(), Failure> {
-    lab.nodes().iter().try_for_each(|node| start_application(lab, node.name()))
 }

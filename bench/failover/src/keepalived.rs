@@ -1,14 +1,15 @@
 //! keepalived as a subject: VRRP version 3, three routers with priorities 150, 100 and 50, and preemption on, as in the
 //! introduction of its manual.
 
-use crate::fault::start_applications;
-use crate::subject::{Failure, Subject, start_application};
+use crate::application::{Application, CHECK_INTERVAL_S, health_url};
+use crate::subject::{Failure, Subject};
 use lab::{Lab, Process};
 use std::time::Duration;
 
 pub struct Keepalived {
     /// Seconds between two advertisements.
     pub advert_s: f64,
+pub application: Application,
 }
 
 const FILE: &str = "/etc/keepalived/keepalived.conf";
@@ -16,10 +17,15 @@ const PRIORITIES: [u8; 3] = [150, 100, 50];
 
 impl Keepalived {
     fn configuration(&self, name: &str, priority: u8) -> String {
+let check = format!("script \"/usr/bin/curl --silent --fail --noproxy * {}\"", health_url());
+let (script, tracking) = match self.application {
+Application::Echo => (String::new(), ""),
+Application::Haproxy => (format!("vrrp_script proxy {{\n  {check}\n  interval {CHECK_INTERVAL_S}\n  user root\n}}\n"), "  track_script {\n    proxy\n  }\n"),
+};
         format!(
-            "global_defs {{\n  router_id {name}\n  vrrp_version 3\n}}\n\
+            "global_defs {{\n  router_id {name}\n  vrrp_version 3\n}}\n{script}\
              vrrp_instance VI {{\n  state BACKUP\n  interface eth0\n  virtual_router_id 51\n  priority {priority}\n  \
-             advert_int {}\n  virtual_ipaddress {{\n    10.77.0.100/24\n  }}\n}}\n",
+             advert_int {}\n  virtual_ipaddress {{\n    10.77.0.100/24\n  }}\n{tracking}}}\n",
             self.advert_s
         )
     }
@@ -38,7 +44,7 @@ impl Keepalived {
 
 impl Subject for Keepalived {
     fn start(&mut self, lab: &Lab) -> Result<(), Failure> {
-        start_applications(lab)?;
+        self.application().start_everywhere(lab)?;
         for (node, priority) in lab.nodes().iter().zip(PRIORITIES) {
             node.write(FILE, &self.configuration(node.name(), priority))?;
             Keepalived::run(lab, node.name());
@@ -46,7 +52,11 @@ impl Subject for Keepalived {
         Ok(())
     }
 
-    fn is_daemon(&self, process: &Process) -> bool {
+    fn application(&self) -> Application {
+self.application
+}
+
+fn is_daemon(&self, process: &Process) -> bool {
         process.name.starts_with("keepalived")
     }
 
@@ -67,7 +77,7 @@ impl Subject for Keepalived {
     }
 
     fn start_node(&mut self, lab: &Lab, node: &str) -> Result<(), Failure> {
-        start_application(lab, node)?;
+        self.start_application(lab, node)?;
         Keepalived::run(lab, node);
         Ok(())
     }

@@ -1,5 +1,6 @@
 //! Measures failovers as a client sees them, for keepalived, Pacemaker and Quorate in the same lab. See README.md.
 
+mod application;
 mod fault;
 mod keepalived;
 mod many;
@@ -10,6 +11,7 @@ mod run;
 mod steady;
 mod subject;
 
+use application::Application;
 use clap::{Parser, ValueEnum};
 use fault::Fault;
 use keepalived::Keepalived;
@@ -56,7 +58,10 @@ struct Arguments {
     /// Measure only these subjects.
     #[arg(long, value_enum, value_delimiter = ',')]
     peers: Vec<Name>,
-    /// Inject only these faults.
+    /// Serve HTTP with HAProxy on every node, and let the address follow a health check. Not for Pacemaker.
+#[arg(long, conflicts_with_all = ["steady", "many", "no_address_resource"])]
+haproxy: bool,
+/// Inject only these faults.
     #[arg(long, value_enum, value_delimiter = ',')]
     only: Vec<Fault>,
     /// Instead of injecting faults, load every core for this many minutes and check whether anything fails over.
@@ -84,20 +89,21 @@ struct Arguments {
 
 impl Name {
     fn subject(self, arguments: &Arguments) -> Box<dyn Subject> {
-        let quorate = |fast, witness| {
+        let application = if arguments.haproxy { Application::Haproxy } else { Application::Echo };
+let quorate = |fast, witness| {
             let address = match self {
                 Name::QuorateAddress | Name::QuorateAddressFast => Address::ResourceOnly,
                 _ if arguments.no_address_resource => Address::Application,
                 _ => Address::Resource,
             };
-            Box::new(Quorate { binary: arguments.quorate.clone(), fast, address, witness, cluster: None, bucket: None })
+            Box::new(Quorate { binary: arguments.quorate.clone(), fast, address, application, witness, cluster: None, bucket: None })
         };
         match self {
             Name::Quorate | Name::QuorateAddress => quorate(false, false),
             Name::QuorateFast | Name::QuorateAddressFast => quorate(true, false),
             Name::QuorateTwo => quorate(false, true),
-            Name::Keepalived => Box::new(Keepalived { advert_s: 1.0 }),
-            Name::KeepalivedFast => Box::new(Keepalived { advert_s: 0.1 }),
+            Name::Keepalived => Box::new(Keepalived { advert_s: 1.0, application }),
+            Name::KeepalivedFast => Box::new(Keepalived { advert_s: 0.1, application }),
             Name::Pacemaker | Name::PacemakerTwo => Box::new(Pacemaker::new(None)),
             Name::PacemakerFast => Box::new(Pacemaker::new(Some(300))),
         }
@@ -112,7 +118,9 @@ fn main() -> Result<(), Failure> {
     let all = <Name as ValueEnum>::value_variants();
     let mut results = Results::default();
     for name in all.iter().filter(|name| arguments.peers.is_empty() || arguments.peers.contains(name)) {
-        measure(*name, &arguments, &mut results)?;
+        if !arguments.haproxy || name.subject(&arguments).application() == Application::Haproxy {
+measure(*name, &arguments, &mut results)?;
+}
     }
     print!("{}\n{}", results.table(), results.phases());
     Ok(())
@@ -120,14 +128,14 @@ fn main() -> Result<(), Failure> {
 
 fn measure(name: Name, arguments: &Arguments, results: &mut Results) -> Result<(), Failure> {
     let title = name.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned());
-    let all = <Fault as ValueEnum>::value_variants();
+    let all = Fault::value_variants().iter().filter(|fault| arguments.haproxy || **fault != Fault::ProxyKilled);
     let (mut lab, mut subject) = set_up(name, arguments)?;
     if let Some(minutes) = arguments.steady {
         let mut seen = steady::steady(&lab, subject.as_ref(), Duration::from_secs(minutes * 60), arguments.busy)?;
         seen["subject"] = title.into();
         return write_line(&arguments.results, &seen);
     }
-    for fault in all.iter().copied().filter(|fault| arguments.only.is_empty() || arguments.only.contains(fault)) {
+    for fault in all.copied().filter(|fault| arguments.only.is_empty() || arguments.only.contains(fault)) {
         let has_leader = subject.leader(&lab).is_some();
         for owner_leads in [false, true].into_iter().filter(|leads| has_leader || !leads) {
             let mut number = 0;

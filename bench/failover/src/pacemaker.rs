@@ -1,8 +1,7 @@
 //! Pacemaker on Corosync as a subject, started directly the way their systemd units do it: a group of IPaddr2 and
 //! Dummy, stickiness 100, no fencing. Corosync has a link on each of the two networks.
 
-use crate::fault::start_applications;
-use crate::subject::{Failure, Subject, start_application};
+use crate::subject::{Failure, Subject};
 use lab::{Lab, NODES, Process, wait};
 use std::process::Child;
 use std::time::Duration;
@@ -114,7 +113,7 @@ impl Pacemaker {
 
 impl Subject for Pacemaker {
     fn start(&mut self, lab: &Lab) -> Result<(), Failure> {
-        start_applications(lab)?;
+        self.application().start_everywhere(lab)?;
         self.form(lab)?;
         lab.node("n1").run("cibadmin", &["--create", "--scope", "resources", "--xml-text", GROUP])?;
         Ok(())
@@ -164,7 +163,7 @@ impl Subject for Pacemaker {
     }
 
     fn start_node(&mut self, lab: &Lab, node: &str) -> Result<(), Failure> {
-        start_application(lab, node)?;
+        self.start_application(lab, node)?;
         Pacemaker::run(lab, node)
     }
 

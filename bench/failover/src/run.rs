@@ -1,8 +1,9 @@
 //! One benchmark run: wait for the role to settle, inject the fault into its owner, repair it, and wait for the role to
 //! settle again.
 
+use crate::application::CHECK_INTERVAL_S;
 use crate::fault::Fault;
-use crate::subject::{Failure, Subject, role, role_address};
+use crate::subject::{Failure, Subject, role_address};
 use lab::{KernelAddresses, Lab, Outage, Probe, monotonic_ns, outage, wait};
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -35,7 +36,7 @@ pub struct Run {
 }
 
 pub fn run(lab: &Lab, subject: &mut dyn Subject, fault: Fault, owner_leads: bool) -> Result<Run, Failure> {
-    let probe = Probe::start(lab, &[role()])?;
+    let probe = subject.application().probe(lab)?;
     let owner = settle(lab, subject, &probe).ok_or("the role is not settled before the run")?;
     subject.arrange(lab, &owner, owner_leads)?;
     let owner = settle(lab, subject, &probe).ok_or("the role is not settled before the run")?;
@@ -45,14 +46,18 @@ pub fn run(lab: &Lab, subject: &mut dyn Subject, fault: Fault, owner_leads: bool
     }
     // Restart the probe, so that the long settling is not part of the measurement.
     drop(probe);
-    let probe = Probe::start(lab, &[role()])?;
+    let probe = subject.application().probe(lab)?;
     let pings = Probe::start_pings(lab, &[role_address()], PING_US)?;
     // The new clients must first learn where the role is.
     let again = || steady(lab, subject, &probe).filter(|now| *now == owner);
     wait::within(SETTLE_DEADLINE, again).ok_or("the role is not settled before the run")?;
 
-    let kernel = KernelAddresses::watch(lab, role_address());
-    let from = monotonic_ns();
+    if fault == Fault::ProxyKilled {
+// Settling ends at a fixed time after a check, so without this every run would wait equally long for the next.
+let interval_ms = u64::from(CHECK_INTERVAL_S) * 1_000;
+std::thread::sleep(Duration::from_millis(monotonic_ns() / 1_000 % interval_ms));
+}
+let kernel = KernelAddresses::watch(lab, role_address()); let from = monotonic_ns();
     fault.strike(lab, subject, &owner)?;
     let to = wait_until(from + subject.window().as_nanos() as u64);
     let struck = phase(&probe, &pings, &kernel, from, to);

@@ -1,5 +1,6 @@
 //! Interface to a system under test: a cluster that keeps one address on one of its nodes.
 
+use crate::application::Application;
 use lab::{Lab, Process};
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
@@ -20,7 +21,16 @@ pub trait Subject {
     /// Starts the cluster, with the role on any node.
     fn start(&mut self, lab: &Lab) -> Result<(), Failure>;
 
-    /// Returns whether the process is one of the subject's daemons. The application is not.
+    fn application(&self) -> Application {
+Application::Echo
+}
+
+/// Starts the application on a node, unless the subject does that itself.
+fn start_application(&self, lab: &Lab, node: &str) -> Result<(), Failure> {
+self.application().start(lab, node)
+}
+
+/// Returns whether the process is one of the subject's daemons. The application is not.
     fn is_daemon(&self, process: &Process) -> bool;
 
     /// Returns whether the process is the main one, as a service manager sees it.
@@ -73,15 +83,4 @@ pub trait Subject {
     fn phases(&self, _lab: &Lab, _struck: &str) -> serde_json::Value {
         serde_json::Value::Null
     }
-}
-
-/// Starts the application, unless it is running, for a subject that does not start it itself. It runs on every node and
-/// waits for the address.
-pub fn start_application(lab: &Lab, node: &str) -> Result<(), Failure> {
-    if lab.node(node).processes().iter().any(|process| process.arguments.iter().any(|word| word == "echo")) {
-        return Ok(());
-    }
-    let tool = lab::tool()?.to_str().ok_or("the path of the lab's program is no text")?;
-    lab.node(node).spawn("echo", &[lab.real_time_prefix(), &[tool, "echo", &role().to_string()]].concat());
-    Ok(())
 }

@@ -40,17 +40,27 @@ impl Probe {
     /// Like [`Probe::start`] with a custom interval, for many targets.
     pub fn start_every(lab: &Lab, targets: &[SocketAddr], interval_us: u64) -> Result<Probe, Skip> {
         let targets: Vec<(IpAddr, String)> = targets.iter().map(|target| (target.ip(), target.to_string())).collect();
-        Probe::start_streams(lab, &targets, interval_us)
+        Probe::start_streams(lab, "probe", &targets, interval_us)
     }
 
     /// Starts pinging `targets`. The kernel responds even if all processes on its machine are frozen. Only the direct
     /// clients can tell which node responded.
     pub fn start_pings(lab: &Lab, targets: &[IpAddr], interval_us: u64) -> Result<Probe, Skip> {
         let targets: Vec<(IpAddr, String)> = targets.iter().map(|target| (*target, target.to_string())).collect();
-        Probe::start_streams(lab, &targets, interval_us)
+        Probe::start_streams(lab, "probe", &targets, interval_us)
     }
 
-    fn start_streams(lab: &Lab, targets: &[(IpAddr, String)], interval_us: u64) -> Result<Probe, Skip> {
+    /// Like [`Probe::start`], for an HTTP server whose response body is `<node> <epoch>`.
+    pub fn start_http(lab: &Lab, target: SocketAddr) -> Result<Probe, Skip> {
+        Probe::start_streams(lab, "http-probe", &[(target.ip(), target.to_string())], INTERVAL_US)
+    }
+
+    fn start_streams(
+        lab: &Lab,
+        subcommand: &str,
+        targets: &[(IpAddr, String)],
+        interval_us: u64,
+    ) -> Result<Probe, Skip> {
         let mut streams = Vec::new();
         let direct = lab.direct_clients.iter().zip(1u8..).map(|(holder, number)| (Stream::Direct(number), holder));
         for (stream, holder) in [(Stream::Client, lab.client_holder())].into_iter().chain(direct) {
@@ -73,7 +83,7 @@ impl Probe {
                 }
                 None => holder.command(tool()?),
             };
-            command.arg("probe").arg(&file).arg(interval_us.to_string());
+            command.arg(subcommand).arg(&file).arg(interval_us.to_string());
             command.args(targets.iter().map(|(_, target)| target));
             // Stdin stays open: the probe exits at EOF.
             let child = command.stdin(Stdio::piped()).spawn().map_err(|error| Skip(error.to_string()))?;

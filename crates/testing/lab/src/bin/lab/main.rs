@@ -6,6 +6,7 @@ mod commits;
 mod disk;
 mod echo;
 mod hold;
+mod http_probe;
 mod probe;
 mod qemu;
 mod spawn;
@@ -20,6 +21,7 @@ lab spawn LOG PROGRAM [ARGUMENT..]                  starts a daemon and prints i
 lab keep PROGRAM [ARGUMENT..]                       runs a service, again each time it ends with status 75
 lab echo ADDRESS:PORT [ADDRESS:PORT..]              answers each request with `<request> <node> <epoch>`
 lab probe FILE INTERVAL_US ADDRESS:PORT..|ADDRESS.. asks or pings, and records the answers, until standard input ends
+lab http-probe FILE INTERVAL_US ADDRESS:PORT        the same for an HTTP server
 lab listen ADDRESS:PORT                             accepts TCP connections and closes them
 lab bucket ADDRESS:PORT                             serves a fake S3 bucket until standard input ends
 lab qemu OPTION..                                   a fake QEMU, whose machine counts and migrates
@@ -36,6 +38,7 @@ fn main() -> ExitCode {
         ["spawn", log, program, ref arguments @ ..] => spawn::daemon(log, program, arguments),
         ["keep", program, ref arguments @ ..] => spawn::supervise(program, arguments),
         ["echo", ref addresses @ ..] if !addresses.is_empty() => echo::run(addresses),
+        ["http-probe", file, interval_us, target] => http_probe::run(file, interval_us, target),
         ["listen", address] => listen(address),
         ["bucket", address] => serve_bucket(address),
         ["qemu", ref options @ ..] => qemu::run(options),
