@@ -29,6 +29,7 @@ const SETUP: &[(&str, Before, &str)] = &[
         "quorate group create Box; quorate resource create box --group Box --type ocf:heartbeat:docker",
     ),
     ("docs/agents.md", Before::Text, "quorate group offline DB"),
+    ("docs/copies.md", Before::Examples, SLEEPERS),
     ("docs/events.md", Before::Text, "quorate cluster backup saved"),
     ("docs/file-shares.md", Before::Text, "quorate resource create Home-new --group Home --type 'File Share'"),
     (
@@ -39,6 +40,7 @@ const SETUP: &[(&str, Before, &str)] = &[
     ),
     ("docs/monitoring.md", Before::Examples, SLEEPERS),
     ("docs/monitoring.md", Before::Text, "echo 'nagios:x:990:990::/:/bin/false' >>/etc/passwd"),
+    ("docs/node-checks.md", Before::Examples, SLEEPERS),
     ("docs/operations.md", Before::Text, SLEEPERS),
     ("docs/pauses.md", Before::Examples, SLEEPERS),
     ("docs/security.md", Before::Text, "install -D --mode=600 lab .config/quorate/clusters/lab"),
@@ -69,6 +71,8 @@ const REPLACEMENTS: &[(&str, &str)] = &[
     ("/usr/lib/postgresql/15/bin/initdb", "initdb"),
     // A lease that short works only on idle machines.
     ("SameSubnetDelay=50 ", "SameSubnetDelay=500 "),
+    // These machines have no systemd.
+    ("http://127.0.0.1/health --service haproxy", "process:sleep --command 'sleep 1000'"),
     ("revert 12", "revert last"),
 ];
 
