@@ -16,6 +16,9 @@ use crate::state::State;
 use model::dependency::Expression;
 use model::{Attempt, ClusterTime, GroupId, GroupState, ResourceId, ResourceState, limit, message};
 
+/// Far more than any entry needs. Without a limit, groups that keep waking each other would hang all nodes at once.
+const PASSES_PER_GROUP_MAX: usize = 10_000;
+
 impl Apply<'_> {
     /// Reconciles the dirty groups, and the groups that may start as a result.
     pub(crate) fn reconcile_dirty(&mut self) {
@@ -27,8 +30,13 @@ impl Apply<'_> {
     }
 
     fn reconcile_marked(&mut self) {
+        let mut passes = 0..PASSES_PER_GROUP_MAX * (self.state.config.groups.len() + self.dirty.len());
         loop {
             while let Some(group) = self.dirty.pop_first() {
+                if passes.next().is_none() {
+                    debug_assert!(false, "the reconciliation of {group} does not converge");
+                    return self.dirty.clear();
+                }
                 if self.state.config.groups.contains_key(&group) {
                     self.update_allocation(group);
                     self.reconcile(group);

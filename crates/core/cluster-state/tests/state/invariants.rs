@@ -260,6 +260,8 @@ fn dependents_run_on_providers(after: &State) {
             dependent.dependencies.providers().any(|provider| *provider == resource.id)
                 && after.may_be_running(dependent.id)
         });
+        // So is a copy that waits for the groups that need it (policies 33.8).
+        let held_up = held_up || after.copy_waits_for_dependents(resource.group);
         assert!(online || held_up, "\"{}\" is {} without its providers", resource.name, runtime.state);
     }
 }

@@ -54,7 +54,13 @@ pub(super) fn next_role(
     let Some(Role::Active { epoch }) = last else {
         let online = owned
             .filter(|it| it.moving.is_none() && matches!(it.state, GroupState::Online | GroupState::PartialOnline));
-        let first = last.is_none().then_some(Role::Standby(Cause::Start));
+        // A group that was never started may be an import, whose services another program still manages.
+        let is_wanted = state
+            .config()
+            .groups
+            .get(&group)
+            .is_some_and(|it| it.resources.iter().any(|id| state.persistent_online(*id)));
+        let first = (last.is_none() && is_wanted).then_some(Role::Standby(Cause::Start));
         return online
             .map(|it| Role::Active { epoch: it.epoch.0 })
             .or(first)

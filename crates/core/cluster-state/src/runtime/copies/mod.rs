@@ -30,7 +30,9 @@ impl Apply<'_> {
         self.advance_rolling_restart(template);
         let before = self.state.group(copy).state;
         self.reconcile_in_steps(copy);
-        if before == GroupState::Pending && self.state.has_online_copy(template, node) {
+        // Only on the transition, because the groups that this wakes wake the copy in turn.
+        let has_settled = before == GroupState::Pending && self.state.group(copy).state != before;
+        if has_settled && self.state.has_online_copy(template, node) {
             self.fail_back_to_recovered(node, self.state.config.template_dependents(template));
         }
         self.drains.insert(node);
@@ -84,7 +86,7 @@ impl State {
     }
 
     /// Returns whether the group is a copy that must neither stop nor restart yet (policies 33.8).
-    pub(super) fn copy_waits_for_dependents(&self, group: GroupId) -> bool {
+    pub fn copy_waits_for_dependents(&self, group: GroupId) -> bool {
         let GroupKind::Copy { template, node } = self.config.kind(group) else { return false };
         let keeps_serving = self.has_online_copy(template, node) && self.must_stop_for_health(group).is_none();
         !keeps_serving
