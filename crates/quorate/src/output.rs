@@ -123,6 +123,11 @@ impl Output {
         text.split('\n').for_each(|line| self.print_error(&printable(line)));
     }
 
+    /// Prints a report to stderr: `view` as a line of JSON, or else `text`.
+    pub(crate) fn print_report(&self, view: &serde_json::Value, text: &str) {
+        if self.is_json() { self.print_error(&view.to_string()) } else { self.note(text) }
+    }
+
     fn print_error(&self, text: &str) {
         if let Sink::Stdout { .. } = self.sink {
             let _ = writeln!(std::io::stderr().lock(), "{text}");

@@ -106,7 +106,6 @@ const FOREIGN_COMMANDS: &[(&str, &str)] = &[
     ("job run", "group create"),
     ("undo", "revert"),
     ("rollback", "revert"),
-    ("import", "apply"),
     ("configure show", "export"),
     ("configure load", "apply"),
     ("event", "events"),

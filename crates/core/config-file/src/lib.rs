@@ -18,7 +18,7 @@ mod revert;
 mod steps;
 mod stored;
 mod value;
-mod writer;
+pub mod writer;
 mod yaml_parser;
 
 pub use desired::{DesiredConfig, desired_config};

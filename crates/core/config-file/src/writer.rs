@@ -1,4 +1,4 @@
-//! The document tree of an export, and its serialization as YAML and JSON.
+//! The document tree of an export or import, and its serialization as YAML and JSON.
 //!
 //! The YAML looks handwritten: one item per line, and quotes only where they are needed. Strings that another parser
 //! could read as something else (`yes`, `1.10`) are quoted.
@@ -9,7 +9,7 @@ use std::fmt::Write;
 const INDENTATION: usize = 2;
 
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) enum Tree {
+pub enum Tree {
     Text(String),
     Number(u64),
     /// `u32::MAX`, written in its familiar form 0xFFFFFFFF.
@@ -20,7 +20,7 @@ pub(crate) enum Tree {
 }
 
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Entries {
+pub struct Entries {
     entries: Vec<Entry>,
     /// Comment lines that follow the entries.
     comments: Vec<String>,
@@ -35,7 +35,7 @@ struct Entry {
 }
 
 impl Entries {
-    pub(crate) fn push(&mut self, key: impl Into<String>, value: Tree) {
+    pub fn push(&mut self, key: impl Into<String>, value: Tree) {
         self.push_with_comment(key, value, "");
     }
 
@@ -44,7 +44,7 @@ impl Entries {
     }
 
     /// Appends the entry unless its value is an empty list or mapping.
-    pub(crate) fn push_non_empty(&mut self, key: &str, value: Tree) {
+    pub fn push_non_empty(&mut self, key: &str, value: Tree) {
         let is_empty = match &value {
             Tree::List(items) => items.is_empty(),
             Tree::Map(entries) => entries.entries.is_empty() && entries.comments.is_empty(),
@@ -61,7 +61,7 @@ impl Entries {
 }
 
 impl Tree {
-    pub(crate) fn texts<T: ToString>(texts: impl IntoIterator<Item = T>) -> Tree {
+    pub fn texts<T: ToString>(texts: impl IntoIterator<Item = T>) -> Tree {
         Tree::List(texts.into_iter().map(|text| Tree::Text(text.to_string())).collect())
     }
 
@@ -74,7 +74,7 @@ impl Tree {
         matches!(self, Tree::List(items) if items.is_empty())
     }
 
-    pub(crate) fn to_json(&self) -> Json {
+    pub fn to_json(&self) -> Json {
         match self {
             Tree::Text(text) => Json::from(text.as_str()),
             Tree::Number(number) => Json::from(*number),
@@ -90,7 +90,7 @@ impl Tree {
 }
 
 /// Renders a YAML document, preceded by the comment lines in `header`.
-pub(crate) fn to_yaml(header: &[String], entries: &Entries) -> String {
+pub fn to_yaml(header: &[String], entries: &Entries) -> String {
     let mut text: String = header.iter().map(|line| format!("# {line}\n")).collect();
     write_entries(&mut text, entries, 0);
     text

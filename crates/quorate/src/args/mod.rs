@@ -6,6 +6,7 @@ pub(crate) mod configuration;
 pub(crate) mod db;
 pub(crate) mod dev;
 pub(crate) mod fast_parse;
+pub(crate) mod import;
 pub(crate) mod monitoring;
 pub(crate) mod plan;
 pub(crate) mod properties;
@@ -202,6 +203,9 @@ pub(crate) enum Command {
     Apply(configuration::Apply),
     /// Show what applying a file would change
     Diff(configuration::Diff),
+    /// Convert the configuration of other cluster software into a file for `apply`
+    #[command(subcommand)]
+    Import(import::ImportCommand),
     /// Show who changed the configuration, and when, how and why
     History(configuration::History),
     /// Undo a configuration change

@@ -5,6 +5,7 @@ mod access;
 mod configuration;
 mod db;
 mod db_batch;
+mod import;
 pub(crate) mod monitoring;
 mod plan;
 mod properties;
@@ -121,6 +122,7 @@ fn run_without_session(command: &Command, global: &Global, output: &Output) -> O
         }
         Command::Check(args) => monitoring::check::run(args, global, output),
         Command::Apply(Apply { schema: true, .. }) => configuration::print_schema(output),
+        Command::Import(command) => import::run(command, output),
         Command::Drbd(args) => return storage::drbd::run_handler(args, global, output),
         _ => return workloads::resource_type::run_locally(command, output),
     })

@@ -1,0 +1,31 @@
+//! Arguments of `quorate import`.
+
+use clap::Subcommand;
+use std::path::PathBuf;
+
+const KEEPALIVED_EXAMPLES: &str = "\
+Examples:
+  quorate import keepalived /etc/keepalived/keepalived.conf > front.yaml
+  quorate import keepalived n1/keepalived.conf n2/keepalived.conf --node n1,n2 > front.yaml
+
+Exit status: 0 nothing was refused, 1 something was refused or a file is unreadable, 2 usage error.";
+
+#[derive(Subcommand, Debug)]
+pub(crate) enum ImportCommand {
+    /// Convert the keepalived.conf of each node; needs no cluster, and starts nothing
+    ///
+    /// Prints a file for `quorate apply`. Standard error reports each construct as exact, approximated or refused, with
+    /// its file and line.
+    #[command(after_help = KEEPALIVED_EXAMPLES)]
+    Keepalived {
+        /// The main file of each node, or - for standard input
+        #[arg(required = true, value_name = "FILE")]
+        files: Vec<PathBuf>,
+        /// The node of each file, in the same order, or all nodes that share a single file
+        ///
+        /// Without names, the groups have no preferred owners. Write NODE=ID if the file's @ID lines know the node by
+        /// another name.
+        #[arg(long = "node", alias = "nodes", value_name = "NODE", value_delimiter = ',')]
+        nodes: Vec<String>,
+    },
+}

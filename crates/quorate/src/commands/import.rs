@@ -1,0 +1,55 @@
+//! Implements `quorate import`. The `config-import` crate does the conversion.
+
+use crate::args::import::ImportCommand;
+use crate::exit_status::{Exit, Failure};
+use crate::output::Output;
+use config_import::{Files, Import, ImportError, Verdict, keepalived};
+use model::Win32Code;
+use std::io::{self, Read};
+use std::path::Path;
+
+pub(super) fn run(command: &ImportCommand, output: &Output) -> Result<(), Failure> {
+    let ImportCommand::Keepalived { files, nodes } = command;
+    let Import { configuration, report } = keepalived::import(&LocalFiles, files, nodes).map_err(to_failure)?;
+    // The report and the exit status matter even if nobody reads the file to its end.
+    output.ignoring_closed_stdout().print_result(&configuration.to_json(), |_| configuration.to_yaml());
+    output.print_report(&report.to_json(), &report.to_string());
+    if report.count(Verdict::Refused) == 0 {
+        return Ok(());
+    }
+    let failure = Failure::refused(Win32Code::ERROR_NOT_SUPPORTED, "Some constructs were refused");
+    Err(Failure { exit: Exit::CheckFailed, ..failure })
+}
+
+fn to_failure(error: ImportError) -> Failure {
+    let failure = match &error {
+        ImportError::Read { path, source } => Failure::io(format!("Cannot read {}", path.display()), source),
+        ImportError::FileTooLarge(_) | ImportError::NotText(_) | ImportError::Limit { .. } => {
+            Failure::refused(Win32Code::ERROR_INVALID_DATA, error.to_string())
+        }
+        ImportError::NodeCount { .. } | ImportError::NodeName(_) | ImportError::DuplicateNode(_) => {
+            Failure::usage(error.to_string())
+        }
+    };
+    failure.next("quorate import keepalived --help")
+}
+
+struct LocalFiles;
+
+impl Files for LocalFiles {
+    fn open(&self, path: &Path) -> io::Result<Box<dyn Read + '_>> {
+        if path == Path::new("-") {
+            return Ok(Box::new(io::stdin()));
+        }
+        Ok(Box::new(std::fs::File::open(path)?))
+    }
+
+    fn list(&self, directory: &Path) -> io::Result<Vec<String>> {
+        let entries = std::fs::read_dir(Path::new(".").join(directory))?;
+        entries.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned())).collect()
+    }
+
+    fn is_file(&self, path: &Path) -> bool {
+        path.is_file()
+    }
+}
