@@ -68,21 +68,40 @@ new_path() {
     await 60 "both paths are used" has_paths $number 2
 }
 
+# fails_over_in_time SINCE: the database runs on another node than $first within 45 s.
+fails_over_in_time() {
+    await 120 "it runs elsewhere" is_online Stock != "$first"
+    await 60 "it accepts clients" sql -c "SELECT 1"
+    say "it runs on $(owner Stock) after $(($(seconds) - $1)) s"
+    [ $(($(seconds) - $1)) -le 45 ] || fail "that is more than 45 s"
+    more_is_committed
+}
+has_only_owner() { [ "$(active_volumes)" = "san-data@$(owner Stock)" ]; }
+
+failed_in_map() {
+    first=$(owner Stock) number=$(owner Stock | tr -d n)
+    begin "the owner's map fails one path and then the other, although both answer"
+    remember
+    multipathd fail path "$(path_to 1 "$number")"
+    await 60 "the failed path is a warning" warns
+    is_undisturbed
+    multipathd fail path "$(path_to 2 "$number")"
+    fails_over_in_time "$(seconds)"
+    for controller in 1 2; do multipathd reinstate path "$(path_to $controller "$number")"; done
+    await 60 "its paths return" has_paths "$number" 2
+    await 120 "the volume is active only on the owner" has_only_owner
+}
+
 all_paths() {
     first=$(owner Stock) number=$(owner Stock | tr -d n)
     begin "the owner loses all paths"
     pulled_at=$(seconds)
     pull 1 "$number"
     pull 2 "$number"
-    await 120 "it runs elsewhere" is_online Stock != "$first"
-    await 60 "it accepts clients" sql -c "SELECT 1"
-    say "it runs on $(owner Stock) after $(($(seconds) - pulled_at)) s"
-    [ $(($(seconds) - pulled_at)) -le 45 ] || fail "that is more than 45 s"
-    more_is_committed
+    fails_over_in_time "$pulled_at"
     plug 1 "$number"
     plug 2 "$number"
     await 60 "its paths return" has_paths "$number" 2
-    has_only_owner() { [ "$(active_volumes)" = "san-data@$(owner Stock)" ]; }
     await 120 "the volume is active only on the owner" has_only_owner
     has_keys "$number" "2 1" || fail "$first has a key: $(cat /q/keys)"
     more_is_committed
@@ -145,4 +164,4 @@ is_active_on_n1() { [ "$(active_volumes)" = san-data@n1 ]; }
 await 60 "the volume is active only on n1" is_active_on_n1
 sg_persist -n -i -r /dev/sda | grep "Write Exclusive, registrants only" || fail "the reservation has another type"
 start_load /srv/stock/data
-run_steps one_path new_path all_paths frozen frozen_with_path_down end_load
+run_steps one_path new_path all_paths failed_in_map frozen frozen_with_path_down end_load

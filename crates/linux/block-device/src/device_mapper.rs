@@ -56,6 +56,17 @@ pub(crate) fn fail_path(map: &Disk, path: &Disk) -> Result<(), DiskError> {
     message(map, &["fail_path", &path.path().to_string_lossy()])
 }
 
+/// Returns the paths that a map has failed, as `major:minor`. It sends them no I/O until multipathd reinstates them.
+pub(crate) fn failed_paths(map: &Disk) -> Result<Vec<String>, DiskError> {
+    let Some(name) = &map.map_name else { return Ok(Vec::new()) };
+    Ok(parse_failed_paths(&Program::new("dmsetup", &["status", "--", name]).run()?))
+}
+
+fn parse_failed_paths(status: &str) -> Vec<String> {
+    let words: Vec<&str> = status.split_whitespace().collect();
+    words.windows(2).filter(|pair| pair[0].contains(':') && pair[1] == "F").map(|pair| pair[0].to_owned()).collect()
+}
+
 fn message(map: &Disk, words: &[&str]) -> Result<(), DiskError> {
     let Some(name) = &map.map_name else { return Ok(()) };
     Program::new("dmsetup", &[&["message", "--", name, "0"], words].concat()).run()?;
@@ -86,6 +97,13 @@ pub(crate) fn wait_for_udev() {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn failed_paths_are_found_in_every_path_group() {
+        let status = "0 2048 multipath 2 0 0 0 2 1 A 0 2 2 8:0 F 1 0 1 8:16 A 0 0 1 E 0 1 2 65:48 F 3 0 1 \n";
+        assert_eq!(parse_failed_paths(status), ["8:0", "65:48"]);
+        assert!(parse_failed_paths("0 2048 multipath 2 0 0 0 0 0\n").is_empty());
+    }
 
     #[test]
     fn open_count_is_found_by_minor_number() {

@@ -2,9 +2,10 @@
 //! paths of a multipath map fails as soon as one of them is down.
 
 use crate::device::{Access, Device};
+use crate::operation::PathReport;
 use crate::parallel::{Wait, in_parallel, is_answer};
 use crate::reservation::{DeviceError, ReservationState, Reservations};
-use crate::{Disk, Key, Machine, PathState};
+use crate::{Disk, Key, Machine, PathState, device_mapper};
 use std::io;
 use std::time::Duration;
 
@@ -51,6 +52,21 @@ pub(crate) struct ProbedPaths {
     pub(crate) working: Vec<Disk>,
     /// What is wrong with each of the others.
     pub(crate) lost: Vec<String>,
+}
+
+impl ProbedPaths {
+    /// Also counts the paths as lost that answer, but that the disk's map has failed. A standby controller reports
+    /// reservations, and a path that has returned stays failed without multipathd. Fails if no path is left.
+    pub(crate) fn usable(&self, machine: &Machine, disk: &Disk) -> Result<PathReport, DeviceError> {
+        // A failure of dmsetup says nothing about the disk, and is no reason for a failover.
+        let failed = device_mapper::failed_paths(disk).unwrap_or_default();
+        let is_failed = |path: &&Disk| machine.attribute(&path.name, "dev").is_some_and(|it| failed.contains(&it));
+        let unused = self.working.iter().filter(is_failed).map(|path| format!("{} is failed in the map", path.name));
+        let unused: Vec<String> = unused.collect();
+        let report =
+            PathReport { working: self.working.len() - unused.len(), lost: [&self.lost[..], &unused].concat() };
+        if report.working == 0 { Err(io::Error::other(report.lost.join(", ")).into()) } else { Ok(report) }
+    }
 }
 
 /// Tries every path of the disk with a command that changes nothing. Fails if none answers.

@@ -24,6 +24,8 @@ use std::time::{Duration, Instant};
 /// controllers.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(60);
 const BUSY_PAUSE: Duration = Duration::from_millis(500);
+/// Time for multipathd to reinstate a path that answers again. By default it checks a failed path every 5 s.
+const REINSTATE_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// Entry point of the subcommand. `arguments` are those after its name.
 pub fn run(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
@@ -102,6 +104,14 @@ fn error_of(disk: &Disk) -> impl Fn(DeviceError) -> DiskError {
 fn working_paths(machine: &Machine, disk: &str) -> Result<Vec<String>, DiskError> {
     let disk = find(machine, disk)?;
     let probed = retry_while_busy(|| probe(machine, &disk).map_err(error_of(&disk)))?;
+    // A mount would wait forever on a map that uses none of them.
+    let started_at = Instant::now();
+    while let Err(error) = probed.usable(machine, &disk) {
+        if started_at.elapsed() > REINSTATE_TIMEOUT {
+            return Err(error_of(&disk)(error));
+        }
+        sleep(BUSY_PAUSE);
+    }
     Ok(probed.working.into_iter().map(|path| path.name).collect())
 }
 
@@ -149,5 +159,5 @@ fn check_disk(machine: &Machine, disk: &Disk, key: Option<Key>) -> Result<PathRe
             error => error_of(disk)(error),
         })?;
     }
-    Ok(PathReport { working: probed.working.len(), lost: probed.lost })
+    probed.usable(machine, disk).map_err(error_of(disk))
 }
