@@ -85,8 +85,14 @@ failed_in_map() {
     multipathd fail path "$(path_to 1 "$number")"
     await 60 "the failed path is a warning" warns
     is_undisturbed
+    daemon_key() { multipathd getprkey map "$(map_of "$number")"; }
+    daemon_key | grep -q 0x || fail "multipathd has no key of the owner"
+    # While the volume is open, the node cannot release the disk.
+    exec 8<"/dev/mapper/san-data@$first"
     multipathd fail path "$(path_to 2 "$number")"
     fails_over_in_time "$(seconds)"
+    [ "$(daemon_key)" = none ] || fail "multipathd could still register the key $(daemon_key) of $first"
+    exec 8<&-
     for controller in 1 2; do multipathd reinstate path "$(path_to $controller "$number")"; done
     await 60 "its paths return" has_paths "$number" 2
     await 120 "the volume is active only on the owner" has_only_owner

@@ -1,6 +1,7 @@
 //! Checks the disks of an attempt, and decides when one is lost. A lost path is a warning while another one works.
 
 use super::command::{DiskOutput, run, run_with, to_failure};
+use super::multipath_key::MultipathKey;
 use super::{AttemptDisks, key, mount_points, peers};
 use block_device::operation::PathReport;
 use block_device::{Disk, DiskError, DiskErrorKind, DiskOperation, PathState, Stack, multipathd};
@@ -13,7 +14,7 @@ use std::rc::Rc;
 use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep, timeout_at};
 
 /// Times are counted in ticks, so that a freeze of the node does not count.
 const TICK: Duration = Duration::from_millis(250);
@@ -28,6 +29,8 @@ const VOLUME_SILENCE_TIMEOUT_S: u32 = 3;
 const STALL_INTERVAL: Duration = Duration::from_millis(500);
 /// Time to unmount a disk whose I/O fails at once. If that succeeds, the resource can restart here on another path.
 const UNMOUNT_GRACE: Duration = Duration::from_secs(5);
+/// Time for which a failover waits for multipathd to forget the keys of a lost disk.
+const WITHDRAW_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Default)]
 pub(super) struct Health {
@@ -290,6 +293,12 @@ impl AttemptDisks {
         }
         if self.worst_state() == PathState::Failed {
             sleep(UNMOUNT_GRACE).await;
+        }
+        // This node keeps its lease, so nothing else withdraws the keys before the next owner preempts them.
+        let withdrawals: Vec<_> = self.held.borrow_mut().multipath_keys.drain(..).map(MultipathKey::withdraw).collect();
+        let deadline = Instant::now() + WITHDRAW_TIMEOUT;
+        for withdrawal in withdrawals {
+            let _ = timeout_at(deadline, withdrawal).await;
         }
     }
 }

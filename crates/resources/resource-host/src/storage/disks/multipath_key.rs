@@ -6,6 +6,7 @@ use crate::lease::Lease;
 use block_device::{Key, multipathd};
 use std::sync::mpsc::{Sender, channel};
 use std::thread;
+use tokio::sync::oneshot;
 use tokio::task::{AbortHandle, spawn_local};
 
 /// Follows the lease until it is dropped.
@@ -19,6 +20,8 @@ enum Request {
     Withdraw,
     Restore,
     Abandon,
+    /// Answers when the earlier requests are done.
+    Confirm(oneshot::Sender<()>),
 }
 
 impl MultipathKey {
@@ -32,6 +35,7 @@ impl MultipathKey {
                     Request::Withdraw => multipathd::withdraw_key(&map),
                     Request::Restore => multipathd::set_key(&map, key),
                     Request::Abandon => multipathd::withdraw_key(&map).and(multipathd::set_queueing(&map, false)),
+                    Request::Confirm(done) => done.send(()).or(Ok(())),
                 };
             }
         });
@@ -44,6 +48,14 @@ impl MultipathKey {
             }
         });
         MultipathKey { task: task.abort_handle(), requests, is_released: false }
+    }
+
+    /// Withdraws the key for good. The receiver resolves when multipathd has answered.
+    pub(super) fn withdraw(self) -> oneshot::Receiver<()> {
+        let (done, confirmation) = oneshot::channel();
+        let _ = self.requests.send(Request::Withdraw).and(self.requests.send(Request::Confirm(done)));
+        self.released();
+        confirmation
     }
 
     /// Ends this after the disk has been released, which has withdrawn the key.
