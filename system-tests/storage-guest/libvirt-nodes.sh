@@ -149,6 +149,7 @@ on_lun() {
     await 60 "the counter is watched" test -s /q/pause
     moves db 2 must group move db n2
     kill $watcher
+    grep -q '"aio":"native"' "/proc/$(qemu_of 2 db)/cmdline" || fail "QEMU does not use Linux AIO for the LUN"
     say "the longest time between two writes of the guest was $(tail -1 /q/pause) s"
 
     begin "all of Quorate stops on its node, so that only the reservation keeps its QEMU from writing"

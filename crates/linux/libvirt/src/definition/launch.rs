@@ -20,6 +20,7 @@ impl Definition {
                 None => edits.append(domain, &format!("  <resource>{element}</resource>\n")),
             }
             keep_data_safe(domain, edits);
+            use_native_io(domain, edits);
             for source in written_files(domain) {
                 owner_labels(source).for_each(|label| edits.remove(label));
                 edits.append(source, KEEP_OWNER);
@@ -58,6 +59,14 @@ pub(super) fn keep_data_safe(domain: Node, edits: &mut Edits) {
         }
     }
     emulated_tpms(domain).into_iter().for_each(|backend| edits.set_attribute(backend, "persistent_state", "yes"));
+}
+
+/// Selects Linux AIO for block devices, as `virt-install` does. QEMU's default, a thread pool, slows small writes down.
+fn use_native_io(domain: Node, edits: &mut Edits) {
+    let devices = writable_disks(domain).into_iter().filter(|disk| disk.attribute("type") == Some("block"));
+    for driver in devices.flat_map(|disk| select(disk, "driver")).filter(|driver| !driver.has_attribute("io")) {
+        edits.set_attribute(driver, "io", "native");
+    }
 }
 
 /// Removes from the XML of a running domain what belongs only to its attempt.

@@ -128,6 +128,14 @@ fn launch_sets_partition_cache_owner_and_tpm() {
 }
 
 #[test]
+fn block_device_gets_native_io_unless_it_names_another() {
+    let launched = |disk: &str| domain("", disk).for_launch(&partition(1)).unwrap().xml().to_owned();
+    let device = |io| launched(&format!("<disk type='block'><driver type='raw'{io}/><source dev='/dev/a'/></disk>"));
+    assert!(device("").contains("<driver cache='none' io='native' type='raw'/>"), "{}", device(""));
+    assert!(!device(" io='threads'").contains("native") && !launched(DISK).contains("native"));
+}
+
+#[test]
 fn xml_of_a_running_domain_can_be_stored() {
     let stored = domain("", DISK).for_launch(&partition(1)).unwrap().pinned(CAPABILITIES).unwrap();
     assert!(!stored.xml().contains("resource") && !stored.xml().contains("seclabel"), "{}", stored.xml());
