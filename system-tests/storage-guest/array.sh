@@ -111,7 +111,7 @@ start_writer() {
     must disk add "$@" --group DB --name disk
     must group offline DB
     # All nodes share one kernel, which refuses to mount the same file system UUID twice.
-    must resource set disk MountOptions=nouuid
+    must resource set disk MountOptions="${MOUNT_OPTIONS:-nouuid}"
     must resource create writer --group DB --type "Generic Application" CommandLine="/usr/bin/python3 /blocks.py write" CurrentDirectory=/
     must resource depend writer --add disk
     must group online DB --node n1

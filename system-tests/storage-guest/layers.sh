@@ -106,6 +106,22 @@ luks() {
     erase
 }
 
+luks_on_volume() {
+    begin "ext4 is inside LUKS on a logical volume, and grows"
+    lvm vgcreate -q plain "$(on_n3 0)" && lvm lvcreate -q -y -L 200M -n data plain || fail "there is no volume"
+    printf %s "$PASSPHRASE" | cryptsetup luksFormat -q --pbkdf pbkdf2 --pbkdf-force-iterations 1000 /dev/plain/data -
+    echo "$PASSPHRASE" | cryptsetup open /dev/plain/data n3-open && mkfs.ext4 -q -b 4096 /dev/mapper/n3-open &&
+        cryptsetup close n3-open && lvm vgchange -q -an plain || fail "there is no file system"
+    echo "$PASSPHRASE" | must secret set luks
+    MOUNT_OPTIONS=noatime start_writer "$id" --mount /srv/data --luks-secret luks
+    must disk grow disk /srv/data --size +200M
+    has_size /srv/data 300
+    moves_to n2
+    [ "$(active_volumes | sed 's/quorate-2-[^ ]*/quorate-2/')" = "plain-data@n2 quorate-2" ] || fail "these are active: $(active_volumes)"
+    end_writer
+    erase
+}
+
 guest() {
     begin "a LUN holds the volume group of a virtual machine, which a node activates when it boots"
     lvm vgcreate -q guest "$(on_n3 0)" && lvm lvcreate -q -y -L 100M -n root guest && lvm vgchange -q -an guest || fail "there is no volume"
@@ -164,4 +180,4 @@ multipath_nodes 3
 modprobe -a nfsd nfs nfsv4
 form 1000
 must cluster set QuarantineThreshold=0
-run_steps volume_group luks guest shared_volume witness
+run_steps volume_group luks luks_on_volume guest shared_volume witness

@@ -47,6 +47,19 @@ one_path() {
     is_undisturbed
 }
 
+transition() {
+    begin "the LUN is in transition between controllers for 12 s"
+    remember
+    access=$TARGET/core/iblock_0/lun0/alua/default_tg_pt_gp/alua_access_state
+    echo 15 >$access
+    sleep 12
+    echo 0 >$access
+    more_is_committed
+    for number in $NODES; do await 60 "n$number uses both paths" has_paths "$number" 2; done
+    await 60 "no path counts as lost" is_calm
+    is_undisturbed
+}
+
 # The path has no key when it appears, so the array refuses its writes unless multipathd registers it first.
 new_path() {
     first=$(owner Stock) number=$(($(owner Stock | tr -d n) % 3 + 1))
@@ -170,4 +183,4 @@ is_active_on_n1() { [ "$(active_volumes)" = san-data@n1 ]; }
 await 60 "the volume is active only on n1" is_active_on_n1
 sg_persist -n -i -r /dev/sda | grep "Write Exclusive, registrants only" || fail "the reservation has another type"
 start_load /srv/stock/data
-run_steps one_path new_path all_paths failed_in_map frozen frozen_with_path_down end_load
+run_steps one_path transition new_path all_paths failed_in_map frozen frozen_with_path_down end_load
