@@ -258,8 +258,10 @@ release() {
 full() {
     begin "a domain whose volume is full stands still, and resumes when there is room"
     disk=$VOLUME/thin.raw
+    # Create the last filler first, because XFS refuses new files while it still has blocks for existing ones.
+    on 1 touch $VOLUME/filler
     on 1 sh -c "truncate -s 1M $disk; for size in 256 128 64 32 16 8 4 2 1; do fallocate -l \${size}M $VOLUME/filler\$size; done
-        dd if=/dev/zero of=$VOLUME/filler bs=4k oflag=direct" 2>/dev/null
+        dd if=/dev/zero of=$VOLUME/filler bs=4k oflag=direct" 2>&1 | grep 'error writing.*No space' || fail "the volume is not full"
     define 1 thin $disk
     at 1 role create virtual-machine --domain thin TerminateDelay=1000 || fail "thin is not taken over"
     await 60 "the status says why it stands still" has_status thin "its storage is full"
