@@ -2,7 +2,7 @@
 
 use config_file::writer::{Entries, Tree, to_yaml};
 use model::fold::fold_text;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 pub(crate) const CHECKS_MAX: usize = 64;
@@ -18,6 +18,7 @@ pub(crate) enum Probe {
     Command(String),
     Process(String),
     Link(String),
+    Ping(String),
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -36,6 +37,7 @@ pub(crate) struct Group {
     pub preferred_owners: Vec<String>,
     /// Applies to every resource; empty for all nodes.
     pub possible_owners: Vec<String>,
+    pub depends_on: Vec<String>,
     pub properties: Entries,
     pub resources: Vec<Resource>,
 }
@@ -43,9 +45,11 @@ pub(crate) struct Group {
 #[derive(Debug)]
 pub(crate) struct Resource {
     pub name: String,
-    pub type_name: &'static str,
+    pub type_name: String,
     pub depends_on: Vec<String>,
     pub properties: Entries,
+    /// For parameters of agents, whose names may resemble those of common properties.
+    pub private_properties: Entries,
 }
 
 /// Hands out names that differ in more than case, as the cluster requires.
@@ -79,10 +83,13 @@ struct NamedCheck {
 pub struct Configuration {
     pub(crate) header: Vec<String>,
     pub(crate) resource_names: Names,
+    pub(crate) mail_recipients: BTreeSet<String>,
     checks: Vec<NamedCheck>,
     check_names: Names,
     groups: Entries,
     group_names: Names,
+    rules: Entries,
+    rule_names: Names,
 }
 
 impl Configuration {
@@ -108,6 +115,15 @@ impl Configuration {
         name
     }
 
+    /// Adds an affinity rule that keeps groups on different nodes.
+    pub(crate) fn add_separation<'a>(&mut self, original_name: &str, groups: impl Iterator<Item = &'a String>) {
+        let mut rule = Entries::default();
+        rule.push("type", text("different-node"));
+        rule.push("groups", Tree::texts(groups));
+        let is_valid = model::name::check_key_name("rule", original_name).is_ok();
+        self.rules.push(self.rule_names.unique(if is_valid { original_name } else { "apart" }), Tree::Map(rule));
+    }
+
     pub fn to_yaml(&self) -> String {
         to_yaml(&self.header, &self.to_entries())
     }
@@ -125,6 +141,16 @@ impl Configuration {
         file.push("apiVersion", text("quorate/v1"));
         file.push_non_empty("nodeChecks", Tree::Map(checks));
         file.push_non_empty("groups", Tree::Map(self.groups.clone()));
+        file.push_non_empty("affinityRules", Tree::Map(self.rules.clone()));
+        let mut alerts = Entries::default();
+        for (index, recipient) in self.mail_recipients.iter().enumerate() {
+            let mut alert = Entries::default();
+            alert.push("mail", text(recipient));
+            // A trial of the file must not write to anybody.
+            alert.push("enabled", Tree::Bool(false));
+            alerts.push(format!("imported-mail-{}", index + 1), Tree::Map(alert));
+        }
+        file.push_non_empty("alerts", Tree::Map(alerts));
         file
     }
 }
@@ -140,6 +166,7 @@ impl NodeCheck {
         match &self.probe {
             Probe::Command(command) => entries.push("command", text(command)),
             Probe::Process(name) => entries.push("process", text(name)),
+            Probe::Ping(host) => entries.push("ping", text(host)),
             Probe::Link(name) => entries.push("link", text(name)),
         }
         if let Some(user) = &self.user {
@@ -165,10 +192,12 @@ impl Group {
             entries.push_non_empty("possibleOwners", Tree::texts(&self.possible_owners));
             entries.push_non_empty("dependsOn", Tree::texts(resource.depends_on));
             entries.push_non_empty("properties", Tree::Map(resource.properties));
+            entries.push_non_empty("privateProperties", Tree::Map(resource.private_properties));
             resources.push(resource.name, Tree::Map(entries));
         }
         let mut entries = Entries::default();
         entries.push_non_empty("preferredOwners", Tree::texts(self.preferred_owners));
+        entries.push_non_empty("dependsOn", Tree::texts(self.depends_on));
         entries.push_non_empty("properties", Tree::Map(self.properties));
         entries.push_non_empty("resources", Tree::Map(resources));
         Tree::Map(entries)

@@ -11,6 +11,8 @@ pub enum ImportError {
     FileTooLarge(PathBuf),
     #[error("{} is not a text file", .0.display())]
     NotText(PathBuf),
+    #[error("{location}: {problem}; expected the output of `cibadmin --query`")]
+    NotCib { location: Location, problem: &'static str },
     #[error("{location}: the input exceeds the limit of {limit} {unit}")]
     Limit { location: Location, limit: usize, unit: &'static str },
     #[error("The numbers of nodes ({nodes}) and files ({files}) differ; give one file for each node, or one for all")]

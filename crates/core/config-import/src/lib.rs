@@ -9,6 +9,7 @@ mod configuration;
 mod error;
 mod files;
 pub mod keepalived;
+pub mod pacemaker;
 mod placeholder;
 mod report;
 mod shell;

@@ -104,6 +104,13 @@ impl Report {
         result.map_err(|error| self.refuse(construct, error.to_string())).ok()
     }
 
+    /// Forgets an approximation that a later stage has made untrue.
+    pub(crate) fn retract_approximation(&mut self, construct: &Construct) {
+        if matches!(self.verdicts.get(construct), Some((Verdict::Approximated, _))) {
+            self.verdicts.remove(construct);
+        }
+    }
+
     pub(crate) fn has_finding(&self, construct: &Construct) -> bool {
         self.verdicts.contains_key(construct)
     }

@@ -10,6 +10,12 @@ Examples:
 
 Exit status: 0 nothing was refused, 1 something was refused or a file is unreadable, 2 usage error.";
 
+const PACEMAKER_EXAMPLES: &str = "\
+Examples:
+  quorate import pacemaker cib.xml > cluster.yaml
+
+Exit status: 0 nothing was refused, 1 something was refused or the file is unreadable, 2 usage error.";
+
 #[derive(Subcommand, Debug)]
 pub(crate) enum ImportCommand {
     /// Convert the keepalived.conf of each node; needs no cluster, and starts nothing
@@ -27,5 +33,15 @@ pub(crate) enum ImportCommand {
         /// another name.
         #[arg(long = "node", alias = "nodes", value_name = "NODE", value_delimiter = ',')]
         nodes: Vec<String>,
+    },
+    /// Convert the CIB of a Pacemaker cluster; needs no cluster, and starts nothing
+    ///
+    /// Prints a file for `quorate apply`. Standard error reports each construct as exact, approximated or refused, with
+    /// its file and line. The OCF agents of this machine are asked for their metadata.
+    #[command(after_help = PACEMAKER_EXAMPLES)]
+    Pacemaker {
+        /// The output of `cibadmin --query` or `pcs cluster cib`, or - for standard input
+        #[arg(value_name = "FILE")]
+        file: PathBuf,
     },
 }

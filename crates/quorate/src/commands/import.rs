@@ -3,14 +3,23 @@
 use crate::args::import::ImportCommand;
 use crate::exit_status::{Exit, Failure};
 use crate::output::Output;
+use config_import::pacemaker::{self, AgentName, AgentStatus};
 use config_import::{Files, Import, ImportError, Verdict, keepalived};
 use model::Win32Code;
+use ocf::{AgentMetadata, check_allowed, read_metadata};
 use std::io::{self, Read};
 use std::path::Path;
 
 pub(super) fn run(command: &ImportCommand, output: &Output) -> Result<(), Failure> {
-    let ImportCommand::Keepalived { files, nodes } = command;
-    let Import { configuration, report } = keepalived::import(&LocalFiles, files, nodes).map_err(to_failure)?;
+    let (result, help) = match command {
+        ImportCommand::Keepalived { files, nodes } => {
+            (keepalived::import(&LocalFiles, files, nodes), "quorate import keepalived --help")
+        }
+        ImportCommand::Pacemaker { file } => {
+            (pacemaker::import(&LocalFiles, file, &inspect_agent), "quorate import pacemaker --help")
+        }
+    };
+    let Import { configuration, report } = result.map_err(|error| to_failure(error).next(help))?;
     // The report and the exit status matter even if nobody reads the file to its end.
     output.ignoring_closed_stdout().print_result(&configuration.to_json(), |_| configuration.to_yaml());
     output.print_report(&report.to_json(), &report.to_string());
@@ -22,16 +31,31 @@ pub(super) fn run(command: &ImportCommand, output: &Output) -> Result<(), Failur
 }
 
 fn to_failure(error: ImportError) -> Failure {
-    let failure = match &error {
+    match &error {
         ImportError::Read { path, source } => Failure::io(format!("Cannot read {}", path.display()), source),
-        ImportError::FileTooLarge(_) | ImportError::NotText(_) | ImportError::Limit { .. } => {
-            Failure::refused(Win32Code::ERROR_INVALID_DATA, error.to_string())
-        }
+        ImportError::FileTooLarge(_)
+        | ImportError::NotText(_)
+        | ImportError::NotCib { .. }
+        | ImportError::Limit { .. } => Failure::refused(Win32Code::ERROR_INVALID_DATA, error.to_string()),
         ImportError::NodeCount { .. } | ImportError::NodeName(_) | ImportError::DuplicateNode(_) => {
             Failure::usage(error.to_string())
         }
-    };
-    failure.next("quorate import keepalived --help")
+    }
+}
+
+fn inspect_agent(agent: &AgentName) -> AgentStatus {
+    // Without actions, only the name can be refused, and that holds whether or not the agent is installed.
+    let empty = AgentMetadata { description: String::new(), parameters: Vec::new(), actions: Vec::new() };
+    if let Err(refused) = check_allowed(agent, &empty) {
+        return AgentStatus::Unsupported(refused.why);
+    }
+    match read_metadata(agent) {
+        Ok(metadata) if metadata.has_action("promote") => {
+            AgentStatus::Promotable { needs_promotion: check_allowed(agent, &metadata).is_err() }
+        }
+        Ok(_) => AgentStatus::Plain,
+        Err(_) => AgentStatus::Missing,
+    }
 }
 
 struct LocalFiles;

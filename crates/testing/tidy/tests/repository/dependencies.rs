@@ -11,7 +11,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("resource-types", &["model", "resource-schema", "libvirt"]),
     ("libvirt", &["model", "block-device", "shared-volume"]),
     ("config-file", &["model", "api", "resource-schema"]),
-    ("config-import", &["model", "config-file"]),
+    ("config-import", &["model", "config-file", "resource-schema"]),
     ("cluster-state", &["model", "api", "resource-schema"]),
     ("membership", &["model"]),
     ("consensus", &["model"]),

@@ -45,6 +45,7 @@ fn type_names_appear_only_in_their_own_file() {
         "bench/",
         "crates/client/",
         "crates/clusapi/",
+        "crates/core/config-import/",
         "crates/testing/lab/",
         "crates/quorate/",
         "crates/testing/simulator/",

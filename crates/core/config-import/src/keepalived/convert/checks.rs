@@ -118,6 +118,7 @@ fn merge(members: &[Member], copies: &[Option<&Tracked>], first: &Tracked, repor
     let command = |copy: &Option<&Tracked>| match copy.map(|copy| &copy.check.probe) {
         Some(Probe::Command(command)) => shell::isolate(command),
         Some(Probe::Process(name)) => format!("pgrep -x -- {}", shell::quote(name)),
+        Some(Probe::Ping(host)) => format!("ping -c 1 -- {}", shell::quote(host)),
         Some(Probe::Link(name)) => format!("grep -qsx 1 /sys/class/net/{name}/carrier"),
         None => if first.check.invert { "false" } else { "true" }.to_owned(),
     };

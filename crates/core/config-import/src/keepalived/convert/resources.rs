@@ -47,7 +47,13 @@ pub(super) fn convert(members: &[Member], names: &mut Names, report: &mut Report
         if !has_gateway || providers.len() > 1 {
             providers = vec![name.clone()];
         }
-        resources.push(Resource { name, type_name: "ocf:heartbeat:Route", depends_on, properties });
+        resources.push(Resource {
+            name,
+            type_name: "ocf:heartbeat:Route".into(),
+            depends_on,
+            properties,
+            private_properties: Entries::default(),
+        });
     }
     resources
 }
@@ -103,5 +109,11 @@ fn convert_address(copies: &[&Address], node_count: usize, names: &mut Names, re
             report.approximate(&copy.construct, *reason);
         }
     }
-    Resource { name, type_name, depends_on: Vec::new(), properties }
+    Resource {
+        name,
+        type_name: type_name.into(),
+        depends_on: Vec::new(),
+        properties,
+        private_properties: Entries::default(),
+    }
 }

@@ -1,0 +1,125 @@
+//! Reads what concerns the whole cluster: nodes, options, fencing levels and ACLs.
+
+use super::cib::pairs::{self, INSTANCE};
+use super::cib::rule::Scope;
+use super::cib::{Element, value};
+use super::context::{Context, Node, Outcome};
+use crate::Verdict::{Approximated, Exact, Refused};
+use crate::configuration::Names;
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+const NODES_MAX: usize = 64;
+pub(super) const NO_REMOTE_NODES: &str = "there are no remote or guest nodes; make the machine a full node";
+
+const INTERNAL_OPTIONS: &str = "\
+    batch-limit cluster-delay cluster-infrastructure cluster-ipc-limit cluster-name cluster-recheck-interval \
+    dc-deadtime dc-version election-timeout enable-acl expected-quorum-votes last-lrm-refresh pe-error-series-max \
+    pe-input-series-max pe-warn-series-max shutdown-escalation transition-delay transition-idle-timeout";
+
+pub(super) fn read(cib: &Element, context: &mut Context) {
+    let mut names = Names::default();
+    for node in cib.section("nodes").filter(|it| it.tag == "node") {
+        read_node(node, &mut names, context);
+    }
+    if let Some(nodes) = cib.children_named("nodes").next().filter(|_| context.nodes.len() == 2) {
+        context.judge(nodes, (Approximated, "two nodes need a witness: quorate quorum set"));
+    }
+    let sections: Vec<&Element> = cib.children_named("crm_config").collect();
+    for (name, pair) in pairs::collect(&sections, "cluster_property_set", Scope::default(), context) {
+        let outcome = read_option(&name, pair.value(), context);
+        context.judge(pair, outcome);
+    }
+    for level in cib.section("fencing-topology") {
+        let reason = "a node has one power agent, which has to cut all of its power; without one, disks wait";
+        context.judge_whole(level, (if level.text("devices").contains(',') { Refused } else { Approximated }, reason));
+    }
+    for entry in cib.section("acls") {
+        context.judge_whole(entry, (Refused, "a file cannot grant access; see quorate access --help"));
+    }
+    if cib.children_named("resources").next().is_none() {
+        context.judge(cib, (Refused, "it has no resources section"));
+    } else if cib.children_named("constraints").next().is_none() {
+        context.judge(cib, (Approximated, "it has no constraints section; if there are any, import the whole CIB"));
+    }
+}
+
+fn read_node(node: &Element, names: &mut Names, context: &mut Context) {
+    let uname = node.get("uname").unwrap_or(node.id());
+    let host = if uname.parse::<IpAddr>().is_ok() { uname } else { uname.split('.').next().unwrap_or(uname) };
+    let name = names.unique(&host.replace(['_', '.', ':'], "-"));
+    let skipped = match node.text("type") {
+        "remote" => Some((Refused, NO_REMOTE_NODES)),
+        "ping" => Some((Approximated, "left out, since it runs nothing")),
+        _ if context.nodes.iter().any(|it| it.uname == uname) => Some((Approximated, "only its first entry is used")),
+        _ if context.nodes.len() == NODES_MAX => Some((Refused, "a cluster has at most 64 nodes")),
+        _ if model::name::check_node_name(&name).is_err() => Some((Refused, "its name is not a host name")),
+        _ => None,
+    };
+    if let Some(outcome) = skipped {
+        return context.judge_whole(node, outcome);
+    }
+    if name == uname {
+        context.judge(node, (Exact, "the cluster needs a node of this name"));
+    } else {
+        context.judge(node, (Approximated, format!("name it {name}, also in parameters that list nodes")));
+    }
+    let built_in = [("#uname", uname), ("#id", node.id()), ("#kind", "cluster")];
+    let mut attributes = BTreeMap::from(built_in.map(|(name, value)| (name.to_owned(), value.to_owned())));
+    for (name, pair) in pairs::collect(&[node], INSTANCE, Scope::default(), context) {
+        let outcome = match name.as_str() {
+            "maintenance" if value::boolean(pair.value()) == Some(true) => {
+                (Refused, "Pacemaker would leave the node's resources running, so they could run twice")
+            }
+            "standby" if value::boolean(pair.value()) == Some(true) => {
+                (Approximated, "the node gets groups unless you use quorate node pause")
+            }
+            "standby" | "maintenance" => (Exact, "the node is in service"),
+            _ if is_agent_state(&name) => {
+                (Approximated, "an agent's state is not imported; switch over only while all replicas are in sync")
+            }
+            _ => {
+                attributes.insert(name, pair.value().to_owned());
+                (Approximated, "used to evaluate rules, and not stored")
+            }
+        };
+        context.judge(pair, outcome);
+    }
+    for capacity in node.children_named("utilization") {
+        context.judge_whole(capacity, (Approximated, "set MemoryOffered and CpuOffered with quorate node set"));
+    }
+    context.nodes.push(Node { uname: uname.to_owned(), name, attributes });
+}
+
+/// These attributes look like configuration, but change at the next failover.
+fn is_agent_state(name: &str) -> bool {
+    ["master-", "hana_", "lpa_", "runs_ers_", "#health"].iter().any(|prefix| name.starts_with(prefix))
+        || name.ends_with("-status")
+        || ["readable", "writable"].contains(&name)
+}
+
+fn read_option(name: &str, text: &str, context: &mut Context) -> Outcome {
+    match (name, value::boolean(text)) {
+        ("symmetric-cluster", Some(is_symmetric)) => {
+            context.is_opt_in = !is_symmetric;
+            (Exact, "part of the possible owners")
+        }
+        ("symmetric-cluster", None) => (Refused, "its value is not a boolean"),
+        ("default-resource-stickiness", _) => {
+            context.default_stickiness = value::score(text).unwrap_or(0);
+            (Approximated, "only decides AutoFailbackType")
+        }
+        ("no-quorum-policy", _) if text == "stop" => (Exact, "groups stop without quorum"),
+        ("no-quorum-policy", _) => (Approximated, "groups always stop without quorum"),
+        ("maintenance-mode" | "stop-all-resources" | "have-watchdog", Some(false)) => (Exact, "the default"),
+        ("maintenance-mode", _) | ("is-managed-default", Some(false)) => {
+            (Refused, "Pacemaker would leave its resources running, so they could run twice; switch this off first")
+        }
+        ("have-watchdog" | "fencing-watchdog-timeout", _) => (Approximated, "set QUORATE_WATCHDOG on each node"),
+        _ if name.contains("fenc") => {
+            (Approximated, "leases replace fencing; a disk waits until its node is back or known to be off")
+        }
+        _ if INTERNAL_OPTIONS.split(' ').any(|it| it == name) => (Exact, "only Pacemaker itself needs it"),
+        _ => (Approximated, "left out; the cluster has no such option"),
+    }
+}

@@ -1,0 +1,92 @@
+//! Locations, colocations, orders and sets.
+
+use crate::*;
+use serde_json::json;
+
+fn rule(score: &str, expression: &str) -> String {
+    format!("<rsc_location id='l' rsc='a'><rule score='{score}'><expression {expression}/></rule></rsc_location>")
+}
+
+fn set(ids: &str) -> String {
+    let members: String = ids.split(' ').map(|id| format!("<resource_ref id='{id}'/>")).collect();
+    format!("<resource_set>{members}</resource_set>")
+}
+
+#[test]
+fn scores_decide_owners_and_failback() {
+    let constraints = rule("50", "attribute='site' operation='eq' value='East'")
+        + "<rsc_location rsc-pattern='^a' node='n3' score='-INFINITY'/>";
+    for (stickiness, failback) in [(49, json!("allow")), (50, json!(null))] {
+        let defaults = format!("<rsc_defaults>{}</rsc_defaults>", meta(&format!("resource-stickiness={stickiness}")));
+        let group = &groups(&import_bytes(cib(&dummies("a"), &constraints, &defaults)).unwrap())["a"];
+        assert_eq!(group["preferredOwners"], json!(["n2"]));
+        assert_eq!(group["resources"]["a"]["possibleOwners"], json!(["n1", "n2"]));
+        assert_eq!(group["properties"]["AutoFailbackType"], failback);
+    }
+}
+
+#[test]
+fn opt_in_cluster_allows_only_named_nodes() {
+    let option = pairs("symmetric-cluster=false");
+    let options = format!("<crm_config><cluster_property_set>{option}</cluster_property_set></crm_config>");
+    let cib = cib(&dummies("a b"), "<rsc_location rsc='a' node='n1' score='0'/>", &options);
+    let groups = groups(&import_bytes(cib).unwrap());
+    assert_eq!(groups["a"]["resources"]["a"]["possibleOwners"], json!(["n1"]));
+    assert_eq!(groups["b"]["properties"]["ForbiddenNodes"], json!(["n1", "n2", "n3"]));
+}
+
+#[test]
+fn constraints_lead_through_a_resource_that_is_left_out() {
+    let resources = format!("<group id='g'>{}{}{}</group>", dummies("a"), agent("m", "MailTo", ""), dummies("b"));
+    let groups = groups(&import(&resources, "<rsc_location rsc='m' node='n1' score='-INFINITY'/>"));
+    assert_eq!(groups["g"]["resources"]["b"]["dependsOn"], json!(["a"]));
+    assert_eq!(groups["g"]["resources"]["b"]["possibleOwners"], json!(["n2", "n3"]));
+}
+
+#[test]
+fn ping_becomes_node_check() {
+    let resources = dummies("a") + &clone("all", "", &agent("gateway", "ping", "host_list=192.0.2.1"));
+    let ban = rule("-INFINITY", "attribute='pingd' operation='lt' value='1'");
+    let bonus = rule("20", "attribute='pingd' operation='gt' value='0'");
+    let properties = |constraint| groups(&import(&resources, constraint))["a"]["properties"].take();
+    assert_eq!(properties(&ban), json!({"NodeChecks": ["gateway"], "StopWhenChecksFail": true}));
+    assert_eq!(properties(&bonus), json!({"NodeChecks": ["gateway:20"]}));
+    assert_refuses(&import(&dummies("a"), &ban), 3, "run time");
+}
+
+#[test]
+fn explicit_order_wins_over_colocation() {
+    let together = format!("<rsc_colocation score='INFINITY'>{}</rsc_colocation>", set("a b"));
+    assert_eq!(groups(&import(&dummies("a b"), &together))["b"]["resources"]["b"]["dependsOn"], json!(["a"]));
+    let groups = groups(&import(&dummies("a b"), &format!("{together}<rsc_order>{}</rsc_order>", set("b a"))));
+    assert_eq!(groups["b"]["resources"]["a"]["dependsOn"], json!(["b"]));
+    assert!(groups["b"]["resources"]["b"]["dependsOn"].is_null());
+}
+
+#[test]
+fn negative_set_separates_every_pair() {
+    let tags = "<tags><tag id='t'><obj_ref id='b'/><obj_ref id='c'/></tag></tags>";
+    let apart = format!("<rsc_colocation id='x' score='-INFINITY'>{}</rsc_colocation>", set("a t"));
+    let file = import_bytes(cib(&dummies("a b c"), &apart, tags)).unwrap().configuration.to_json();
+    assert_eq!(file["affinityRules"].as_object().unwrap().len(), 3);
+}
+
+#[test]
+fn order_across_nodes_has_to_be_optional() {
+    let order = |kind| import(&dummies("a b"), &format!("<rsc_order first='a' then='b' {kind}/>"));
+    assert_eq!(groups(&order("score='0'"))["b"]["dependsOn"], json!(["a"]));
+    assert_refuses(&order(""), 3, "across nodes");
+}
+
+#[test]
+fn impossible_constraints_are_refused() {
+    for (constraint, reason) in [
+        ("<rsc_order first='a' then='b'/><rsc_order first='b' then='a'/>", "contradicts"),
+        (&colocation("b", "a", "", "-INFINITY"), "apart"),
+        ("<rsc_order first='a' then='z'/>", "does not exist"),
+        ("<rsc_ticket rsc='a' ticket='t'/>", "two sites"),
+        ("<rsc_location rsc='a'><rule score='1'><date_expression/></rule></rsc_location>", "date"),
+    ] {
+        assert_refuses(&import(&dummies("a b"), &(colocation("a", "b", "", "INFINITY") + constraint)), 3, reason);
+    }
+}
