@@ -25,7 +25,9 @@ impl Invariant for Dependents {
             let online = |id: &model::ResourceId| {
                 after.resource_runtime(*id).is_some_and(|provider| provider.state == ResourceState::Online)
             };
-            if !resource.dependencies.satisfied(online) && !has_running_dependents(after, resource.id) {
+            let is_held_up =
+                || has_running_dependents(after, resource.id) || after.copy_waits_for_dependents(resource.group);
+            if !resource.dependencies.satisfied(online) && !is_held_up() {
                 let (name, state) = (&resource.name, runtime.state);
                 return Err(InvariantError(format!("after entry {index} \"{name}\" is {state} without its providers")));
             }

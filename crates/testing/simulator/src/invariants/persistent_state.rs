@@ -98,9 +98,7 @@ impl Invariant for PersistentState {
 
     fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), InvariantError> {
         match fact {
-            Fact::TookEffect { entry, outcome, before, after, .. } => {
-                // A copy that is created again has its former ID.
-                self.requested_online.retain(|id, _| after.config().resources.contains_key(id));
+            Fact::TookEffect { entry, outcome, before, .. } => {
                 let is_retry = entry.request.is_some_and(|request| !self.applied_requests.insert(request.0));
                 let is_accepted = match &outcome.reply {
                     Some(Ok(_)) => true,

@@ -49,7 +49,7 @@ impl Thresholds {
         before: &State,
         after: &State,
     ) -> Result<(), InvariantError> {
-        for config in after.config().resources.values() {
+        for config in after.config().resources.values().filter(|it| !after.config().is_template(it.group)) {
             let (id, now) = (config.id, after.time());
             let (Some(old), Some(new)) = (before.resource_runtime(id), after.resource_runtime(id)) else { continue };
             if requested && old != new || owner_changed(before, after, config.group) {

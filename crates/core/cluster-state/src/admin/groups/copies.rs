@@ -131,9 +131,10 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Derives an id that no group or resource has.
+    /// Derives an id that no group or resource has. A copy that is created again needs a new one, because its node
+    /// remembers the attempts of the old one.
     fn new_copy_id(&self, original: Guid, node: NodeId) -> Guid {
-        let seed = StableHash::new(&original.0).update(&node.0.to_le_bytes());
+        let seed = StableHash::new(&original.0).update(&node.0.to_le_bytes()).update(&self.index.to_le_bytes());
         let half = |number: u64| u128::from(seed.update(&number.to_le_bytes()).finish());
         let is_free = |id: &Guid| {
             self.check_group_id_free(GroupId(*id)).is_ok() && self.check_resource_id_free(ResourceId(*id)).is_ok()

@@ -39,7 +39,11 @@ impl Apply<'_> {
         }
         let to = match self.state.move_target(group, node, flags) {
             Ok(to) => to,
-            Err(obstacle) if obstacle.is_temporary && flags.has(MoveFlags::QUEUE_ENABLED) => {
+            Err(obstacle)
+                if obstacle.is_temporary
+                    && flags.has(MoveFlags::QUEUE_ENABLED)
+                    && !self.state.config.is_copy(group) =>
+            {
                 return Ok(self.queue_move(group, QueuedMove { to: node, flags }, &obstacle.refusal));
             }
             Err(obstacle) => return Err(obstacle.refusal),
