@@ -55,7 +55,24 @@ pub(super) fn convert(members: &[Member], names: &mut Names, report: &mut Report
             private_properties: Entries::default(),
         });
     }
+    if resources.is_empty() {
+        resources.push(placeholder(names.unique(&format!("{} Placeholder", members[0].name()))));
+    }
     resources
+}
+
+/// A group without resources is never online, so it would neither follow its checks nor run its hooks.
+fn placeholder(name: String) -> Resource {
+    let mut properties = Entries::default();
+    properties.push("CommandLine", text("sleep infinity"));
+    properties.push("CurrentDirectory", text("/"));
+    Resource {
+        name,
+        type_name: "Generic Application".into(),
+        depends_on: Vec::new(),
+        properties,
+        private_properties: Entries::default(),
+    }
 }
 
 fn report_interface(instance: &Instance, report: &mut Report) {
