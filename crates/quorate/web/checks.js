@@ -18,7 +18,9 @@ const COLUMNS = [
     { name: 'Result by node', class: 'text', cell: check => statesByNode(check.results) },
 ];
 
-/** @extends {Component<{}, { checks?: NodeCheck[] | Refusal }>} */
+/** @typedef {{ checks?: NodeCheck[] | Refusal }} State */
+
+/** @extends {Component<{}, State>} */
 export class Checks extends Component {
     isOpen = true;
 
