@@ -74,7 +74,7 @@ pub use proto::client::{
 pub use proto::client::{Disk, DiskPath, DisksReply, FileSystem, MissingNode, Volume, VolumeOnNode, VolumesReply};
 /// Results of explanations and plans (dry runs).
 pub use proto::client::{ExplanationView, LossView, PlanView, PlannedGroupView, PlannedResourceView, StatementView};
-pub use proto::client::{NodeCheckResult, NodeCheckView};
+pub use proto::client::{NodeCheckResult, NodeCheckView, ReplicaView};
 pub use proto::command::Command;
 pub use proto::command::types::{BatchStep, GroupDependency, PropertyChange, PropertyScope};
 /// Records of configuration changes.

@@ -19,6 +19,7 @@ mod man_pages;
 mod nfs_clients;
 mod output;
 mod render;
+mod replica;
 mod role;
 mod serve;
 mod shell;
@@ -42,7 +43,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 fn main() -> ExitCode {
     // Dispatch the service's internal processes first, before a command creates threads, handles signals or opens
     // files.
-    if let Some(status) = resource_host::dispatch(nfs_clients::open) {
+    if let Some(status) = resource_host::dispatch(nfs_clients::open).or_else(replica::dispatch) {
         return status;
     }
     completion::complete_if_requested();

@@ -5,4 +5,5 @@ pub(crate) mod checkpoint;
 pub(crate) mod core_resource;
 pub(crate) mod group;
 pub(crate) mod group_set;
+mod replica;
 pub(crate) mod resource;

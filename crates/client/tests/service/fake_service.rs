@@ -15,6 +15,7 @@ use proto::client::{
     WatchRequest, change_membership_reply,
 };
 use proto::client::{DisksReply, DisksRequest, OpenPageReply, OpenPageRequest, VolumesReply, VolumesRequest};
+use proto::client::{ReplicateReply, ReplicateRequest};
 use proto::command::{Command, command_from_wire};
 use quorate_client::{Client, Endpoint};
 use std::collections::VecDeque;
@@ -239,6 +240,10 @@ impl Cluster for FakeApi {
     }
 
     async fn validate(&self, _: Request<ValidateRequest>) -> Result<Response<ValidateReply>, Status> {
+        Err(Status::unimplemented("not used here"))
+    }
+
+    async fn replicate(&self, _: Request<ReplicateRequest>) -> Result<Response<ReplicateReply>, Status> {
         Err(Status::unimplemented("not used here"))
     }
 

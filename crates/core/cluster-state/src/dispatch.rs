@@ -68,6 +68,7 @@ impl Apply<'_> {
             MemberCommand::Thawed(thawed) => self.record_survived_pause(*thawed),
             MemberCommand::CheckResults(results) => self.set_check_results(results),
             MemberCommand::HookFailed(failure) => self.record_hook_failure(failure),
+            MemberCommand::Replica(command) => self.apply_replica_command(command),
             MemberCommand::Compare => self.start_comparison(),
             MemberCommand::Digest { node, incarnation, index, digest } => {
                 self.compare_state(*node, *incarnation, *index, digest)

@@ -4,6 +4,8 @@
 /// Input: the name of a signal, in UTF-8.
 pub const SEND_SIGNAL: u32 = 0x0160_1006;
 pub const RUN_TASK: u32 = 0x0160_100A;
+/// Input: a call of a promotable agent, as JSON. Only the service sends it.
+pub const CALL_AGENT: u32 = 0x0170_1402;
 /// Output: bytes of memory, microseconds of CPU time and the number of processes, as three 64-bit numbers.
 pub const GET_USAGE: u32 = 0x0120_100D;
 /// Output: the end of the node's log, in UTF-8.

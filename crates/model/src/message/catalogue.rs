@@ -450,6 +450,30 @@ events! {
     936 "A copy stops, and starts again when it is needed and its node is available."
         "Its node is drained or about to stop, or the number of copies was lowered."
         "Nothing.";
+    963 "A database continues without replicas that may have had later commits."
+        "It was requested with `quorate replica force-promotion`."
+        "Those replicas are rewound when they return, and keep their discarded log beside the data directory.";
+    964 "A replica becomes the primary. It has every acknowledged commit."
+        "Its node owns the group with the Primary Role, and enough replicas have reported their positions."
+        "Nothing.";
+    965 "New commits are on one machine only. If it fails, the database waits for it."
+        "No standby is streaming, and MinimumStandbys is 0."
+        "`quorate replica list` shows what the other replicas are doing.";
+    966 "The database acknowledges no commits."
+        "Fewer standbys are streaming than MinimumStandbys, as during the first base backup."
+        "`quorate replica list` shows what the other replicas are doing.";
+    967 "Other standbys confirm the commits of a database from now on."
+        "A standby has caught up or was lost, or there is a new primary."
+        "Nothing.";
+    968 "A failover does not rely on this replica until it has confirmed a new write."
+        "Its data directory was emptied or restored from a backup."
+        "Nothing, if the database has a primary.";
+    969 "A replica discards the end of its log, and keeps a copy of it beside the data directory."
+        "It was the primary, and has writes that no standby confirmed."
+        "Nothing.";
+    970 "A replica copies the whole database from the primary."
+        "It is new, it was away for too long, or a rewind has failed."
+        "`quorate replica list` shows the progress.";
 }
 
 #[cfg(test)]

@@ -676,4 +676,36 @@ message_table! {
     934 RollingRestartWasAborted { resource node } "The restart of \"{resource}\" was aborted, because its copy on {node} did not come back. The remaining copies keep running.";
     935 RollingRestartIsComplete { resource } "All copies of \"{resource}\" were restarted.";
     936 CopyGoesOnStandby { group why } "The copy \"{group}\" goes on standby, because {why}.";
+    // Replicas and their roles.
+    940 RoleHasNoReplicas {} "its group has to depend on exactly one group whose copies can be promoted";
+    941 ItsPrimaryRoleFailed {} "its primary role has failed";
+    942 WaitsForStandbys {} "it waits for its standbys to confirm a write";
+    943 CatchesUp { node } "it is catching up with {node}";
+    944 WaitsForPositions { nodes } "it waits for the log positions of {nodes}";
+    945 IsBeingPromoted {} "its replica is being promoted";
+    946 HasLowerScore {} "does not have the highest promotion score";
+    947 HasThePrimary {} "has the primary";
+    948 MayLackCommits { nodes } "may lack commits that are only in the data of {nodes}, which is unavailable or was replaced";
+    949 NeedsAllReplicas { nodes } "cannot become the first primary until the replicas on {nodes} have started";
+    950 ReplicasDiffer {} "cannot be promoted while the replicas have different databases, or one has an unknown timeline";
+    951 HasTooFewStandbys {} "would have fewer standbys than MinimumStandbys";
+    952 HasNoStreamingReplica {} "has no replica that streams from the primary";
+    953 HasNoUsableData {} "has no data that is ready for a promotion";
+    954 IsFarBehind {} "is far behind another replica";
+    955 WaitsForCopiesToStart {} "cannot be promoted while copies are starting";
+    956 HasNoScore {} "has no promotion score, or a negative one";
+    957 FailedToPromote {} "has failed its last promotion";
+    958 TooManyAttributes { most bytes } "A resource can have at most {most} attributes of {bytes} bytes each";
+    959 IsNoRunningReplica {} "The request does not come from a running copy of a replicated resource";
+    960 NothingToForce {} "No promotion is waiting for missing replicas, or no replica with data has answered";
+    961 OnlyOnePrimary { group } "Group \"{group}\" can have only one replicated resource, with one primary and one Primary Role";
+    962 RolesChangeWhileOffline { name } "Resource \"{name}\" has to be offline for a change of what is promoted";
+    963 PromotionWasForced { resource node } "Resource \"{resource}\" continues from the data on {node} by request. Commits that only other replicas have are lost.";
+    964 ReplicaIsPromoted { resource node position timeline } "The replica of \"{resource}\" on {node} is promoted at {position}, and begins timeline {timeline}.";
+    965 PrimaryIsAlone { resource } "The primary of \"{resource}\" commits without a standby, so no replica can take over.";
+    966 CommitsWait { resource required } "Commits of \"{resource}\" wait for standbys, of which they need {required}.";
+    967 QuorumChanged { resource required nodes } "Commits of \"{resource}\" need {required} of the standbys {nodes}.";
+    968 ReplicaWasReplaced { resource node } "The data of \"{resource}\" on {node} was replaced, and does not count until it has caught up.";
+    969 ReplicaIsRewound { resource node } "The replica of \"{resource}\" on {node} has diverged from the primary, and is rewound.";
+    970 ReplicaIsCopied { resource node } "The replica of \"{resource}\" on {node} takes a base backup.";
 }

@@ -53,6 +53,7 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<NodeCommand, Decod
         | Wire::MemoryCopied(_)
         | Wire::MissingVolumes(_)
         | Wire::HookFailed(_)
+        | Wire::Replica(_)
         | Wire::CheckResults(_)
         | Wire::WitnessLatencyMs(_)
         | Wire::Compare(_)

@@ -163,7 +163,7 @@ pub struct QueryRequest {
     pub supposed: ::prost::alloc::vec::Vec<Supposition>,
     #[prost(
         oneof = "query_request::Query",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 160, 161, 120, 121, 122, 123, 180, 370, 371, 340, 300, 301, 302, 303, 380, 381, 383, 384, 761, 762, 763, 780, 900"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 160, 161, 120, 121, 122, 123, 180, 370, 371, 340, 300, 301, 302, 303, 380, 381, 383, 384, 761, 762, 763, 780, 900, 901"
     )]
     pub query: ::core::option::Option<query_request::Query>,
 }
@@ -249,6 +249,8 @@ pub mod query_request {
         Changes(super::ChangesQuery),
         #[prost(message, tag = "900")]
         NodeChecks(super::Everything),
+        #[prost(message, tag = "901")]
+        Replicas(super::Everything),
     }
 }
 /// A hypothetical step in a plan.
@@ -462,7 +464,7 @@ pub struct QueryReply {
     pub more: bool,
     #[prost(
         oneof = "query_reply::Result",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 160, 120, 121, 180, 370, 371, 340, 300, 301, 380, 384, 761, 762, 763, 780, 900"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 160, 120, 121, 180, 370, 371, 340, 300, 301, 380, 384, 761, 762, 763, 780, 900, 901"
     )]
     pub result: ::core::option::Option<query_reply::Result>,
 }
@@ -524,6 +526,8 @@ pub mod query_reply {
         Changes(super::ChangeViews),
         #[prost(message, tag = "900")]
         NodeChecks(super::NodeCheckViews),
+        #[prost(message, tag = "901")]
+        Replicas(super::ReplicaViews),
     }
 }
 /// Each kind is sorted by name, except nodes, which are sorted by number. Resources are sorted by group first.
@@ -1843,6 +1847,49 @@ pub struct NodeCheckResult {
     #[prost(string, tag = "4")]
     pub since: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReplicaViews {
+    #[prost(message, repeated, tag = "1")]
+    pub replicas: ::prost::alloc::vec::Vec<ReplicaView>,
+}
+/// The copy of a replicated resource on one node.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReplicaView {
+    #[prost(string, tag = "1")]
+    pub resource: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub node: ::prost::alloc::string::String,
+    /// Primary, Standby, Joining or Stopped.
+    #[prost(string, tag = "3")]
+    pub role: ::prost::alloc::string::String,
+    #[prost(uint32, optional, tag = "4")]
+    pub timeline: ::core::option::Option<u32>,
+    /// How much of the log a streaming standby has yet to replay.
+    #[prost(uint64, optional, tag = "5")]
+    pub lag_bytes: ::core::option::Option<u64>,
+    /// The promotion score that an OCF agent has set.
+    #[prost(int64, optional, tag = "6")]
+    pub score: ::core::option::Option<i64>,
+    #[prost(string, tag = "7")]
+    pub activity: ::prost::alloc::string::String,
+    #[prost(string, tag = "8")]
+    pub problem: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReplicateRequest {
+    #[prost(bytes = "bytes", tag = "1")]
+    pub json: ::prost::bytes::Bytes,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub request_id: ::prost::bytes::Bytes,
+    #[prost(string, tag = "3")]
+    pub reason: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReplicateReply {
+    #[prost(bytes = "bytes", tag = "1")]
+    pub json: ::prost::bytes::Bytes,
+}
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Accepted {
@@ -2358,6 +2405,28 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "ControlResource"));
             self.inner.unary(req, path, codec).await
         }
+        /// Internal: for the processes of replicated resources, and `quorate replica`.
+        pub async fn replicate(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReplicateRequest>,
+        ) -> std::result::Result<tonic::Response<super::ReplicateReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorate.client.v1.Cluster/Replicate",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Replicate"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Lists the disks that the nodes see. Works without quorum.
         pub async fn disks(
             &mut self,
@@ -2695,6 +2764,11 @@ pub mod cluster_server {
             tonic::Response<super::ControlResourceReply>,
             tonic::Status,
         >;
+        /// Internal: for the processes of replicated resources, and `quorate replica`.
+        async fn replicate(
+            &self,
+            request: tonic::Request<super::ReplicateRequest>,
+        ) -> std::result::Result<tonic::Response<super::ReplicateReply>, tonic::Status>;
         /// Lists the disks that the nodes see. Works without quorum.
         async fn disks(
             &self,
@@ -3347,6 +3421,49 @@ pub mod cluster_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ControlResourceSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorate.client.v1.Cluster/Replicate" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReplicateSvc<T: Cluster>(pub Arc<T>);
+                    impl<T: Cluster> tonic::server::UnaryService<super::ReplicateRequest>
+                    for ReplicateSvc<T> {
+                        type Response = super::ReplicateReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReplicateRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Cluster>::replicate(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReplicateSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -504,7 +504,7 @@ pub struct MissingVolume {
 pub struct NodeCommand {
     #[prost(
         oneof = "node_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774, 860, 861, 862, 900, 901"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774, 860, 861, 862, 900, 901, 902"
     )]
     pub command: ::core::option::Option<node_command::Command>,
 }
@@ -519,6 +519,16 @@ pub mod node_command {
         pub incarnation: u64,
         #[prost(message, repeated, tag = "3")]
         pub results: ::prost::alloc::vec::Vec<CheckResult>,
+    }
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Replica {
+        #[prost(bytes = "bytes", tag = "1")]
+        pub resource: ::prost::bytes::Bytes,
+        #[prost(uint64, tag = "2")]
+        pub attempt: u64,
+        /// A `Change` of the crate `replication`, as JSON.
+        #[prost(bytes = "bytes", tag = "3")]
+        pub change: ::prost::bytes::Bytes,
     }
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct HookFailure {
@@ -839,6 +849,8 @@ pub mod node_command {
         CheckResults(CheckResults),
         #[prost(message, tag = "901")]
         HookFailed(HookFailure),
+        #[prost(message, tag = "902")]
+        Replica(Replica),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

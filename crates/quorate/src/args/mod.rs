@@ -138,6 +138,9 @@ pub(crate) enum Command {
     /// lowers its rank.
     #[command(subcommand)]
     NodeCheck(topology::node_check::NodeCheckCommand),
+    /// Show the primaries and standbys of replicated resources
+    #[command(subcommand)]
+    Replica(workloads::replica::ReplicaCommand),
     /// Manage groups, the units of ownership and failover
     #[command(subcommand)]
     Group(workloads::group::GroupCommand),

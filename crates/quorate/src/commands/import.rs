@@ -6,7 +6,7 @@ use crate::output::Output;
 use config_import::pacemaker::{self, AgentName, AgentStatus};
 use config_import::{Files, Import, ImportError, Verdict, keepalived};
 use model::Win32Code;
-use ocf::{AgentMetadata, check_allowed, read_metadata};
+use ocf::{check_allowed, needs_promotion, read_metadata};
 use std::io::{self, Read};
 use std::path::Path;
 
@@ -44,14 +44,12 @@ fn to_failure(error: ImportError) -> Failure {
 }
 
 fn inspect_agent(agent: &AgentName) -> AgentStatus {
-    // Without actions, only the name can be refused, and that holds whether or not the agent is installed.
-    let empty = AgentMetadata { description: String::new(), parameters: Vec::new(), actions: Vec::new() };
-    if let Err(refused) = check_allowed(agent, &empty) {
+    if let Err(refused) = check_allowed(agent) {
         return AgentStatus::Unsupported(refused.why);
     }
     match read_metadata(agent) {
         Ok(metadata) if metadata.has_action("promote") => {
-            AgentStatus::Promotable { needs_promotion: check_allowed(agent, &metadata).is_err() }
+            AgentStatus::Promotable { needs_promotion: needs_promotion(agent, &metadata) }
         }
         Ok(_) => AgentStatus::Plain,
         Err(_) => AgentStatus::Missing,

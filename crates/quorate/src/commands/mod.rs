@@ -97,6 +97,7 @@ async fn dispatch(session: &Session<'_>, command: Command) -> Result<(), Failure
         Command::Plan(command) => plan::run(session, command).await,
         Command::Validate { check } => monitoring::status::validate(session, check).await,
         Command::Status { check } => monitoring::status::cluster_status(session, check).await,
+        Command::Replica(command) => workloads::replica::run(session, command).await,
         Command::NodeCheck(command) => topology::node_check::run(session, command).await,
         Command::Secret(command) => secret::run(session, command).await,
         Command::Task(command) => workloads::task::run(session, command).await,

@@ -97,6 +97,7 @@ fn can_be_planned(command: &Command) -> bool {
         Command::Group(_)
         | Command::GroupSet(_)
         | Command::NodeCheck(_)
+        | Command::Replica(_)
         | Command::Affinity(_)
         | Command::FaultDomain(_)
         | Command::Network(_)

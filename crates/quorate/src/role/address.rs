@@ -1,15 +1,12 @@
 //! Plans an address that follows node checks, and optionally a service that runs on every node.
 
-use super::{PlannedResource, RolePlan, assignment, client_access, with_overrides};
+use super::{PlannedResource, RolePlan, assignment, client_access, plain_name, with_overrides};
 use crate::args::topology::node_check::Timing;
 use crate::args::workloads::role::FloatingAddress;
 use crate::exit_status::Failure;
 use crate::input::node_check::settings_of_short_form;
 use api::{hooks, node_check};
 use model::Value;
-
-/// Leaves room for a suffix within the limit for the name of a check.
-const CHECK_PREFIX_CHARS_MAX: usize = 50;
 
 pub(super) fn add(plan: &mut RolePlan, arguments: &FloatingAddress) -> Result<(), Failure> {
     let addresses = client_access::add(plan, &arguments.clients).addresses;
@@ -48,12 +45,7 @@ fn add_checks(plan: &mut RolePlan, probes: &[String], timing: &Timing) -> Result
             Ok(())
         };
     }
-    let prefix: String = plan
-        .group
-        .chars()
-        .take(CHECK_PREFIX_CHARS_MAX)
-        .map(|c| if node_check::is_name_char(c) { c } else { '_' })
-        .collect();
+    let prefix = plain_name(&plan.group);
     for (index, probe) in probes.iter().enumerate() {
         let number = if probes.len() > 1 { format!("-{}", index + 1) } else { String::new() };
         plan.checks.push((format!("{prefix}-check{number}"), settings_of_short_form(probe, timing)?));

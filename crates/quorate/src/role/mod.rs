@@ -6,10 +6,11 @@ mod client_access;
 pub(crate) mod domain;
 mod file_server;
 mod postgresql;
+pub(crate) mod replicated_database;
 mod workload;
 
 use crate::args::properties::Assignment;
-use crate::args::workloads::role::{Role, RoleKind};
+use crate::args::workloads::role::{Database, Role, RoleKind};
 use crate::exit_status::Failure;
 use client::PropertyChange;
 use model::Value;
@@ -33,6 +34,12 @@ pub(crate) struct RolePlan {
     pub(crate) checks: Vec<(String, Vec<PropertyChange>)>,
     /// The group that runs as copies, and on which this one depends.
     pub(crate) template: Option<Box<RolePlan>>,
+    /// A second group that depends on the template.
+    pub(crate) readers: Option<Box<RolePlan>>,
+    /// The secrets to create with random values, unless they exist.
+    pub(crate) secrets: Vec<String>,
+    /// The possible owners of the resources; all nodes if empty.
+    pub(crate) nodes: Vec<String>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -62,6 +69,9 @@ pub(crate) fn plan(kind: &RoleKind) -> Result<RolePlan, Failure> {
     });
     match kind {
         RoleKind::Address(arguments) => address::add(&mut plan, arguments)?,
+        RoleKind::Database(database @ Database { replicas: Some(count), .. }) => {
+            replicated_database::add(&mut plan, database, *count)
+        }
         RoleKind::FileServer(server) => file_server::add(&mut plan, server, disk)?,
         _ => workload::add(&mut plan, kind, disk),
     }
@@ -132,6 +142,12 @@ impl PlannedResource {
     fn new(name: String, type_name: &'static str, properties: Vec<Assignment>) -> PlannedResource {
         PlannedResource { name, type_name, properties, dependencies: Vec::new() }
     }
+}
+
+/// Returns a role's name as it can be part of the name of a node check, a secret or a directory.
+fn plain_name(group: &str) -> String {
+    const CHARS_MAX: usize = 50;
+    group.chars().take(CHARS_MAX).map(|c| if api::node_check::is_name_char(c) { c } else { '_' }).collect()
 }
 
 fn assignment(name: &str, value: &str) -> Assignment {

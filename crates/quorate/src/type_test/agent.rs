@@ -34,7 +34,13 @@ impl Agent {
             }
             MetadataError::Invalid(why) => refused(Win32Code::ERROR_INVALID_DATA, why),
         })?;
-        check_allowed(&name, &definition).map_err(|why| refused(Win32Code::ERROR_NOT_SUPPORTED, why.why))?;
+        check_allowed(&name).map_err(|why| refused(Win32Code::ERROR_NOT_SUPPORTED, why.why))?;
+        if ocf::needs_promotion(&name, &definition) {
+            return Err(refused(
+                Win32Code::ERROR_NOT_SUPPORTED,
+                format!("{name} can be tested only in a cluster that runs copies of it and promotes one"),
+            ));
+        }
         let is_known = |name: &str| definition.parameters.iter().any(|parameter| parameter.name == name);
         if let Some((unknown, _)) = parameters.iter().find(|(name, _)| !is_known(name)) {
             return Err(refused(Win32Code::ERROR_INVALID_PARAMETER, format!("{name} has no parameter {unknown:?}")));

@@ -38,9 +38,7 @@ pub fn installed() -> Vec<InstalledAgent> {
 
 fn inspect(agent: &AgentName) -> InstalledAgent {
     let (description, refused) = match crate::read_metadata(agent) {
-        Ok(definition) => {
-            (definition.description.clone(), check_allowed(agent, &definition).err().map(|refused| refused.why))
-        }
+        Ok(definition) => (definition.description.clone(), check_allowed(agent).err().map(|refused| refused.why)),
         Err(MetadataError::NotInstalled) => (String::new(), Some("it was removed just now".to_owned())),
         Err(MetadataError::Invalid(why)) => (String::new(), Some(why)),
     };

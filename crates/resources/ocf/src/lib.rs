@@ -14,7 +14,7 @@ mod unsupported;
 pub use call::{AgentCall, CallOutput};
 pub use installed::{InstalledAgent, installed};
 pub use metadata::{Action, AgentMetadata, Parameter, ParseError, ValueType};
-pub use unsupported::{UnsupportedAgent, check_allowed};
+pub use unsupported::{UnsupportedAgent, check_allowed, needs_promotion};
 
 use resource_schema::ocf::{ActionVariables, AgentName, action_variables, agent_variables};
 use std::io;

@@ -67,6 +67,11 @@ const UNSUPPORTED: &[UnsupportedGroup] = &[
         ],
     },
     UnsupportedGroup {
+        why: "it needs all its copies promoted, and the cluster promotes one",
+        replacement: None,
+        agents: &["galera"],
+    },
+    UnsupportedGroup {
         why: "it only reports to Pacemaker; this cluster has its own health checks, events and notifications",
         replacement: None,
         agents: &[
@@ -89,7 +94,13 @@ const UNSUPPORTED: &[UnsupportedGroup] = &[
 /// Promotable agents that also work as a single, unpromoted instance.
 const SINGLE_INSTANCE_CAPABLE: &[&str] = &["SAPInstance", "db2", "mysql", "pgsql", "redis"];
 
-pub fn check_allowed(agent: &AgentName, definition: &AgentMetadata) -> Result<(), UnsupportedAgent> {
+/// Returns whether an agent works only as copies, of which one is promoted.
+pub fn needs_promotion(agent: &AgentName, definition: &AgentMetadata) -> bool {
+    definition.has_action("promote")
+        && !(agent.provider == "heartbeat" && SINGLE_INSTANCE_CAPABLE.contains(&&*agent.name))
+}
+
+pub fn check_allowed(agent: &AgentName) -> Result<(), UnsupportedAgent> {
     let is_heartbeat = agent.provider == "heartbeat";
     let name = agent.name.as_str();
     let refused = |why: &str, replacement| {
@@ -98,9 +109,11 @@ pub fn check_allowed(agent: &AgentName, definition: &AgentMetadata) -> Result<()
     if let Some(row) = UNSUPPORTED.iter().find(|row| is_heartbeat && row.agents.contains(&name)) {
         return refused(row.why, row.replacement);
     }
-    if definition.has_action("promote") && !(is_heartbeat && SINGLE_INSTANCE_CAPABLE.contains(&name)) {
-        let why = "it needs a cluster that runs several instances and promotes one, but here a resource runs on one node at a time";
-        return refused(why, None);
+    if agent.provider == "linbit" && name == "drbd" {
+        return refused(
+            "its fence handler edits the constraints of Pacemaker; the cluster has a built-in resource type for it",
+            Some(resource_schema::DRBD),
+        );
     }
     Ok(())
 }
@@ -108,32 +121,22 @@ pub fn check_allowed(agent: &AgentName, definition: &AgentMetadata) -> Result<()
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::metadata::Action;
 
     #[test]
     fn unsupported_agents_are_refused_with_reason() {
-        let actions = |names: &[&str]| {
-            let action = |name: &&str| Action { name: (*name).to_owned(), timeout: None, interval: None, depth: 0 };
-            AgentMetadata {
-                description: String::new(),
-                parameters: Vec::new(),
-                actions: names.iter().map(action).collect(),
-            }
-        };
-        let (plain, promoted) = (actions(&["start"]), actions(&["start", "promote"]));
-        let check = |name: &str, definition| check_allowed(&AgentName::parse(name).expect("a name"), definition);
-        assert_eq!(check("ocf:heartbeat:nginx", &plain), Ok(()));
-        assert_eq!(check("ocf:heartbeat:pgsql", &promoted), Ok(()));
-        assert_eq!(check("ocf:mine:LVM", &plain), Ok(()), "that of another provider is another one");
-        assert_eq!(check("ocf:heartbeat:Filesystem", &plain), Ok(()), "the cluster waits for its node");
-        for (name, definition, why) in [
-            ("ocf:heartbeat:IPaddr2", &plain, "more than a lease"),
-            ("ocf:heartbeat:LVM-activate", &plain, "a disk"),
-            ("ocf:heartbeat:IPsrcaddr", &plain, "lose its routes"),
-            ("ocf:heartbeat:galera", &promoted, "promotes one"),
-            ("ocf:mine:pgsql", &promoted, "promotes one"),
+        let check = |name: &str| check_allowed(&AgentName::parse(name).expect("a name"));
+        assert_eq!(check("ocf:heartbeat:nginx"), Ok(()));
+        assert_eq!(check("ocf:heartbeat:pgsql"), Ok(()));
+        assert_eq!(check("ocf:mine:LVM"), Ok(()), "that of another provider is another one");
+        assert_eq!(check("ocf:heartbeat:Filesystem"), Ok(()), "the cluster waits for its node");
+        for (name, why) in [
+            ("ocf:heartbeat:IPaddr2", "more than a lease"),
+            ("ocf:heartbeat:LVM-activate", "a disk"),
+            ("ocf:heartbeat:IPsrcaddr", "lose its routes"),
+            ("ocf:heartbeat:galera", "promotes one"),
+            ("ocf:linbit:drbd", "fence handler"),
         ] {
-            let refused = check(name, definition).expect_err(name);
+            let refused = check(name).expect_err(name);
             assert!(refused.why.contains(why), "{refused:?}");
         }
     }

@@ -5,7 +5,7 @@ use crate::config_error::ConfigError;
 use crate::context::resource_limit::ResourceLimit;
 use crate::exec::command_line::split_command_line;
 use crate::exec::{health_check, process_settings};
-use crate::types::{container, generic_application, ip_address, physical_disk, scheduled_task};
+use crate::types::{container, generic_application, ip_address, physical_disk, postgresql, scheduled_task};
 use model::{Subnet, property, secret};
 use resource_schema::ocf::AgentName;
 use resource_schema::{ADDRESS_TYPES, Start, check_service_name, types as schema};
@@ -15,6 +15,7 @@ const CONTAINER: &str = schema::container::TYPE.implementation;
 const DISK: &str = schema::physical_disk::TYPE.implementation;
 const FILE_SHARE: &str = schema::file_share::TYPE.implementation;
 const LIBVIRT_DOMAIN: &str = schema::libvirt_domain::TYPE.implementation;
+const POSTGRESQL: &str = schema::postgresql::TYPE.implementation;
 const SCRIPT: &str = schema::generic_script::TYPE.implementation;
 const SERVICE: &str = schema::generic_service::TYPE.implementation;
 const TASK: &str = schema::scheduled_task::TYPE.implementation;
@@ -41,6 +42,7 @@ pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(
             "LuksPassphrase has to refer to a secret, such as ${secret:luks}: the database would keep anything else in clear",
         ))?,
         (DISK, schema::physical_disk::LOGICAL_VOLUMES) => drop(physical_disk::logical_volumes(start)?),
+        (POSTGRESQL, _) => postgresql::check_property(start, name)?,
         (_, "StopSignal") => drop(generic_application::parse_stop_signal(text)?),
         (_, "HealthCheck") => health_check::check_syntax(text)?,
         (_, "Environment") => drop(process_settings::parse_variables(start.list(name))?),

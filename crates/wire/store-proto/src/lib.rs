@@ -11,6 +11,7 @@ pub(crate) mod generated {
 }
 
 pub mod command;
+mod replica;
 pub mod snapshot;
 
 pub use command::{command_from_wire, command_to_wire, decode_entry, encode_entry};

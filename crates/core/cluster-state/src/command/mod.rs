@@ -93,7 +93,8 @@ impl LogCommand {
                 | MemberCommand::Rejoin(_)
                 | MemberCommand::Thawed(_)
                 | MemberCommand::CheckResults(_)
-                | MemberCommand::HookFailed(_),
+                | MemberCommand::HookFailed(_)
+                | MemberCommand::Replica(_),
             ) => Version::THIRD,
             _ => Version::FIRST,
         }
@@ -249,6 +250,7 @@ pub enum MemberCommand {
     Thawed(Thawed),
     CheckResults(CheckResults),
     HookFailed(HookFailure),
+    Replica(ReplicaCommand),
     /// Makes every node checksum its state as of this entry (policies 23).
     Compare,
     /// A node's checksums in response to `Compare`.
@@ -279,6 +281,15 @@ pub struct CheckResults {
     pub incarnation: Incarnation,
     /// The name of each check, and the reason if it fails.
     pub results: Vec<(String, Option<String>)>,
+}
+
+/// Changes the record of a replicated resource (policies 34, 35). Requires functional level 3.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ReplicaCommand {
+    /// The copy that sends the command. A forced promotion names the resource in the template.
+    pub resource: ResourceId,
+    pub attempt: Attempt,
+    pub change: replication::Change,
 }
 
 /// A hook of a group has failed on a node (policies 32.11). Requires functional level 3.

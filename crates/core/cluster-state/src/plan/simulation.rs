@@ -102,6 +102,11 @@ impl Simulation {
     /// Runs until the cluster is stable. Returns `false` if it never is.
     pub fn settle(&mut self) -> bool {
         while self.entries < ENTRIES_MAX {
+            let expected = self.state.expected_replica_commands().find(|(node, _)| !self.failed_nodes.contains(node));
+            if let Some((_, command)) = expected {
+                self.apply(MemberCommand::Replica(command));
+                continue;
+            }
             match self.next() {
                 Some(next) if !self.pending.is_empty() || self.is_waiting() => self.process(next),
                 _ => return true,

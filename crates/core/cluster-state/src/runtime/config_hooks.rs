@@ -77,6 +77,7 @@ impl ResourceRuntime {
             stop_failure: None,
             needs_restart: false,
             rolling_restart: None,
+            replication: None,
             durations: Durations::default(),
         }
     }

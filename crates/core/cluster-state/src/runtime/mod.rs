@@ -24,6 +24,7 @@ mod mutation;
 pub(crate) mod networks;
 pub(crate) mod nodes;
 mod reconcile;
+pub(crate) mod replicas;
 pub mod resources;
 mod state_notifications;
 mod steady_state;
@@ -59,6 +60,7 @@ pub use nodes::isolation::RemovedIncarnation;
 pub use nodes::quarantine::Quarantine;
 pub use placement::preemption::Preemption;
 pub(crate) use placement::roster::{Roster, build_roster};
+pub use replicas::{ReplicaRole, ReplicaState};
 pub use resources::durations::Durations;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -361,6 +363,8 @@ pub struct ResourceRuntime {
     pub needs_restart: bool,
     /// The part of a copy in the restart of all copies (policies 33.9).
     pub rolling_restart: Option<RestartStage>,
+    /// The record of a replicated resource in a template.
+    pub replication: Option<Arc<replication::Record>>,
     /// Durations of the last start and stop.
     pub durations: Durations,
 }

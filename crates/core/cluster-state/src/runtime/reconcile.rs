@@ -65,8 +65,10 @@ impl Apply<'_> {
 
     pub(super) fn reconcile_in_steps(&mut self, group: GroupId) {
         loop {
-            let progressed =
-                self.cancel_resiliency_wait(group) || self.end_holds(group) || self.advance_operations(group);
+            let progressed = self.advance_replication(group)
+                || self.cancel_resiliency_wait(group)
+                || self.end_holds(group)
+                || self.advance_operations(group);
             if progressed
                 || self.settle_owner(group)
                 || self.leave_unhealthy_owner(group)
@@ -74,7 +76,8 @@ impl Apply<'_> {
             {
                 continue;
             }
-            let steps = self.state.plan_group(group);
+            let mut steps = self.state.plan_group(group);
+            self.announce_steps(group, &mut steps);
             if steps.is_empty() {
                 break;
             }

@@ -92,9 +92,9 @@ impl State {
         resources.filter_map(|resource| self.assignment_for(*resource)).map(|(_, assignment)| assignment).collect()
     }
 
-    /// Returns the node and the assignment of one resource; `None` if nothing of it can be running.
+    /// Returns the node and the assignment of one resource; `None` if no host can be running it.
     pub fn assignment_for(&self, resource: ResourceId) -> Option<(NodeId, Assignment)> {
-        self.latest_attempt(resource).filter(|_| self.may_be_running(resource))
+        self.latest_attempt(resource).filter(|_| self.may_be_running(resource) && self.role_kind(resource).is_none())
     }
 
     fn latest_attempt(&self, resource: ResourceId) -> Option<(NodeId, Assignment)> {
@@ -244,6 +244,7 @@ impl State {
         self.normalize_agent_booleans(type_name, &mut properties);
         self.complete_disk(type_name, &mut properties);
         self.complete_machine(resource, &mut properties);
+        self.complete_promotable(resource, &mut properties);
         self.complete_file_share(resource, &mut properties);
         self.complete_shared_volume(resource, &mut properties);
         self.add_witness_disk_property(resource, &mut properties);

@@ -22,6 +22,7 @@ pub(crate) fn check(before: &State, entry: &Entry, outcome: &Outcome, after: &St
     nothing_runs_in_a_parked_group(after);
     awaited_providers_exist(after);
     copies_stay_and_templates_run_nothing(after);
+    promoted_copy_has_its_role(after);
     next_due_matches_object_timers(after);
     groups_start_after_providers(before, after);
     changed_resources_are_touched(before, outcome, after);
@@ -48,7 +49,8 @@ fn owners_change_only_by_r0(before: &State, command: &LogCommand, after: &State)
         }
         // A resource may have moved to another group with the same owner in the meantime.
         let stayed = |id: &ResourceId| after.config().resources.get(id).is_some_and(|found| found.group == group.id);
-        let ran = group.resources.iter().any(|id| before.may_be_running(*id) && stayed(id));
+        // No host runs a role. `promoted_copy_has_its_role` covers those.
+        let ran = group.resources.iter().any(|id| before.assignment_for(*id).is_some() && stayed(id));
         // A report may have cleared the residue. Then there is none afterwards, or it belongs to a new start under the
         // new epoch.
         let cleared_by_report = matches!(command, LogCommand::Reports(_))
@@ -93,6 +95,21 @@ fn nothing_runs_in_a_parked_group(state: &State) {
     {
         let running = group.resources.iter().find(|id| state.may_be_running(**id));
         assert!(running.is_none(), "\"{}\" is parked, and {running:?} of it runs", group.name);
+    }
+}
+
+/// Policies 34.1.
+fn promoted_copy_has_its_role(state: &State) {
+    for node in state.replicated_resources().filter_map(|id| state.replication(id)?.promoted()) {
+        let mut roles = state
+            .config()
+            .resources
+            .values()
+            .filter(|it| it.type_name == "Primary Role" && state.may_be_running(it.id));
+        assert!(
+            roles.any(|role| state.group_runtime(role.group).unwrap().owner.0 == node),
+            "node {node} is promoted without the role"
+        );
     }
 }
 

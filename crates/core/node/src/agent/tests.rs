@@ -280,7 +280,7 @@ fn stopping_agent_neither_starts_nor_reports() {
     fixture.now = fixture.now.plus_ms(RESEND_MS);
     assert_eq!(fixture.due(), []);
     fixture.report(RESOURCE, 1, ReportStatus::Failed { gone: true });
-    assert_eq!(started_attempts(&fixture.reconcile(&[RESOURCE])), []);
+    assert!(started_attempts(&fixture.reconcile(&[RESOURCE])).is_empty());
 }
 
 #[test]

@@ -26,7 +26,11 @@ const DAEMONS: &str = "\
     AudibleAlarm CTDB Delay Dummy MailTo Pure-FTPd SAPDatabase SAPInstance SphinxSearchDaemon Squid WAS WAS6 \
     WinPopup anything apache asterisk azure-lb corosync-qnetd db2 dhcpd dovecot dummypy eDir88 fio garbd gcp-ilb ids \
     jboss jira kamailio minio mysql mysql-proxy nagios named nginx oracle oralsnr pgagent pgsql postfix pound \
-    proftpd rabbitmq-cluster redis rsyncd rsyslog slapd sybaseASE syslog-ng tomcat varnish vsftpd zabbixserver";
+    proftpd rabbitmq-cluster redis rsyncd rsyslog slapd sybaseASE syslog-ng tomcat varnish vsftpd zabbixserver \
+    Stateful conntrackd mariadb rabbitmq-server-ha";
+
+/// Agents whose server is always a descendant of their own process.
+const FORKING: &str = "pgsqlms";
 
 /// File systems that several nodes may mount at once, and mounts of purely local data.
 const SHARED_FILE_SYSTEMS: &str =
@@ -43,7 +47,8 @@ impl AgentName {
     /// Returns true if the cluster knows this agent's leftover. For any other agent, the Leftover property should be
     /// set.
     pub fn is_classified(&self) -> bool {
-        let is_service = [GUESTS, SETTINGS, ASSIGNMENTS, DAEMONS].iter().any(|names| is_listed(names, &self.name));
+        let is_service =
+            [GUESTS, SETTINGS, ASSIGNMENTS, DAEMONS, FORKING].iter().any(|names| is_listed(names, &self.name));
         is_listed(EXCLUSIVE, &self.name) || self.provider == "heartbeat" && is_service
     }
 
@@ -59,6 +64,9 @@ pub(super) fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
     }
     let Ok(AgentName { provider, name }) = AgentName::parse(resource.type_name) else { return Leftover::Service };
     let has_classes = resource.has_level(Version::THIRD);
+    if has_classes && provider == "heartbeat" && is_listed(FORKING, &name) {
+        return Leftover::Nothing;
+    }
     let is_exclusive = match has_classes {
         true => is_listed(EXCLUSIVE, &name),
         false => provider == "heartbeat" && is_listed("Filesystem ZFS exportfs", &name),

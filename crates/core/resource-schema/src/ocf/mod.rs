@@ -29,6 +29,7 @@ pub static TYPE: BuiltInType = BuiltInType {
         LEFTOVER_PROPERTY,
         dword(MONITOR_DEPTH, 0, Range::Any, "depth of the agent's `monitor` action for the thorough check; 0 uses the basic check"),
         dword(MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS as u64, Range::Any, "timeout for the agent's `monitor` action").unit("ms"),
+        dword(PROMOTED_MAX, 0, Range::Within(0, 1), "1 if the resource runs as copies, of which a Primary Role promotes one").since(3),
         text(RELOAD_ACTION, "the agent's action that applies changed parameters to an online resource"),
         list(RELOADABLE, "the parameters that this action can apply; any other change needs a restart"),
         dword(
@@ -39,6 +40,7 @@ pub static TYPE: BuiltInType = BuiltInType {
         )
         .unit("ms"),
     ],
+    controls: &[crate::control_codes::CALL_AGENT],
     ..BuiltInType::new("ocf", "ocf", LeftoverRule::Depends(leftover_classes::leftover))
 };
 
@@ -48,6 +50,14 @@ pub const EXIT_REASON_PREFIX: &str = "ocf-exit-reason:";
 /// Private properties that belong to the cluster and are not passed to the agent as parameters.
 pub const MONITOR_DEPTH: &str = "MonitorDepth";
 pub const MONITOR_TIMEOUT: &str = "MonitorTimeout";
+pub const PROMOTED_MAX: &str = "PromotedMax";
 pub const RELOAD_ACTION: &str = "ReloadAction";
 pub const RELOADABLE: &str = "ReloadableParameters";
 pub const MONITOR_TIMEOUT_MS: u32 = 30_000;
+
+/// Parameters that the cluster adds for a promotable copy: the number of copies, and the name that all of them share.
+pub const CLONE_MAX: &str = "CRM_meta_clone_max";
+pub const PRIMITIVE_ID: &str = "CRM_meta_primitive_id";
+/// The commands of Pacemaker for which the binary stands in when it is called by their names.
+pub const PACEMAKER_COMMANDS: [&str; 8] =
+    ["attrd_updater", "cibadmin", "crm_attribute", "crm_master", "crm_mon", "crm_node", "crm_resource", "pacemakerd"];

@@ -16,7 +16,9 @@ pub mod ip_address;
 pub mod libvirt_domain;
 pub mod network_name;
 pub mod physical_disk;
+pub mod postgresql;
 pub mod power_agent;
+pub mod role;
 pub mod scheduled_task;
 pub mod virtual_machine;
 
@@ -37,8 +39,11 @@ pub const BUILT_IN_TYPES: &[BuiltInType] = &[
     libvirt_domain::TYPE,
     network_name::TYPE,
     physical_disk::TYPE,
+    postgresql::TYPE,
     power_agent::TYPE,
+    role::PRIMARY_TYPE,
     scheduled_task::TYPE,
+    role::STANDBY_TYPE,
     virtual_machine::TYPE,
 ];
 

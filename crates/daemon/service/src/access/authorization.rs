@@ -170,7 +170,7 @@ mod tests {
         }
         let of = |call: &str| required_rights(&format!("{RPC_PATH_PREFIX}{call}"));
         let changing: Vec<&str> = calls.into_iter().filter(|call| of(call) == Rights::CHANGE).collect();
-        let known = "Encrypt Decrypt RotateKey Backup ResourceLog ControlResource TransferLeader HandOver TryNameServer \
+        let known = "Encrypt Decrypt RotateKey Backup ResourceLog ControlResource Replicate TransferLeader HandOver TryNameServer \
                      ChangeMembership";
         assert_eq!(changing.join(" "), known);
         assert_eq!(of("Query"), Rights::READ);

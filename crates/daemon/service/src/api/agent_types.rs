@@ -137,7 +137,11 @@ impl ClientApi {
                 return Err(Refusal::new(Win32Code::ERROR_INVALID_DATA, capitalized(&why)).next(LIST_AGENTS_COMMAND));
             }
         };
-        check_allowed(&agent, &definition).map_err(|refused| {
+        if state.version() < Version::THIRD && ocf::needs_promotion(&agent, &definition) {
+            let message = format!("{agent} runs as copies of which one is promoted, and that needs functional level 3");
+            return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade"));
+        }
+        check_allowed(&agent).map_err(|refused| {
             let next = refused
                 .replacement
                 .and_then(|instead| suggest_replacement(command, instead))

@@ -17,6 +17,7 @@ mod name_server;
 mod node_controls;
 mod plan;
 mod query;
+mod replicate;
 pub mod resource_control;
 pub mod resource_log;
 mod value_checks;
@@ -189,6 +190,16 @@ impl wire::cluster_server::Cluster for ClientApi {
 
     async fn volumes(&self, _: Request<wire::VolumesRequest>) -> Reply<wire::VolumesReply> {
         Ok(Response::new(Volumes::new(self.clone()).cluster_status().await))
+    }
+
+    async fn replicate(&self, request: Request<wire::ReplicateRequest>) -> Reply<wire::ReplicateReply> {
+        let answer = async {
+            let (requester, request) = (self.requester(&request, Rights::CHANGE)?, request.get_ref());
+            let (id, reason) = (decode_request_id(&request.request_id)?, Reason::new(&request.reason));
+            replicate::answer(self, model::Request { id, age_ms: 0, reason, requester }, &request.json).await
+        };
+        let json = answer.await.map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
+        Ok(Response::new(wire::ReplicateReply { json: json.to_string().into() }))
     }
 
     async fn control_resource(

@@ -9,7 +9,7 @@ use host_proto::host::Start;
 use host_proto::start_to_wire;
 use model::{NodeId, Refusal, ResourceId, Version, Win32Code};
 use proto::client::{ControlResourceReply, ControlResourceRequest};
-use resource_schema::control_codes::is_internal;
+use resource_schema::control_codes::{CALL_AGENT, is_internal};
 
 /// Maximum input size that a resource host accepts.
 const INPUT_BYTES_MAX: usize = 1024 * 1024;
@@ -123,5 +123,7 @@ fn is_built_in(published: &PublishedState, request: &ControlResourceRequest) -> 
 fn is_handled_by_host(state: &State, request: &ControlResourceRequest) -> bool {
     let resource = state.resolve_resource(&request.resource).ok().and_then(|id| state.config().resources.get(&id));
     let known = resource.and_then(|resource| resource_schema::implementation(&resource.type_name));
-    known.is_some_and(|known| known.has_control(request.code)) && state.version() >= Version::SECOND
+    known.is_some_and(|known| known.has_control(request.code))
+        && request.code != CALL_AGENT
+        && state.version() >= Version::SECOND
 }

@@ -285,10 +285,7 @@ fn start(
     let peers = start_peers(&context, &mut node, &router, runtime);
     let logs = ResourceLogs::start(&context.settings.state_dir, router.latest.clone());
     let settings = context.host_settings(logs.clone(), router.controls.clone(), descriptions);
-    let host = match host {
-        Some(running) => Host::adopt(settings, running, &heartbeats, events.clone(), runtime.handle().clone())?,
-        None => Host::start(settings, &peers, &heartbeats, events.clone(), runtime.handle().clone())?,
-    };
+    let host = start_host(host, settings, &peers, &heartbeats, events.clone(), runtime)?;
     let vault = Vault::new(context.me.node, context.instance, secret.clone(), router.clone());
     let witnesses = WitnessStores::new(vault.clone(), runtime.handle().clone());
     let api = ClientApi {
@@ -310,8 +307,7 @@ fn start(
         is_secure: true,
     };
     let service = context.peer_service(keys.trust().clone(), peer_handler(&api, &heartbeats, runtime));
-    let zone = spawn_background_tasks(runtime, &context, &api, link_events, described);
-    let hooks = Hooks::start(api.clone(), runtime);
+    let (zone, hooks) = spawn_background_tasks(runtime, &context, &api, link_events, described);
     let routes = crate::server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
     let extra_listeners = ExtraListeners::new(context.settings.peer_listen, service, routes, runtime.handle().clone());
     announce(&context, node.state());
@@ -335,6 +331,21 @@ fn start(
         loop_state: LoopState::default(),
     };
     Ok((event_loop, hooks))
+}
+
+/// Adopts the host that a predecessor has left running, or starts a new one.
+fn start_host(
+    running: Option<RunningHost>,
+    settings: HostSettings,
+    peers: &Peers,
+    heartbeats: &Heartbeats,
+    events: EventSender,
+    runtime: &Runtime,
+) -> Result<Host, Failure> {
+    Ok(match running {
+        Some(running) => Host::adopt(settings, running, heartbeats, events, runtime.handle().clone())?,
+        None => Host::start(settings, peers, heartbeats, events, runtime.handle().clone())?,
+    })
 }
 
 fn start_peers(context: &ServiceContext, node: &mut Node, router: &Router, runtime: &Runtime) -> Peers {
@@ -371,7 +382,7 @@ fn spawn_background_tasks(
     api: &ClientApi,
     link_events: mpsc::UnboundedReceiver<LinkEvent>,
     described: mpsc::UnboundedReceiver<Described>,
-) -> ZoneOffset {
+) -> (ZoneOffset, Hooks) {
     let (from, router) = (context.settings.peer_listen.ip(), &api.router);
     runtime.spawn(api.vault.clone().run());
     runtime.spawn(crate::validate::watch(api.clone()));
@@ -381,6 +392,7 @@ fn spawn_background_tasks(
     runtime.spawn(descriptions::submit(api.clone(), described));
     runtime.spawn(crate::tasks::online_changes::watch(api.clone()));
     runtime.spawn(crate::tasks::library_notifications::watch(api.clone()));
+    runtime.spawn(crate::tasks::agent_calls::watch(api.clone()));
     runtime.spawn(crate::node_checks::watch(api.clone()));
     runtime.spawn(node_loss::watch(api.clone()));
     runtime.spawn(crate::tasks::backups::watch(api.clone()));
@@ -397,7 +409,7 @@ fn spawn_background_tasks(
     runtime.spawn(zone.clone().refresh_forever());
     runtime.spawn(crate::event_loop::network_adapters::watch(router.events.clone()));
     runtime.spawn(watch_links(link_events, router.events.clone()));
-    zone
+    (zone, Hooks::start(api.clone(), runtime))
 }
 
 impl ServiceContext {

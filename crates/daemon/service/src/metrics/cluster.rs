@@ -5,6 +5,7 @@ use super::table as of;
 use super::text_format::TextEncoder;
 use crate::runtime::display::{group_name, node_name};
 use crate::runtime::published_state::PublishedState;
+use cluster_state::State;
 use model::{NodeId, NodeState, ResourceState, VoterId};
 use std::collections::BTreeMap;
 
@@ -25,6 +26,7 @@ pub fn write(text: &mut TextEncoder, published: &PublishedState, scope: MetricsS
             samples.add(&[&node.name], state.survived_pauses(node.id));
         }
     });
+    write_replicas(text, state);
     text.add(&of::NODE_CHECK, |samples| {
         for check in state.node_checks() {
             for node in state.config().nodes.values() {
@@ -84,6 +86,31 @@ fn write_groups(text: &mut TextEncoder, published: &PublishedState, scope: Metri
                 let group = group_name(state, resource.group);
                 samples.add(&[&resource.name, &group, &resource.type_name, owner, current.name()], 1);
             }
+        }
+    });
+}
+
+fn write_replicas(text: &mut TextEncoder, state: &State) {
+    let config = state.config();
+    let replicas = Vec::from_iter(state.replicated_resources().flat_map(|id| {
+        state
+            .replica_states(id)
+            .into_iter()
+            .map(move |it| (&config.resources[&id].name, &config.nodes[&it.node].name, it))
+    }));
+    text.add(&of::REPLICA_ROLE, |samples| {
+        for (resource, node, replica) in &replicas {
+            samples.add(&[resource, node, replica.role.name()], 1);
+        }
+    });
+    text.add(&of::REPLICA_TIMELINE, |samples| {
+        for (resource, node, replica) in &replicas {
+            replica.timeline.into_iter().for_each(|it| samples.add(&[resource, node], it));
+        }
+    });
+    text.add(&of::REPLICA_LAG, |samples| {
+        for (resource, node, replica) in &replicas {
+            replica.lag_bytes.into_iter().for_each(|it| samples.add(&[resource, node], it));
         }
     });
 }

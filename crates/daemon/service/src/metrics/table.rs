@@ -68,6 +68,9 @@ metrics! {
         "1 for the present state of each group: Online, Offline, Failed, PartialOnline, Pending; wanted is online or offline";
     RESOURCE_STATE Gauge "quorate_resource_state" ["resource" "group" "type" "owner" "state"]
         "1 for the present state of each resource: Online, Offline, Failed, OnlinePending, OfflinePending";
+    REPLICA_ROLE Gauge "quorate_replica_role" ["resource" "node" "role"] "1 for the present role of each replica: Primary, Standby, Joining, Stopped";
+    REPLICA_TIMELINE Gauge "quorate_replica_timeline" ["resource" "node"] "Timeline of a PostgreSQL replica";
+    REPLICA_LAG Gauge "quorate_replica_lag_bytes" ["resource" "node"] "Log that a streaming standby has yet to replay; up to 2 s old";
     HEALTH_FAULTS Gauge "quorate_health_faults" [] "Health faults that are reported";
     // Counted since this node's service started.
     EVENTS Counter "quorate_events_total" ["level"] "Events: information, warning, error";

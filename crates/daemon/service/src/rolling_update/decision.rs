@@ -66,6 +66,9 @@ fn check(published: &PublishedState, me: NodeId, run: &UpdateRun, elapsed: Durat
         let why = "the cluster would have no quorum without it; two nodes need a witness";
         return if may_recover { Decision::Wait } else { Decision::Fail(why.into()) };
     }
+    if state.replicated_resources().any(|id| state.has_joining_replica(id)) {
+        return Decision::Wait;
+    }
     if state.config().groups.keys().any(|id| state.group_state(*id) == GroupState::Pending) {
         return Decision::Wait;
     }

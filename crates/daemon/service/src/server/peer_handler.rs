@@ -168,6 +168,7 @@ fn allowed_origin(command: &LogCommand) -> AllowedOrigin {
         ) => AllowedOrigin::Node(*node),
         LogCommand::Member(MemberCommand::Rejoin(rejoin)) => AllowedOrigin::Node(rejoin.node),
         LogCommand::Member(MemberCommand::CheckResults(report)) => AllowedOrigin::Node(report.node),
+        LogCommand::Member(MemberCommand::Replica(_)) => AllowedOrigin::Any,
         LogCommand::Member(MemberCommand::HookFailed(failure)) => AllowedOrigin::Node(failure.node),
         LogCommand::Member(MemberCommand::Thawed(thawed)) => AllowedOrigin::Node(thawed.node),
         LogCommand::Vault(VaultCommand::NodeKeys { node, .. }) => AllowedOrigin::KeyOwner(*node),

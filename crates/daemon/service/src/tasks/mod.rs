@@ -1,6 +1,7 @@
 //! Background tasks that follow the published state and act through the client API. The event loop never waits for
 //! them.
 
+pub mod agent_calls;
 pub(crate) mod autoactivation;
 pub mod backups;
 pub(crate) mod descriptions;

@@ -17,6 +17,7 @@ const FLAPPING_MINUTES: u64 = 15;
 pub fn findings(state: &State, now: WallTime) -> Vec<Finding> {
     let mut found = interfaces(state);
     found.extend(failing_checks(state));
+    found.extend(replica_problems(state));
     let mut failures: BTreeMap<String, usize> = BTreeMap::new();
     for event in state.events_after(0, usize::MAX) {
         if event.wall.0 + FLAPPING_MINUTES * 60_000 > now.0 && topics_of(&event).contains(&Topic::ResourceFailed) {
@@ -29,6 +30,22 @@ pub fn findings(state: &State, now: WallTime) -> Vec<Finding> {
     if state.config().cluster.in_maintenance {
         let text = "the cluster is in maintenance mode: failed resources are not recovered";
         found.push(finding(Warning, "", "maintenance", text, "quorate cluster maintenance off"));
+    }
+    found
+}
+
+fn replica_problems(state: &State) -> Vec<Finding> {
+    let mut found = Vec::new();
+    for original in state.replicated_resources() {
+        for replica in state.replica_states(original) {
+            let (resource, node) =
+                (&state.config().resources[&original].name, &state.config().nodes[&replica.node].name);
+            found.extend(
+                replica
+                    .problem
+                    .map(|why| finding(Warning, node, "replica", format!("{resource}: {why}"), "quorate replica list")),
+            );
+        }
     }
     found
 }

@@ -4,6 +4,7 @@ pub(crate) mod affinity;
 pub(crate) mod domain;
 pub(crate) mod group;
 pub(crate) mod group_set;
+pub(crate) mod replica;
 pub(crate) mod resource;
 pub(crate) mod resource_type;
 pub(crate) mod role;

@@ -119,12 +119,32 @@ pub(crate) struct Database {
     pub(crate) role: Role,
     #[command(flatten)]
     pub(crate) clients: ClientAccess,
-    /// Data directory, on storage that moves with the role [default: the --mount directory]
-    #[arg(long, value_name = "DIR", value_parser = parse_absolute_path, required_unless_present = "mount")]
+    /// Run this many servers with streaming replication, each on the local disk of a node
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(2..=9), conflicts_with_all = ["disk", "mount"])]
+    pub(crate) replicas: Option<u8>,
+    /// The nodes of the replicas [default: the owner, and the first of the others]
+    #[arg(long, value_name = "NODE,...", value_delimiter = ',', requires = "replicas")]
+    pub(crate) nodes: Vec<String>,
+    /// What commits do without a standby [default: available with two replicas, otherwise strict]
+    #[arg(long, value_enum, requires = "replicas")]
+    pub(crate) commit: Option<CommitMode>,
+    /// An address for clients that only read, on a standby if there is one
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address, requires = "replicas")]
+    pub(crate) read_address: Vec<Address>,
+    /// Data directory [default: the --mount directory; with --replicas, /var/lib/postgresql/NAME]
+    #[arg(long, value_name = "DIR", value_parser = parse_absolute_path, required_unless_present_any = ["mount", "replicas"])]
     pub(crate) data: Option<String>,
     /// Path of postgresql.conf [default: the one in the data directory, or else Debian's]
     #[arg(long, value_name = "FILE", value_parser = parse_absolute_path)]
     pub(crate) config: Option<String>,
+}
+
+#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum CommitMode {
+    /// Wait for a standby, so that every commit is on two machines
+    Strict,
+    /// Continue on the primary alone, which then has no successor
+    Available,
 }
 
 #[derive(Args, Clone, Debug)]

@@ -76,6 +76,11 @@ async fn fetch_overview(client: &Client) -> Result<Overview, Refusal> {
         resources: client.resources().await?,
         rules: client.affinity_rules().await?,
         faults: faults.map(|it| if it.description.is_empty() { it.id } else { it.description }).collect(),
+        replicas: if cluster.functional_level >= model::Version::THIRD.level.into() {
+            client.replicas().await?
+        } else {
+            Vec::new()
+        },
         time: cluster.time.clone(),
         cluster,
         findings: found.ok().and_then(Result::ok).unwrap_or_default(),

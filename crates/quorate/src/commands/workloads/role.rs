@@ -1,6 +1,7 @@
 //! Implements `quorate role`: creates the planned objects one by one, and deletes them all if one is refused.
 
 use super::super::Session;
+use super::replicated_database::{choose_nodes, create_secret, restrict_owners};
 use super::{group, resource};
 use crate::args::properties::Assignment;
 use crate::args::workloads::role::{Role, RoleCommand, RoleKind, VirtualMachine};
@@ -8,6 +9,7 @@ use crate::commands::storage::disk;
 use crate::exit_status::Failure;
 use crate::input::property_value;
 use crate::render;
+use crate::role::replicated_database::superuser_secret;
 use crate::role::{PlannedResource, RolePlan, plan, role_of};
 use crate::view::RolePlanView;
 use crate::wait::{self, GroupGoal};
@@ -24,6 +26,9 @@ pub(crate) async fn run(session: &Session<'_>, command: RoleCommand) -> Result<(
     }
     let (mut plan, role) = (plan(&kind)?, role_of(&kind));
     check(session, &plan).await?;
+    if let (RoleKind::Database(database), Some(template)) = (&kind, &mut plan.template) {
+        template.nodes = choose_nodes(session, database, database.replicas.unwrap_or_default()).await?;
+    }
     let spare = resolve_disk(session, &mut plan, role).await?;
     if role.dry_run {
         let view = RolePlanView::from(&plan);
@@ -35,27 +40,41 @@ pub(crate) async fn run(session: &Session<'_>, command: RoleCommand) -> Result<(
         Ok(group) => group,
         Err(failure) => return Err(created.roll_back(session, failure).await),
     };
+    if let Some((_, password)) = created.secrets.iter().find(|(name, _)| *name == superuser_secret(&plan.group)) {
+        session.output.note(&format!(
+            "If the database is new, its superuser has this password, which is not shown again: {password}"
+        ));
+    }
     if role.offline {
         return group::show(session, &group).await;
     }
     // A role that fails to come online is kept: its log shows why, and fixing a property may be enough.
+    // All copies come first, so that the role starts on its owner rather than beside the fastest copy.
     let copies = match &plan.template {
-        Some(template) => start_copies(session, &template.group).await,
+        Some(template) => start_group(session, &template.group).await,
         None => Ok(()),
     };
     match session.client.online_group(&group, None).await {
         Ok(reply) => {
+            if let Some(readers) = &plan.readers {
+                session.client.online_group(&readers.group, None).await?;
+            }
             copies?;
-            group::run_operation(session, &group, async { Ok(reply) }, GroupGoal::Online(None)).await
+            group::run_operation(session, &group, async { Ok(reply) }, GroupGoal::Online(None)).await?;
+            match &plan.readers {
+                Some(readers) => start_group(session, &readers.group).await,
+                None => Ok(()),
+            }
         }
         Err(refusal) => Err(created.roll_back(session, refusal.into()).await),
     }
 }
 
-/// Waits for all copies, so that the role starts on its owner rather than beside the fastest copy.
-async fn start_copies(session: &Session<'_>, template: &str) -> Result<(), Failure> {
-    let before = session.client.group(template).await?;
-    session.client.online_group(template, None).await?;
+async fn start_group(session: &Session<'_>, group: &str) -> Result<(), Failure> {
+    let before = session.client.group(group).await?;
+    if before.persistent_state == 0 {
+        session.client.online_group(group, None).await?;
+    }
     if !session.global.no_wait {
         wait::group(session, before, &GroupGoal::Online(None)).await?;
     }
@@ -96,7 +115,7 @@ async fn resolve_disk(session: &Session<'_>, plan: &mut RolePlan, role: &Role) -
 /// Checks for every refusal that can be predicted before anything is created.
 async fn check(session: &Session<'_>, plan: &RolePlan) -> Result<(), Failure> {
     let (level, needed) = (session.client.cluster().await?.functional_level, model::Version::THIRD.level.into());
-    for plan in [plan].into_iter().chain(plan.template.as_deref()) {
+    for plan in [plan].into_iter().chain(plan.template.as_deref()).chain(plan.readers.as_deref()) {
         if let Some((name, _)) = plan.properties.first().filter(|_| level < needed) {
             return Err(level_too_low(&format!("The property {name}"), needed));
         }
@@ -181,13 +200,21 @@ async fn create(
         client.create_node_check(name, settings.clone()).await?;
         created.checks.push(name.clone());
     }
+    for name in &plan.secrets {
+        created.secrets.extend(create_secret(session, name).await?.map(|value| (name.clone(), value)));
+    }
+    let template = plan.template.as_deref();
     let mut create_group = async |plan: &RolePlan, spare| {
         let group = client.create_group_on(&plan.group, plan.group_type, NodeId(owner)).await?.to_string();
         created.groups.push((plan.group.clone(), group.clone()));
+        if let Some(template) = template.filter(|template| template.group != plan.group) {
+            let change = GroupDependency::Add { provider: template.group.clone() };
+            client.execute(&Command::Group(GroupCommand::Depend { group: group.clone(), change })).await?;
+        }
         create_resources(session, plan, &group, spare).await.map(|()| group)
     };
-    if let Some(template) = &plan.template {
-        create_group(template, None).await?;
+    for other in template.into_iter().chain(plan.readers.as_deref()) {
+        create_group(other, None).await?;
     }
     create_group(plan, spare).await
 }
@@ -207,10 +234,7 @@ async fn create_resources(
     for (name, value) in &plan.properties {
         client.set_property(Object::Group(group), PropertyScope::Common, name, Some(value.clone())).await?;
     }
-    if let Some(template) = &plan.template {
-        let change = GroupDependency::Add { provider: template.group.clone() };
-        client.execute(&Command::Group(GroupCommand::Depend { group: group.into(), change })).await?;
-    }
+
     let mut ids = Vec::new();
     for resource in &plan.resources {
         if let Some(spare) = spare.as_ref().filter(|_| resource.type_name == PHYSICAL_DISK) {
@@ -219,6 +243,7 @@ async fn create_resources(
         }
         let id = client.create_resource(group, &resource.name, resource.type_name, false).await?.to_string();
         resource::set_initial_properties(session, &id, resource.properties.clone()).await?;
+        restrict_owners(session, &id, &plan.nodes).await?;
         ids.push(id);
     }
     // Assign the disk after everything that may be refused, because a rollback would delete its resource.
@@ -235,6 +260,8 @@ async fn create_resources(
 #[derive(Default)]
 struct Created {
     checks: Vec<String>,
+    /// Name and value of each secret.
+    secrets: Vec<(String, String)>,
     /// Name and ID of each group.
     groups: Vec<(String, String)>,
 }
@@ -251,6 +278,11 @@ impl Created {
             };
             if deleted.is_err() {
                 warn(format!("quorate group delete {} --force", shell_word(name)));
+            }
+        }
+        for (name, _) in &self.secrets {
+            if session.client.delete_secret(name).await.is_err() {
+                warn(format!("quorate secret delete {name}"));
             }
         }
         for name in &self.checks {

@@ -5,6 +5,7 @@ use super::event::short_time;
 use crate::render::table;
 use crate::render::text::printable;
 use crate::render::topology::node::node_state;
+use crate::render::workloads::replica::replica_list;
 use crate::view::{FindingView, Held, NodeView, OverviewView, Problem};
 use jiff::Timestamp;
 use model::NodeState;
@@ -23,6 +24,9 @@ pub(crate) fn overview_page(page: &Page, view: &OverviewView) -> String {
     text.push_str(&table(page, &columns, &shown.iter().map(row).collect::<Vec<_>>()));
     if !omitted.is_empty() {
         text.push_str(&format!("{} other nodes are Up\n", omitted.len()));
+    }
+    if !view.replicas.is_empty() {
+        text.push_str(&format!("\n{}", replica_list(page, &view.replicas)));
     }
     add_list(&mut text, "Problems", view.problems.iter().map(problem_sentence));
     add_list(&mut text, "Held by an administrator", view.held.iter().map(held_sentence));

@@ -27,8 +27,8 @@ pub(crate) fn role_plan_page(page: &Page, plan: &RolePlanView) -> String {
     for (name, check) in &plan.node_checks {
         text += &format!("Node check {name}: {}\n", printable(&settings(check)));
     }
-    if let Some(template) = &plan.template {
-        text += &format!("\n{}", role_plan_page(page, template));
+    for other in plan.template.iter().chain(&plan.readers) {
+        text += &format!("\n{}", role_plan_page(page, other));
     }
     text
 }

@@ -1,6 +1,7 @@
 //! JSON output of `status`: the cluster's problems, derived from the lists of its objects.
 
 use super::super::{FindingView, NodeView, QuorumView, StatusView};
+use crate::view::workloads::replica::ReplicaView;
 use client as wire;
 use model::group_type::SHARED_VOLUME;
 use model::{GroupState, NodeState, shell_word};
@@ -23,6 +24,7 @@ pub(crate) struct Overview {
     pub(crate) time: String,
     /// Findings of `validate`.
     pub(crate) findings: Vec<wire::Finding>,
+    pub(crate) replicas: Vec<wire::ReplicaView>,
 }
 
 #[derive(Serialize, Debug)]
@@ -43,6 +45,8 @@ pub(crate) struct OverviewView {
     pub(crate) held: Vec<Held>,
     /// Findings of `validate`, except those that other fields already cover.
     pub(crate) findings: Vec<FindingView>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) replicas: Vec<ReplicaView>,
     #[serde(skip)]
     pub(crate) nodes: Vec<NodeView>,
     #[serde(skip)]
@@ -86,6 +90,7 @@ impl OverviewView {
             next: problems.iter().find_map(Problem::next),
             problems,
             held: held(&overview),
+            replicas: overview.replicas.iter().cloned().map(ReplicaView::from).collect(),
             findings: overview
                 .findings
                 .into_iter()
@@ -177,7 +182,7 @@ impl Problem {
     pub(crate) fn of_finding(finding: &wire::Finding) -> Option<Problem> {
         let is_degraded = match finding.check.as_str() {
             "witness" => finding.severity() == wire::Severity::Error,
-            check => ["interface", "flapping", "node check"].contains(&check),
+            check => ["interface", "flapping", "node check", "replica"].contains(&check),
         };
         let text =
             if finding.node.is_empty() { finding.text.clone() } else { format!("{}: {}", finding.node, finding.text) };

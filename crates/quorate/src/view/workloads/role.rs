@@ -21,6 +21,9 @@ pub(crate) struct RolePlanView {
     /// The group that runs as copies, and on which this one depends.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) template: Option<Box<RolePlanView>>,
+    /// The group with the address for readers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) readers: Option<Box<RolePlanView>>,
 }
 
 #[derive(Serialize, Debug)]
@@ -58,6 +61,7 @@ impl From<&RolePlan> for RolePlanView {
                 .iter()
                 .map(|(name, settings)| (name.clone(), settings.iter().map(setting).collect()))
                 .collect(),
+            readers: plan.readers.as_deref().map(|readers| Box::new(readers.into())),
             template: plan.template.as_deref().map(|template| Box::new(template.into())),
         }
     }

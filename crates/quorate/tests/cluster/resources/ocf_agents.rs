@@ -2,7 +2,6 @@
 
 use crate::support::{DEADLINE, DevCluster, kill, quorate, stderr, stdout, wait_until};
 use lab::write_script;
-use ocf::{Action, AgentMetadata};
 use resource_schema::ocf::AgentName;
 use rustix::process::Signal;
 use std::fs;
@@ -168,11 +167,7 @@ fn every_installed_agent_is_refused_or_classified() {
     // Read the agents without running them: some contact their cloud on every invocation.
     for file in files.map(Result::unwrap).filter(|file| !file.file_name().to_string_lossy().starts_with('.')) {
         let agent = AgentName::parse(&format!("ocf:heartbeat:{}", file.file_name().display())).unwrap();
-        let promotes = String::from_utf8_lossy(&fs::read(file.path()).unwrap()).contains(r#"name="promote""#);
-        let promote = Action { name: "promote".into(), timeout: None, interval: None, depth: 0 };
-        let actions = promotes.then_some(promote).into_iter().collect();
-        let definition = AgentMetadata { description: String::new(), parameters: Vec::new(), actions };
-        assert!(agent.is_classified() || ocf::check_allowed(&agent, &definition).is_err(), "{agent}");
+        assert!(agent.is_classified() || ocf::check_allowed(&agent).is_err(), "{agent}");
     }
 }
 

@@ -10,3 +10,6 @@ pub(crate) mod path_lookup;
 pub(crate) mod process_settings;
 pub(crate) mod short_command;
 pub(crate) mod user_path;
+
+/// The running executable, which is also the CLI.
+pub(crate) const OWN_PROGRAM: &str = "/proc/self/exe";

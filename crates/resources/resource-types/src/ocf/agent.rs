@@ -4,16 +4,20 @@
 //! Processes that `start` leaves running belong to the resource and are killed with it. Anything that it starts through
 //! another daemon is only stopped by `stop`.
 
+mod promotion;
+
+use super::clone_environment::clone_variables;
 use super::parameters::parameters;
 use crate::config_error::ConfigError;
 use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Signal, Stream};
 use crate::exec::output_tail::OutputTail;
 use crate::{Call, Context, Failure, ResourceType};
 use model::{Value, Win32Code, limit};
+use promotion::is_promotable;
 use resource_schema::ocf::exit_status::{self, describe_status};
 use resource_schema::ocf::{
-    ActionVariables, AgentName, EXIT_REASON_PREFIX, MONITOR_DEPTH, MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS, RELOAD_ACTION,
-    RELOADABLE, action_variables, agent_variables, can_reload, differences, instance_name,
+    ActionVariables, AgentName, EXIT_REASON_PREFIX, MONITOR_DEPTH, MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS, PRIMITIVE_ID,
+    RELOAD_ACTION, RELOADABLE, action_variables, agent_variables, can_reload, differences, instance_name,
 };
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
@@ -31,8 +35,10 @@ pub(crate) fn create() -> Box<dyn ResourceType> {
 #[derive(Default)]
 struct OcfAgent {
     thorough: ThoroughCheck,
-    /// The probe before the start found the service running.
-    was_running: bool,
+    /// The result of the probe before the start.
+    probe_status: Option<i32>,
+    is_promoted: bool,
+    last_step: Option<(u64, Result<(), Failure>)>,
     /// `start` has run to its end and returned an error.
     start_failed: bool,
     /// The version of the resource's data, if that determines which programs the agent needs.
@@ -60,6 +66,9 @@ enum Action {
     Start,
     Stop,
     Monitor(u32),
+    Promote,
+    Demote,
+    Notify,
     /// The reload action before OCF 1.1. `ReloadAgent` replaces it.
     Reload,
     ReloadAgent,
@@ -72,6 +81,9 @@ impl Action {
             Action::Probe | Action::Monitor(_) => "monitor",
             Action::Start => "start",
             Action::Stop => "stop",
+            Action::Promote => "promote",
+            Action::Demote => "demote",
+            Action::Notify => "notify",
             Action::Reload => "reload",
             Action::ReloadAgent => "reload-agent",
         }
@@ -81,7 +93,7 @@ impl Action {
         let start = &context.start;
         let known = |ms: u32| limit::from_number(ms).map(|ms| Duration::from_millis(ms.into()));
         let (limit, interval, depth) = match self {
-            Action::Start | Action::Stop | Action::Reload | Action::ReloadAgent => {
+            Action::Start | Action::Stop | Action::Promote | Action::Demote | Action::Reload | Action::ReloadAgent => {
                 let limits = [start.pending_timeout_ms, start.deadlock_timeout_ms];
                 (limits.into_iter().filter_map(known).min(), None, 0)
             }
@@ -90,7 +102,7 @@ impl Action {
                 // An interval of zero would mark the call as a probe.
                 (None, Some(known(interval).unwrap_or_default().max(Duration::from_secs(1))), depth)
             }
-            Action::ValidateAll | Action::Probe => (None, None, 0),
+            Action::ValidateAll | Action::Probe | Action::Notify => (None, None, 0),
         };
         let monitor = || Duration::from_millis(start.dword(MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS).into());
         ActionVariables { timeout: limit.unwrap_or_else(monitor), interval: interval.unwrap_or_default(), depth }
@@ -135,10 +147,22 @@ fn timed_out(message: String) -> Failure {
 
 impl OcfAgent {
     async fn call(&self, context: &Context, action: Action) -> Result<ActionResult, Failure> {
+        self.call_with(context, action, Vec::new()).await
+    }
+
+    async fn call_with(
+        &self,
+        context: &Context,
+        action: Action,
+        variables: Vec<(String, String)>,
+    ) -> Result<ActionResult, Failure> {
         let agent = AgentName::parse(&context.start.type_name).map_err(ConfigError::Name)?;
         let directory = context.create_resource_directory()?;
         let settings = action.variables(context);
-        let instance = instance_name(&context.start.resource_name, &context.start.resource.to_string());
+        let (instance, of_clone) = match context.start.text(PRIMITIVE_ID) {
+            "" => (instance_name(&context.start.resource_name, &context.start.resource.to_string()), Vec::new()),
+            shared => (shared.into(), clone_variables(context)?),
+        };
         let environment = [
             context.environment(),
             agent_variables(&agent, &instance),
@@ -146,6 +170,8 @@ impl OcfAgent {
                 .await
                 .map_err(|error| timed_out(error.to_string()))?,
             action_variables(action.name(), &settings),
+            of_clone,
+            variables,
         ];
         let (tail, exit_reason) = (OutputTail::default(), Rc::<RefCell<Option<String>>>::default());
         let command = ProcessCommand {
@@ -156,18 +182,21 @@ impl OcfAgent {
             receive_line: tail.record(capture_exit_reason(context.log_lines(), Rc::clone(&exit_reason))),
             identity: Identity::default(),
         };
-        let (mut process, exit) = if matches!(action, Action::ValidateAll | Action::Probe | Action::Monitor(_)) {
-            let timeout_error =
-                || timed_out(format!("`{}` did not return within {} ms", action.name(), settings.timeout.as_millis()));
-            context.run_process(command, settings.timeout).await.ok_or_else(timeout_error)??
-        } else {
-            // The host enforces the timeouts of these actions.
-            let mut process = context.start_process(command).await?;
-            let exit = process.exited().await;
-            (process, exit)
-        };
+        let (mut process, exit) =
+            if !matches!(action, Action::Start | Action::Stop | Action::Reload | Action::ReloadAgent) {
+                let timeout_error = || {
+                    timed_out(format!("`{}` did not return within {} ms", action.name(), settings.timeout.as_millis()))
+                };
+                context.run_process(command, settings.timeout).await.ok_or_else(timeout_error)??
+            } else {
+                // The host enforces the timeouts of these actions.
+                let mut process = context.start_process(command).await?;
+                let exit = process.exited().await;
+                (process, exit)
+            };
         process.output_received().await;
-        if exit.success() && matches!(action, Action::Start | Action::Reload | Action::ReloadAgent) {
+        if exit.success() && !matches!(action, Action::ValidateAll | Action::Probe | Action::Monitor(_) | Action::Stop)
+        {
             match !context.start.may_outlive_host() && process.leftover_count().await > 0 {
                 true => self.service.borrow_mut().push(process),
                 false => process.keep(),
@@ -204,14 +233,17 @@ impl OcfAgent {
         if probe.status_matches(exit_status::is_configuration_error) {
             return Err(probe.failure(Action::Probe));
         }
-        self.was_running = probe.status_matches(exit_status::is_running);
+        self.probe_status = probe.status();
         Ok(())
     }
 
     /// Starts the service. An instance that is already running is stopped first: it was started outside the cluster, so
     /// nothing would stop it when the lease expires.
     async fn start(&mut self, context: &Context) -> Result<(), Failure> {
-        if self.was_running {
+        if is_promotable(context) && self.probe_status != Some(exit_status::NOT_RUNNING) {
+            self.prepare_recovery(context, self.probe_status).await;
+            self.stop(context).await?;
+        } else if self.probe_status.is_some_and(exit_status::is_running) {
             context.log(Stream::Host, "it was already running outside the cluster, so it is stopped first");
             self.stop(context).await?;
         }
@@ -242,7 +274,7 @@ impl OcfAgent {
         if outcome.status() == Some(exit_status::DEGRADED) {
             context.log(Stream::Host, &format!("`monitor` returned {}", describe_status(exit_status::DEGRADED)));
         }
-        if outcome.status_matches(exit_status::is_running) {
+        if outcome.status_matches(|status| self.is_healthy(context, status)) {
             self.check_processes_are_ours()
         } else {
             Err(outcome.failure(Action::Monitor(0)))
@@ -270,7 +302,7 @@ impl OcfAgent {
         }
         let action = Action::Monitor(depth);
         let failure = match self.call(context, action).await {
-            Ok(outcome) if outcome.status_matches(exit_status::is_running) => {
+            Ok(outcome) if outcome.status_matches(|status| self.is_healthy(context, status)) => {
                 self.thorough = ThoroughCheck::Works;
                 return self.check_processes_are_ours();
             }
@@ -326,6 +358,10 @@ impl ResourceType for OcfAgent {
 
     fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(self.check_thoroughly(context))
+    }
+
+    fn control<'a>(&'a mut self, context: &'a Context, _code: u32, input: &'a [u8]) -> Call<'a, Result<(), Failure>> {
+        Box::pin(self.take_step(context, input))
     }
 
     fn can_reconfigure(&self, context: &Context, properties: &[(String, Value)]) -> bool {

@@ -1,6 +1,7 @@
 //! Runs Open Cluster Framework (OCF) agents. Their names, exit statuses and properties are in [`resource_schema::ocf`].
 
 mod agent;
+mod clone_environment;
 mod debian;
 mod parameters;
 

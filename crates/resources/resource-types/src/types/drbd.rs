@@ -6,6 +6,7 @@
 use crate::config_error::ConfigError;
 use crate::context::disk::DiskSpec;
 use crate::context::process::{LineReceiver, ProcessCommand, Stream};
+use crate::exec::OWN_PROGRAM;
 use crate::exec::short_command::{self, CommandError};
 use crate::mount_properties;
 use crate::{Call, Context, Failure, Identity, ResourceType};
@@ -16,8 +17,6 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
 
-/// The running executable, which is also the CLI.
-const OWN_PROGRAM: &str = "/proc/self/exe";
 /// This file exists while the DRBD kernel module is loaded.
 const KERNEL_MODULE: &str = "/proc/drbd";
 /// DRBD's disk state for a replica that has every write.

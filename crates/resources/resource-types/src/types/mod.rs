@@ -13,6 +13,7 @@ pub(crate) mod ip_address;
 mod libvirt_domain;
 mod network_name;
 pub(crate) mod physical_disk;
+pub(crate) mod postgresql;
 mod power_agent;
 pub(crate) mod scheduled_task;
 pub mod virtual_machine;
@@ -41,6 +42,7 @@ const CONSTRUCTORS: &[(&str, Constructor)] = &[
     (schema::libvirt_domain::TYPE.implementation, libvirt_domain::create),
     (schema::network_name::TYPE.implementation, network_name::create),
     (schema::physical_disk::TYPE.implementation, physical_disk::create),
+    (schema::postgresql::TYPE.implementation, postgresql::create),
     (schema::power_agent::TYPE.implementation, power_agent::create),
     (schema::scheduled_task::TYPE.implementation, scheduled_task::create),
     (schema::virtual_machine::TYPE.implementation, virtual_machine::create),
@@ -60,10 +62,16 @@ mod tests {
 
     #[test]
     fn every_built_in_type_has_its_behaviour() {
-        for name in BUILT_IN_TYPES.iter().map(|built_in| built_in.name).chain(["ocf:heartbeat:pgsql"]) {
+        let roles = [schema::role::PRIMARY_TYPE.name, schema::role::STANDBY_TYPE.name];
+        for name in BUILT_IN_TYPES
+            .iter()
+            .map(|built_in| built_in.name)
+            .filter(|name| !roles.contains(name))
+            .chain(["ocf:heartbeat:pgsql"])
+        {
             assert!(constructor(name).is_some(), "{name} has no row in CONSTRUCTORS");
         }
-        assert_eq!(CONSTRUCTORS.len(), BUILT_IN_TYPES.len() + 1);
+        assert_eq!(CONSTRUCTORS.len() + roles.len(), BUILT_IN_TYPES.len() + 1);
         assert!(constructor("Fax").is_none());
     }
 }

@@ -2,6 +2,7 @@
 
 use super::adapters::{adapters_from_wire, adapters_to_wire};
 use super::version_from_wire;
+use crate::replica;
 use cluster_state::command::{
     CheckResults, Description, Digest, DownCause, HookFailure, LogCommand, MemberCommand, NewNode, Rejoin, Thawed,
 };
@@ -60,9 +61,7 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
         MemberCommand::UnreachableInterfaces { node, incarnation, interfaces } => {
             Wire::Unreached(unreached_to_wire(*node, *incarnation, interfaces))
         }
-        MemberCommand::PoweredOff { node, incarnation } => {
-            Wire::SwitchedOff(SwitchedOff { node: node.0, incarnation: incarnation.map(|incarnation| incarnation.0) })
-        }
+        MemberCommand::PoweredOff { node, incarnation } => Wire::SwitchedOff(powered_off_to_wire(*node, *incarnation)),
         MemberCommand::RanOutsideCluster { node, incarnation, resource, service } => {
             Wire::RanBeside(ran_beside_to_wire(*node, *incarnation, *resource, service))
         }
@@ -88,6 +87,7 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
         MemberCommand::CheckResults(report) => Wire::CheckResults(check_results_to_wire(report)),
         MemberCommand::HookFailed(failure) => Wire::HookFailed(hook_failure_to_wire(failure.clone())),
         MemberCommand::Thawed(thawed) => Wire::Thawed(thawed_to_wire(*thawed)),
+        MemberCommand::Replica(command) => Wire::Replica(replica::command_to_wire(command)),
         MemberCommand::Compare => Wire::Compare(Compare {}),
         MemberCommand::Digest { node, incarnation, index, digest } => {
             Wire::Digest(digest_to_wire(*node, *incarnation, *index, digest))
@@ -192,6 +192,7 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, Decode
         Wire::Thawed(thawed) => MemberCommand::Thawed(thawed_from_wire(thawed)),
         Wire::CheckResults(report) => MemberCommand::CheckResults(check_results_from_wire(report)),
         Wire::HookFailed(failure) => MemberCommand::HookFailed(hook_failure_from_wire(failure)?),
+        Wire::Replica(command) => MemberCommand::Replica(replica::command_from_wire(&command)?),
         Wire::Compare(Compare {}) => MemberCommand::Compare,
         Wire::Digest(report) => digest_from_wire(report),
         request => return client_command_from_wire(request),
@@ -239,6 +240,10 @@ pub(crate) fn missing_to_wire<'a>(
 
 pub(crate) fn missing_from_wire(missing: Vec<wire::MissingVolume>) -> Result<Vec<(ResourceId, String)>, DecodeError> {
     decode_all(missing, |one| Ok((ResourceId(decode_guid(&one.resource, "missing_volume.resource")?), one.reason)))
+}
+
+fn powered_off_to_wire(node: NodeId, incarnation: Option<Incarnation>) -> SwitchedOff {
+    SwitchedOff { node: node.0, incarnation: incarnation.map(|incarnation| incarnation.0) }
 }
 
 fn check_results_to_wire(report: &CheckResults) -> WireCheckResults {

@@ -511,6 +511,9 @@ pub struct Resource {
     /// Set while a copy takes part in a rolling restart: whether it is its turn.
     #[prost(bool, optional, tag = "900")]
     pub restart_in_progress: ::core::option::Option<bool>,
+    /// A `Record` of the crate `replication`, as JSON.
+    #[prost(bytes = "bytes", optional, tag = "901")]
+    pub replication: ::core::option::Option<::prost::bytes::Bytes>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Recovery {

@@ -5,6 +5,7 @@ use super::history::{phase_from_wire, phase_to_wire};
 use super::message::{message_from_wire, message_to_wire};
 use super::{cluster_start, moves, wire};
 use crate::command::{adapters_from_wire, adapters_to_wire, missing_from_wire, missing_to_wire};
+use crate::replica;
 use cluster_state::runtime::{
     CheckResult, Durations, GroupRuntime, HandOverLease, Hold, LastMove, LeftoverWait, NodeRuntime, Recovery,
     RemovedIncarnation, ResourceRuntime, RestartStage,
@@ -205,6 +206,7 @@ pub(super) fn resource_to_wire(id: ResourceId, resource: &ResourceRuntime) -> wi
         status_text,
         stop_failure: resource.stop_failure.clone(),
         needs_restart: resource.needs_restart,
+        replication: resource.replication.as_deref().map(replica::record_to_wire),
         restart_in_progress: resource.rolling_restart.map(|stage| stage == RestartStage::InProgress),
         status_said,
         asked: resource.requested_online,
@@ -240,6 +242,7 @@ pub(super) fn resource_from_wire(resource: wire::Resource) -> Result<(ResourceId
         rolling_restart: resource
             .restart_in_progress
             .map(|now| if now { RestartStage::InProgress } else { RestartStage::Queued }),
+        replication: resource.replication.as_deref().map(replica::record_from_wire).transpose()?,
         requested_online: resource.asked,
         locked: resource.locked,
         force_stop: resource.force_stop,

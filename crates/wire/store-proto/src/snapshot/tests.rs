@@ -22,6 +22,7 @@ fn id(number: u8) -> Guid {
 
 fn resource(state: ResourceState, recovery: Recovery, hold: Option<Hold>) -> Arc<ResourceRuntime> {
     Arc::new(ResourceRuntime {
+        replication: Some(Arc::new(replication::Record::Streaming(Default::default()))),
         rolling_restart: Some(cluster_state::runtime::RestartStage::InProgress),
         state,
         state_sequence: 7,

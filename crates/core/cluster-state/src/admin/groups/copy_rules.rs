@@ -30,7 +30,7 @@ impl State {
                 self.check_template(self.config.group(group))?;
             }
         }
-        Ok(())
+        self.check_replicas(before)
     }
 
     /// Returns the group whose key this is, or the group of the resource whose key this is.

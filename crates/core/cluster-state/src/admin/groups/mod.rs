@@ -8,3 +8,4 @@ pub(crate) mod dependencies;
 pub(crate) mod group;
 pub(crate) mod group_set;
 pub(crate) mod remote_dependencies;
+mod replica_rules;

@@ -19,6 +19,7 @@ use model::{GroupId, GroupState, NodeId, ResourceState};
 
 impl Apply<'_> {
     pub(super) fn reconcile_template(&mut self, template: GroupId) {
+        self.advance_replication(template);
         self.select_copies(template);
         self.advance_rolling_restart(template);
         self.summarize_copies(template);

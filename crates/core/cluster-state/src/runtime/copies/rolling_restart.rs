@@ -46,6 +46,7 @@ impl Apply<'_> {
         remaining.sort_by_cached_key(|(node, copy)| {
             (
                 self.state.resource(*copy).rolling_restart != Some(RestartStage::InProgress),
+                self.state.replication(original).is_some_and(|record| record.promoted() == Some(node.0)),
                 self.state.has_running_dependents(template, *node),
             )
         });
@@ -96,6 +97,10 @@ impl State {
         let is_busy =
             |group: GroupId| self.group(group).state == GroupState::Pending || self.group(group).moving.is_some();
         let mut groups = self.config.template_dependents(template).into_iter().chain([copy]);
-        self.stays_online(id) && !groups.any(|group| !self.config.is_template(group) && is_busy(group))
+        let is_catching_up =
+            self.config.resource(id).copy_of.is_some_and(|original| self.has_joining_replica(original));
+        self.stays_online(id)
+            && !is_catching_up
+            && !groups.any(|group| !self.config.is_template(group) && is_busy(group))
     }
 }

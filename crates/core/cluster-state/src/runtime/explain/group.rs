@@ -136,6 +136,7 @@ impl State {
             }
         }
         found.extend(self.unhealthy_owner_statement(id));
+        found.extend(self.promotion_statement(id));
         found.extend(self.volume_obstacles(id));
         if let Some(refused) = self.queue_obstacle(id) {
             let text = format!("Its queued move waits: {}.", refused.message);

@@ -13,6 +13,7 @@ mod node;
 mod node_checks;
 mod past;
 mod remedy;
+mod replicas;
 mod resource;
 mod volume;
 

@@ -132,14 +132,18 @@ impl State {
             return None;
         }
         let node = self.group(group).owner;
+        // What is left of a promoted copy counts for its role (policies 34.6).
+        let replica = self.promoted_replica_of(group);
         if let Some(groups) = released {
-            return groups.contains(&(group, NOT_RELEASED)).then_some(LeftoverWait {
+            let mut own = replica.iter().map(|id| self.config.resource(*id).group).chain([group]);
+            return own.any(|group| groups.contains(&(group, NOT_RELEASED))).then_some(LeftoverWait {
                 node,
                 until: None,
                 mounted: false,
             });
         }
-        let running = || self.resources_of(group).iter().filter(|id| self.resource(**id).may_be_running);
+        let running =
+            || self.resources_of(group).iter().filter(|id| self.resource(**id).may_be_running).chain(&replica);
         if running().any(|id| self.leftover(*id) == Leftover::Exclusive) {
             return Some(LeftoverWait { node, until: None, mounted: true });
         }

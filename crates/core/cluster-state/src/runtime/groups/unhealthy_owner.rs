@@ -7,7 +7,7 @@ use crate::apply::Apply;
 use crate::injected_faults::injected;
 use crate::outcome::Level;
 use crate::runtime::events::{name_of_group, name_of_node};
-use crate::runtime::placement::{Health, HealthProblem, PlacementTrigger, Unreported, Unsuitable};
+use crate::runtime::placement::{Health, HealthProblem, PlacementTrigger, Severity, Unreported, Unsuitable};
 use crate::runtime::{Failback, MoveCause, Starting};
 use crate::state::State;
 use model::flags::MoveFlags;
@@ -72,7 +72,7 @@ impl State {
             && !runtime.starting.is_some_and(Starting::waits)
             && self.node_state(runtime.owner) != NodeState::Down;
         let is_worth_it = match problem {
-            HealthProblem::LacksCopy { .. } => true,
+            HealthProblem::LacksCopy { .. } | HealthProblem::Replica { severity: Severity::Blocking, .. } => true,
             _ if self.ignores_checks(group) => false,
             _ if !health.is_fit() => true,
             // A lower rank is no emergency.
@@ -120,6 +120,7 @@ impl State {
         }
         self.health_problems(group, self.group(group).owner, unreported).into_iter().find(|problem| match problem {
             HealthProblem::LacksCopy { .. } => true,
+            HealthProblem::Replica { severity, .. } => *severity == Severity::Blocking,
             HealthProblem::Check { weight, .. } => {
                 weight.is_none() && self.config.group(group).stop_when_checks_fail && !self.ignores_checks(group)
             }
@@ -129,7 +130,9 @@ impl State {
     /// Returns [`crate::runtime::GroupRuntime::tolerated_weight`] for a group that is about to arrive on a node.
     pub(crate) fn weight_to_tolerate(&self, group: GroupId, to: NodeId, why: MoveCause) -> u32 {
         let health = self.target_health(group, to);
-        if !why.is_drain() && why != MoveCause::Unhealthy && health > self.owner_health(group) {
+        // A demotion may have cost the previous owner its score, so a switchover cannot be compared with it.
+        let is_switchover = why == MoveCause::Requested && self.roles_of(group).next().is_some();
+        if is_switchover || !why.is_drain() && why != MoveCause::Unhealthy && health > self.owner_health(group) {
             health.weight
         } else {
             0

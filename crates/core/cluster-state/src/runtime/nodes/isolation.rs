@@ -201,7 +201,9 @@ impl State {
         // The owner kills the group after FreezeTimeout, so a longer wait would gain nothing.
         let period_ms = (u64::from(period_s) * 1_000).min(cluster.freeze_timeout_ms);
         let mut running = self.resources_of(group).iter().filter(|id| self.resource(**id).may_be_running);
+        // A replica and its role must not be parted: one would thaw as the primary after the other has moved.
         let can_continue = period_ms > 0
+            && self.replicated_resources_for(group).is_empty()
             && self.group(group).moving.is_none()
             && self.group_may_be_running(group)
             && running.all(|id| self.resource(*id).demand() == Demand::Run && self.is_freezable(*id));

@@ -13,6 +13,7 @@ use model::{GroupId, Message, NodeId, message, shell_word};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub(crate) struct Health {
     lacks_copy: bool,
+    is_blocked: bool,
     is_forbidden: bool,
     /// Total weight of the failing checks. It does not count on an unfit node, so that no group moves between those.
     pub weight: u32,
@@ -29,11 +30,21 @@ pub(crate) enum Unreported {
 pub enum HealthProblem {
     LacksCopy { template: String },
     Check { name: String, weight: Option<u32>, is_reported: bool },
+    Replica { severity: Severity, why: Message },
+}
+
+/// How much the state of a node's replica counts against the node.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Severity {
+    Weight(u32),
+    Forbidden,
+    /// The group cannot run there even if no node is better.
+    Blocking,
 }
 
 impl Health {
     pub fn is_fit(self) -> bool {
-        !self.lacks_copy && !self.is_forbidden
+        !self.lacks_copy && !self.is_blocked && !self.is_forbidden
     }
 }
 
@@ -41,8 +52,17 @@ impl HealthProblem {
     fn penalty(&self) -> Health {
         match self {
             HealthProblem::LacksCopy { .. } => Health { lacks_copy: true, ..Health::default() },
-            HealthProblem::Check { weight: None, .. } => Health { is_forbidden: true, ..Health::default() },
-            HealthProblem::Check { weight: Some(weight), .. } => Health { weight: *weight, ..Health::default() },
+            HealthProblem::Replica { severity: Severity::Blocking, .. } => {
+                Health { is_blocked: true, ..Health::default() }
+            }
+            HealthProblem::Check { weight: None, .. }
+            | HealthProblem::Replica { severity: Severity::Forbidden, .. } => {
+                Health { is_forbidden: true, ..Health::default() }
+            }
+            HealthProblem::Check { weight: Some(weight), .. }
+            | HealthProblem::Replica { severity: Severity::Weight(weight), .. } => {
+                Health { weight: *weight, ..Health::default() }
+            }
         }
     }
 
@@ -50,6 +70,7 @@ impl HealthProblem {
     pub fn describe(&self) -> Message {
         match self {
             HealthProblem::LacksCopy { template } => message!(LacksOnlineCopy { template }),
+            HealthProblem::Replica { why, .. } => why.clone(),
             HealthProblem::Check { name, is_reported: true, .. } => message!(FailsNodeCheck { check: name }),
             HealthProblem::Check { name, .. } => message!(HasNoCheckResult { check: name }),
         }
@@ -58,6 +79,7 @@ impl HealthProblem {
     pub fn rule(&self) -> &'static str {
         match self {
             HealthProblem::LacksCopy { .. } => "policies 33.7",
+            HealthProblem::Replica { .. } => "policies 34.2",
             HealthProblem::Check { weight: None, .. } => "policies 32.3",
             HealthProblem::Check { .. } => "policies 32.4",
         }
@@ -71,6 +93,7 @@ impl HealthProblem {
     pub fn show_command(&self) -> String {
         match self {
             HealthProblem::LacksCopy { template } => group_command("show", template),
+            HealthProblem::Replica { .. } => "quorate replica list".into(),
             HealthProblem::Check { name, .. } => format!("quorate node-check show {}", shell_word(name)),
         }
     }
@@ -104,7 +127,7 @@ impl State {
                 is_reported: result.is_some(),
             })
         });
-        missing.chain(failing).collect()
+        missing.chain(self.replica_problems(group, node)).chain(failing).collect()
     }
 
     /// Returns the node's health for the group, and its worst problem. Groups that have to share a node are assessed

@@ -30,6 +30,7 @@ use roster::RosterEntry;
 
 pub use eligibility::Unsuitable;
 pub use health::HealthProblem;
+pub(crate) use health::Severity;
 pub(super) use health::{Health, Unreported};
 
 /// The reason for a placement (policies 9, choice of node).

@@ -139,6 +139,7 @@ fn node(world: &mut World, tokens: &mut Tokens) -> Parsed<LogCommand> {
         "ran-beside" => services::ran_beside(world, world.node(&name)?, tokens)?,
         "copied" => services::memory_copied(world, world.node(&name)?, tokens)?,
         "checks" => node_checks::results(world, world.node(&name)?, tokens),
+        "replica" => super::replicas::command(world, world.node(&name)?, tokens)?,
         "hook-failed" => node_checks::hook_failure(world, world.node(&name)?, tokens)?,
         "lacks-volumes" => volumes::lacks(world, world.node(&name)?, tokens)?,
         "evict" => MemberCommand::Evict { node: name },

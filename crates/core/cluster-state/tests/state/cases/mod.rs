@@ -15,6 +15,7 @@ mod networks;
 mod next_command;
 mod node_checks;
 mod registry;
+mod replicas;
 mod rules;
 mod script;
 mod services;

@@ -11,6 +11,7 @@ use crate::case_error::CaseError;
 use crate::invariants;
 use crate::world::World;
 use cluster_state::State;
+use cluster_state::command::MemberCommand;
 use cluster_state::command::{Command, LogCommand, PropertyScope, RegistryCommand};
 use cluster_state::runtime::Failback;
 use model::ObjectKind;
@@ -180,8 +181,10 @@ fn others(world: &mut World, tokens: &mut Tokens) -> Result<(), CaseError> {
 
 /// Lets every host complete its work at once, until nothing is pending.
 fn settle(world: &mut World) {
-    while let Some(reports) = world.next_healthy_report(false) {
-        world.apply(LogCommand::Reports(reports));
+    let of_replica =
+        |world: &World| Some(MemberCommand::Replica(world.state.expected_replica_commands().next()?.1).into());
+    while let Some(command) = world.next_healthy_report(false).map(LogCommand::Reports).or_else(|| of_replica(world)) {
+        world.apply(command);
     }
 }
 
@@ -225,6 +228,7 @@ fn show(world: &World, tokens: &mut Tokens) -> Result<Vec<String>, CaseError> {
     let state = &world.state;
     let lines = match tokens.next("what to show")?.as_str() {
         "group" => vec![show_group(world, &tokens.next("a group")?)?],
+        "instructions" => super::replicas::show_instructions(world),
         "waiting" => vec![show_waiting(world, &tokens.next("a group")?)?],
         "failback" => vec![show_failback(world, &tokens.next("a group")?)?],
         "resource" => vec![show_resource(world, &tokens.next("a resource")?)?],

@@ -82,6 +82,7 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
             let found = config.resources.get(&id).map(|found| views::resource(state, found));
             lists::wrap_resources(found.into_iter().collect())
         }
+        Query::Replicas(_) => Found::Replicas(views::replicas::all(state)),
         Query::NodeChecks(_) => Found::NodeChecks(views::node_checks::all(state)),
         Query::GroupSet(named) => {
             let id = state.resolve_group_set(&named.name)?;

@@ -4,6 +4,7 @@ pub(crate) mod explanation;
 pub(crate) mod network;
 pub mod node_checks;
 pub(crate) mod placement;
+pub mod replicas;
 
 use crate::runtime::display::{group_name, node_name, rfc3339};
 use crate::runtime::published_state::PublishedState;

@@ -104,6 +104,10 @@ impl wire::cluster_server::Cluster for UnconfiguredCluster {
         Err(self.status())
     }
 
+    async fn replicate(&self, _: Request<wire::ReplicateRequest>) -> Reply<wire::ReplicateReply> {
+        Err(self.status())
+    }
+
     async fn control_resource(&self, _: Request<wire::ControlResourceRequest>) -> Reply<wire::ControlResourceReply> {
         Err(self.status())
     }

@@ -84,13 +84,8 @@ pub(super) fn member() -> impl Strategy<Value = LogCommand> {
         (node_id(), incarnation(), vec((resource_id(), text()), 0..3))
             .prop_map(|(node, incarnation, missing)| MissingVolumes { node, incarnation, missing }),
         text().prop_map(|node| Evict { node }),
-        (node_id(), incarnation(), vec((text(), proptest::option::of(text())), 0..3)).prop_map(
-            |(node, incarnation, results)| MemberCommand::CheckResults(cluster_state::command::CheckResults {
-                node,
-                incarnation,
-                results
-            })
-        ),
+        check_results(),
+        replica_command(),
         Just(Compare),
         any::<u32>().prop_map(|ms| WitnessLatency { ms }),
         pause_command(),
@@ -112,4 +107,23 @@ fn adapter() -> impl Strategy<Value = Adapter> {
     let subnet = prop_oneof![v4, v6].prop_map(|(address, prefix)| Subnet { address, prefix });
     (text(), text(), any::<bool>(), any::<bool>(), vec(subnet, 0..3))
         .prop_map(|(name, id, ready, dhcp, addresses)| Adapter { name, id, ready, dhcp, addresses })
+}
+
+fn check_results() -> impl Strategy<Value = MemberCommand> {
+    (node_id(), incarnation(), vec((text(), proptest::option::of(text())), 0..3)).prop_map(
+        |(node, incarnation, results)| {
+            MemberCommand::CheckResults(cluster_state::command::CheckResults { node, incarnation, results })
+        },
+    )
+}
+
+fn replica_command() -> impl Strategy<Value = MemberCommand> {
+    (resource_id(), any::<u64>(), proptest::option::of(text())).prop_map(|(resource, step, error)| {
+        let change = replication::Change::StepDone { step, error };
+        MemberCommand::Replica(cluster_state::command::ReplicaCommand {
+            resource,
+            attempt: model::Attempt(step),
+            change,
+        })
+    })
 }

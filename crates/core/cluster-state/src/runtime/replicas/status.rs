@@ -1,0 +1,94 @@
+//! The state of each replica, for `status`, `explain` and the metrics.
+
+use crate::state::State;
+use model::{NodeId, ResourceId};
+use replication::Record;
+use replication::streaming::{self, Status};
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ReplicaRole {
+    Primary,
+    Standby,
+    /// Running, but neither of those yet.
+    Joining,
+    Stopped,
+}
+
+#[derive(Clone, Debug)]
+pub struct ReplicaState {
+    pub node: NodeId,
+    pub role: ReplicaRole,
+    pub timeline: Option<u32>,
+    pub lag_bytes: Option<u64>,
+    pub score: Option<i64>,
+    /// What the replica is doing, as a clause.
+    pub activity: String,
+    pub problem: Option<String>,
+}
+
+impl ReplicaRole {
+    pub fn name(self) -> &'static str {
+        match self {
+            ReplicaRole::Primary => "Primary",
+            ReplicaRole::Standby => "Standby",
+            ReplicaRole::Joining => "Joining",
+            ReplicaRole::Stopped => "Stopped",
+        }
+    }
+}
+
+impl State {
+    pub fn replica_states(&self, original: ResourceId) -> Vec<ReplicaState> {
+        let Some(record) = self.replication(original) else { return Vec::new() };
+        let describe = |(node, copy): (NodeId, ResourceId)| {
+            let role = match &*record {
+                _ if !self.may_be_running(copy) => ReplicaRole::Stopped,
+                _ if record.serving() == Some(node.0) => ReplicaRole::Primary,
+                Record::Streaming(record) if record.is_readable(node.0) && record.lag_bytes(node.0).is_some() => {
+                    ReplicaRole::Standby
+                }
+                Record::Promotable(record) if record.active.contains(&node.0) => ReplicaRole::Standby,
+                _ => ReplicaRole::Joining,
+            };
+            let activity = self.resource(copy).status_text.as_ref().map(ToString::to_string).unwrap_or_default();
+            let state =
+                ReplicaState { node, role, timeline: None, lag_bytes: None, score: None, activity, problem: None };
+            match &*record {
+                Record::Promotable(record) => ReplicaState { score: record.attributes.score(node.0), ..state },
+                Record::Streaming(record) => self.with_streaming_details(record, state),
+            }
+        };
+        self.config.copies_of_resource(original).map(describe).collect()
+    }
+
+    fn with_streaming_details(&self, record: &streaming::Record, state: ReplicaState) -> ReplicaState {
+        let Some(replica) = record.replicas.get(&state.node.0).filter(|it| it.attempt.is_some()) else { return state };
+        let (lag_bytes, mut problem) = (record.lag_bytes(state.node.0), replica.report.problem.clone());
+        let (timeline, activity) = match (&replica.report.status, record.quorums.last()) {
+            (Status::Primary(_), Some(quorum)) if (1..=quorum.standbys.len()).contains(&quorum.required) => (
+                Some(record.timeline),
+                format!("commits need {} of {}", quorum.required, self.node_list(quorum.standbys.clone())),
+            ),
+            (Status::Primary(_), quorum) => {
+                let is_alone = quorum.is_some_and(|quorum| quorum.required == 0);
+                problem = Some(if is_alone { "no replica could take over" } else { "commits wait" }.into());
+                (Some(record.timeline), "too few standbys".into())
+            }
+            (Status::Standby { .. }, _) if lag_bytes.is_some() => (Some(record.timeline), "streaming".into()),
+            (Status::Standby { .. }, _) => (None, "catching up".into()),
+            (Status::Detached { wal, .. }, _) => (Some(wal.end.timeline), format!("detached at {}", wal.end)),
+            (Status::Rewinding { percent }, _) => (None, format!("rewinding, {percent} %")),
+            (Status::Copying { percent }, _) => (None, format!("taking a base backup, {percent} %")),
+            (Status::Empty, _) => (None, "no data".into()),
+            (Status::Starting | Status::Demoted { .. }, _) => (None, "starting".into()),
+        };
+        ReplicaState { timeline, lag_bytes, activity, problem, ..state }
+    }
+
+    /// Returns whether a running replica has yet to catch up with its primary. The next node should not be stopped
+    /// until it has.
+    pub fn has_joining_replica(&self, original: ResourceId) -> bool {
+        self.replication(original).is_some_and(|record| record.promoted().is_some())
+            && self.replica_states(original).iter().any(|replica| replica.role == ReplicaRole::Joining)
+    }
+}

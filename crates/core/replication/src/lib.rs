@@ -1,0 +1,141 @@
+//! Decides which copy of a replicated resource is the primary (decision 0026). [`streaming`] does that for PostgreSQL,
+//! without losing a commit, and [`promotable`] for OCF agents.
+//!
+//! Out of scope: I/O, clocks, and where the role's group runs. `cluster-state` stores a [`Record`], gives it the
+//! [`Facts`], and places the group by [`Record::candidacy`].
+//!
+//! The log, snapshots and running replicas have these types as JSON. Never rename a member, and give a new one a default.
+
+pub mod promotable;
+pub mod request;
+pub mod streaming;
+
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The ID of a node.
+pub type Node = u32;
+
+/// What the cluster remembers about one replicated resource.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Record {
+    Streaming(streaming::Record),
+    Promotable(promotable::Record),
+}
+
+/// A change of a record, as the log has it.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Change {
+    Report(Box<streaming::Report>),
+    /// An administrator accepts that commits may be lost.
+    Force {
+        node: Option<Node>,
+    },
+    StepDone {
+        step: u64,
+        error: Option<String>,
+    },
+    SetAttribute {
+        scope: promotable::Scope,
+        name: String,
+        value: Option<String>,
+    },
+}
+
+/// The state of the copies and of the primary role.
+#[derive(Clone, Default, Debug)]
+pub struct Facts {
+    pub copies: BTreeMap<Node, CopyState>,
+    /// The owner of the role, while the role is online or coming online.
+    pub wanted_on: Option<Node>,
+    /// The node to which the role is moving.
+    pub successor: Option<Node>,
+    pub policy: streaming::CommitPolicy,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct CopyState {
+    /// The attempt of which something may be running.
+    pub attempt: Option<u64>,
+    pub is_starting: bool,
+    pub is_online: bool,
+    pub is_node_up: bool,
+}
+
+/// How well a node suits a role.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Candidacy {
+    Best,
+    /// This many nodes are better.
+    Outranked(u32),
+    LastResort(Obstacle),
+    Impossible(Obstacle),
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Obstacle {
+    /// These replicas may have the only copy of a commit, and cannot be asked.
+    MissingReplicas(BTreeSet<Node>),
+    /// The first primary is chosen only when all replicas have been seen.
+    UnseenReplicas(BTreeSet<Node>),
+    DifferentDatabases,
+    TooFewStandbys,
+    NotStreaming,
+    NoUsableData,
+    FarBehind,
+    CopiesStarting,
+    NoScore,
+    PromotionFailed,
+}
+
+impl Record {
+    /// Takes every step that the facts allow. A second call with the same facts changes nothing.
+    pub fn advance(&mut self, facts: &Facts) {
+        match self {
+            Record::Streaming(record) => record.advance(facts),
+            Record::Promotable(record) => record.advance(facts),
+        }
+    }
+
+    /// Returns the node whose copy may be promoted. The role stays there until this is `None`.
+    pub fn promoted(&self) -> Option<Node> {
+        match self {
+            Record::Streaming(record) => record.primary.as_ref().map(|primary| primary.node),
+            Record::Promotable(record) => record.promoted,
+        }
+    }
+
+    /// Returns the promoted node once it is ready for clients.
+    pub fn serving(&self) -> Option<Node> {
+        match self {
+            Record::Streaming(record) => record.serving(),
+            Record::Promotable(record) => record.serving(),
+        }
+    }
+
+    pub fn candidacy(&self, node: Node) -> Candidacy {
+        match self {
+            Record::Streaming(record) => record.candidacy(node),
+            Record::Promotable(record) => record.candidacy(node),
+        }
+    }
+
+    /// Like [`Record::candidacy`], for a role whose clients only read.
+    pub fn standby_candidacy(&self, node: Node) -> Candidacy {
+        match self {
+            _ if self.serving() == Some(node) => Candidacy::Outranked(1),
+            Record::Streaming(record) if !record.is_readable(node) => Candidacy::Impossible(Obstacle::NotStreaming),
+            _ => Candidacy::Best,
+        }
+    }
+
+    /// Returns what a copy will report next if all goes well. Plans use this in place of the real copies.
+    pub fn expected_change(&self, node: Node) -> Option<Change> {
+        match self {
+            Record::Streaming(record) => record.expected_report(node).map(|report| Change::Report(report.into())),
+            Record::Promotable(record) => {
+                record.step_for(node).map(|step| Change::StepDone { step: step.id, error: None })
+            }
+        }
+    }
+}

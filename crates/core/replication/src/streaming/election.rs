@@ -1,0 +1,151 @@
+//! Finds the replica that has every acknowledged commit, and promotes the role's owner once it has them too.
+
+use super::{Action, Primary, Quorum, Record, Status, Wal};
+use crate::{Candidacy, Node, Obstacle};
+use std::collections::BTreeSet;
+
+/// An owner that lacks more of the log than this gives the role to a better replica instead of catching up.
+const CATCH_UP_BYTES_MAX: u64 = 16 << 20;
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Election {
+    Blocked(Obstacle),
+    /// These running replicas have yet to report their positions.
+    Waiting(BTreeSet<Node>),
+    /// There has never been a primary, and no replica has data.
+    AllEmpty,
+    /// This replica has every acknowledged commit.
+    Decided(Node),
+}
+
+impl Record {
+    /// Returns the log of a replica that has detached in this term.
+    pub fn detached_wal(&self, node: Node) -> Option<&Wal> {
+        match &self.replicas.get(&node)?.report.status {
+            Status::Detached { term, wal } if *term == self.term && self.is_ours(wal) => Some(wal),
+            _ => None,
+        }
+    }
+
+    fn is_ours(&self, wal: &Wal) -> bool {
+        self.system.is_none_or(|system| system == wal.system) && (!self.is_forced || wal.end.timeline <= self.timeline)
+    }
+
+    pub fn most_advanced(&self) -> Option<(Node, &Wal)> {
+        self.replicas.keys().filter_map(|node| Some((*node, self.detached_wal(*node)?))).max_by_key(|(_, wal)| wal.end)
+    }
+
+    pub fn election(&self) -> Election {
+        let answered = self.nodes(|node, _| self.detached_wal(node).is_some());
+        let running = self.nodes(|_, replica| replica.attempt.is_some());
+        let awaited = self.nodes(|node, replica| match replica.report.status {
+            Status::Empty => false,
+            Status::Detached { term, .. } => term != self.term,
+            _ => running.contains(&node),
+        });
+        let (reachable, is_first) = (&answered | &awaited, self.quorums.is_empty());
+        let uncovered = self.quorums.iter().filter(|quorum| !quorum.is_covered_by(&reachable));
+        let missing: BTreeSet<Node> = uncovered
+            .flat_map(|it| it.members().filter(|node| !reachable.contains(node) || it.lost.contains(node)))
+            .collect();
+        let systems: BTreeSet<u64> =
+            answered.iter().filter_map(|node| Some(self.detached_wal(*node)?.system)).collect();
+        let is_complete = if is_first {
+            awaited.is_empty()
+        } else {
+            self.quorums.iter().all(|quorum| quorum.is_covered_by(&answered))
+        };
+        match self.most_advanced() {
+            _ if !missing.is_empty() => Election::Blocked(Obstacle::MissingReplicas(missing)),
+            _ if is_first && running.len() < self.replicas.len() => {
+                Election::Blocked(Obstacle::UnseenReplicas(self.nodes(|node, _| !running.contains(&node))))
+            }
+            _ if systems.len() > 1 => Election::Blocked(Obstacle::DifferentDatabases),
+            // Either it was promoted by hand, or forced quorum has set the record back. Only an administrator knows.
+            Some((_, wal)) if !is_first && wal.end.timeline > self.timeline => {
+                Election::Blocked(Obstacle::DifferentDatabases)
+            }
+            _ if running.len() <= self.policy.minimum => Election::Blocked(Obstacle::TooFewStandbys),
+            Some((best, _)) if is_complete => Election::Decided(best),
+            None if is_complete && is_first => Election::AllEmpty,
+            _ => Election::Waiting(awaited),
+        }
+    }
+
+    pub(crate) fn candidacy(&self, node: Node) -> Candidacy {
+        if let Some(primary) = &self.primary {
+            let is_fit = primary.node == node || self.lag_bytes(node).is_some();
+            return if is_fit { Candidacy::Best } else { Candidacy::Impossible(Obstacle::NotStreaming) };
+        }
+        let best = match self.election() {
+            Election::Blocked(obstacle) => return Candidacy::Impossible(obstacle),
+            Election::Waiting(_) | Election::AllEmpty => return Candidacy::Best,
+            Election::Decided(best) => self.detached_wal(best).expect("it has answered"),
+        };
+        match (self.detached_wal(node), self.replicas.get(&node).map(|replica| &replica.report.status)) {
+            (Some(own), _) if !self.can_reach(own, best) => Candidacy::Impossible(Obstacle::NoUsableData),
+            (Some(own), _) if best.end.lsn > own.end.lsn.saturating_add(CATCH_UP_BYTES_MAX) => {
+                Candidacy::LastResort(Obstacle::FarBehind)
+            }
+            // The others are about to answer.
+            (Some(_), _) | (None, Some(Status::Standby { .. } | Status::Demoted { .. })) => Candidacy::Best,
+            (None, Some(Status::Detached { term, .. })) if *term != self.term => Candidacy::Best,
+            _ => Candidacy::Impossible(Obstacle::NoUsableData),
+        }
+    }
+
+    /// Catching up needs the credentials that the first primary creates.
+    fn can_reach(&self, own: &Wal, best: &Wal) -> bool {
+        own.end == best.end || self.timeline > 0 && best.continues(own)
+    }
+
+    /// Returns what the candidate has to do before it can be promoted.
+    pub(super) fn preparation(&self, node: Node) -> Option<Action> {
+        match self.election() {
+            Election::AllEmpty => Some(Action::Initialize),
+            Election::Decided(source) => {
+                let (own, best) = (self.detached_wal(node)?, self.detached_wal(source)?);
+                (own.end < best.end && self.can_reach(own, best)).then_some(Action::CatchUp { source, until: best.end })
+            }
+            _ => None,
+        }
+    }
+
+    pub(super) fn promote_if_safe(&mut self, node: Node) {
+        let Election::Decided(best) = self.election() else { return };
+        let best_end = self.detached_wal(best).map(|wal| wal.end);
+        let Some(wal) = self.detached_wal(node).filter(|own| Some(own.end) == best_end).cloned() else { return };
+        let standbys = self.nodes(|other, replica| match &replica.report.status {
+            _ if other == node => false,
+            Status::Detached { wal: theirs, .. } => wal.continues(theirs),
+            status => matches!(status, Status::Standby { .. } | Status::Demoted { .. }),
+        });
+        self.add_quorum(node, standbys);
+        let in_use = self.replicas.values().filter_map(|replica| replica.report.started_at).chain([wal.end]);
+        self.timeline = in_use.map(|position| position.timeline).fold(self.timeline, u32::max).saturating_add(1);
+        (self.system, self.is_forced) = (Some(wal.system), false);
+        self.primary =
+            Some(Primary { node, promoted_at: wal.end, status: None, is_confirmed: false, is_demoting: false });
+    }
+
+    /// Stops waiting for replicas that do not answer, and settles on the database of `node`. Returns the replica that is
+    /// now taken to have everything, or `None` if there is nothing to force.
+    pub fn force(&mut self, node: Option<Node>) -> Option<Node> {
+        let node = match self.election() {
+            _ if self.primary.is_some() => return None,
+            Election::Decided(_) | Election::Blocked(Obstacle::TooFewStandbys) => return None,
+            Election::Blocked(Obstacle::DifferentDatabases) => node?,
+            _ => node.or(self.most_advanced().map(|(best, _)| best))?,
+        };
+        let wal = self.detached_wal(node)?;
+        (self.system, self.timeline, self.is_forced) = (Some(wal.system), self.timeline.max(wal.end.timeline), true);
+        self.quorums = vec![Quorum {
+            id: self.next_quorum_id(),
+            primary: node,
+            standbys: BTreeSet::new(),
+            required: 0,
+            lost: BTreeSet::new(),
+        }];
+        Some(node)
+    }
+}

@@ -1,0 +1,182 @@
+//! PostgreSQL with streaming replication and quorum commit (policies 35).
+//!
+//! The invariant: every acknowledged commit is on the primary and on the required standbys of one of
+//! [`Record::quorums`]. A quorum enters that list before any server uses it, and leaves it when a later one has
+//! confirmed everything before it. A promotion asks enough replicas to cover all quorums of the list.
+
+mod election;
+mod forecast;
+mod instruction;
+mod quorum;
+mod report;
+mod wal;
+
+pub use election::Election;
+pub use instruction::{Action, Instruction, Leadership, Rejoin, Upstream};
+pub use quorum::{CommitPolicy, Quorum};
+pub use report::{PrimaryStatus, Report, Status};
+pub use wal::{Position, Wal};
+
+use crate::{Facts, Node};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+pub struct Record {
+    /// A term has at most one primary. The next one begins when that primary is gone.
+    pub term: u64,
+    /// The latest timeline that was given to a primary; 0 before the first.
+    pub timeline: u32,
+    system: Option<u64>,
+    /// The next promotion ignores replicas with a timeline that the record does not know.
+    is_forced: bool,
+    policy: CommitPolicy,
+    /// The owner of the role, while the role is wanted.
+    candidate: Option<Node>,
+    pub primary: Option<Primary>,
+    /// Oldest first. The primary is told to use the last one.
+    pub quorums: Vec<Quorum>,
+    pub replicas: BTreeMap<Node, Replica>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Primary {
+    pub node: Node,
+    pub promoted_at: Position,
+    /// `None` until the server has left recovery.
+    pub status: Option<PrimaryStatus>,
+    /// A quorum has confirmed a write on the new timeline.
+    is_confirmed: bool,
+    is_demoting: bool,
+}
+
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+pub struct Replica {
+    pub attempt: Option<u64>,
+    /// The latest report of that attempt.
+    pub report: Report,
+    is_readable: bool,
+    data_id: Option<u64>,
+    /// The replica is known to have had the log up to here. If it starts with less, it was restored.
+    pub watermark: Position,
+}
+
+impl Record {
+    pub(crate) fn advance(&mut self, facts: &Facts) {
+        (self.policy, self.candidate) = (facts.policy, facts.wanted_on);
+        self.end_term_if_over(facts);
+        self.replicas.retain(|node, _| facts.copies.contains_key(node));
+        for (node, copy) in &facts.copies {
+            let replica = self.replicas.entry(*node).or_default();
+            if replica.attempt != copy.attempt {
+                (replica.attempt, replica.report, replica.is_readable) = (copy.attempt, Report::default(), false);
+            }
+        }
+        match (&mut self.primary, facts.wanted_on) {
+            (Some(primary), wanted_on) => primary.is_demoting |= wanted_on != Some(primary.node),
+            (None, Some(node)) => self.promote_if_safe(node),
+            (None, None) => {}
+        }
+        self.adjust_quorum();
+        self.update_readable();
+    }
+
+    fn end_term_if_over(&mut self, facts: &Facts) {
+        let Some(Primary { node, .. }) = self.primary else { return };
+        let replica = &self.replicas[&node];
+        let is_gone = facts.copies.get(&node).is_none_or(|copy| copy.attempt != replica.attempt);
+        if is_gone || replica.report.status == (Status::Demoted { term: self.term }) {
+            (self.primary, self.term) = (None, self.term + 1);
+        }
+    }
+
+    /// Stores a report of a replica's current attempt.
+    pub fn report(&mut self, node: Node, report: &Report) {
+        let Some(replica) = self.replicas.get_mut(&node).filter(|it| it.report.sequence < report.sequence) else {
+            return;
+        };
+        let first_position = report.started_at.filter(|_| replica.report.started_at.is_none());
+        if report.data_id != replica.data_id || first_position.is_some_and(|it| it < replica.watermark) {
+            (replica.data_id, replica.watermark) = (report.data_id, Position::default());
+            for quorum in self.quorums.iter_mut().filter(|it| it.members().any(|member| member == node)) {
+                quorum.lost.insert(node);
+            }
+        }
+        replica.report = report.clone();
+        if let Status::Primary(status) = &report.status
+            && status.term == self.term
+        {
+            self.store_primary_status(node, status);
+        }
+    }
+
+    fn store_primary_status(&mut self, node: Node, status: &PrimaryStatus) {
+        let Some(primary) = self.primary.as_mut().filter(|primary| primary.node == node) else { return };
+        primary.status = Some(status.clone());
+        if let Some(confirmed) = status.confirmed_quorum.filter(|id| self.quorums.iter().any(|it| it.id >= *id)) {
+            primary.is_confirmed = true;
+            self.quorums.retain(|quorum| quorum.id >= confirmed);
+        }
+        let on_primary = status.replayed.values().fold(status.durable_lsn, |highest, lsn| highest.max(*lsn));
+        for (node, lsn) in status.replayed.iter().chain([(&node, &on_primary)]) {
+            if let Some(replica) = self.replicas.get_mut(node) {
+                replica.watermark = replica.watermark.max(status.wal.position_of(*lsn));
+            }
+        }
+    }
+
+    /// Only the primary's own report changes the standbys. If the loss of a node did, then a power failure of the whole
+    /// cluster could leave a record in which a dead primary is alone.
+    fn adjust_quorum(&mut self) {
+        let Some(Primary { node, status: Some(status), is_demoting: false, .. }) = &self.primary else { return };
+        let required = self.policy.required(&status.standbys);
+        if self.quorums.last().is_none_or(|last| last.standbys != status.standbys || last.required != required) {
+            self.add_quorum(*node, status.standbys.clone());
+        }
+    }
+
+    fn add_quorum(&mut self, primary: Node, standbys: BTreeSet<Node>) {
+        let (id, required) = (self.next_quorum_id(), self.policy.required(&standbys));
+        let new = Quorum { id, primary, standbys, required, lost: BTreeSet::new() };
+        // Without this, a flapping standby would make the list grow for as long as nothing is confirmed.
+        self.quorums.retain(|old| Quorum { id, ..old.clone() } != new);
+        self.quorums.push(new);
+    }
+
+    fn next_quorum_id(&self) -> u64 {
+        self.quorums.last().map_or(1, |last| last.id + 1)
+    }
+
+    /// A standby serves readers from when it is in the only quorum until it leaves it, and so also during a failover.
+    fn update_readable(&mut self) {
+        let Some(quorum) = self.quorums.last() else { return };
+        for (node, replica) in &mut self.replicas {
+            let is_member = quorum.standbys.contains(node) && !quorum.lost.contains(node);
+            replica.is_readable = is_member
+                && match replica.report.status {
+                    Status::Standby { term } => replica.is_readable || term == self.term && self.quorums.len() == 1,
+                    Status::Detached { .. } => replica.is_readable,
+                    _ => false,
+                };
+        }
+    }
+
+    pub fn is_readable(&self, node: Node) -> bool {
+        self.replicas.get(&node).is_some_and(|replica| replica.is_readable)
+    }
+
+    pub fn serving(&self) -> Option<Node> {
+        self.primary.as_ref().filter(|it| it.is_confirmed && !it.is_demoting).map(|primary| primary.node)
+    }
+
+    /// Returns how much of the log a standby has yet to replay, or `None` unless it is streaming.
+    pub fn lag_bytes(&self, node: Node) -> Option<u64> {
+        let status = self.primary.as_ref()?.status.as_ref()?;
+        self.replicas.get(&node)?.report.started_at?;
+        Some(status.wal.end.lsn.saturating_sub(*status.replayed.get(&node)?))
+    }
+
+    fn nodes(&self, is_included: impl Fn(Node, &Replica) -> bool) -> BTreeSet<Node> {
+        self.replicas.iter().filter(|(node, replica)| is_included(**node, replica)).map(|(node, _)| *node).collect()
+    }
+}

@@ -1,0 +1,63 @@
+//! What a replica reports about itself. Each report replaces the previous one.
+
+use super::{Position, Wal};
+use crate::Node;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+pub struct Report {
+    /// Increases within an attempt, so that a delayed report is recognized.
+    pub sequence: u64,
+    /// Changes when the data directory is replaced; `None` while it is empty.
+    pub data_id: Option<u64>,
+    /// The end of the log before the server first streamed in this attempt.
+    pub started_at: Option<Position>,
+    pub status: Status,
+    /// What an administrator should know, as a clause.
+    pub problem: Option<String>,
+}
+
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+pub enum Status {
+    #[default]
+    Starting,
+    Empty,
+    /// The server will confirm nothing more to a primary of an earlier term.
+    Detached {
+        term: u64,
+        wal: Wal,
+    },
+    Standby {
+        term: u64,
+    },
+    Rewinding {
+        percent: u8,
+    },
+    Copying {
+        percent: u8,
+    },
+    Primary(PrimaryStatus),
+    /// The server is no longer the primary of this term, and will not become it.
+    Demoted {
+        term: u64,
+    },
+}
+
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+pub struct PrimaryStatus {
+    pub term: u64,
+    pub wal: Wal,
+    /// The end of a record that is known to be on the primary's disk.
+    pub durable_lsn: u64,
+    /// The beginning of the oldest segment that the primary still has.
+    pub oldest_lsn: u64,
+    /// Before its first checkpoint, `pg_rewind` takes the primary for a server of the old timeline.
+    pub has_checkpoint: bool,
+    /// How far each streaming standby has replayed.
+    pub replayed: BTreeMap<Node, u64>,
+    /// The standbys that are streaming, or have been until a moment ago.
+    pub standbys: BTreeSet<Node>,
+    /// The latest quorum that is in effect and has confirmed all that was written before it.
+    pub confirmed_quorum: Option<u64>,
+}

@@ -1,0 +1,121 @@
+//! The Replicate RPC: gives the processes of replicated resources their instructions, and submits their reports.
+
+use crate::api_handle::ClientApi;
+use cluster_state::State;
+use cluster_state::command::{MemberCommand, ReplicaCommand};
+use model::{Attempt, NodeId, Refusal, ResourceId, Version, Win32Code};
+use replication::request::{AgentNode, AgentView, Assignment, Operation, Request};
+use replication::{Change, Record};
+use resource_schema::types::postgresql::{CLIENT_AUTHENTICATION, SETTINGS};
+use serde_json::{Value as Json, json};
+use std::time::Duration;
+use tokio::time::{Instant, sleep, timeout_at};
+
+const REQUEST_BYTES_MAX: usize = 1 << 20;
+const WATCH_TIMEOUT: Duration = Duration::from_secs(2);
+/// Minimum time between two looks at a changing state.
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
+
+pub(super) async fn answer(api: &ClientApi, log_request: model::Request, json: &[u8]) -> Result<Json, Refusal> {
+    let request =
+        Some(json).filter(|json| json.len() <= REQUEST_BYTES_MAX).and_then(|json| serde_json::from_slice(json).ok());
+    let Request { resource, attempt, operation } =
+        request.ok_or_else(|| Refusal::new(Win32Code::ERROR_INVALID_DATA, "The request cannot be read"))?;
+    match operation {
+        Operation::Watch(known) => Ok(json!(watch(api, &resource, attempt, known.as_deref()).await?)),
+        Operation::Read => Ok(json!(agent_view(&api.router.read().await?.state, &resource)?)),
+        Operation::Submit(change) => {
+            // Only a forced promotion has a requester whom the events should name.
+            let (resource, log_request) = match change {
+                Change::Force { .. } => (resolve_replicated(&api.router.read().await?.state, &resource)?, log_request),
+                _ => (resolve_copy(api, &resource, attempt).await?, log_request.id.into()),
+            };
+            let command = MemberCommand::Replica(ReplicaCommand { resource, attempt: Attempt(attempt), change });
+            api.router.execute(log_request, command.into()).await.map(|_| Json::Null)
+        }
+    }
+}
+
+/// Also keeps the command from a cluster of a lower functional level, which has no copies.
+async fn resolve_copy(api: &ClientApi, name: &str, attempt: u64) -> Result<ResourceId, Refusal> {
+    let find = |state: &State| {
+        let copy = state.resolve_resource(name)?;
+        state.running_replica(copy, attempt).map(|_| copy).map_err(Refusal::from)
+    };
+    match find(&api.router.latest.get().state) {
+        Ok(copy) => Ok(copy),
+        Err(_) => find(&api.router.read().await?.state),
+    }
+}
+
+/// Accepts the name of any group or resource that belongs to a replicated resource.
+fn resolve_replicated(state: &State, name: &str) -> Result<ResourceId, Refusal> {
+    let group = state
+        .resolve_resource(name)
+        .map(|id| state.config().resources[&id].group)
+        .or_else(|_| state.resolve_group(name))?;
+    match state.replicated_resources_for(group)[..] {
+        [only] if state.version() >= Version::THIRD => Ok(only),
+        _ => Err(not_replicated()),
+    }
+}
+
+fn not_replicated() -> Refusal {
+    Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, "It has no replicas of this kind").next("quorate replica list")
+}
+
+/// The local state is enough: a late instruction is harmless.
+async fn watch(
+    api: &ClientApi,
+    resource: &str,
+    attempt: u64,
+    known: Option<&Assignment>,
+) -> Result<Assignment, Refusal> {
+    let copy = resolve_copy(api, resource, attempt).await?;
+    let (mut latest, deadline) = (api.router.latest.clone(), Instant::now() + WATCH_TIMEOUT);
+    loop {
+        let current = assignment(&latest.get().state, copy, attempt)?;
+        if Some(&current) != known || Instant::now() >= deadline {
+            return Ok(current);
+        }
+        sleep(POLL_INTERVAL).await;
+        let _ = timeout_at(deadline, latest.changed()).await;
+    }
+}
+
+fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignment, Refusal> {
+    let (original, node) = state.running_replica(copy, attempt)?;
+    let record = state.replication(original);
+    let (Some(Record::Streaming(record)), Some(start)) = (record.as_deref(), state.attempt_spec(copy)) else {
+        return Err(not_replicated());
+    };
+    let instruction = record.instruction(node.0);
+    Ok(Assignment {
+        upstream_hosts: instruction
+            .action
+            .upstream()
+            .map(|upstream| hosts(state, node, NodeId(upstream)))
+            .unwrap_or_default(),
+        instruction,
+        settings: start.list(SETTINGS).to_vec(),
+        client_authentication: start.list(CLIENT_AUTHENTICATION).to_vec(),
+    })
+}
+
+/// Replication uses the same networks as the cluster, in the same order.
+fn hosts(state: &State, from: NodeId, to: NodeId) -> Vec<String> {
+    let addresses =
+        [from, to].into_iter().filter_map(|node| Some((node, state.config().nodes.get(&node)?.address.parse().ok()?)));
+    let routes = state.routes(from, &addresses.collect()).remove(&to).unwrap_or_default();
+    routes.iter().filter_map(|route| Some(route.address.rsplit_once(':')?.0.trim_matches(['[', ']']).into())).collect()
+}
+
+fn agent_view(state: &State, resource: &str) -> Result<AgentView, Refusal> {
+    let original = resolve_replicated(state, resource)?;
+    let record = state.replication(original);
+    let Some(Record::Promotable(record)) = record.as_deref() else { return Err(not_replicated()) };
+    let nodes = state.config().nodes.values().map(|node| {
+        (node.id.0, AgentNode { name: node.name.clone(), is_up: state.active_incarnation(node.id).is_some() })
+    });
+    Ok(AgentView { nodes: nodes.collect(), record: record.clone() })
+}

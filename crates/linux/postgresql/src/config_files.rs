@@ -1,0 +1,194 @@
+//! Generates the server's configuration around the administrator's files.
+
+use crate::Config;
+use crate::data_directory::{read_if_present, write, write_durably};
+use crate::error::Result;
+use base64::prelude::{BASE64_STANDARD, Engine};
+use replication::Node;
+use replication::streaming::Quorum;
+use resource_schema::types::postgresql::parse_setting;
+use std::path::{Path, PathBuf};
+
+pub(crate) const REPLICATION_USER: &str = "quorate_replication";
+/// No standby has this name, so that commits wait unless the record says otherwise.
+const NOBODY: &str = "quorate_nobody";
+const DEFAULT_SOCKET_DIRECTORY: &str = "/var/run/postgresql";
+
+/// The administrator's files and the property Settings override these.
+const DEFAULTS: [(&str, &str); 6] = [
+    ("max_replication_slots", "32"),
+    ("max_slot_wal_keep_size", "10GB"),
+    ("wal_keep_size", "128MB"),
+    ("wal_receiver_timeout", "10s"),
+    ("wal_retrieve_retry_interval", "1s"),
+    ("wal_sender_timeout", "10s"),
+];
+
+/// These are on the command line, which not even ALTER SYSTEM overrides.
+const FIXED: [&str; 10] = [
+    "fsync=on",
+    "full_page_writes=on",
+    "hot_standby=on",
+    "recovery_min_apply_delay=0",
+    "recovery_target_timeline=latest",
+    // A primary that restarted by itself would show commits that no standby has.
+    "restart_after_crash=off",
+    "restore_command=",
+    "ssl=on",
+    "synchronous_commit=on",
+    "wal_log_hints=on",
+];
+
+/// The settings that change with the server's role.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) struct RoleSettings {
+    pub primary_conninfo: String,
+    pub slot: String,
+    pub standby_names: String,
+}
+
+impl RoleSettings {
+    pub fn detached() -> RoleSettings {
+        RoleSettings { primary_conninfo: String::new(), slot: String::new(), standby_names: NOBODY.into() }
+    }
+
+    pub fn primary(quorum: &Quorum, term: u64) -> RoleSettings {
+        let names = Vec::from_iter(quorum.standbys.iter().map(|node| standby_name(*node, term)));
+        let standby_names = match quorum.required {
+            0 => String::new(),
+            required if required > names.len() => NOBODY.into(),
+            required => format!("ANY {required} ({})", names.join(", ")),
+        };
+        RoleSettings { standby_names, ..RoleSettings::detached() }
+    }
+}
+
+/// With the term in its name, a standby confirms nothing to any other primary than the one it was told to follow.
+pub(crate) fn standby_name(node: Node, term: u64) -> String {
+    format!("quorate_{node}_{term}")
+}
+
+/// Quotes a value for postgresql.conf or a connection string.
+pub(crate) fn quote(value: &str) -> String {
+    format!("'{}'", value.replace('\\', "\\\\").replace('\'', "\\'"))
+}
+
+fn lines<'a>(settings: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
+    settings
+        .into_iter()
+        .flat_map(|(name, value)| [name.into(), " = ".into(), quote(value), "\n".into()])
+        .collect::<Vec<String>>()
+        .concat()
+}
+
+pub(crate) fn settings_text(settings: &[String]) -> String {
+    lines(settings.iter().filter_map(|item| parse_setting(item)))
+}
+
+impl Config {
+    pub(crate) fn local_file(&self, name: &str) -> String {
+        self.local_directory().join(name).display().to_string()
+    }
+
+    /// Channel binding authenticates the server by the password, so any certificate will do.
+    pub(crate) fn conninfo(&self, hosts: &[String], application: &str) -> String {
+        format!(
+            "host={} port={} user={REPLICATION_USER} dbname=postgres passfile={} application_name={application} sslmode=require \
+             sslrootcert=/nonexistent channel_binding=require gssencmode=disable connect_timeout=2 keepalives_idle=5 \
+             keepalives_interval=1",
+            quote(&hosts.join(",")),
+            self.port,
+            quote(&self.local_file("pgpass")),
+        )
+    }
+
+    pub(crate) fn write_credentials(&self) -> Result<()> {
+        let directory = self.local_directory();
+        let password = self.replication_password.replace('\\', "\\\\").replace(':', "\\:");
+        write(&directory.join("pgpass"), &format!("*:*:*:{REPLICATION_USER}:{password}\n"))?;
+        if directory.join("server.crt").exists() {
+            return Ok(());
+        }
+        let pem = |label: &str, der: &[u8]| {
+            let body = Vec::from_iter(der.chunks(48).map(|line| BASE64_STANDARD.encode(line))).join("\n");
+            format!("-----BEGIN {label}-----\n{body}\n-----END {label}-----\n")
+        };
+        let identity = rcgen::generate_simple_self_signed(["localhost".to_owned()])?;
+        write_durably(&directory.join("server.key"), &pem("PRIVATE KEY", &identity.signing_key.serialize_der()))?;
+        write_durably(&directory.join("server.crt"), &pem("CERTIFICATE", identity.cert.der()))
+    }
+
+    pub(crate) fn fixed_settings(&self) -> Vec<String> {
+        let may_use_default = self.has_default_socket
+            && rustix::fs::access(DEFAULT_SOCKET_DIRECTORY, rustix::fs::Access::WRITE_OK).is_ok();
+        let default_socket = if may_use_default { format!(",{DEFAULT_SOCKET_DIRECTORY}") } else { String::new() };
+        let own = [
+            format!("config_file={}", self.local_file("postgresql.conf")),
+            format!("data_directory={}", self.data_directory.display()),
+            format!("external_pid_file={}", self.local_file("pid")),
+            format!("hba_file={}", self.local_file("pg_hba.conf")),
+            format!("port={}", self.port),
+            format!("unix_socket_directories=\"{}\"{default_socket}", self.local_directory().display()),
+        ];
+        own.into_iter().chain(FIXED.map(String::from)).collect()
+    }
+
+    /// Debian keeps the configuration of /var/lib/postgresql/15/main in /etc/postgresql/15/main.
+    fn administrators_file(&self) -> PathBuf {
+        let own = self.data_directory.join("postgresql.conf");
+        let debian =
+            own.strip_prefix("/var/lib").ok().filter(|_| !own.exists()).map(|rest| Path::new("/etc").join(rest));
+        self.config_file.clone().or(debian).unwrap_or(own)
+    }
+
+    pub(crate) fn write_main_file(&self, role: &RoleSettings) -> Result<()> {
+        let managed = [
+            ("primary_conninfo", &*role.primary_conninfo),
+            ("primary_slot_name", &role.slot),
+            ("synchronous_standby_names", &role.standby_names),
+        ];
+        self.remove_overrides(&managed.map(|(name, _)| name))?;
+        let (certificate, key, included) =
+            (self.local_file("server.crt"), self.local_file("server.key"), self.administrators_file());
+        let included = included.to_string_lossy();
+        let base = [
+            ("ssl_cert_file", &*certificate),
+            ("ssl_key_file", &key),
+            ("include", &included),
+            ("listen_addresses", "*"),
+            ("include_if_exists", "settings.conf"),
+        ];
+        // A reader's query must not hold up the replay that a failover waits for.
+        let delays = [("max_standby_archive_delay", "0"), ("max_standby_streaming_delay", "0")]
+            .into_iter()
+            .filter(|_| role.primary_conninfo.is_empty());
+        let text = lines(DEFAULTS.into_iter().chain(base).chain(managed).chain(delays));
+        write(&self.local_directory().join("postgresql.conf"), &format!("# Generated by Quorate.\n{text}"))
+    }
+
+    /// The file of ALTER SYSTEM is read last, and `pg_rewind` copies it from the primary.
+    fn remove_overrides(&self, names: &[&str]) -> Result<()> {
+        let path = self.data_directory.join("postgresql.auto.conf");
+        let old = read_if_present(&path)?;
+        let is_override = |line: &str| names.iter().any(|name| line.trim_start().to_lowercase().starts_with(name));
+        let new: String = old.split_inclusive('\n').filter(|line| !is_override(line)).collect();
+        if new == old { Ok(()) } else { write_durably(&path, &new) }
+    }
+
+    pub(crate) fn client_rules(&self, from_property: &[String]) -> Result<String> {
+        Ok(from_property.join("\n")
+            + "\n"
+            + &read_if_present(&self.administrators_file().with_file_name("pg_hba.conf"))?)
+    }
+
+    pub(crate) fn write_hba_file(&self, client_rules: &str) -> Result<()> {
+        let text = format!(
+            "# Generated by Quorate.\n\
+             local postgres,replication \"{}\" peer\n\
+             hostssl postgres,replication {REPLICATION_USER} all scram-sha-256\n\
+             host all,replication {REPLICATION_USER} all reject\n{client_rules}",
+            self.user
+        );
+        write(&self.local_directory().join("pg_hba.conf"), &text)
+    }
+}

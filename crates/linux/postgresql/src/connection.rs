@@ -1,0 +1,107 @@
+//! The supervisor's own session with the server, over a Unix socket.
+
+use crate::Config;
+use crate::error::{Error, Result, WithPath};
+use std::path::PathBuf;
+use std::str::FromStr;
+use std::time::Duration;
+use tokio::net::UnixStream;
+use tokio::time::sleep;
+use tokio_postgres::{Client, NoTls, SimpleQueryMessage, SimpleQueryRow};
+
+/// The session never waits for a standby, whatever the defaults of the database are.
+const OPTIONS: &str = "-c synchronous_commit=local -c search_path=pg_catalog -c statement_timeout=0 -c idle_session_timeout=0 \
+    -c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed -c log_statement=none \
+    -c log_min_duration_statement=-1";
+
+#[derive(Clone)]
+pub(crate) struct Endpoint {
+    socket: PathBuf,
+    user: String,
+    pub timeout: Duration,
+}
+
+pub(crate) struct Connection {
+    client: Client,
+    timeout: Duration,
+}
+
+pub(crate) struct Row(SimpleQueryRow);
+
+/// Like a timeout, but time in which this process is frozen does not count, because the server is frozen with it.
+pub(crate) async fn within<T>(limit: Duration, work: impl Future<Output = Result<T>>) -> Result<T> {
+    const SLICES: u32 = 20;
+    tokio::select! {
+        result = work => result,
+        () = async { for _ in 0..SLICES { sleep(limit / SLICES).await } } => Err(Error::Unresponsive(limit)),
+    }
+}
+
+impl Endpoint {
+    pub fn new(config: &Config) -> Endpoint {
+        let socket = config.local_directory().join(format!(".s.PGSQL.{}", config.port));
+        Endpoint { socket, user: config.user.clone(), timeout: config.response_timeout }
+    }
+
+    pub async fn connect(&self) -> Result<Connection> {
+        let mut config = tokio_postgres::Config::new();
+        config.user(&self.user).dbname("postgres").application_name("quorate").options(OPTIONS);
+        let connect = async {
+            Ok(config.connect_raw(UnixStream::connect(&self.socket).await.with_path(&self.socket)?, NoTls).await?)
+        };
+        let (client, connection) = within(self.timeout, connect).await?;
+        tokio::spawn(connection);
+        Ok(Connection { client, timeout: self.timeout })
+    }
+
+    /// Waits for a response of the postmaster. A refusal, such as for too many connections, is one too.
+    pub async fn ping(&self) -> Result<()> {
+        match self.connect().await {
+            Err(Error::Query(error)) if error.as_db_error().is_some() => Ok(()),
+            result => result.map(drop),
+        }
+    }
+
+    /// Has a session of its own and no timeout, because a checkpoint can take minutes.
+    pub async fn checkpoint(self) -> Result<()> {
+        Ok(self.connect().await?.client.batch_execute("CHECKPOINT").await?)
+    }
+}
+
+impl Connection {
+    pub fn is_closed(&self) -> bool {
+        self.client.is_closed()
+    }
+
+    pub async fn rows(&self, query: &str) -> Result<Vec<Row>> {
+        let messages = within(self.timeout, async { Ok(self.client.simple_query(query).await?) }).await?;
+        Ok(messages
+            .into_iter()
+            .filter_map(|it| if let SimpleQueryMessage::Row(row) = it { Some(Row(row)) } else { None })
+            .collect())
+    }
+
+    pub async fn row(&self, query: &str) -> Result<Row> {
+        self.rows(query).await?.pop().ok_or(Error::Unexpected("empty result"))
+    }
+}
+
+impl Row {
+    /// NULL is the empty text.
+    pub fn text(&self, column: usize) -> &str {
+        self.0.get(column).unwrap_or_default()
+    }
+
+    pub fn is_true(&self, column: usize) -> bool {
+        self.text(column) == "t"
+    }
+
+    pub fn number<T: FromStr>(&self, column: usize) -> Result<T> {
+        self.text(column).parse().map_err(|_| Error::Unexpected("number"))
+    }
+
+    /// NULL is 0, PostgreSQL's invalid LSN.
+    pub fn lsn(&self, column: usize) -> u64 {
+        crate::wal_files::parse_lsn(self.text(column)).unwrap_or_default()
+    }
+}

@@ -1,0 +1,54 @@
+//! The errors of a replica. Each is a clause about the resource.
+
+use std::io;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+pub(crate) type Result<T> = std::result::Result<T, Error>;
+
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    #[error("{}: {source}", path.display())]
+    File { path: PathBuf, source: io::Error },
+    #[error("there is no user {0}; is PostgreSQL installed on this node?")]
+    NoUser(String),
+    #[error("it cannot run as {user}: {source}")]
+    SwitchUser { user: String, source: io::Error },
+    #[error("PostgreSQL {0} is not installed on this node; install it, or set BinDirectory")]
+    NotInstalled(String),
+    #[error("its data is of PostgreSQL {0}, and replicas need 14 or later")]
+    TooOld(String),
+    #[error("{} is neither empty nor a data directory", .0.display())]
+    NotEmpty(PathBuf),
+    #[error("a server that the cluster has not started uses its data directory, as process {0}; stop that first")]
+    InUse(String),
+    #[error("another replica uses its data directory; if nodes share a file system, put {{node}} in DataDirectory")]
+    Shared,
+    #[error("{program} failed: {reason}")]
+    Program { program: &'static str, reason: String },
+    #[error("the server has exited: {0}")]
+    Exited(String),
+    #[error("the server has not responded for {} ms (HealthCheckTimeout)", .0.as_millis())]
+    Unresponsive(Duration),
+    #[error("a query failed: {}", .0.as_db_error().map_or_else(|| .0.to_string(), |error| error.message().into()))]
+    Query(#[from] tokio_postgres::Error),
+    #[error("the server has not applied its settings; look for an error in its configuration files")]
+    NotReloaded,
+    #[error("the server was promoted outside the cluster")]
+    PromotedByHand,
+    #[error("its certificate cannot be created: {0}")]
+    Certificate(#[from] rcgen::Error),
+    #[error("PostgreSQL has returned an unexpected {0}")]
+    Unexpected(&'static str),
+}
+
+/// Adds the path to an error of the file system.
+pub(crate) trait WithPath<T> {
+    fn with_path(self, path: &Path) -> Result<T>;
+}
+
+impl<T> WithPath<T> for io::Result<T> {
+    fn with_path(self, path: &Path) -> Result<T> {
+        self.map_err(|source| Error::File { path: path.into(), source })
+    }
+}

@@ -1,0 +1,97 @@
+//! Finds and runs the programs of PostgreSQL.
+
+use crate::Config;
+use crate::error::{Error, Result, WithPath};
+use rustix::process::{Pid, Signal, kill_process_group};
+use std::env;
+use std::path::PathBuf;
+use std::process::Stdio;
+use tokio::io::{AsyncBufReadExt, BufReader};
+use tokio::process::Command;
+
+const VERSIONS: std::ops::Range<u32> = 14..100;
+
+pub(crate) struct Programs(PathBuf);
+
+/// Kills a program with its children, such as the second process of `pg_basebackup`, when a run is cancelled.
+struct ProcessGroup(Option<Pid>);
+
+impl Drop for ProcessGroup {
+    fn drop(&mut self) {
+        // An error means that none of them is left.
+        let _ = self.0.map(|group| kill_process_group(group, Signal::KILL));
+    }
+}
+
+impl Programs {
+    /// Finds the programs for a version of the data, or the newest ones if `version` is empty.
+    pub fn find(config: &Config, version: &str) -> Result<Programs> {
+        let versions = match version.parse() {
+            _ if version.is_empty() => VERSIONS,
+            Ok(number) if VERSIONS.contains(&number) => number..number + 1,
+            _ => return Err(Error::TooOld(version.into())),
+        };
+        let packaged =
+            versions.rev().flat_map(|it| [format!("/usr/lib/postgresql/{it}/bin"), format!("/usr/pgsql-{it}/bin")]);
+        let path = env::var_os("PATH").unwrap_or_default();
+        let found = packaged.map(PathBuf::from).chain(env::split_paths(&path)).find(|it| it.join("postgres").exists());
+        let missing = || Error::NotInstalled(if version.is_empty() { "14 or later" } else { version }.into());
+        config.bin_directory.clone().or(found).map(Programs).ok_or_else(missing)
+    }
+
+    pub fn command(&self, program: &str) -> Command {
+        let mut command = Command::new(self.0.join(program));
+        let is_private = |name: &str| {
+            name.starts_with("PG") || name.starts_with("QUORATE_PROPERTY_") || ["HOME", "LC_ALL"].contains(&name)
+        };
+        command.env_clear().envs(env::vars_os().filter(|(name, _)| !is_private(&name.to_string_lossy())));
+        command.env("LC_MESSAGES", "C").current_dir("/").stdin(Stdio::null()).kill_on_drop(true);
+        command
+    }
+
+    pub async fn output(&self, program: &'static str, arguments: &[&str]) -> Result<String> {
+        let output = self.command(program).args(arguments).output().await.with_path(&self.0.join(program))?;
+        if !output.status.success() {
+            let reason = String::from_utf8_lossy(&output.stderr)
+                .lines()
+                .next()
+                .map_or_else(|| output.status.to_string(), String::from);
+            return Err(Error::Program { program, reason });
+        }
+        Ok(String::from_utf8_lossy(&output.stdout).trim().into())
+    }
+
+    /// Runs a program with `--progress`, and passes on the percentages that it prints.
+    pub async fn run_with_progress(
+        &self,
+        program: &'static str,
+        arguments: &[&str],
+        report: impl Fn(u8),
+    ) -> Result<()> {
+        let (mut command, path) = (self.command(program), self.0.join(program));
+        let mut child = command
+            .args(arguments)
+            .arg("--progress")
+            .process_group(0)
+            .stderr(Stdio::piped())
+            .spawn()
+            .with_path(&path)?;
+        let mut group = ProcessGroup(child.id().and_then(|id| Pid::from_raw(id.cast_signed())));
+        let (mut lines, mut error) = (BufReader::new(child.stderr.take().expect("it is piped")).split(b'\n'), None);
+        while let Some(line) = lines.next_segment().await.with_path(&path)? {
+            let line = String::from_utf8_lossy(&line);
+            match line.split_once("%)").and_then(|(before, _)| before.rsplit('(').next()?.parse().ok()) {
+                Some(percent) => report(percent),
+                None => eprintln!("{line}"),
+            }
+            error = error.or(line.split_once("error: ").map(|(_, reason)| reason.to_owned()));
+        }
+        let status = child.wait().await.with_path(&path)?;
+        group.0 = None;
+        if status.success() {
+            Ok(())
+        } else {
+            Err(Error::Program { program, reason: error.unwrap_or_else(|| status.to_string()) })
+        }
+    }
+}

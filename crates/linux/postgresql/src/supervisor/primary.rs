@@ -1,0 +1,220 @@
+//! Promotes the server, applies each new quorum, and reports when that quorum has confirmed all earlier writes.
+
+use super::{BUSY, IDLE, Supervisor, Topic};
+use crate::config_files::{REPLICATION_USER, RoleSettings, standby_name};
+use crate::connection::{Connection, Endpoint};
+use crate::error::{Error, Result};
+use crate::slots::{self, slot_name};
+use replication::Node;
+use replication::request::Assignment;
+use replication::streaming::{Leadership, Position, PrimaryStatus, Quorum, Status, Wal};
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+use tokio::task::JoinHandle;
+
+/// Time for which a standby stays in the quorum without streaming.
+const STANDBY_GRACE: Duration = Duration::from_secs(3);
+/// Positions alone are reported no more often, because each report is an entry in the cluster's log.
+const REPORT_INTERVAL: Duration = Duration::from_secs(2);
+/// The first checkpoint waits this long, so that it does not slow down the failover.
+const CHECKPOINT_DELAY: Duration = Duration::from_secs(1);
+
+pub(super) struct State {
+    pub term: u64,
+    system: u64,
+    is_requested: bool,
+    promoted: Instant,
+    /// The latest report and its time; `None` while the server is in recovery.
+    reported: Option<(PrimaryStatus, Instant)>,
+    last_streamed: BTreeMap<Node, Instant>,
+    first_checkpoint: Checkpoint,
+    /// Commits begin to wait for standbys only when the checkpointer has read the setting, which a checkpoint proves.
+    synchronous_checkpoint: Checkpoint,
+    /// The ID of a quorum, and the LSN of a record that was written after it took effect.
+    barrier: Option<(u64, u64)>,
+}
+
+enum Checkpoint {
+    Needed,
+    Running(JoinHandle<Result<()>>),
+    Done,
+}
+
+struct StandbyProgress {
+    flushed: u64,
+    replayed: u64,
+}
+
+impl Checkpoint {
+    /// Starts the checkpoint if necessary, also after a failure.
+    async fn is_done(&mut self, endpoint: &Endpoint) -> bool {
+        match self {
+            Checkpoint::Needed => *self = Checkpoint::Running(tokio::spawn(endpoint.clone().checkpoint())),
+            Checkpoint::Running(task) if task.is_finished() => {
+                *self = if matches!(task.await, Ok(Ok(()))) { Checkpoint::Done } else { Checkpoint::Needed };
+            }
+            _ => {}
+        }
+        matches!(self, Checkpoint::Done)
+    }
+}
+
+impl Supervisor {
+    pub(super) async fn lead(
+        &mut self,
+        connection: &Connection,
+        assignment: &Assignment,
+        leadership: &Leadership,
+    ) -> Result<Duration> {
+        let (term, quorum, endpoint) =
+            (assignment.instruction.term, &leadership.quorum, self.server().endpoint.clone());
+        if self.primary.is_none() {
+            let Some(wal) = self.detach(connection, assignment).await? else { return Ok(BUSY) };
+            self.wal_files.reserve_timelines(wal.end.timeline, leadership.timeline)?;
+            self.primary = Some(State::new(term, wal.system, quorum));
+            self.set_problem(Topic::Replication, None);
+        }
+        if quorum.required == 0 {
+            self.state().synchronous_checkpoint = Checkpoint::Needed;
+        }
+        self.configure(connection, assignment, RoleSettings::primary(quorum, term)).await?;
+        let last = self.state().reported.clone();
+        let mut status = match &last {
+            Some((status, _)) => status.clone(),
+            None if self.state().is_still_promoting(connection).await? => return Ok(BUSY),
+            None => self.open_timeline(connection, assignment, leadership.timeline).await?,
+        };
+        self.state().observe(connection, &endpoint, leadership, &mut status).await?;
+        let is_urgent = status.confirmed_quorum != Some(quorum.id) && self.state().promoted.elapsed() < STANDBY_GRACE;
+        if last.is_none_or(|(last, at)| at.elapsed() >= REPORT_INTERVAL || differs_beyond_positions(&last, &status)) {
+            status.oldest_lsn = self.wal_files.oldest_lsn(self.segment_bytes)?;
+            self.set_status(Status::Primary(status.clone()));
+            self.state().reported = Some((status, Instant::now()));
+        }
+        Ok(if is_urgent { BUSY } else { IDLE })
+    }
+
+    /// Prepares a server that has just left recovery for its standbys.
+    async fn open_timeline(
+        &mut self,
+        connection: &Connection,
+        assignment: &Assignment,
+        timeline: u32,
+    ) -> Result<PrimaryStatus> {
+        // `pg_rewind` needs these functions.
+        let statements = format!(
+            "DO $$ BEGIN CREATE ROLE {REPLICATION_USER}; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
+             ALTER ROLE {REPLICATION_USER} LOGIN REPLICATION PASSWORD '{}';
+             GRANT CONNECT ON DATABASE postgres TO {REPLICATION_USER};
+             GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
+                 pg_read_binary_file(text, bigint, bigint, boolean) TO {REPLICATION_USER};
+             SELECT pg_walfile_name(pg_current_wal_lsn())",
+            self.password_verifier
+        );
+        if !connection.row(&statements).await?.text(0).starts_with(&format!("{timeline:08X}")) {
+            return Err(Error::Unexpected("timeline"));
+        }
+        slots::maintain(connection, &assignment.instruction.slots).await?;
+        let (history, state) = (self.wal_files.history(timeline)?, self.state());
+        state.promoted = Instant::now();
+        state.last_streamed.values_mut().for_each(|at| *at = state.promoted);
+        let wal = Wal { system: state.system, end: Position { timeline, lsn: 0 }, history };
+        Ok(PrimaryStatus { term: state.term, wal, ..PrimaryStatus::default() })
+    }
+
+    fn state(&mut self) -> &mut State {
+        self.primary.as_mut().expect("the server is being promoted")
+    }
+}
+
+impl State {
+    fn new(term: u64, system: u64, quorum: &Quorum) -> State {
+        let promoted = Instant::now();
+        let last_streamed = quorum.standbys.iter().map(|node| (*node, promoted)).collect();
+        State {
+            term,
+            system,
+            is_requested: false,
+            promoted,
+            reported: None,
+            last_streamed,
+            first_checkpoint: Checkpoint::Needed,
+            synchronous_checkpoint: Checkpoint::Done,
+            barrier: None,
+        }
+    }
+
+    async fn is_still_promoting(&mut self, connection: &Connection) -> Result<bool> {
+        if !self.is_requested {
+            connection.rows("SELECT pg_promote(false) WHERE pg_is_in_recovery()").await?;
+            self.is_requested = true;
+        }
+        Ok(connection.row("SELECT pg_is_in_recovery()").await?.is_true(0))
+    }
+
+    async fn observe(
+        &mut self,
+        connection: &Connection,
+        endpoint: &Endpoint,
+        leadership: &Leadership,
+        status: &mut PrimaryStatus,
+    ) -> Result<()> {
+        let quorum = &leadership.quorum;
+        if self.barrier.is_none_or(|(id, _)| id != quorum.id)
+            && (quorum.required == 0 || self.synchronous_checkpoint.is_done(endpoint).await)
+        {
+            self.barrier =
+                Some((quorum.id, connection.row("SELECT pg_logical_emit_message(true, 'quorate', '')").await?.lsn(0)));
+        }
+        let standbys = self.streaming_standbys(connection, leadership).await?;
+        if let Some((_, lsn)) = self.barrier.filter(|(id, _)| *id == quorum.id)
+            && standbys.iter().filter(|(node, it)| quorum.standbys.contains(node) && it.flushed >= lsn).count()
+                >= quorum.required
+        {
+            status.confirmed_quorum = Some(quorum.id);
+        }
+        self.last_streamed.extend(standbys.keys().map(|node| (*node, Instant::now())));
+        self.last_streamed.retain(|node, at| leadership.eligible.contains(node) && at.elapsed() < STANDBY_GRACE);
+        status.standbys = self.last_streamed.keys().copied().collect();
+        status.replayed = standbys.iter().map(|(node, standby)| (*node, standby.replayed)).collect();
+        status.has_checkpoint =
+            self.promoted.elapsed() > CHECKPOINT_DELAY && self.first_checkpoint.is_done(endpoint).await;
+        let row = connection.row("SELECT pg_current_wal_flush_lsn(), pg_current_wal_insert_lsn()").await?;
+        status.wal.end.lsn = row.lsn(0);
+        // Otherwise the flushed log may end within a record, which a restart would drop.
+        if row.lsn(0) == row.lsn(1) {
+            status.durable_lsn = row.lsn(0);
+        }
+        Ok(())
+    }
+
+    async fn streaming_standbys(
+        &self,
+        connection: &Connection,
+        leadership: &Leadership,
+    ) -> Result<BTreeMap<Node, StandbyProgress>> {
+        // The sender of a node that has lost power would occupy its slot, and hold up a shutdown.
+        for slot in leadership.stopped.iter().map(|node| slot_name(*node)) {
+            connection
+                .rows(&format!(
+                    "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = '{slot}'"
+                ))
+                .await?;
+        }
+        let query = format!(
+            "SELECT application_name, flush_lsn, replay_lsn FROM pg_stat_replication WHERE state = 'streaming' AND usename = '{REPLICATION_USER}'"
+        );
+        let rows = connection.rows(&query).await?;
+        let progress = |node: &Node| {
+            let row = rows.iter().find(|row| row.text(0) == standby_name(*node, self.term))?;
+            Some((*node, StandbyProgress { flushed: row.lsn(1), replayed: row.lsn(2) }))
+        };
+        Ok(leadership.eligible.iter().filter_map(progress).collect())
+    }
+}
+
+fn differs_beyond_positions(old: &PrimaryStatus, new: &PrimaryStatus) -> bool {
+    (old.confirmed_quorum, old.has_checkpoint, &old.standbys)
+        != (new.confirmed_quorum, new.has_checkpoint, &new.standbys)
+        || old.replayed.keys().ne(new.replayed.keys())
+}

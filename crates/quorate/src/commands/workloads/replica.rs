@@ -1,0 +1,30 @@
+//! Implements `quorate replica`.
+
+use crate::args::workloads::replica::ReplicaCommand;
+use crate::commands::Session;
+use crate::exit_status::Failure;
+use crate::render::workloads::replica::replica_list;
+use crate::view::workloads::replica::ReplicaView;
+use client::Reply;
+use replication::Change;
+use replication::request::{Operation, Request};
+
+pub(crate) async fn run(session: &Session<'_>, command: ReplicaCommand) -> Result<(), Failure> {
+    match command {
+        ReplicaCommand::List => {
+            let views = Vec::from_iter(session.client.replicas().await?.into_iter().map(ReplicaView::from));
+            session.output.print_result(&views, |page| replica_list(page, &views));
+        }
+        ReplicaCommand::ForcePromotion { group, node, .. } => {
+            let node = match node {
+                Some(name) => Some(session.client.node(&name).await?.id),
+                None => None,
+            };
+            let request =
+                Request { resource: group.clone(), attempt: 0, operation: Operation::Submit(Change::Force { node }) };
+            crate::replica::call::<()>(&session.client, &request).await?;
+            session.report_done(Reply::Done, format!("{group} no longer waits for the data of its missing replicas"));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,107 @@
+//! `quorate resource-postgresql`: one thread supervises the server as its user, and one talks to the service.
+
+use super::{RETRY_INTERVAL, call, connect, own_request, runtime, variable};
+use client::Client;
+use postgresql::Config;
+use replication::Change;
+use replication::request::{Assignment, Operation};
+use replication::streaming::{Report, Status};
+use resource_schema::types::postgresql as schema;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::Duration;
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
+
+const NODE_PLACEHOLDER: &str = "{node}";
+const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(500);
+/// A server that is still recovering after this time counts as started. A wrong setting makes it exit sooner.
+const START_GRACE: Duration = Duration::from_secs(3);
+
+type Failure = Box<dyn std::error::Error + Send + Sync>;
+
+pub(super) fn run() -> ExitCode {
+    match runtime().block_on(relay()) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            println!("{}{error}", schema::ERROR_PREFIX);
+            ExitCode::FAILURE
+        }
+    }
+}
+
+async fn relay() -> Result<(), Failure> {
+    let (config, client) = (read_config()?, connect().await);
+    let (assignments, assignments_receiver) =
+        watch::channel(call(&client, &own_request(Operation::Watch(None))).await?);
+    let (reports_sender, reports) = watch::channel(Report::default());
+    let (done, is_done) = tokio::sync::oneshot::channel();
+    std::thread::spawn(move || done.send(supervise(config, assignments_receiver, reports_sender)));
+    tokio::spawn(receive_assignments(client.clone(), assignments));
+    tokio::spawn(send_reports(client, reports));
+    is_done.await?
+}
+
+fn supervise(
+    config: Config,
+    assignments: watch::Receiver<Assignment>,
+    reports: watch::Sender<Report>,
+) -> Result<(), Failure> {
+    config.enter_user()?;
+    runtime().block_on(async {
+        let mut terminate = signal(SignalKind::terminate())?;
+        // On this thread, so that the heartbeats end if it hangs on the disk.
+        tokio::spawn(print_heartbeats(reports.subscribe()));
+        Ok(postgresql::supervise(config, assignments, reports, terminate.recv()).await?)
+    })
+}
+
+async fn print_heartbeats(mut reports: watch::Receiver<Report>) {
+    let _ = timeout(START_GRACE, reports.wait_for(|report| report.status != Status::Starting)).await;
+    while reports.has_changed().is_ok() {
+        println!("{}", schema::HEARTBEAT_LINE);
+        sleep(HEARTBEAT_INTERVAL).await;
+    }
+}
+
+/// Without the service the server keeps its role. If that lasts, the lease expires and the host stops it.
+async fn receive_assignments(client: Client, assignments: watch::Sender<Assignment>) {
+    loop {
+        let known = assignments.borrow().clone();
+        match call::<Assignment>(&client, &own_request(Operation::Watch(Some(known.clone().into())))).await {
+            Ok(new) if new == known => {}
+            Ok(new) if !new.instruction.precedes(&known.instruction) => drop(assignments.send(new)),
+            _ => sleep(RETRY_INTERVAL).await,
+        }
+    }
+}
+
+async fn send_reports(client: Client, mut reports: watch::Receiver<Report>) {
+    while reports.changed().await.is_ok() {
+        let change = Change::Report(reports.borrow_and_update().clone().into());
+        if call::<()>(&client, &own_request(Operation::Submit(change))).await.is_err() {
+            reports.mark_changed();
+            sleep(RETRY_INTERVAL).await;
+        }
+    }
+}
+
+fn read_config() -> Result<Config, Failure> {
+    let property = |name: &str| variable(&format!("QUORATE_PROPERTY_{}", name.to_uppercase()));
+    let optional = |name: &str| Some(property(name)).filter(|text| !text.is_empty());
+    let data = property(schema::DATA_DIRECTORY);
+    Ok(Config {
+        node: variable("QUORATE_NODE_ID").parse()?,
+        data_directory: data.replace(NODE_PLACEHOLDER, &variable("QUORATE_NODE")).into(),
+        // Nodes that need a directory each may also share that of the default socket.
+        has_default_socket: !data.contains(NODE_PLACEHOLDER),
+        bin_directory: optional(schema::BIN_DIRECTORY).map(PathBuf::from),
+        config_file: optional(schema::CONFIG_FILE).map(PathBuf::from),
+        port: property(schema::PORT).parse()?,
+        user: optional(schema::USER).unwrap_or_else(|| "postgres".into()),
+        replication_password: property(schema::REPLICATION_PASSWORD),
+        superuser_password: property(schema::SUPERUSER_PASSWORD),
+        response_timeout: Duration::from_millis(property(schema::RESPONSE_TIMEOUT).parse()?),
+    })
+}

@@ -1,0 +1,62 @@
+//! Plans PostgreSQL with streaming replication: the replicas, the group of the primary, and one for readers.
+
+use super::{PlannedResource, RolePlan, assignment, client_access, plain_name, with_overrides};
+use crate::args::workloads::role::{ClientAccess, CommitMode, Database};
+use model::secret;
+use resource_schema::types::postgresql as schema;
+use resource_schema::types::role::{PRIMARY_TYPE, STANDBY_TYPE};
+
+/// A replica has no other node to go to, so it is restarted for as long as it takes.
+const RESTART_POLICY: [(&str, &str); 3] =
+    [("RestartPeriod", "60000"), ("RestartThreshold", "5"), ("RetryPeriodOnFailure", "60000")];
+
+pub(crate) fn superuser_secret(group: &str) -> String {
+    format!("postgres-{}", plain_name(group))
+}
+
+pub(super) fn add(plan: &mut RolePlan, database: &Database, count: u8) {
+    let name = plain_name(&plan.group);
+    let is_strict = database.commit.map_or(count > 2, |mode| mode == CommitMode::Strict);
+    let secrets = [
+        (schema::REPLICATION_PASSWORD, format!("replication-{name}")),
+        (schema::SUPERUSER_PASSWORD, superuser_secret(&plan.group)),
+    ];
+    let mut properties = vec![
+        assignment(schema::DATA_DIRECTORY, database.data.as_ref().unwrap_or(&format!("/var/lib/postgresql/{name}"))),
+        assignment(schema::MINIMUM_STANDBYS, if is_strict { "1" } else { "0" }),
+    ];
+    properties.extend(database.config.iter().map(|file| assignment(schema::CONFIG_FILE, file)));
+    properties.extend(RESTART_POLICY.map(|(name, value)| assignment(name, value)));
+    let overrides = &database.role.properties;
+    for (property, secret) in
+        secrets.into_iter().filter(|(name, _)| !overrides.iter().any(|it| it.name.eq_ignore_ascii_case(name)))
+    {
+        properties.push(assignment(property, &secret::reference(&secret)));
+        plan.secrets.push(secret);
+    }
+    let replica = PlannedResource::new(
+        format!("{}-replica", plan.group),
+        schema::TYPE.name,
+        with_overrides(properties, overrides),
+    );
+    plan.template = Some(Box::new(RolePlan::template_for(replica)));
+    add_role(plan, "primary", PRIMARY_TYPE.name, &database.clients);
+    if !database.read_address.is_empty() {
+        let mut readers =
+            RolePlan { group: format!("{}-read", plan.group), group_type: plan.group_type, ..RolePlan::default() };
+        add_role(
+            &mut readers,
+            "standby",
+            STANDBY_TYPE.name,
+            &ClientAccess { address: database.read_address.clone(), network_name: None },
+        );
+        plan.readers = Some(Box::new(readers));
+    }
+}
+
+fn add_role(plan: &mut RolePlan, suffix: &str, type_name: &'static str, clients: &ClientAccess) {
+    let role = plan.add(PlannedResource::new(format!("{}-{suffix}", plan.group), type_name, Vec::new()));
+    for address in client_access::add(plan, clients).addresses {
+        plan.resources[address].dependencies.push(vec![role]);
+    }
+}

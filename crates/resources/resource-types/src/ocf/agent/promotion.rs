@@ -1,0 +1,81 @@
+//! The actions of a promotable agent: `promote`, `demote` and `notify`, when the state machine asks for them.
+
+use super::{Action, OcfAgent};
+use crate::ocf::clone_environment::notify_variables;
+use crate::{Context, Failure, Stream};
+use model::Win32Code;
+use replication::promotable::{NotifyLists, Operation, Phase, Step};
+use replication::request::AgentCall;
+use resource_schema::ocf::{PRIMITIVE_ID, exit_status};
+
+/// What `monitor` returns for a promoted copy that is healthy, or degraded.
+const PROMOTED: [i32; 2] = [8, 191];
+const FAILED_PROMOTED: i32 = 9;
+
+pub(super) fn is_promotable(context: &Context) -> bool {
+    !context.start.text(PRIMITIVE_ID).is_empty()
+}
+
+impl OcfAgent {
+    /// Returns whether `monitor` has found the service in the role that the cluster gave it.
+    pub(super) fn is_healthy(&self, context: &Context, status: i32) -> bool {
+        match PROMOTED.contains(&status) {
+            is_promoted if self.is_promoted => is_promoted,
+            true if is_promotable(context) => false,
+            _ => exit_status::is_running(status),
+        }
+    }
+
+    pub(super) async fn take_step(&mut self, context: &Context, input: &[u8]) -> Result<(), Failure> {
+        let call: AgentCall = serde_json::from_slice(input)
+            .map_err(|error| Failure::new(Win32Code::ERROR_INVALID_DATA, error.to_string()))?;
+        // A service that was upgraded during the call asks again.
+        if let Some((_, result)) = self.last_step.as_ref().filter(|(id, _)| *id == call.step.id) {
+            return result.clone();
+        }
+        let result = self.run_step(context, &call).await;
+        if call.step.phase == Phase::Action && result.is_ok() {
+            self.is_promoted = call.step.operation == Operation::Promote;
+        }
+        self.last_step = Some((call.step.id, result.clone()));
+        result
+    }
+
+    async fn run_step(&self, context: &Context, call: &AgentCall) -> Result<(), Failure> {
+        let action = match (call.step.phase, call.step.operation) {
+            (Phase::Action, Operation::Promote) => Action::Promote,
+            (Phase::Action, _) => Action::Demote,
+            _ => Action::Notify,
+        };
+        let outcome = self.call_with(context, action, notify_variables(call, context.start.text(PRIMITIVE_ID))).await?;
+        let is_optional = action == Action::Notify && outcome.status() == Some(exit_status::UNIMPLEMENTED);
+        if outcome.exit.success() || is_optional { Ok(()) } else { Err(outcome.failure(action)) }
+    }
+
+    /// Prepares the `stop` of a copy that the probe before its start has not found cleanly stopped. Some agents can stop
+    /// a crashed server only after a notification from which they see that it will be started again.
+    pub(super) async fn prepare_recovery(&self, context: &Context, probe_status: Option<i32>) {
+        let node = context.node.id.0;
+        let promoted =
+            probe_status.filter(|status| PROMOTED.contains(status) || *status == FAILED_PROMOTED).map(|_| node);
+        let lists = NotifyLists {
+            active: [node].into(),
+            promoted,
+            demote: promoted,
+            stop: Some(node),
+            start: Some(node),
+            ..NotifyLists::default()
+        };
+        for (operation, phase) in
+            promoted.map(|_| (Operation::Demote, Phase::Action)).into_iter().chain([(Operation::Stop, Phase::Pre)])
+        {
+            let step = Step { id: 0, operation, phase, lists: lists.clone() };
+            if let Err(failure) = self
+                .run_step(context, &AgentCall { step, node_names: [(node, context.node.name.clone())].into() })
+                .await
+            {
+                context.log(Stream::Host, &failure.message);
+            }
+        }
+    }
+}
