@@ -18,10 +18,10 @@ static LABS: Mutex<usize> = Mutex::new(0);
 static LAB_ENDED: Condvar = Condvar::new();
 
 /// A semaphore permit to run a lab, holding this many of the `LABS_MAX` slots.
-struct Permit(usize);
+pub struct Permit(usize);
 
 impl Permit {
-    fn acquire(weight: usize) -> Permit {
+    pub fn acquire(weight: usize) -> Permit {
         *LAB_ENDED.wait_while(LABS.lock().unwrap(), |labs| *labs + weight > LABS_MAX).unwrap() += weight;
         Permit(weight)
     }

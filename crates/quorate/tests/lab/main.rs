@@ -11,5 +11,6 @@ mod ip_addresses;
 mod pauses;
 mod postgres;
 mod quorum;
+mod replicas;
 mod samba;
 mod upgrade;

@@ -31,9 +31,11 @@ mod probe;
 mod process;
 mod programs;
 pub mod quorate;
+pub mod replicated_database;
 pub mod services;
 mod settings;
 mod skip;
+pub mod sql_clients;
 mod topology;
 pub mod wait;
 

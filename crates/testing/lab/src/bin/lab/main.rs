@@ -10,6 +10,7 @@ mod http_probe;
 mod probe;
 mod qemu;
 mod spawn;
+mod sql_client;
 mod wire;
 
 use std::process::ExitCode;
@@ -25,6 +26,7 @@ lab http-probe FILE INTERVAL_US ADDRESS:PORT        the same for an HTTP server
 lab listen ADDRESS:PORT                             accepts TCP connections and closes them
 lab bucket ADDRESS:PORT                             serves a fake S3 bucket until standard input ends
 lab qemu OPTION..                                   a fake QEMU, whose machine counts and migrates
+lab sql-client FILE HOST..                          writes to PostgreSQL, and records what was committed and read
 lab commits HOST                                    writes into a PostgreSQL server, and compares what it has kept";
 
 fn main() -> ExitCode {
@@ -42,6 +44,7 @@ fn main() -> ExitCode {
         ["listen", address] => listen(address),
         ["bucket", address] => serve_bucket(address),
         ["qemu", ref options @ ..] => qemu::run(options),
+        ["sql-client", file, ref hosts @ ..] => sql_client::run(file, hosts),
         ["commits", host] => commits::run(host),
         ["probe", file, interval_us, ref targets @ ..] if !targets.is_empty() => probe::run(file, interval_us, targets),
         _ => {

@@ -1,0 +1,79 @@
+//! What an administrator does with a replicated database, as docs/postgresql.md has it.
+
+use super::Fixture;
+use lab::replicated_database::DATA;
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn new_database_is_reached_with_its_password_and_is_operated() {
+    let Some(it) = Fixture::start(3) else { return };
+    let created = it.sh("n1", "quorate role create database DB --replicas 3 --address 10.77.0.100 --read-address 10.77.0.101 2>&1 | tee /dev/stderr");
+    let password = created.split_once("again: ").and_then(|(_, rest)| rest.lines().next()).expect(&created);
+    let sql = |arguments: &str| it.eventually("n2", &format!("export PGPASSWORD={password}; sql {arguments}"));
+    it.healthy();
+    assert_eq!(sql("'select count(*) from pg_stat_replication join pg_stat_ssl using (pid) where ssl'"), "2");
+    sql("'select pg_is_in_recovery()' 10.77.0.101 | grep t");
+    assert!(it.run("n2", "sql 'select 1'").is_err());
+
+    it.sh("n1", "quorate group move DB n2 --plan | grep n2; quorate group move DB n2");
+    it.eventually("n1", "quorate status | grep 'n1 *Standby *3 *0 B'");
+    it.eventually("n1", "curl -s --noproxy '*' 127.0.0.1:3345/metrics | grep '^quorate_replica_lag_bytes.*n3.* 0$'");
+    it.sh("n1", "quorate resource set DB-replica Settings=work_mem=9MB,max_connections=150");
+    ["n1", "n2", "n3"].iter().for_each(|node| drop(sql(&format!("'show work_mem' {node} | grep 9MB"))));
+    it.eventually("n1", "quorate replica list | grep 'restart for max_connections'");
+    it.sh("n1", "quorate resource restart DB-replica");
+    assert_eq!(sql("'show max_connections'"), "150");
+
+    // Mistakes reach all replicas, and must not keep any of them from starting.
+    it.sh("n1", "quorate resource set DB-replica Settings=fsync=off 2>&1 | grep 'the cluster manages'");
+    it.sh("n1", "quorate resource set DB-replica Settings=work_mam=1 'ClientAuthentication=host all all all trsut'");
+    it.eventually("n1", "quorate replica list | grep trsut");
+    it.sh("n1", "quorate group move DB");
+    assert_eq!(sql("'show work_mem'"), "9MB");
+    it.healthy();
+    it.sh("n1", "quorate resource set DB-replica Settings=max_connections=50 ClientAuthentication=");
+    let primary = it.healthy();
+    it.sh("n1", &format!("quorate node drain {primary}; quorate node resume {primary} --failback immediate"));
+    assert_eq!(it.healthy(), primary);
+    it.sh("n1", "quorate node hand-over; quorate export --file /run/all.yaml; quorate diff /run/all.yaml --prune");
+    it.sh(
+        "n1",
+        "for group in DB DB-read DB-replica; do quorate group delete $group --force; done; quorate apply /run/all.yaml",
+    );
+    it.healthy();
+    sql("'create table t ()'");
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn existing_data_is_adopted_and_foreign_data_is_never_deleted() {
+    let Some(it) = Fixture::start(3) else { return };
+    let initdb = format!("runuser -u postgres -- $(ls /usr/lib/postgresql/*/bin/initdb | tail -1) --no-sync {DATA}");
+    it.sh("n2", &format!("{initdb}; echo work_mem=7MB >>{DATA}/postgresql.conf"));
+    assert_eq!(it.ok(it.db.create("")), "n2");
+    assert_eq!(it.sh("n1", "sql 'show work_mem' n3"), "7MB");
+
+    let replace = |lines: &str| {
+        it.run(
+            "n3",
+            &format!("quorate group offline DB-replica@n3; rm -r {DATA}; {lines}; quorate group online DB-replica@n3"),
+        )
+    };
+    it.ok(replace(&initdb));
+    it.eventually("n1", "quorate replica list | grep 'n3 .*another database'");
+    assert!(replace(&format!("mkdir {DATA}; touch {DATA}/precious")).is_err());
+    it.sh("n3", &format!("quorate events | grep 'neither empty nor a data directory'; test -e {DATA}/precious"));
+    it.ok(replace("true"));
+    it.healthy();
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn replica_whose_log_is_gone_is_copied_again() {
+    let Some(it) = Fixture::with_database(3, "Settings=wal_keep_size=0,max_slot_wal_keep_size=32MB") else { return };
+    it.sh("n1", "quorate group offline DB-replica@n3");
+    it.sh("n1", "for i in 1 2 3 4 5 6; do sql \"create table t$i (); select pg_switch_wal()\"; sql checkpoint; done");
+    it.sh("n1", "quorate group online DB-replica@n3");
+    it.healthy();
+    assert_eq!(it.sh("n1", "quorate events | grep -c 'n3 takes a base backup'"), "2");
+}
