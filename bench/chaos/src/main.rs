@@ -8,6 +8,7 @@ mod ledger;
 mod linearizability;
 mod nemesis;
 mod partition;
+mod postgres;
 mod report;
 mod schedule;
 mod witness;
@@ -41,6 +42,9 @@ struct Arguments {
     nodes: u8,
     #[arg(long, value_enum, default_value = "share")]
     witness: WitnessKind,
+    /// Test a replicated PostgreSQL instead, which has its own list of faults.
+    #[arg(long, conflicts_with_all = ["witness", "only", "without"])]
+    postgres: bool,
     /// Inject only these faults.
     #[arg(long, value_enum, value_delimiter = ',')]
     only: Vec<Fault>,
@@ -83,8 +87,12 @@ impl Arguments {
             if names.is_empty() { String::new() } else { format!(" --{option} {}", names.join(",")) }
         };
         let (only, without) = (list("only", &self.only), list("without", &self.without));
+        let postgres = if self.postgres { " --postgres" } else { "" };
         let witness = if self.witness == WitnessKind::Bucket { " --witness bucket" } else { "" };
-        format!("cargo run -- --seed {seed} --minutes {} --nodes {}{witness}{only}{without}", self.minutes, self.nodes)
+        format!(
+            "cargo run -- --seed {seed} --minutes {} --nodes {}{witness}{postgres}{only}{without}",
+            self.minutes, self.nodes
+        )
     }
 }
 
@@ -99,6 +107,15 @@ fn main() -> ExitCode {
     }
     let seed = arguments.seed.unwrap_or_else(|| fastrand::u64(..1_000_000));
     println!("{}", arguments.command_line(seed));
+    if arguments.postgres {
+        let result = postgres::run(
+            &arguments.quorate,
+            arguments.nodes.into(),
+            seed,
+            Duration::from_secs_f64(arguments.minutes * 60.0),
+        );
+        return result.map_or_else(|error| failed(&error), |()| ExitCode::SUCCESS);
+    }
     match run(&arguments, seed) {
         Err(error) => failed(&error),
         Ok(report) => {

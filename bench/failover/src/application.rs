@@ -36,7 +36,9 @@ impl Application {
     pub fn install(self, lab: &Lab, node: &str) -> Result<Vec<String>, Failure> {
         let address = role().to_string();
         let command = match self {
-            Application::Echo => vec![lab::tool()?.to_str().ok_or("the path of the lab's program is not UTF-8")?, "echo", &address],
+            Application::Echo => {
+                vec![lab::tool()?.to_str().ok_or("the path of the lab's program is not UTF-8")?, "echo", &address]
+            }
             Application::Haproxy => {
                 lab.node(node).write(HAPROXY_FILE, &haproxy_configuration(node))?;
                 vec!["/usr/sbin/haproxy", "-db", "-f", HAPROXY_FILE]

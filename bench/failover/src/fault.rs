@@ -12,8 +12,8 @@ pub enum Fault {
     /// SIGKILL to all daemons at once; the application and the address in the kernel remain
     DaemonsKilled,
     /// SIGKILL to HAProxy
-ProxyKilled,
-/// The owner loses power
+    ProxyKilled,
+    /// The owner loses power
     NodeLost,
     /// Both networks drop all traffic, but the links stay up
     CutOff,
@@ -42,7 +42,7 @@ impl Fault {
             Fault::ServiceKilled => node.kill_at_once(|process| subject.is_service(process)),
             Fault::DaemonsKilled => node.kill_at_once(|process| subject.is_daemon(process)),
             Fault::ProxyKilled => node.kill_at_once(|process| subject.application().matches(process)),
-Fault::NodeLost => lab.power_off(owner),
+            Fault::NodeLost => lab.power_off(owner),
             Fault::CutOff => lab.isolate(owner, Networks::Both),
             Fault::LinkDown => lab.link_down(owner, Networks::Both),
             Fault::ClientLinkDown => lab.link_down(owner, Networks::Client),
@@ -69,7 +69,7 @@ Fault::NodeLost => lab.power_off(owner),
                 lab.heal(owner, Networks::Both);
             }
             Fault::ProxyKilled => subject.start_application(lab, owner)?,
-Fault::Frozen | Fault::FrozenAll => lab.thaw(owner),
+            Fault::Frozen | Fault::FrozenAll => lab.thaw(owner),
             Fault::Move => subject.end_move(lab, owner)?,
         }
         Ok(())

@@ -9,7 +9,7 @@ use std::time::Duration;
 pub struct Keepalived {
     /// Seconds between two advertisements.
     pub advert_s: f64,
-pub application: Application,
+    pub application: Application,
 }
 
 const FILE: &str = "/etc/keepalived/keepalived.conf";
@@ -17,11 +17,14 @@ const PRIORITIES: [u8; 3] = [150, 100, 50];
 
 impl Keepalived {
     fn configuration(&self, name: &str, priority: u8) -> String {
-let check = format!("script \"/usr/bin/curl --silent --fail --noproxy * {}\"", health_url());
-let (script, tracking) = match self.application {
-Application::Echo => (String::new(), ""),
-Application::Haproxy => (format!("vrrp_script proxy {{\n  {check}\n  interval {CHECK_INTERVAL_S}\n  user root\n}}\n"), "  track_script {\n    proxy\n  }\n"),
-};
+        let check = format!("script \"/usr/bin/curl --silent --fail --noproxy * {}\"", health_url());
+        let (script, tracking) = match self.application {
+            Application::Echo => (String::new(), ""),
+            Application::Haproxy => (
+                format!("vrrp_script proxy {{\n  {check}\n  interval {CHECK_INTERVAL_S}\n  user root\n}}\n"),
+                "  track_script {\n    proxy\n  }\n",
+            ),
+        };
         format!(
             "global_defs {{\n  router_id {name}\n  vrrp_version 3\n}}\n{script}\
              vrrp_instance VI {{\n  state BACKUP\n  interface eth0\n  virtual_router_id 51\n  priority {priority}\n  \
@@ -53,10 +56,10 @@ impl Subject for Keepalived {
     }
 
     fn application(&self) -> Application {
-self.application
-}
+        self.application
+    }
 
-fn is_daemon(&self, process: &Process) -> bool {
+    fn is_daemon(&self, process: &Process) -> bool {
         process.name.starts_with("keepalived")
     }
 

@@ -5,6 +5,7 @@ mod fault;
 mod keepalived;
 mod many;
 mod pacemaker;
+mod postgres;
 mod quorate;
 mod report;
 mod run;
@@ -59,9 +60,12 @@ struct Arguments {
     #[arg(long, value_enum, value_delimiter = ',')]
     peers: Vec<Name>,
     /// Serve HTTP with HAProxy on every node, and let the address follow a health check. Not for Pacemaker.
-#[arg(long, conflicts_with_all = ["steady", "many", "no_address_resource"])]
-haproxy: bool,
-/// Inject only these faults.
+    #[arg(long, conflicts_with_all = ["steady", "many", "no_address_resource"])]
+    haproxy: bool,
+    /// Measure a replicated PostgreSQL beside Patroni instead.
+    #[arg(long, conflicts_with_all = ["steady", "many", "haproxy", "peers", "only"])]
+    postgres: bool,
+    /// Inject only these faults.
     #[arg(long, value_enum, value_delimiter = ',')]
     only: Vec<Fault>,
     /// Instead of injecting faults, load every core for this many minutes and check whether anything fails over.
@@ -90,13 +94,21 @@ haproxy: bool,
 impl Name {
     fn subject(self, arguments: &Arguments) -> Box<dyn Subject> {
         let application = if arguments.haproxy { Application::Haproxy } else { Application::Echo };
-let quorate = |fast, witness| {
+        let quorate = |fast, witness| {
             let address = match self {
                 Name::QuorateAddress | Name::QuorateAddressFast => Address::ResourceOnly,
                 _ if arguments.no_address_resource => Address::Application,
                 _ => Address::Resource,
             };
-            Box::new(Quorate { binary: arguments.quorate.clone(), fast, address, application, witness, cluster: None, bucket: None })
+            Box::new(Quorate {
+                binary: arguments.quorate.clone(),
+                fast,
+                address,
+                application,
+                witness,
+                cluster: None,
+                bucket: None,
+            })
         };
         match self {
             Name::Quorate | Name::QuorateAddress => quorate(false, false),
@@ -112,6 +124,9 @@ let quorate = |fast, witness| {
 
 fn main() -> Result<(), Failure> {
     let arguments = Arguments::parse();
+    if arguments.postgres {
+        return postgres::measure(&arguments.quorate, arguments.runs);
+    }
     if !arguments.many.is_empty() {
         return measure_many(&arguments);
     }
@@ -119,8 +134,8 @@ fn main() -> Result<(), Failure> {
     let mut results = Results::default();
     for name in all.iter().filter(|name| arguments.peers.is_empty() || arguments.peers.contains(name)) {
         if !arguments.haproxy || name.subject(&arguments).application() == Application::Haproxy {
-measure(*name, &arguments, &mut results)?;
-}
+            measure(*name, &arguments, &mut results)?;
+        }
     }
     print!("{}\n{}", results.table(), results.phases());
     Ok(())

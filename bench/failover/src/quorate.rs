@@ -13,7 +13,7 @@ pub struct Quorate {
     pub binary: PathBuf,
     pub fast: bool,
     pub address: Address,
-pub application: Application,
+    pub application: Application,
     /// Use two nodes, with a bucket on the client's machine as the witness.
     pub witness: bool,
     pub cluster: Option<Cluster>,
@@ -50,23 +50,23 @@ impl Quorate {
     }
 
     fn create_proxy_role(&self, lab: &Lab, cluster: &Cluster) -> Result<(), Failure> {
-let (url, interval) = (health_url(), format!("{CHECK_INTERVAL_S}s"));
-let mut create = vec!["role", "create", "address", GROUP, "--address", "10.77.0.100/24"];
-create.extend(["--check", &url, "--interval", &interval, "--rise", "1", "--fall", "1"]);
-let mut command = String::new();
-for node in lab.nodes() {
-command = self.application.install(lab, node.name())?.join(" ");
-}
-// The benchmark kills nodes and proxies more often than the default limits allow.
-cluster.json(lab, "n1", &["cluster", "set", "QuarantineThreshold=0"])?;
-if self.address == Address::Resource {
-create.extend(["--command", &command, "RestartThreshold=1000"]);
-}
-cluster.json(lab, "n1", &create)?;
-Ok(())
-}
+        let (url, interval) = (health_url(), format!("{CHECK_INTERVAL_S}s"));
+        let mut create = vec!["role", "create", "address", GROUP, "--address", "10.77.0.100/24"];
+        create.extend(["--check", &url, "--interval", &interval, "--rise", "1", "--fall", "1"]);
+        let mut command = String::new();
+        for node in lab.nodes() {
+            command = self.application.install(lab, node.name())?.join(" ");
+        }
+        // The benchmark kills nodes and proxies more often than the default limits allow.
+        cluster.json(lab, "n1", &["cluster", "set", "QuarantineThreshold=0"])?;
+        if self.address == Address::Resource {
+            create.extend(["--command", &command, "RestartThreshold=1000"]);
+        }
+        cluster.json(lab, "n1", &create)?;
+        Ok(())
+    }
 
-fn cluster(&self) -> &Cluster {
+    fn cluster(&self) -> &Cluster {
         self.cluster.as_ref().expect("it was started")
     }
 }
@@ -84,22 +84,22 @@ impl Subject for Quorate {
             self.application().start_everywhere(lab)?;
         }
         match self.application {
-Application::Echo => cluster.create_role(lab, self.address)?,
-Application::Haproxy => self.create_proxy_role(lab, &cluster)?,
-}
+            Application::Echo => cluster.create_role(lab, self.address)?,
+            Application::Haproxy => self.create_proxy_role(lab, &cluster)?,
+        }
         self.cluster = Some(cluster);
         Ok(())
     }
 
     fn application(&self) -> Application {
-self.application
-}
+        self.application
+    }
 
-fn start_application(&self, lab: &Lab, node: &str) -> Result<(), Failure> {
-if self.address == Address::ResourceOnly { self.application.start(lab, node) } else { Ok(()) }
-}
+    fn start_application(&self, lab: &Lab, node: &str) -> Result<(), Failure> {
+        if self.address == Address::ResourceOnly { self.application.start(lab, node) } else { Ok(()) }
+    }
 
-fn is_daemon(&self, process: &Process) -> bool {
+    fn is_daemon(&self, process: &Process) -> bool {
         self.cluster().is_daemon(process)
     }
 
@@ -126,9 +126,9 @@ fn is_daemon(&self, process: &Process) -> bool {
 
     fn is_settled(&self, lab: &Lab) -> bool {
         let passes = |result: &serde_json::Value| result["state"] == "Passing";
-let all_pass = |check: serde_json::Value| check["results"].as_array().is_some_and(|all| all.iter().all(passes));
-let check = || self.cluster().json_any(lab, &["node-check", "show", &format!("{GROUP}-check")]);
-self.cluster().is_settled(lab) && (self.application == Application::Echo || check().is_ok_and(all_pass))
+        let all_pass = |check: serde_json::Value| check["results"].as_array().is_some_and(|all| all.iter().all(passes));
+        let check = || self.cluster().json_any(lab, &["node-check", "show", &format!("{GROUP}-check")]);
+        self.cluster().is_settled(lab) && (self.application == Application::Echo || check().is_ok_and(all_pass))
     }
 
     fn move_away(&mut self, lab: &Lab, owner: &str) -> Result<(), Failure> {

@@ -95,7 +95,7 @@ fn spread(runs: &[Run], figure: impl Fn(&Run) -> f64) -> String {
 }
 
 /// Formats the median and the range. `figures` must not be empty.
-fn spread_of(mut figures: Vec<f64>) -> String {
+pub fn spread_of(mut figures: Vec<f64>) -> String {
     figures.sort_by(f64::total_cmp);
     let (low, high) = (figures[0], figures[figures.len() - 1]);
     let middle = figures.len() / 2;

@@ -53,11 +53,12 @@ pub fn run(lab: &Lab, subject: &mut dyn Subject, fault: Fault, owner_leads: bool
     wait::within(SETTLE_DEADLINE, again).ok_or("the role is not settled before the run")?;
 
     if fault == Fault::ProxyKilled {
-// Settling ends at a fixed time after a check, so without this every run would wait equally long for the next.
-let interval_ms = u64::from(CHECK_INTERVAL_S) * 1_000;
-std::thread::sleep(Duration::from_millis(monotonic_ns() / 1_000 % interval_ms));
-}
-let kernel = KernelAddresses::watch(lab, role_address()); let from = monotonic_ns();
+        // Settling ends at a fixed time after a check, so without this every run would wait equally long for the next.
+        let interval_ms = u64::from(CHECK_INTERVAL_S) * 1_000;
+        std::thread::sleep(Duration::from_millis(monotonic_ns() / 1_000 % interval_ms));
+    }
+    let kernel = KernelAddresses::watch(lab, role_address());
+    let from = monotonic_ns();
     fault.strike(lab, subject, &owner)?;
     let to = wait_until(from + subject.window().as_nanos() as u64);
     let struck = phase(&probe, &pings, &kernel, from, to);

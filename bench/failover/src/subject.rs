@@ -22,15 +22,15 @@ pub trait Subject {
     fn start(&mut self, lab: &Lab) -> Result<(), Failure>;
 
     fn application(&self) -> Application {
-Application::Echo
-}
+        Application::Echo
+    }
 
-/// Starts the application on a node, unless the subject does that itself.
-fn start_application(&self, lab: &Lab, node: &str) -> Result<(), Failure> {
-self.application().start(lab, node)
-}
+    /// Starts the application on a node, unless the subject does that itself.
+    fn start_application(&self, lab: &Lab, node: &str) -> Result<(), Failure> {
+        self.application().start(lab, node)
+    }
 
-/// Returns whether the process is one of the subject's daemons. The application is not.
+    /// Returns whether the process is one of the subject's daemons. The application is not.
     fn is_daemon(&self, process: &Process) -> bool;
 
     /// Returns whether the process is the main one, as a service manager sees it.

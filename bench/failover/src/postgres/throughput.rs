@@ -1,0 +1,59 @@
+//! Runs pgbench in turn under Quorate, and on the same servers started by hand with the same command lines.
+
+use super::address_of;
+use crate::report::spread_of;
+use crate::subject::Failure;
+use lab::replicated_database::{ADDRESS, DATA, DEADLINE, ReplicatedDatabase};
+use lab::sql_clients::sql;
+use lab::{Lab, NODES, wait};
+
+pub fn measure(database: &ReplicatedDatabase, runs: usize) -> Result<(), Failure> {
+    let lab = &database.lab;
+    pgbench(lab, ADDRESS, &["--initialize", "--scale=10"])?;
+    let (mut managed, mut plain) = (Vec::new(), Vec::new());
+    for _ in 0..runs {
+        // Both variants begin with a crash recovery, and so with the same caches.
+        NODES.iter().for_each(|node| lab.power_off(node));
+        NODES.iter().try_for_each(|node| database.boot(node, ""))?;
+        let primary = address_of(lab, &database.wait_until_healthy()?);
+        managed.push(transactions_per_second(lab, ADDRESS)?);
+        NODES.iter().for_each(|node| lab.power_off(node));
+        for node in NODES {
+            lab.power_on(node);
+            let start = format!("cd {DATA}; rm postmaster.pid {DATA}.quorate/.s.*; eval exec $(cat postmaster.opts)");
+            lab.node(node).spawn("postgres", &["runuser", "-u", "postgres", "--", "sh", "-c", &start]);
+        }
+        plain.push(transactions_per_second(lab, &primary)?);
+    }
+    let ratios = managed.iter().zip(&plain).map(|(managed, plain)| 100.0 * managed / plain).collect();
+    println!(
+        "pgbench: {} tps under Quorate, {} without, {} %",
+        spread_of(managed),
+        spread_of(plain),
+        spread_of(ratios)
+    );
+    Ok(())
+}
+
+fn transactions_per_second(lab: &Lab, host: &str) -> Result<f64, Failure> {
+    let query = "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum' AND state = 'streaming'";
+    wait::within(DEADLINE, || sql(lab, host, query).ok().filter(|count| count == "2"))
+        .ok_or("the standbys do not stream")?;
+    pgbench(lab, host, &["--client=8", "--time=3"])?;
+    let output = pgbench(lab, host, &["--client=8", "--time=15"])?;
+    sql(lab, host, "CHECKPOINT")?;
+    Ok(output
+        .split_once("tps = ")
+        .and_then(|(_, rest)| rest.split(' ').next())
+        .ok_or("pgbench has no result")?
+        .parse()?)
+}
+
+fn pgbench(lab: &Lab, host: &str, arguments: &[&str]) -> Result<String, Failure> {
+    let output = lab.client("pgbench").args(arguments).arg(format!("host={host} user=postgres")).output()?;
+    if output.status.success() {
+        Ok(String::from_utf8(output.stdout)?)
+    } else {
+        Err(String::from_utf8(output.stderr)?.into())
+    }
+}
