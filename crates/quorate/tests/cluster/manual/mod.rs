@@ -9,13 +9,15 @@ use machines::Machines;
 use page::Page;
 
 /// Pages that need more than these machines offer, each with the test that covers it.
-const TESTED_ELSEWHERE: [(&str, &str); 8] = [
+const TESTED_ELSEWHERE: [(&str, &str); 10] = [
     ("README.md", "crates/quorate/tests/cluster/readme.rs"),
     // Generated from the definitions.
     ("docs/commands.md", "crates/quorate/src/args/tests.rs"),
     ("docs/properties.md", "crates/testing/tidy/tests/repository/properties.rs"),
     ("docs/disks.md", "system-tests/disks"),
     ("docs/libvirt.md", "system-tests/libvirt"),
+    ("docs/postgresql.md", "crates/quorate/tests/lab/replicas/operation.rs"),
+    ("docs/promotable.md", "crates/quorate/tests/lab/replicas/agents.rs"),
     ("docs/replication.md", "system-tests/drbd"),
     ("docs/two-machines.md", "system-tests/guide"),
     ("docs/volumes.md", "system-tests/volumes"),
