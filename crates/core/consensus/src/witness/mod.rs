@@ -240,6 +240,7 @@ impl Consensus {
             caught_up.retain(responds);
         }
         RaftView {
+            may_change_voters: self.engine.raft.has_pending_conf(),
             tick: presence.now(),
             term: self.engine.raft.term,
             role: self.engine.raft.state,

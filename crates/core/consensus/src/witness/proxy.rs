@@ -52,6 +52,8 @@ pub(crate) struct RaftView {
     pub caught_up: usize,
     /// On a follower that votes, the ticks since the last message from the leader.
     pub leader_silent_ticks: usize,
+    /// Set while the leader's log may have a change of the voters that it has not applied.
+    pub may_change_voters: bool,
 }
 
 /// A vote or pre-vote request from the engine.
@@ -379,6 +381,10 @@ impl ExtraVoterProxy {
         // it later and find its holder gone.
         if !lacks_quorum && let Vote::Free(end) = record.vote {
             return self.poll_idle(view, end);
+        }
+        // That change may remove this leader, which would then step down with the vote and never return it.
+        if !lacks_quorum && view.may_change_voters {
+            return None;
         }
         let ignores_term = injected!(self.fault == InjectedWitnessFault::StaleLeaderGetsVote);
         let seen = if ignores_term { Record { term: 0, ..record } } else { record };

@@ -19,6 +19,7 @@ fn follower(tick: u64, leader_silent_ticks: usize) -> RaftView {
         present: 1,
         caught_up: 1,
         leader_silent_ticks,
+        may_change_voters: false,
     }
 }
 
@@ -175,4 +176,15 @@ fn follower_reads_record_before_election_timeout() {
     fixture.proxy.handle_message(0, MessageType::MsgRequestPreVote, &pre_vote);
     let (responses, call) = fixture.proxy.poll(&RaftView { role: StateRole::PreCandidate, ..follower(0, 0) });
     assert!(call.is_none() && matches!(responses.as_slice(), [granted] if !granted.reject), "{responses:?} {call:?}");
+}
+
+#[test]
+fn leader_that_may_lose_its_own_vote_does_not_take_over_the_record() {
+    let mut fixture = Fixture::new();
+    fixture.poll(2);
+    let record = Record { term: TERM - 1, vote: Vote::Held(VoterId { node: NodeId(2), storage: 1 }) };
+    fixture.respond(WitnessResponse::Found { version: 1, record });
+    let view = RaftView { role: StateRole::Leader, present: 2, may_change_voters: true, ..follower(2, 0) };
+    assert!(fixture.proxy.poll(&view).1.is_none());
+    assert!(matches!(fixture.poll(2).1, Some(WitnessRequest::Replace { .. })));
 }
