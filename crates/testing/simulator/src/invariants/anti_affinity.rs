@@ -3,7 +3,7 @@
 //!
 //! Groups that were already online together may stay (9.27): they may restart in place, and return when a move is
 //! abandoned. A move counts from its decision, after which the group occupies the target. Two anti-affine groups that
-//! an affinity rule keeps on one node may move together.
+//! an affinity rule keeps on one node may move together. A copy starts on its node whatever else runs there.
 
 use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
@@ -85,7 +85,8 @@ impl AntiAffinity {
             let is_arriving =
                 |rival: GroupId| moving_to(after, rival) == Some(node) && will_run_on_target(after, rival);
             let is_there = |rival: GroupId| runs_on(after, rival) == Some(node) || is_arriving(rival);
-            let mut rivals = after.config().groups.values().filter(shares);
+            let mut rivals =
+                after.config().groups.values().filter(shares).filter(|rival| after.config().is_ordinary(rival.id));
             if let Some(rival) = rivals.find(|rival| is_there(rival.id) && !together(rival.id)) {
                 return Err(InvariantError(format!(
                     "entry {index} brings \"{}\" to {}, which has \"{}\" of the same class",

@@ -25,8 +25,11 @@ impl Apply<'_> {
             self.change_owner(template, node, false, None);
         }
         let (state, shown) = (self.state.group_state(template), self.state.group(template));
-        if shown.state != state || shown.parked || shown.failback.is_some() {
-            self.change_group(template, |group| (group.state, group.parked, group.failback) = (state, false, None));
+        // The group may have been drained or parked before it became a template.
+        if shown.state != state || shown.parked || shown.failback.is_some() || shown.drained_from.is_some() {
+            self.change_group(template, |it| {
+                (it.state, it.parked, it.failback, it.drained_from) = (state, false, None, None)
+            });
         }
         self.refresh_provider_status(template);
     }
