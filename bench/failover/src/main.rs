@@ -65,6 +65,9 @@ struct Arguments {
     /// Measure a replicated PostgreSQL beside Patroni instead.
     #[arg(long, conflicts_with_all = ["steady", "many", "haproxy", "peers", "only"])]
     postgres: bool,
+    /// Measure the throughput of that database with and without Quorate instead.
+    #[arg(long, conflicts_with_all = ["steady", "many", "haproxy", "peers", "only", "postgres"])]
+    pgbench: bool,
     /// Inject only these faults.
     #[arg(long, value_enum, value_delimiter = ',')]
     only: Vec<Fault>,
@@ -124,6 +127,9 @@ impl Name {
 
 fn main() -> Result<(), Failure> {
     let arguments = Arguments::parse();
+    if arguments.pgbench {
+        return postgres::throughput::measure(&arguments.quorate, arguments.runs);
+    }
     if arguments.postgres {
         return postgres::measure(&arguments.quorate, arguments.runs);
     }

@@ -1,7 +1,7 @@
-//! `--postgres`: how long clients cannot write, beside Patroni, and the throughput with and without Quorate.
+//! `--postgres`: how long clients cannot write, beside Patroni.
 
 mod patroni;
-mod throughput;
+pub mod throughput;
 
 use crate::report::spread_of;
 use crate::subject::Failure;
@@ -52,7 +52,7 @@ pub fn measure(quorate: &Path, runs: usize) -> Result<(), Failure> {
     let database = ReplicatedDatabase::bootstrap(quorate, NODES.len())?;
     database.create("")?;
     measure_gaps("quorate", &database, runs)?;
-    throughput::measure(&database, runs)?;
+
     drop(database);
     measure_gaps("patroni", &Patroni::start()?, runs)
 }

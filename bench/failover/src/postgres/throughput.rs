@@ -6,8 +6,12 @@ use crate::subject::Failure;
 use lab::replicated_database::{ADDRESS, DATA, DEADLINE, ReplicatedDatabase};
 use lab::sql_clients::sql;
 use lab::{Lab, NODES, wait};
+use std::path::Path;
 
-pub fn measure(database: &ReplicatedDatabase, runs: usize) -> Result<(), Failure> {
+pub fn measure(quorate: &Path, runs: usize) -> Result<(), Failure> {
+    let database = ReplicatedDatabase::bootstrap(quorate, NODES.len())?;
+    // A promotion discards the recycled segments, which would favour the variant without one.
+    database.create("Settings=wal_recycle=off")?;
     let lab = &database.lab;
     pgbench(lab, ADDRESS, &["--initialize", "--scale=10"])?;
     let (mut managed, mut plain) = (Vec::new(), Vec::new());
@@ -39,6 +43,7 @@ fn transactions_per_second(lab: &Lab, host: &str) -> Result<f64, Failure> {
     let query = "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum' AND state = 'streaming'";
     wait::within(DEADLINE, || sql(lab, host, query).ok().filter(|count| count == "2"))
         .ok_or("the standbys do not stream")?;
+    sql(lab, host, "CHECKPOINT")?;
     pgbench(lab, host, &["--client=8", "--time=3"])?;
     let output = pgbench(lab, host, &["--client=8", "--time=15"])?;
     sql(lab, host, "CHECKPOINT")?;
