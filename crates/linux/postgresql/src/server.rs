@@ -17,6 +17,8 @@ use tokio::time::timeout;
 
 /// Time for a clean shutdown, after which the server is made to exit at once.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(60);
+/// These errors turn a client away, and say nothing about the server.
+const CLIENT_ERRORS: [&str; 3] = ["the database system is", "no pg_hba.conf entry", "password authentication failed"];
 
 pub(crate) struct Server {
     process: Child,
@@ -116,7 +118,7 @@ fn forward_log(log: PipeReader, errors: &watch::Sender<String>) {
         let line = String::from_utf8_lossy(&line);
         eprintln!("{line}");
         let error = line.split_once("FATAL:").or(line.split_once("PANIC:")).map(|(_, error)| error.trim());
-        if let Some(error) = error.filter(|error| !error.starts_with("the database system is")) {
+        if let Some(error) = error.filter(|error| !CLIENT_ERRORS.iter().any(|start| error.starts_with(start))) {
             errors.send_replace(error.into());
         }
     }

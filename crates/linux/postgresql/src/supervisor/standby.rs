@@ -9,6 +9,7 @@ use crate::slots::slot_name;
 use crate::wal_files::parse_lsn;
 use replication::request::Assignment;
 use replication::streaming::{Action, Position, Rejoin, Status, Upstream, Wal};
+use rustix::process::{Pid, Signal, kill_process};
 use std::time::{Duration, Instant};
 
 /// Time without progress after which a standby is examined again.
@@ -21,7 +22,10 @@ const RECOVERY_GRACE: Duration = Duration::from_secs(30);
 const IS_DETACHED: &str = "SELECT pg_wal_replay_resume() WHERE pg_is_wal_replay_paused();
     SELECT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event = 'RecoveryRetrieveRetryInterval')
         AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver),
-    pg_last_wal_receive_lsn(), pg_size_bytes(current_setting('wal_segment_size'))";
+    pg_last_wal_receive_lsn(), pg_size_bytes(current_setting('wal_segment_size')),
+    (SELECT pid FROM pg_stat_wal_receiver WHERE status = 'waiting')";
+const PROGRESS: &str =
+    "SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'), pg_last_wal_replay_lsn()";
 
 #[derive(Default)]
 pub(super) struct State {
@@ -30,6 +34,7 @@ pub(super) struct State {
     /// The term whose primary the server follows.
     following: Option<u64>,
     stalled_since: Option<Instant>,
+    replayed_lsn: u64,
 }
 
 impl State {
@@ -59,6 +64,10 @@ impl Supervisor {
         }
         let row = connection.row(IS_DETACHED).await?;
         if !row.is_true(0) {
+            // A WAL receiver that waits between two timelines outlives a change of `primary_conninfo`.
+            if let Some(receiver) = row.text(3).parse().ok().and_then(Pid::from_raw) {
+                let _ = kill_process(receiver, Signal::TERM);
+            }
             return Ok(None);
         }
         self.segment_bytes = row.number(2)?;
@@ -164,9 +173,11 @@ impl Supervisor {
             RoleSettings { primary_conninfo, slot: slot_name(node), ..RoleSettings::detached() },
         )
         .await?;
-        let is_streaming =
-            !connection.rows("SELECT 1 FROM pg_stat_wal_receiver WHERE status = 'streaming'").await?.is_empty();
-        if self.standby.has_stalled(!is_streaming) {
+        let row = connection.row(PROGRESS).await?;
+        let is_streaming = row.is_true(0);
+        // Streaming pauses at the end of each old timeline, until replay has reached it.
+        let is_replaying = std::mem::replace(&mut self.standby.replayed_lsn, row.lsn(1)) != row.lsn(1);
+        if self.standby.has_stalled(!is_streaming && !is_replaying) {
             let problem = format!("it cannot stream from the primary: {}", self.server().last_error());
             self.set_problem(Topic::Replication, Some(problem));
             self.standby.following = None;

@@ -77,3 +77,17 @@ fn replica_whose_log_is_gone_is_copied_again() {
     it.healthy();
     assert_eq!(it.sh("n1", "quorate events | grep -c 'n3 takes a base backup'"), "2");
 }
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn standby_between_two_old_timelines_follows_a_new_primary() {
+    let Some(it) = Fixture::with_database(3, "") else { return };
+    it.sh("n1", "quorate group offline DB-replica@n3");
+    for node in ["n2", "n1"].repeat(4) {
+        it.eventually("n1", &format!("quorate group move DB {node}"));
+    }
+    it.sh("n1", "quorate group online DB-replica@n3");
+    it.eventually("n3", "grep -ah 'walreceiver idl[e]' /proc/[0-9]*/cmdline | grep -ac .");
+    it.eventually("n1", "quorate group move DB n2");
+    assert_eq!(it.healthy(), "n2");
+}
