@@ -5,6 +5,7 @@
 
 pub(crate) mod destruction;
 pub(crate) mod force_quorum;
+pub(crate) mod formation;
 pub(crate) mod log_loss;
 pub(crate) mod lost_lease;
 pub(crate) mod run;

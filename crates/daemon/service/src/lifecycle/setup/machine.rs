@@ -150,7 +150,7 @@ impl UnconfiguredMachine {
             nodes: vec![node.clone()],
         };
         let settings = self.settings(&node, address, cluster);
-        crate::lifecycle::run::check_form(&settings)?;
+        crate::lifecycle::formation::check_form(&settings)?;
         self.write(&settings)?;
         Ok(wire::CreatedCluster { node_name: node.name, address: node.address })
     }
