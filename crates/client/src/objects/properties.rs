@@ -179,6 +179,9 @@ properties! {
         CCF_EPOCH: u64 = "CCFEpoch";
         CCF_EPOCH_HIGH: u64 = "CCFEpochHigh";
         COLD_START_SETTING: u32 = "ColdStartSetting";
+        COPIES: u32 = "Copies";
+        COPY_NODE: u32 = "CopyNode";
+        COPY_OF: String = "CopyOf";
         DEFAULT_OWNER: u32 = "DefaultOwner";
         DESCRIPTION: String = "Description";
         FAILBACK_WINDOW_END: u32 = "FailbackWindowEnd";
@@ -189,18 +192,25 @@ properties! {
         FORBIDDEN_NODES: Vec<String> = "ForbiddenNodes";
         GROUP_START_DELAY: u32 = "GroupStartDelay";
         GROUP_TYPE: u32 = "GroupType";
+        HOOK_TIMEOUT: u32 = "HookTimeout";
+        HOOK_USER: String = "HookUser";
         LOCKED_FROM_MOVING: u32 = "LockedFromMoving";
         NAME: String = "Name";
+        NODE_CHECKS: Vec<String> = "NodeChecks";
+        ON_ACTIVE_COMMAND: String = "OnActiveCommand";
+        ON_STANDBY_COMMAND: String = "OnStandbyCommand";
         PERSISTENT_STATE: u32 = "PersistentState";
         PLACEMENT_OPTIONS: u32 = "PlacementOptions";
         PREFERRED_SITE: String = "PreferredSite";
         PRIORITY: u32 = "Priority";
         RESILIENCY_PERIOD: u32 = "ResiliencyPeriod";
         STATUS_INFORMATION: u64 = "StatusInformation";
+        STOP_WHEN_CHECKS_FAIL: u32 = "StopWhenChecksFail";
         UPDATE_DOMAIN: u32 = "UpdateDomain";
     }
     /// Common properties of a resource.
     resource of Resource {
+        COPY_OF: String = "CopyOf";
         CPU_NEEDED: u32 = "CpuNeeded";
         DEADLOCK_TIMEOUT: u32 = "DeadlockTimeout";
         DESCRIPTION: String = "Description";
