@@ -26,7 +26,6 @@ pub fn write(text: &mut TextEncoder, published: &PublishedState, scope: MetricsS
             samples.add(&[&node.name], state.survived_pauses(node.id));
         }
     });
-    write_replicas(text, state);
     text.add(&of::NODE_CHECK, |samples| {
         for check in state.node_checks() {
             for node in state.config().nodes.values() {
@@ -42,6 +41,7 @@ pub fn write(text: &mut TextEncoder, published: &PublishedState, scope: MetricsS
         }
     });
     write_groups(text, published, scope);
+    write_replicas(text, state);
     text.add_one(&of::HEALTH_FAULTS, state.health_faults().len());
 }
 
