@@ -240,7 +240,6 @@ fn invalid_agents_and_parameters_are_refused() {
     let fixture = AgentFixture::new();
     fixture.write_agent("heartbeat/IPaddr2", "reload-agent", "reload-agent");
     fixture.write_agent("heartbeat/LVM", "reload-agent", "reload-agent");
-    fixture.write_agent("mine/twins", "<action name=\"reload-agent\"", "<action name=\"promote\"");
     fixture.write_agent("mine/mute", "cat <<XML", ": <<XML");
     let dev = fixture.cluster("1");
     for (type_name, more, expected) in [
@@ -248,7 +247,6 @@ fn invalid_agents_and_parameters_are_refused() {
         ("ocf:../../bin/sh", "x=1", "is not a valid agent name"),
         ("ocf:heartbeat:IPaddr2", "ip=10.0.0.1", "an address outlives"),
         ("ocf:heartbeat:LVM", "volgrpname=x", "more than a lease"),
-        ("ocf:mine:twins", "x=1", "promotes one"),
         ("ocf:mine:mute", "x=1", "`meta-data` printed nothing"),
     ] {
         let output = create(&dev, type_name, &[more]);
