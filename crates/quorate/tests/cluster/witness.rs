@@ -315,7 +315,9 @@ fn two_forced_sides_never_merge_and_report_it() {
             status.contains("another cluster runs the same groups").then_some(())
         });
         assert_eq!(services.json(id, &["db", "get", "Side", "Value"])["value"], id.to_string());
-        let nodes = services.json(id, &["node", "list"]);
-        assert_eq!(nodes.as_array().unwrap().iter().filter(|node| node["state"] == "Up").count(), 1);
+        wait_until("the lease of the other node has been waited out", DEADLINE, || {
+            let state = |node: u32| services.json(id, &["node", "show", &format!("n{node}")])["state"].clone();
+            (state(id) == "Up" && state(3 - id) == "Down").then_some(())
+        });
     }
 }
