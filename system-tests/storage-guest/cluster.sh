@@ -102,4 +102,6 @@ form() {
     # Until the interval is set, a slow build may lose its lease repeatedly.
     await 300 "the heartbeats are slower" ask cluster set SameSubnetDelay="$1"
     for number in $NODES; do await 120 "n$number is up" is_up "n$number"; done
+    # A new group starts on the node that is asked. Make that the first one, not the one that happened to answer first.
+    rm -f /q/good
 }
