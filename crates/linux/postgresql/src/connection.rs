@@ -101,7 +101,10 @@ impl Row {
     }
 
     /// NULL is 0, PostgreSQL's invalid LSN.
-    pub fn lsn(&self, column: usize) -> u64 {
-        crate::wal_files::parse_lsn(self.text(column)).unwrap_or_default()
+    pub fn lsn(&self, column: usize) -> Result<u64> {
+        match self.text(column) {
+            "" => Ok(0),
+            text => crate::wal_files::parse_lsn(text).ok_or(Error::Unexpected("LSN")),
+        }
     }
 }

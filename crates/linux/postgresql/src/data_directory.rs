@@ -53,7 +53,7 @@ impl DataDirectory {
         let lock = self.path.join("postmaster.pid");
         let pid = read_if_present(&lock)?.lines().next().unwrap_or_default().trim_start_matches('-').to_owned();
         let own = self.path.canonicalize().with_path(&self.path)?;
-        let is_server = fs::read_to_string(format!("/proc/{pid}/comm")).is_ok_and(|name| name.starts_with("post"));
+        let is_server = read_if_present(Path::new(&format!("/proc/{pid}/comm")))?.starts_with("post");
         let works_here = fs::read_link(format!("/proc/{pid}/cwd"))
             .map_or_else(|error| error.kind() != ErrorKind::NotFound, |cwd| cwd == own);
         if is_server && works_here { Err(Error::InUse(pid)) } else { remove(&lock) }
@@ -75,9 +75,8 @@ impl DataDirectory {
         sync_parent(&staging)?;
         for directory in [&self.path, &staging] {
             let links = directory.join("pg_tblspc");
-            for tablespace in file_names(&links).unwrap_or_default().iter().map(|name| links.join(name)) {
-                let own = file_names(&tablespace)
-                    .unwrap_or_default()
+            for tablespace in file_names_if_present(&links)?.iter().map(|name| links.join(name)) {
+                let own = file_names_if_present(&tablespace)?
                     .into_iter()
                     .filter(|name| name.starts_with(&format!("PG_{version}")));
                 own.map(|name| tablespace.join(name)).try_for_each(|path| remove(&path))?;
@@ -105,6 +104,10 @@ pub(crate) fn file_names(directory: &Path) -> Result<Vec<String>> {
         .with_path(directory)?
         .map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned()));
     names.collect::<io::Result<_>>().with_path(directory)
+}
+
+fn file_names_if_present(directory: &Path) -> Result<Vec<String>> {
+    if directory.try_exists().with_path(directory)? { file_names(directory) } else { Ok(Vec::new()) }
 }
 
 pub(crate) fn read_if_present(path: &Path) -> Result<String> {

@@ -4,6 +4,7 @@ use crate::system::subprocess::{Program, ProgramError, shell_args};
 use api::node_check::{NodeCheck, Probe};
 use ip_address::Interfaces;
 use resource_types::{ProbeError, ProbeTarget};
+use rustix::io::Errno;
 use std::path::Path;
 use std::time::Duration;
 use std::{fs, io};
@@ -102,19 +103,30 @@ fn check_link(name: String) -> Result<(), CheckFailure> {
 }
 
 fn find_process(name: String) -> Result<(), CheckFailure> {
-    let is_found = fs::read_dir("/proc")?.flatten().any(|entry| is_running_as(&entry.path(), &name));
-    if is_found { Ok(()) } else { Err(CheckFailure::NoProcess(name)) }
+    let mut unreadable = None;
+    for entry in fs::read_dir("/proc")? {
+        match is_running_as(&entry?.path(), &name) {
+            Ok(true) => return Ok(()),
+            Err(error) if !is_no_process(&error) => unreadable = Some(error),
+            _ => {}
+        }
+    }
+    Err(unreadable.map_or(CheckFailure::NoProcess(name), CheckFailure::Io))
+}
+
+/// Returns whether an entry of /proc belongs to a process that has exited, or to none.
+fn is_no_process(error: &io::Error) -> bool {
+    matches!(Errno::from_io_error(error), Some(Errno::NOENT | Errno::SRCH | Errno::NOTDIR))
 }
 
 /// Reads neither `cmdline` nor `exe`, which block while a process hangs on its storage.
-fn is_running_as(process: &Path, name: &str) -> bool {
+fn is_running_as(process: &Path, name: &str) -> io::Result<bool> {
     let comm = &name.as_bytes()[..name.len().min(COMM_BYTES_MAX)];
-    let has_name = fs::read(process.join("comm")).is_ok_and(|found| found.strip_suffix(b"\n") == Some(comm));
     // A zombie or a stopped process serves nobody.
     let is_alive = |status: Vec<u8>| {
         String::from_utf8_lossy(&status).rsplit_once(") ").is_some_and(|(_, state)| !state.starts_with(['Z', 'X', 'T']))
     };
-    has_name && fs::read(process.join("stat")).is_ok_and(is_alive)
+    Ok(fs::read(process.join("comm"))?.strip_suffix(b"\n") == Some(comm) && is_alive(fs::read(process.join("stat"))?))
 }
 
 #[cfg(test)]

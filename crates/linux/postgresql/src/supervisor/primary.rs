@@ -164,7 +164,7 @@ impl State {
             && (quorum.required == 0 || self.synchronous_checkpoint.is_done(endpoint).await)
         {
             self.barrier =
-                Some((quorum.id, connection.row("SELECT pg_logical_emit_message(true, 'quorate', '')").await?.lsn(0)));
+                Some((quorum.id, connection.row("SELECT pg_logical_emit_message(true, 'quorate', '')").await?.lsn(0)?));
         }
         let standbys = self.streaming_standbys(connection, leadership).await?;
         if let Some((_, lsn)) = self.barrier.filter(|(id, _)| *id == quorum.id)
@@ -180,10 +180,10 @@ impl State {
         status.has_checkpoint =
             self.promoted.elapsed() > CHECKPOINT_DELAY && self.first_checkpoint.is_done(endpoint).await;
         let row = connection.row("SELECT pg_current_wal_flush_lsn(), pg_current_wal_insert_lsn()").await?;
-        status.wal.end.lsn = row.lsn(0);
+        status.wal.end.lsn = row.lsn(0)?;
         // Otherwise the flushed log may end within a record, which a restart would drop.
-        if row.lsn(0) == row.lsn(1) {
-            status.durable_lsn = row.lsn(0);
+        if row.lsn(0)? == row.lsn(1)? {
+            status.durable_lsn = row.lsn(0)?;
         }
         Ok(())
     }
@@ -207,7 +207,7 @@ impl State {
         let rows = connection.rows(&query).await?;
         let progress = |node: &Node| {
             let row = rows.iter().find(|row| row.text(0) == standby_name(*node, self.term))?;
-            Some((*node, StandbyProgress { flushed: row.lsn(1), replayed: row.lsn(2) }))
+            Some((*node, StandbyProgress { flushed: row.lsn(1).ok()?, replayed: row.lsn(2).ok()? }))
         };
         Ok(leadership.eligible.iter().filter_map(progress).collect())
     }

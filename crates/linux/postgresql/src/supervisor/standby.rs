@@ -73,7 +73,7 @@ impl Supervisor {
         self.segment_bytes = row.number(2)?;
         let wal = self.identify().await?;
         // It has received a timeline that it has not begun to replay. After a restart, all is read from the disk.
-        let is_behind = wal.end.lsn < row.lsn(1);
+        let is_behind = wal.end.lsn < row.lsn(1)?;
         // It has learned of a timeline without reaching it, and would from now on refuse any other.
         let unreached = if is_behind { Vec::new() } else { self.wal_files.beyond(wal.end.timeline)? };
         if self.standby.has_stalled(is_behind) || !unreached.is_empty() {
@@ -176,7 +176,7 @@ impl Supervisor {
         let row = connection.row(PROGRESS).await?;
         let is_streaming = row.is_true(0);
         // Streaming pauses at the end of each old timeline, until replay has reached it.
-        let is_replaying = std::mem::replace(&mut self.standby.replayed_lsn, row.lsn(1)) != row.lsn(1);
+        let is_replaying = std::mem::replace(&mut self.standby.replayed_lsn, row.lsn(1)?) != row.lsn(1)?;
         if self.standby.has_stalled(!is_streaming && !is_replaying) {
             let problem = format!("it cannot stream from the primary: {}", self.server().last_error());
             self.set_problem(Topic::Replication, Some(problem));
