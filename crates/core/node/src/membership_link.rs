@@ -66,7 +66,7 @@ impl MembershipLink {
             freeze_timeout_ms: state.config().cluster.freeze_timeout_ms,
             isolated: state.isolated_incarnation(me),
             removed: nodes().filter_map(|node| Some((node, state.removed_incarnation(node)?.incarnation))).collect(),
-            address_only: nodes().filter(|node| state.owns_only_addresses(*node)).collect(),
+            address_only: state.address_only_nodes().into_iter().collect(),
             generations: nodes()
                 .map(|node| (node, state.generation(node)))
                 .filter(|(_, generation)| *generation > 0)

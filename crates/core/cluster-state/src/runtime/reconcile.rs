@@ -15,6 +15,7 @@ use crate::outcome::{Level, ObjectKind, Subject};
 use crate::state::State;
 use model::dependency::Expression;
 use model::{Attempt, ClusterTime, GroupId, GroupState, ResourceId, ResourceState, limit, message};
+use std::collections::BTreeSet;
 
 /// Far more than any entry needs. Without a limit, groups that keep waking each other would hang all nodes at once.
 const PASSES_PER_GROUP_MAX: usize = 10_000;
@@ -31,8 +32,9 @@ impl Apply<'_> {
 
     fn reconcile_marked(&mut self) {
         let mut passes = 0..PASSES_PER_GROUP_MAX * (self.state.config.groups.len() + self.dirty.len());
+        let mut templates = BTreeSet::new();
         loop {
-            while let Some(group) = self.dirty.pop_first() {
+            while let Some(group) = self.next_dirty(&mut templates) {
                 if passes.next().is_none() {
                     debug_assert!(false, "the reconciliation of {group} does not converge");
                     return self.dirty.clear();
@@ -51,6 +53,17 @@ impl Apply<'_> {
             self.dirty.extend(self.state.groups_on_unhealthy_owners());
         }
         self.finish_drains();
+    }
+
+    /// Templates come last, because each of its copies wakes a template, and it looks at all of them.
+    fn next_dirty(&mut self, templates: &mut BTreeSet<GroupId>) -> Option<GroupId> {
+        while let Some(group) = self.dirty.pop_first() {
+            if !self.state.config.templates.contains(&group) {
+                return Some(group);
+            }
+            templates.insert(group);
+        }
+        templates.pop_first()
     }
 
     fn reconcile(&mut self, group: GroupId) {

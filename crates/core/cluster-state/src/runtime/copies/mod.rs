@@ -27,8 +27,16 @@ impl Apply<'_> {
 
     pub(super) fn reconcile_copy(&mut self, copy: GroupId, template: GroupId, node: NodeId) {
         // Select first, so that a surplus copy is not started. A restart has to see a failure before recovery hides it.
-        self.select_copies(template);
-        self.advance_rolling_restart(template);
+        let is_restarting =
+            self.state.resources_of(copy).iter().any(|id| self.state.resource(*id).rolling_restart.is_some());
+        if is_restarting || matches!(self.state.config.kind(template), GroupKind::Template { count: Some(_) }) {
+            self.select_copies(template);
+            self.advance_rolling_restart(template);
+        } else {
+            // It does not depend on the other copies, so the template looks at those only once.
+            self.set_selected(copy, self.state.is_available(template, node, copy));
+            self.dirty.insert(template);
+        }
         let before = self.state.group(copy).state;
         self.reconcile_in_steps(copy);
         // Only on the transition, because the groups that this wakes wake the copy in turn.

@@ -14,11 +14,15 @@ impl Apply<'_> {
     pub(super) fn select_copies(&mut self, template: GroupId) {
         let selected = self.state.plan_copies(template);
         for (_, copy) in Vec::from_iter(self.state.config.copies_of(template)) {
-            match (self.state.group(copy).standby, selected.contains(&copy)) {
-                (true, true) => self.change_group(copy, |copy| copy.standby = false),
-                (false, false) => self.put_on_standby(copy),
-                _ => {}
-            }
+            self.set_selected(copy, selected.contains(&copy));
+        }
+    }
+
+    pub(super) fn set_selected(&mut self, copy: GroupId, is_selected: bool) {
+        match (self.state.group(copy).standby, is_selected) {
+            (true, true) => self.change_group(copy, |copy| copy.standby = false),
+            (false, false) => self.put_on_standby(copy),
+            _ => {}
         }
     }
 
@@ -86,7 +90,7 @@ impl State {
         usable.into_iter().take(count as usize).chain(unusable).map(|(_, copy)| copy).collect()
     }
 
-    fn is_available(&self, template: GroupId, node: NodeId, copy: GroupId) -> bool {
+    pub(super) fn is_available(&self, template: GroupId, node: NodeId, copy: GroupId) -> bool {
         let runtime = &self.runtime.nodes[&node];
         match self.group(copy).standby {
             _ if self.config.group(copy).deleting || self.config.group(template).deleting => false,

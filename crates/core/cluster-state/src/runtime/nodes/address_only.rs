@@ -1,8 +1,10 @@
 //! Finds the nodes that can be removed without waiting for the release time (leases 6).
 
+use crate::config::GroupKind;
 use crate::state::State;
 use model::{NodeId, Version, fold};
 use resource_schema::{ADDRESS_TYPES, CLOUD_WITNESS, FILE_SHARE_WITNESS, NETWORK_NAME, POWER_AGENT};
+use std::collections::BTreeSet;
 
 /// Types that leave the host nothing to stop.
 const PASSIVE_TYPES: [&str; 4] = [NETWORK_NAME, FILE_SHARE_WITNESS, CLOUD_WITNESS, POWER_AGENT];
@@ -10,11 +12,18 @@ const PASSIVE_TYPES: [&str; 4] = [NETWORK_NAME, FILE_SHARE_WITNESS, CLOUD_WITNES
 const OBJECTS_MAX: usize = 1_000;
 
 impl State {
-    /// Returns whether the node serves an address, and owns nothing that its host would have to freeze or kill.
-    pub fn owns_only_addresses(&self, node: NodeId) -> bool {
+    /// Returns the nodes that serve an address, and own nothing that their host would have to freeze or kill.
+    pub fn address_only_nodes(&self) -> BTreeSet<NodeId> {
         if self.version() < Version::THIRD || self.config.groups.len() + self.config.resources.len() > OBJECTS_MAX {
-            return false;
+            return BTreeSet::new();
         }
+        let movable = self.config.groups.values().filter(|group| group.kind == GroupKind::Ordinary);
+        let mut owners = BTreeSet::from_iter(movable.map(|group| self.group(group.id).owner));
+        owners.retain(|node| self.owns_only_addresses(*node));
+        owners
+    }
+
+    fn owns_only_addresses(&self, node: NodeId) -> bool {
         let mut serves_address = false;
         // No other node takes a copy over, so nothing has to wait until it has stopped.
         for id in self.movable_groups_on(node).into_iter().flat_map(|group| self.resources_of(group)) {

@@ -154,7 +154,7 @@ impl Apply<'_> {
             return Ok(Reply::Done);
         }
         let waiting = match cause {
-            DownCause::GatesClosed if !self.state.owns_only_addresses(node) => return Ok(Reply::Done),
+            DownCause::GatesClosed if !self.state.address_only_nodes().contains(&node) => return Ok(Reply::Done),
             DownCause::LeaseExpired | DownCause::GatesClosed => self.state.resiliency_deadlines(node),
             DownCause::Restarted => BTreeMap::new(),
         };
