@@ -9,6 +9,7 @@ pub mod copies;
 pub mod creation;
 pub mod history;
 pub mod hooks;
+pub mod https;
 pub mod keys;
 pub mod name_server;
 pub mod new_ids;

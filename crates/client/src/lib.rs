@@ -52,6 +52,7 @@ pub use security::token::{AccessToken, AccountNames};
 pub use storage::disk::{DiskLayers, DiskPurpose, NewDisk, find_disk};
 pub use storage::drbd::CurrentCopy;
 
+pub use api::https::HttpsSettings;
 /// The stored settings for registering network names.
 pub use api::name_server::NameServer;
 /// Controls whether drained groups fail back when a node is resumed.
@@ -75,6 +76,7 @@ pub use proto::client::{Disk, DiskPath, DisksReply, FileSystem, MissingNode, Vol
 /// Results of explanations and plans (dry runs).
 pub use proto::client::{ExplanationView, LossView, PlanView, PlannedGroupView, PlannedResourceView, StatementView};
 pub use proto::client::{NodeCheckResult, NodeCheckView, ReplicaView};
+pub use proto::client::{OnlinePeriod, SearchMatch, SearchReply, TimeSeries, TrendsReply};
 pub use proto::command::Command;
 pub use proto::command::types::{BatchStep, GroupDependency, PropertyChange, PropertyScope};
 /// Records of configuration changes.

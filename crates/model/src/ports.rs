@@ -6,3 +6,5 @@ pub const DEFAULT_NODE_PORT: u16 = 3343;
 pub const DEFAULT_CLIENT_PORT: u16 = 3344;
 /// Port for metrics, health checks and the web page.
 pub const DEFAULT_WEB_PORT: u16 = 3345;
+/// Port for the web console and the HTTP API over HTTPS, once that is enabled.
+pub const DEFAULT_HTTPS_PORT: u16 = 3346;

@@ -2,6 +2,7 @@
 
 use client::Client;
 use model::{Refusal, Win32Code};
+use schemars::JsonSchema;
 use serde::Serialize;
 use std::fmt;
 use std::process::ExitCode;
@@ -47,7 +48,7 @@ pub(crate) struct Failure {
 }
 
 /// An error as `-o json` writes it to stderr.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct FailureView<'a> {
     pub(crate) code: u32,
     pub(crate) name: &'a str,

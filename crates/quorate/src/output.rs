@@ -8,9 +8,13 @@ use serde::Serialize;
 use std::cell::RefCell;
 use std::io::{IsTerminal, Write};
 use std::rc::Rc;
+use std::time::Duration;
+use tokio::sync::mpsc::Sender;
+use tokio::sync::mpsc::error::TrySendError;
 
 /// Minimum page width, used even if the terminal reports less.
 const COLUMNS_MIN: usize = 40;
+const FULL_STREAM_RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Output settings for one run of the program.
 #[derive(Clone, Debug)]
@@ -22,9 +26,11 @@ pub(crate) struct Output {
     /// True if stderr is a terminal. Hints and spinners are shown only there.
     pub(crate) error_terminal: bool,
     sink: Sink,
+    /// Notes and warnings, if the results are captured.
+    notes: Rc<RefCell<Vec<String>>>,
 }
 
-/// Destination of results. Notes are printed only if results go to stdout.
+/// Destination of results.
 #[derive(Clone, Debug)]
 enum Sink {
     /// With `exit_on_close`, the program exits when the reader closes stdout.
@@ -32,6 +38,8 @@ enum Sink {
         exit_on_close: bool,
     },
     Buffer(Rc<RefCell<String>>),
+    /// The lines of an HTTP response, including warnings.
+    Stream(Sender<String>),
     Discard,
 }
 
@@ -47,6 +55,7 @@ impl Output {
             error_colour: error_terminal && !no_colour,
             error_terminal,
             sink: Sink::Stdout { exit_on_close: true },
+            notes: Rc::default(),
         }
     }
 
@@ -59,12 +68,36 @@ impl Output {
             error_colour: false,
             error_terminal: false,
             sink: Sink::Buffer(Rc::clone(&buffer)),
+            notes: Rc::default(),
         };
         (output, buffer)
     }
 
-    /// Returns an output that prints nothing and never prompts. Used with `--plan`, where a command's messages would
-    /// not be true yet.
+    pub(crate) fn streamed(lines: Sender<String>) -> Output {
+        Output { sink: Sink::Stream(lines), ..Output::captured().0 }
+    }
+
+    /// Returns the notes and warnings of a captured output.
+    pub(crate) fn take_notes(&self) -> Vec<String> {
+        self.notes.take()
+    }
+
+    /// Tells an HTTP client that its request has succeeded, since the first item may be long in coming.
+    pub(crate) fn start_stream(&self) {
+        if let Sink::Stream(_) = self.sink {
+            self.print_line("");
+        }
+    }
+
+    /// Resolves when the reader of a stream has gone.
+    pub(crate) async fn closed(&self) {
+        match &self.sink {
+            Sink::Stream(lines) => lines.closed().await,
+            _ => std::future::pending().await,
+        }
+    }
+
+    /// Returns an output that prints nothing and never prompts.
     pub(crate) fn muted(&self) -> Output {
         Output { sink: Sink::Discard, error_terminal: false, ..self.clone() }
     }
@@ -114,6 +147,12 @@ impl Output {
                 }
             }
             Sink::Buffer(buffer) => buffer.borrow_mut().push_str(text),
+            // The command has a thread of its own, but `blocking_send` refuses to run inside its runtime.
+            Sink::Stream(lines) => {
+                while let Err(TrySendError::Full(_)) = lines.try_send(text.to_owned()) {
+                    std::thread::sleep(FULL_STREAM_RETRY_INTERVAL);
+                }
+            }
             Sink::Discard => {}
         }
     }
@@ -129,8 +168,11 @@ impl Output {
     }
 
     fn print_error(&self, text: &str) {
-        if let Sink::Stdout { .. } = self.sink {
-            let _ = writeln!(std::io::stderr().lock(), "{text}");
+        match self.sink {
+            Sink::Stdout { .. } => drop(writeln!(std::io::stderr().lock(), "{text}")),
+            Sink::Buffer(_) => self.notes.borrow_mut().push(text.to_owned()),
+            Sink::Stream(_) => self.print_line(text),
+            Sink::Discard => {}
         }
     }
 
@@ -150,7 +192,9 @@ impl Output {
 
     /// Prints a warning to stderr.
     pub(crate) fn warn(&self, text: &str) {
-        if self.is_json() {
+        if let Sink::Buffer(_) = self.sink {
+            self.print_error(&format!("Warning: {text}"));
+        } else if self.is_json() {
             self.print_error(&serde_json::json!({ "warning": text }).to_string());
         } else {
             let (on, off) = if self.error_colour { ("\x1b[1;33m", "\x1b[0m") } else { ("", "") };

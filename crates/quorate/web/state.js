@@ -3,7 +3,7 @@
 /** The number of recent events that the page keeps. */
 const EVENTS_MAX = 2_000;
 /** If more groups change together, a screen reader gets one sentence. */
-const TOLD_ONE_BY_ONE = 3;
+const ANNOUNCED_GROUPS_MAX = 3;
 
 class Cluster {
     /** @type {Service | null} */
@@ -34,9 +34,9 @@ class Cluster {
 
 export let cluster = new Cluster();
 /** Why the service does not answer, and since when. @type {{ why: string, since: Date } | null} */
-export let silence = null;
+export let outage = null;
 /** The state that arrives after a reconnect. It replaces `cluster` once complete, so the page is never empty. */
-let coming = cluster;
+let incoming = cluster;
 
 /** @type {() => void} */
 let changed = () => {};
@@ -44,69 +44,72 @@ let changed = () => {};
 let announce = () => {};
 
 /** @param {() => void} onChange @param {(sentence: string) => void} onNews */
-export function watch(onChange, onNews) {
+export function subscribe(onChange, onNews) {
     changed = onChange;
     announce = onNews;
 }
 
 /** @param {string} why */
-export function lose(why) {
-    if (!silence) announce('The service does not answer. Reconnecting.');
-    silence = { why, since: silence?.since ?? new Date() };
+export function markDisconnected(why) {
+    if (!outage) announce('The service does not answer. Reconnecting.');
+    outage = { why, since: outage?.since ?? new Date() };
     changed();
 }
 
-export function forget() {
-    cluster = coming = new Cluster();
-    silence = null;
+export function resetState() {
+    cluster = incoming = new Cluster();
+    outage = null;
 }
 
-/** @param {Line} line */
-export function take(line) {
-    if (line.refusal) return;
-    if (line.service) {
-        coming = new Cluster();
-        coming.service = line.service;
-        if (!cluster.complete) cluster = coming;
+/** @param {Update} update */
+export function applyUpdate(update) {
+    if (update.refusal) return;
+    if (update.service) {
+        incoming = new Cluster();
+        incoming.service = update.service;
+        if (!cluster.complete) cluster = incoming;
     }
-    if (coming.complete && line.groups) tellNews(line.groups);
-    for (const node of line.nodes ?? []) coming.nodes.set(node.id, node);
-    for (const id of line.gone_nodes ?? []) coming.nodes.delete(id);
-    takeGroups(line);
-    if (line.events) coming.events = [...line.events.toReversed(), ...coming.events].slice(0, EVENTS_MAX);
-    if (line.name && coming.service) coming.service.cluster = line.name;
-    coming.quorum = line.quorum ?? coming.quorum;
-    coming.problems = line.problems ?? coming.problems;
-    coming.degraded = line.degraded ?? coming.degraded;
-    coming.networks = line.networks ?? coming.networks;
-    coming.interfaces = line.interfaces ?? coming.interfaces;
-    coming.findings = line.findings ?? coming.findings;
-    if (line.complete) {
-        coming.complete = true;
-        cluster = coming;
-        if (silence) announce('Reconnected to the service.');
-        silence = null;
+    if (incoming.complete && update.groups) announceGroups(update.groups);
+    for (const node of update.nodes ?? []) incoming.nodes.set(node.id, node);
+    for (const id of update.gone_nodes ?? []) incoming.nodes.delete(id);
+    applyGroups(update);
+    if (update.events) incoming.events = [...update.events.toReversed(), ...incoming.events].slice(0, EVENTS_MAX);
+    if (update.name && incoming.service) incoming.service.cluster = update.name;
+    if (update.access && incoming.service) incoming.service.access = update.access;
+    incoming.quorum = update.quorum ?? incoming.quorum;
+    incoming.problems = update.problems ?? incoming.problems;
+    incoming.degraded = update.degraded ?? incoming.degraded;
+    incoming.networks = update.networks ?? incoming.networks;
+    incoming.interfaces = update.interfaces ?? incoming.interfaces;
+    incoming.findings = update.findings ?? incoming.findings;
+    if (update.complete) {
+        incoming.complete = true;
+        cluster = incoming;
+        if (outage) announce('Reconnected to the service.');
+        outage = null;
     }
-    if (!line.there) changed();
+    if (incoming.complete && (update.groups || update.gone || update.nodes || update.events || update.complete))
+        refreshQueries(false);
+    if (!update.there) changed();
 }
 
-/** @param {Line} line */
-function takeGroups({ groups = [], gone = [] }) {
+/** @param {Update} update */
+function applyGroups({ groups = [], gone = [] }) {
     for (const group of groups) {
-        if (coming.groups.get(group.id)?.name !== group.name) coming.sorted = null;
-        coming.groups.set(group.id, group);
+        if (incoming.groups.get(group.id)?.name !== group.name) incoming.sorted = null;
+        incoming.groups.set(group.id, group);
     }
-    for (const id of gone) if (coming.groups.delete(id)) coming.sorted = null;
+    for (const id of gone) if (incoming.groups.delete(id)) incoming.sorted = null;
 }
 
 /** Tells screen readers which groups have changed, when the change is over. @param {Group[]} groups */
-function tellNews(groups) {
+function announceGroups(groups) {
     const ended = groups.filter(group => {
-        const before = coming.groups.get(group.id);
+        const before = incoming.groups.get(group.id);
         const isNews = before?.state !== group.state || before.owner !== group.owner;
         return isNews && group.state !== 'Pending';
     });
-    if (ended.length > TOLD_ONE_BY_ONE) {
+    if (ended.length > ANNOUNCED_GROUPS_MAX) {
         announce(`${ended.length} groups have changed`);
     } else {
         for (const { name, state, owner } of ended) announce(`Group ${name} is ${state.toLowerCase()} on ${owner}`);
@@ -130,14 +133,14 @@ export const findNode = name =>
     [...cluster.nodes.values()].find(node => node.name === name || String(node.id) === name);
 
 /** What is wrong, the most important first. Empty until the whole cluster is known. */
-export function problems() {
+export function allProblems() {
     if (!cluster.complete) return [];
     const of = (/** @type {Iterable<Standing>} */ all) => [...all].flatMap(({ problem }) => problem ?? []);
     return [...of(cluster.nodes.values()), ...of(groupsByName()), ...cluster.problems, ...cluster.degraded];
 }
 
 /** What an administrator has paused, locked or put into maintenance mode. */
-export function held() {
+export function allHeld() {
     if (!cluster.complete) return [];
     const all = [...cluster.nodes.values(), ...groupsByName()];
     const inMaintenance = all.filter(({ maintenance }) => maintenance);
@@ -150,5 +153,17 @@ export function held() {
     return [...all.flatMap(it => it.held ?? []), ...maintained];
 }
 
-/** CLUSAPI_CHANGE_ACCESS or the right `operate`. The service refuses what an operator may not do. */
-export const mayChange = () => ((cluster.service?.access ?? 0) & 0x4002) !== 0;
+/** @param {(node: ClusterNode) => boolean} [which] */
+export const nodeNames = (which = () => true) => [...cluster.nodes.values()].filter(which).map(node => node.name);
+
+const waiting = { any: Promise.withResolvers(), own: Promise.withResolvers() };
+
+/** Resolves at the next change of the cluster, or only at the user's own. */
+export const nextChange = (isOwn = false) => waiting[isOwn ? 'own' : 'any'].promise;
+
+export function refreshQueries(isOwn = true) {
+    const kind = isOwn ? 'own' : 'any';
+    waiting[kind].resolve(null);
+    waiting[kind] = Promise.withResolvers();
+    if (isOwn) refreshQueries(false);
+}

@@ -6,6 +6,7 @@ interface Refusal {
     message: string;
     next: string;
     outcome: string;
+    notes?: string[];
 }
 
 interface Problem {
@@ -40,7 +41,12 @@ interface Group extends Standing {
     failback?: string;
     resources: string[];
     core: boolean;
-    priority: number;
+    group_type: number;
+    persistent_state: number;
+    status_information: number;
+    preferred_owners: string[];
+    depends_on: string[];
+    depends_on_set: string | null;
     type_name: string;
 }
 
@@ -64,11 +70,17 @@ interface Resource {
     owner: string | null;
     dependencies: string | null;
     status_text: string | null;
+    core: boolean;
+    possible_owners: string[];
+    usage?: { memory_bytes: number; cpu_ms: number };
     maintenance: boolean;
 }
 
 interface GroupDetail extends Group {
     resource_details: Resource[];
+    forbidden_nodes: string[];
+    node_checks?: string[];
+    copies?: Group[];
 }
 
 interface Quorum {
@@ -172,6 +184,8 @@ interface Plan {
     groups: PlannedGroup[];
     duration_ms: number | null;
     at_rest: boolean;
+    changes: ChangedObject[];
+    notes: string[];
     events: ClusterEvent[];
     token: string | null;
     command: string | null;
@@ -193,6 +207,10 @@ interface NodeCheck {
     probe: string;
     target: string;
     interval_ms: number;
+    timeout_ms: number;
+    rise: number;
+    fall: number;
+    user: string | null;
     invert: boolean;
     groups: string[];
     results: { node: string; state: string; reason: string | null }[];
@@ -217,7 +235,8 @@ interface Service {
 }
 
 /** One line of the stream of changes: see crates/quorate/src/web/live.rs. */
-interface Line {
+interface Update {
+    access?: number;
     service?: Service;
     nodes?: ClusterNode[];
     gone_nodes?: number[];
@@ -234,4 +253,156 @@ interface Line {
     complete?: boolean;
     there?: boolean;
     refusal?: Refusal;
+}
+
+interface Property {
+    name: string;
+    syntax: string;
+    value: unknown;
+    default: unknown;
+    is_default: boolean;
+    read_only: boolean;
+    range: string | null;
+    unit: string | null;
+    meaning: string | null;
+}
+
+interface ChangedObject {
+    kind: string;
+    name: string;
+    fate: string;
+    values: { name: string; before: unknown; after: unknown }[];
+}
+
+interface RecordedChange {
+    number: number;
+    time: string;
+    account: string | null;
+    machine: string | null;
+    reason: string | null;
+    cut: boolean;
+    objects: ChangedObject[];
+}
+
+interface Match {
+    kind: string;
+    id: string;
+    name: string;
+    property: string;
+    value: string;
+}
+
+interface Period {
+    group: string;
+    group_id: string;
+    node: string;
+    start: string | null;
+    end: string | null;
+    cause: string | null;
+    rule: string | null;
+    phases: ClusterEvent['phases'];
+}
+
+interface Series {
+    node: string;
+    resource: string | null;
+    samples: number[][];
+}
+
+interface Trends {
+    lease_margin_ms: Series[];
+    replication_lag_bytes: Series[];
+}
+
+interface LogLine {
+    time?: string;
+    node?: string;
+    stream?: string;
+    text?: string;
+    warning?: string;
+    error?: Refusal;
+}
+
+interface AffinityRule {
+    name: string;
+    type: string | null;
+    enabled: boolean;
+    groups: string[];
+    violation: string | null;
+}
+
+interface Replica {
+    resource: string;
+    node: string;
+    role: string;
+    timeline: number | null;
+    lag_bytes: number | null;
+    activity: string | null;
+    problem: string | null;
+}
+
+interface Alert {
+    name: string;
+    enabled: boolean;
+    silenced_until: string | null;
+    events: string[];
+    objects: string[];
+    at_most: number;
+    way: string;
+    command: string | null;
+    user: string | null;
+    webhook: string | null;
+    text_only: boolean;
+    mail: string[];
+}
+
+interface Delivery {
+    alert: string;
+    time: string;
+    text: string;
+    failure: string | null;
+}
+
+interface HealthFault {
+    id: string;
+    description: string;
+}
+
+interface Secret {
+    name: string;
+    changed: string;
+}
+
+interface RollingUpdateStatus {
+    done: string[];
+    pending: string[];
+    step: string | null;
+    steps: string[];
+}
+
+/** The result of each operation that the console queries, by its ID. */
+interface Results {
+    'affinity-list': AffinityRule[];
+    'alert-list': Alert[];
+    'alert-log': Delivery[];
+    'cluster-update-status': RollingUpdateStatus;
+    'disk-list': Disk[];
+    events: ClusterEvent[];
+    explain: Explanation;
+    'group-cancel': Plan;
+    'group-properties': Property[];
+    'group-show': GroupDetail;
+    'health-list': HealthFault[];
+    history: RecordedChange[];
+    'node-check-list': NodeCheck[];
+    'plan-node-loss': Plan;
+    'replica-list': Replica[];
+    'resource-show': Resource;
+    'resource-type-list': { name: string }[];
+    'resource-type-properties': Property[];
+    search: Match[];
+    'secret-list': Secret[];
+    timeline: Period[];
+    trends: Trends;
+    'volume-list': Volume[];
 }

@@ -9,7 +9,7 @@ use model::{Hive, Refusal, RequestId, WallTime, Win32Code};
 use proto::answer::Reply;
 use proto::client::query_reply::Result as Wire;
 use proto::client::query_request::Query;
-use proto::client::{ChangesQuery, KeyTreeQuery};
+use proto::client::{ChangesQuery, KeyTreeQuery, SearchReply, SearchRequest};
 use proto::command::Command;
 use proto::command::types::Transaction;
 use proto::history::{Change, change_from_wire};
@@ -50,6 +50,11 @@ impl Client {
             }
         }
         Ok(api::copies::without_copies(&hive.finish()))
+    }
+
+    /// Finds a text in the names and property values of objects, regardless of case. Passwords never match.
+    pub async fn search(&self, text: &str, limit: u32) -> Result<SearchReply, Refusal> {
+        self.call(|mut rpc| async move { rpc.search(SearchRequest { text: text.into(), limit }).await }).await
     }
 
     /// Returns the newest `limit` configuration changes with a number above `after`, oldest first. A `limit` of 0

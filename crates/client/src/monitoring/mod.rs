@@ -2,5 +2,6 @@
 
 pub(crate) mod alert;
 pub(crate) mod health;
+pub(crate) mod trends;
 pub(crate) mod wait;
 pub(crate) mod watch;

@@ -71,6 +71,9 @@ impl Client {
             }),
         ];
         self.change_while_offline(&disk, steps).await?;
+        if self.is_planning() {
+            return Ok(name);
+        }
         // The volume already exists, so a failed query is simply retried.
         let deadline = Instant::now() + ATTACH_TIMEOUT;
         while Instant::now() < deadline && !self.volume(&disk.id).await.is_ok_and(|volume| is_on_all_nodes(&volume)) {
@@ -182,7 +185,7 @@ impl Client {
     async fn unmount_on_all_nodes(&self, disk: &ResourceView) -> Result<(), Refusal> {
         self.set_resource_maintenance(&disk.id, true).await?;
         let deadline = Instant::now() + DETACH_TIMEOUT;
-        while self.volume(&disk.id).await?.nodes.iter().any(|node| node.state != 0) {
+        while !self.is_planning() && self.volume(&disk.id).await?.nodes.iter().any(|node| node.state != 0) {
             if Instant::now() > deadline {
                 let message = format!("Not every node has unmounted the shared volume of {}", disk.name);
                 let next = format!("quorate resource maintenance {} off", shell_word(&disk.name));

@@ -16,6 +16,7 @@ use proto::client::{
 };
 use proto::client::{DisksReply, DisksRequest, OpenPageReply, OpenPageRequest, VolumesReply, VolumesRequest};
 use proto::client::{ReplicateReply, ReplicateRequest};
+use proto::client::{SearchReply, SearchRequest, TimelineReply, TimelineRequest, TrendsReply, TrendsRequest};
 use proto::command::{Command, command_from_wire};
 use quorate_client::{Client, Endpoint};
 use std::collections::VecDeque;
@@ -251,6 +252,18 @@ impl Cluster for FakeApi {
         &self,
         _: Request<ControlResourceRequest>,
     ) -> Result<Response<ControlResourceReply>, Status> {
+        Err(Status::unimplemented("not used here"))
+    }
+
+    async fn trends(&self, _: Request<TrendsRequest>) -> Result<Response<TrendsReply>, Status> {
+        Err(Status::unimplemented("not used here"))
+    }
+
+    async fn timeline(&self, _: Request<TimelineRequest>) -> Result<Response<TimelineReply>, Status> {
+        Err(Status::unimplemented("not used here"))
+    }
+
+    async fn search(&self, _: Request<SearchRequest>) -> Result<Response<SearchReply>, Status> {
         Err(Status::unimplemented("not used here"))
     }
 

@@ -69,5 +69,5 @@ pub use name_resolution::hosts_file::forget as forget_names;
 pub use settings::Settings;
 pub use system::files::write_atomically;
 pub use system::logging::LogFormat;
-pub use web::WebSession;
+pub use web::{WebSession, certificates, limits as web_limits};
 pub use web_login::Page;

@@ -81,7 +81,7 @@ impl Credentials {
 
 /// Returns the `ring` provider, which the rest of the project uses too. It has no post-quantum key exchange.
 #[expect(deprecated, reason = "what has one needs tools of C to be built")]
-fn provider() -> Arc<CryptoProvider> {
+pub fn provider() -> Arc<CryptoProvider> {
     static PROVIDER: LazyLock<Arc<CryptoProvider>> = LazyLock::new(|| Arc::new(ring::default_provider()));
     PROVIDER.clone()
 }

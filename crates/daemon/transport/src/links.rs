@@ -9,12 +9,12 @@ use model::{Guid, NodeId, Request, Requester, VoterId};
 use peer_proto::forward::{Forwarded, forwarded_from_wire};
 use peer_proto::message::Message;
 use peer_proto::peer::peer_client::PeerClient;
-use peer_proto::peer::{FindWitnessReply, FindWitnessRequest};
+use peer_proto::peer::{Empty, FindWitnessReply, FindWitnessRequest, RedeemTicketRequest};
 use peer_proto::peer::{ForwardReply, ForwardRequest, HandOverRequest, MachineFrame, VolumeFrame};
 use proto::client::{
     ControlResourceReply, ControlResourceRequest, ResourceLogLine, ResourceLogRequest, ValidateReply, ValidateRequest,
 };
-use proto::client::{DisksReply, DisksRequest, VolumesReply, VolumesRequest};
+use proto::client::{DisksReply, DisksRequest, TimeSeries, VolumesReply, VolumesRequest};
 use proto::command::{reason_to_wire, request_id_to_wire};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -198,6 +198,17 @@ impl Links {
     pub async fn find_witness(&self, node: NodeId, request: FindWitnessRequest) -> Result<FindWitnessReply, Status> {
         let mut client = self.client_or_connect(node).await?;
         client.find_witness(self.context.identity.request(request)).await.map(Response::into_inner)
+    }
+
+    pub async fn lease_margins(&self, node: NodeId) -> Result<TimeSeries, Status> {
+        let mut client = self.client_or_connect(node).await?;
+        client.lease_margins(self.context.identity.request(Empty {})).await.map(Response::into_inner)
+    }
+
+    /// Uses up a login ticket that another node has issued, and returns its user; empty if it is not valid.
+    pub async fn redeem_ticket(&self, node: NodeId, code: String) -> Result<String, Status> {
+        let mut client = self.client_or_connect(node).await?;
+        Ok(client.redeem_ticket(self.context.identity.request(RedeemTicketRequest { code })).await?.into_inner().user)
     }
 
     /// Lists the disks that another node sees.

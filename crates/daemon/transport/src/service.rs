@@ -14,11 +14,11 @@ use peer_proto::peer::{
     ConsensusMessage, Empty, ForwardReply, ForwardRequest, HandOverRequest, Introduced, Introductions, MachineFrame,
     SnapshotChunk, VolumeFrame,
 };
-use peer_proto::peer::{FindWitnessReply, FindWitnessRequest};
+use peer_proto::peer::{FindWitnessReply, FindWitnessRequest, RedeemTicketReply, RedeemTicketRequest};
 use proto::client::{
     ControlResourceReply, ControlResourceRequest, ResourceLogLine, ResourceLogRequest, ValidateReply, ValidateRequest,
 };
-use proto::client::{DisksReply, DisksRequest, VolumesReply, VolumesRequest};
+use proto::client::{DisksReply, DisksRequest, TimeSeries, VolumesReply, VolumesRequest};
 use proto::command::request_id_from_wire;
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -71,6 +71,15 @@ pub trait PeerHandler: Send + Sync + 'static {
     /// Checks whether this node can find the record of a witness.
     async fn find_witness(&self, _: FindWitnessRequest) -> FindWitnessReply {
         FindWitnessReply { problem: "it cannot reach any witness".into() }
+    }
+
+    fn lease_margins(&self) -> TimeSeries {
+        TimeSeries::default()
+    }
+
+    /// Uses up a login ticket that this node has issued, and returns its user.
+    fn redeem_ticket(&self, _code: &str) -> Option<String> {
+        None
     }
 
     /// Lists the disks that this node sees.
@@ -282,6 +291,21 @@ impl Peer for PeerService {
     async fn find_witness(&self, request: Request<FindWitnessRequest>) -> Result<Response<FindWitnessReply>, Status> {
         self.caller(&request)?;
         Ok(Response::new(self.handler.find_witness(request.into_inner()).await))
+    }
+
+    async fn lease_margins(&self, request: Request<Empty>) -> Result<Response<TimeSeries>, Status> {
+        self.caller(&request)?;
+        Ok(Response::new(self.handler.lease_margins()))
+    }
+
+    async fn redeem_ticket(
+        &self,
+        request: Request<RedeemTicketRequest>,
+    ) -> Result<Response<RedeemTicketReply>, Status> {
+        self.caller(&request)?;
+        Ok(Response::new(RedeemTicketReply {
+            user: self.handler.redeem_ticket(&request.get_ref().code).unwrap_or_default(),
+        }))
     }
 
     async fn disks(&self, request: Request<DisksRequest>) -> Result<Response<DisksReply>, Status> {

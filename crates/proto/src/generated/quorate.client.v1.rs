@@ -53,6 +53,104 @@ pub struct TransferLeaderRequest {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HandOverRequest {}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrendsRequest {}
+#[non_exhaustive]
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TrendsReply {
+    /// For each node that has answered: the least time that was left on its lease at a renewal, in milliseconds.
+    #[prost(message, repeated, tag = "1")]
+    pub lease_margins: ::prost::alloc::vec::Vec<TimeSeries>,
+    /// For each standby: its lag in bytes.
+    #[prost(message, repeated, tag = "2")]
+    pub replication_lag: ::prost::alloc::vec::Vec<TimeSeries>,
+    #[prost(message, repeated, tag = "3")]
+    pub missing: ::prost::alloc::vec::Vec<MissingNode>,
+}
+#[non_exhaustive]
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TimeSeries {
+    #[prost(string, tag = "1")]
+    pub node: ::prost::alloc::string::String,
+    /// Empty in a series of the node itself.
+    #[prost(string, tag = "2")]
+    pub resource: ::prost::alloc::string::String,
+    /// Values by wall-clock time, in milliseconds since 1970.
+    #[prost(btree_map = "uint64, uint64", tag = "3")]
+    pub samples: ::prost::alloc::collections::BTreeMap<u64, u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TimelineRequest {
+    /// Name or id; empty for the groups that have changed last.
+    #[prost(string, tag = "1")]
+    pub group: ::prost::alloc::string::String,
+    /// Maximum number of groups; 0 for all.
+    #[prost(uint32, tag = "2")]
+    pub limit: u32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TimelineReply {
+    /// The periods of each group are adjacent, and in order.
+    #[prost(message, repeated, tag = "1")]
+    pub periods: ::prost::alloc::vec::Vec<OnlinePeriod>,
+}
+/// A time during which a group ran on one node.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct OnlinePeriod {
+    #[prost(string, tag = "1")]
+    pub group: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub group_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub node: ::prost::alloc::string::String,
+    /// RFC 3339, UTC; empty if the event is no longer retained.
+    #[prost(string, tag = "4")]
+    pub start: ::prost::alloc::string::String,
+    /// Empty while the group runs.
+    #[prost(string, tag = "5")]
+    pub end: ::prost::alloc::string::String,
+    /// The event of the move that brought the group here, if any.
+    #[prost(string, tag = "6")]
+    pub cause: ::prost::alloc::string::String,
+    #[prost(string, tag = "7")]
+    pub rule: ::prost::alloc::string::String,
+    /// The phases that ended at `start`.
+    #[prost(message, repeated, tag = "8")]
+    pub phases: ::prost::alloc::vec::Vec<EventPhase>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SearchRequest {
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+    /// Maximum number of matches, from 1 to 1,000.
+    #[prost(uint32, tag = "2")]
+    pub limit: u32,
+}
+#[non_exhaustive]
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SearchReply {
+    #[prost(message, repeated, tag = "1")]
+    pub matches: ::prost::alloc::vec::Vec<SearchMatch>,
+    /// There are more matches than the limit.
+    #[prost(bool, tag = "2")]
+    pub truncated: bool,
+}
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SearchMatch {
+    /// group, resource, node, network, network_interface, group_set, fault_domain or node_check.
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub property: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub value: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct OpenPageRequest {}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct OpenPageReply {
@@ -2471,6 +2569,72 @@ pub mod cluster_client {
                 .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Volumes"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns the lease margins and the replication lag of the last hour. Works without quorum.
+        pub async fn trends(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TrendsRequest>,
+        ) -> std::result::Result<tonic::Response<super::TrendsReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorate.client.v1.Cluster/Trends",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Trends"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns where groups have run, as far as the retained events tell. Works without quorum.
+        pub async fn timeline(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TimelineRequest>,
+        ) -> std::result::Result<tonic::Response<super::TimelineReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorate.client.v1.Cluster/Timeline",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Timeline"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Finds a text in the names and property values of objects. Works without quorum.
+        pub async fn search(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SearchRequest>,
+        ) -> std::result::Result<tonic::Response<super::SearchReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorate.client.v1.Cluster/Search",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorate.client.v1.Cluster", "Search"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Finds problems that would stop the cluster from working or from surviving the next failure. Works without quorum,
         /// and on a machine that is not a node.
         pub async fn validate(
@@ -2779,6 +2943,21 @@ pub mod cluster_server {
             &self,
             request: tonic::Request<super::VolumesRequest>,
         ) -> std::result::Result<tonic::Response<super::VolumesReply>, tonic::Status>;
+        /// Returns the lease margins and the replication lag of the last hour. Works without quorum.
+        async fn trends(
+            &self,
+            request: tonic::Request<super::TrendsRequest>,
+        ) -> std::result::Result<tonic::Response<super::TrendsReply>, tonic::Status>;
+        /// Returns where groups have run, as far as the retained events tell. Works without quorum.
+        async fn timeline(
+            &self,
+            request: tonic::Request<super::TimelineRequest>,
+        ) -> std::result::Result<tonic::Response<super::TimelineReply>, tonic::Status>;
+        /// Finds a text in the names and property values of objects. Works without quorum.
+        async fn search(
+            &self,
+            request: tonic::Request<super::SearchRequest>,
+        ) -> std::result::Result<tonic::Response<super::SearchReply>, tonic::Status>;
         /// Finds problems that would stop the cluster from working or from surviving the next failure. Works without quorum,
         /// and on a machine that is not a node.
         async fn validate(
@@ -3550,6 +3729,135 @@ pub mod cluster_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = VolumesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorate.client.v1.Cluster/Trends" => {
+                    #[allow(non_camel_case_types)]
+                    struct TrendsSvc<T: Cluster>(pub Arc<T>);
+                    impl<T: Cluster> tonic::server::UnaryService<super::TrendsRequest>
+                    for TrendsSvc<T> {
+                        type Response = super::TrendsReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TrendsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Cluster>::trends(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = TrendsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorate.client.v1.Cluster/Timeline" => {
+                    #[allow(non_camel_case_types)]
+                    struct TimelineSvc<T: Cluster>(pub Arc<T>);
+                    impl<T: Cluster> tonic::server::UnaryService<super::TimelineRequest>
+                    for TimelineSvc<T> {
+                        type Response = super::TimelineReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TimelineRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Cluster>::timeline(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = TimelineSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorate.client.v1.Cluster/Search" => {
+                    #[allow(non_camel_case_types)]
+                    struct SearchSvc<T: Cluster>(pub Arc<T>);
+                    impl<T: Cluster> tonic::server::UnaryService<super::SearchRequest>
+                    for SearchSvc<T> {
+                        type Response = super::SearchReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SearchRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Cluster>::search(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SearchSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

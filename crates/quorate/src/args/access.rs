@@ -37,6 +37,9 @@ pub(crate) enum AccessCommand {
         /// Use this PEM certificate with an Ed25519 key; the token file then contains no secret
         #[arg(long, value_name = "FILE")]
         certificate: Option<PathBuf>,
+        /// Print only the secret, for the Authorization header of the HTTP API
+        #[arg(long, conflicts_with = "certificate")]
+        bearer: bool,
     },
     /// Deny an account all access, regardless of any grants
     Block {

@@ -15,11 +15,15 @@ pub(crate) mod secret;
 pub(crate) mod storage;
 pub(crate) mod topology;
 mod value_error;
+pub(crate) mod web;
 pub(crate) mod workloads;
 
 use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Args, Parser, Subcommand, ValueEnum};
+use std::cell::OnceCell;
+use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::rc::Rc;
 use std::time::Duration;
 use value_error::ValueError;
 
@@ -90,7 +94,7 @@ pub(crate) struct Global {
     /// Reason for the change, shown with its events; up to 512 characters
     #[arg(long, global = true, value_name = "TEXT")]
     pub(crate) reason: Option<String>,
-    /// Show which groups the change would move, stop or start, without changing anything
+    /// Show what would change, and which groups would move, stop or start, without changing anything
     #[arg(long, global = true, conflicts_with = "if_unchanged")]
     pub(crate) plan: bool,
     /// Make the change only if its effect still matches the `--plan` output that printed this token
@@ -99,9 +103,12 @@ pub(crate) struct Global {
     /// The raw arguments after `quorate`.
     #[arg(skip)]
     pub(crate) typed: Vec<String>,
-    /// Endpoint chosen by the calling code (the web page) instead of by the user.
+    /// Present if the command runs inside the service, for an HTTP request.
     #[arg(skip)]
-    pub(crate) endpoint: Option<client::Endpoint>,
+    pub(crate) request: Option<RequestContext>,
+    /// The file of `apply` or `secret set`, once it has been read; for an HTTP request, its body.
+    #[arg(skip)]
+    pub(crate) input: Rc<OnceCell<Vec<u8>>>,
     /// Makes the first change conditional: it is applied only if nothing has happened since this event.
     #[arg(skip)]
     pub(crate) only_at: Option<u64>,
@@ -110,7 +117,29 @@ pub(crate) struct Global {
     pub(crate) keep_plan: Option<crate::commands::PlanSlot>,
 }
 
+/// What replaces the surroundings of the process for an HTTP request.
+#[derive(Clone, Debug)]
+pub(crate) struct RequestContext {
+    pub(crate) endpoint: client::Endpoint,
+    pub(crate) environment: BTreeMap<String, String>,
+}
+
 impl Global {
+    pub(crate) fn environment_variable(&self, name: &str) -> Option<String> {
+        match &self.request {
+            Some(request) => request.environment.get(name).cloned(),
+            None => std::env::var(name).ok(),
+        }
+    }
+
+    /// Reads the input only once, because `--if-unchanged` runs a command twice, and the input may be a pipe.
+    pub(crate) fn input_or(&self, read: impl FnOnce() -> std::io::Result<Vec<u8>>) -> std::io::Result<Vec<u8>> {
+        match self.input.get() {
+            Some(input) => Ok(input.clone()),
+            None => read().map(|input| self.input.get_or_init(|| input).clone()),
+        }
+    }
+
     pub(crate) fn format(&self) -> Format {
         if self.json { Format::Json } else { self.output }
     }
@@ -215,6 +244,24 @@ pub(crate) enum Command {
     Revert(configuration::Revert),
     /// Show what happened, and why
     Events(monitoring::events::Events),
+    /// Show which group ran where and when, as far as the retained events tell
+    Timeline {
+        /// Name or ID [default: the groups that have changed last]
+        group: Option<String>,
+        /// Number of groups to show; 0 for all
+        #[arg(long, value_name = "N", default_value_t = 20)]
+        limit: u32,
+    },
+    /// Show the lease margins and the replication lag of the last hour; `-o json` has all samples
+    Trends,
+    /// Find an address or any other text in the names and properties of objects
+    Search {
+        /// What to find, in upper or lower case
+        text: String,
+        /// Number of matches to show, up to 1000
+        #[arg(long, value_name = "N", default_value_t = 100)]
+        limit: u32,
+    },
     /// Print a one-line status for a monitoring system such as Icinga or Zabbix
     #[command(after_help = monitoring::check::EXAMPLES)]
     Check(monitoring::check::Check),
@@ -255,11 +302,14 @@ pub(crate) enum Command {
         /// File to write [default: quorate-report-TIME.tar.gz]
         file: Option<PathBuf>,
     },
-    /// Print a one-time URL that logs a browser in to the web page
+    /// Print a one-time URL that logs a browser in to the web console, or set up HTTPS
     ///
-    /// The page has the rights of the user who runs this command. The URL works once, within ten minutes, on the node
-    /// itself or through a tunnel to it.
-    Web,
+    /// The console has the rights of the user who runs this command. The URL works once, within ten minutes. Without
+    /// HTTPS, it works on the node itself or through a tunnel to it.
+    Web {
+        #[command(subcommand)]
+        command: Option<web::WebCommand>,
+    },
     /// Run a whole cluster on this machine, in the foreground, without root
     Dev(dev::Dev),
     /// Run the cluster service of one node

@@ -22,12 +22,25 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             set(session, account, AccessChange::Allow(rights), |name| format!("Granted {rights} access to {name}"))
                 .await
         }
-        Arguments::Token { name, rights, certificate } => {
+        Arguments::Token { name, rights, certificate, bearer } => {
             let unreadable = |error| Failure::io("Cannot read the certificate", &error);
             let certificate = certificate.map(std::fs::read).transpose().map_err(unreadable)?;
             let token = session.client.create_access_token(&name, rights.rights(), certificate.as_deref()).await?;
-            let view = AccessTokenView { account: token.account, sid: token.sid.to_string(), file: token.file };
-            session.output.print_result(&view, |_| view.file.clone());
+            let secret = token
+                .file
+                .lines()
+                .find_map(|line| line.strip_prefix("token "))
+                .filter(|_| certificate.is_none())
+                .map(str::to_owned);
+            let view = AccessTokenView {
+                account: token.account,
+                sid: token.sid.to_string(),
+                file: token.file,
+                bearer: secret,
+            };
+            session
+                .output
+                .print_result(&view, |_| view.bearer.as_ref().filter(|_| bearer).unwrap_or(&view.file).clone());
             Ok(())
         }
         Arguments::Block { account } => {

@@ -48,14 +48,14 @@ pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<(), Fa
 
 pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<(), Failure> {
     let file = args.file.or(args.filename).expect("only --schema does without");
-    let source = Source::read(file, args.prune)?;
+    let source = Source::read(session, file, args.prune)?;
     apply_source(session, &source, args.dry_run).await
 }
 
 /// Exit status 1 means that there are differences, so refusals exit with the usage status instead.
 pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<(), Failure> {
     let found = async {
-        let source = Source::read(args.file.or(args.filename).expect("one is required"), args.prune)?;
+        let source = Source::read(session, args.file.or(args.filename).expect("one is required"), args.prune)?;
         let plan = source.plan(session).await?;
         let message = match plan.changes.len() {
             0 => format!("No differences: {}", source.describe_no_difference()),
@@ -162,8 +162,8 @@ struct ApplyPlan {
 }
 
 impl Source {
-    fn read(name: PathBuf, prune: bool) -> Result<Source, Failure> {
-        Ok(Source::File { text: text_file::read(&name)?, name, prune })
+    fn read(session: &Session<'_>, name: PathBuf, prune: bool) -> Result<Source, Failure> {
+        Ok(Source::File { text: text_file::read_input(session.global, &name)?, name, prune })
     }
 
     async fn plan(&self, session: &Session<'_>) -> Result<ApplyPlan, Failure> {
@@ -245,6 +245,8 @@ fn new_id() -> Guid {
 
 async fn apply_source(session: &Session<'_>, source: &Source, dry_run: bool) -> Result<(), Failure> {
     let mut printed: Option<Vec<ObjectDiff>> = None;
+    // With `--if-unchanged`, another attempt needs another plan.
+    let attempts_max = if session.global.only_at.is_some() { 1 } else { ATTEMPTS_MAX };
     let mut attempts = 0;
     loop {
         let plan = source.plan(session).await?;
@@ -287,7 +289,7 @@ async fn apply_source(session: &Session<'_>, source: &Source, dry_run: bool) -> 
                 session.output.print_result(&view, |_| render::configuration_page(&view));
                 return Ok(());
             }
-            Err(refusal) if refusal.code == Win32Code::ERROR_REVISION_MISMATCH && attempts < ATTEMPTS_MAX => {}
+            Err(refusal) if refusal.code == Win32Code::ERROR_REVISION_MISMATCH && attempts < attempts_max => {}
             Err(refusal) => return Err(source.explain_refusal(session, &plan, refusal)),
         }
     }

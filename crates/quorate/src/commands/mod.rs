@@ -7,8 +7,9 @@ mod db;
 mod db_batch;
 mod import;
 pub(crate) mod monitoring;
-mod plan;
+pub(crate) mod plan;
 mod properties;
+mod search;
 mod secret;
 mod several;
 pub(crate) mod storage;
@@ -59,7 +60,10 @@ pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<
         let (global, output) = planner.command_context();
         let session = Session { client, output, global };
         session.warn_if_stale(&command).await;
-        let result = dispatch(&session, command).await;
+        let result = tokio::select! {
+            result = Box::pin(dispatch(&session, command)) => result,
+            () = output.closed() => Ok(()),
+        };
         let result = planner.report_plan(&session.client, result).await;
         result.map_err(|failure| failure.in_view_of_changes(&session.client))
     });
@@ -103,7 +107,10 @@ async fn dispatch(session: &Session<'_>, command: Command) -> Result<(), Failure
         Command::Task(command) => workloads::task::run(session, command).await,
         Command::Wait { objects, state, on } => monitoring::wait::run(session, &objects, state, on).await,
         Command::Report { file } => monitoring::report::run(session, file).await,
-        Command::Web => web::run(session).await,
+        Command::Timeline { group, limit } => monitoring::trends::timeline(session, group.as_deref(), limit).await,
+        Command::Trends => monitoring::trends::trends(session).await,
+        Command::Search { text, limit } => search::run(session, &text, limit).await,
+        Command::Web { command } => web::run(session, command).await,
         other => unreachable!("{other:?} needs no cluster"),
     }
 }
@@ -159,6 +166,7 @@ fn default_next_command(command: &Command) -> &'static str {
         Command::History(_) | Command::Revert(_) => "quorate history",
         Command::Export(_) => "quorate group list",
         Command::Apply(_) => "quorate apply --help",
+        Command::Web { .. } => "quorate web --help",
         Command::Diff(_) => "quorate diff --help",
         _ => "quorate status",
     }
@@ -192,6 +200,15 @@ impl Session<'_> {
         {
             self.output.print_line(&render::no_quorum_line(&cluster.time));
         }
+    }
+
+    /// For a step outside the cluster's state, which no dry run can simulate. With `--plan`, adds its description to the
+    /// plan and returns true; the caller then skips the step.
+    pub(crate) fn describe_if_planning(&self, description: String) -> bool {
+        if self.global.plan {
+            self.output.note(&description);
+        }
+        self.global.plan
     }
 
     /// Makes a change and reports it.

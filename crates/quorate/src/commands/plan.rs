@@ -4,6 +4,7 @@
 //! plans the command again, compares the result with the token, and executes it only if nothing has happened since.
 
 use super::Session;
+use crate::args::access::AccessCommand;
 use crate::args::plan::PlanCommand;
 use crate::args::topology::cluster::ClusterCommand;
 use crate::args::topology::node::NodeCommand;
@@ -15,9 +16,10 @@ use crate::exit_status::Failure;
 use crate::output::Output;
 use crate::render;
 use crate::shell;
-use crate::view::{LossView, PlanView};
+use crate::view::{ChangedObjectView, LossView, PlanView};
 use clap::Parser;
-use client::Client;
+use client::{Client, Fate};
+use config_file::{DiffFormatter, ObjectDiff};
 use model::Win32Code;
 use model::flags::DrainFlags;
 use std::cell::RefCell;
@@ -26,6 +28,8 @@ use std::rc::Rc;
 /// Maximum number of attempts. On a busy cluster, events can occur between the plan and the change several times in a
 /// row.
 const ATTEMPTS_MAX: usize = 5;
+/// More than the requests of the largest role.
+const PLANNED_CHANGES_MAX: u32 = 200;
 
 /// Receives a plan that should not be printed.
 pub(crate) type PlanSlot = Rc<RefCell<Option<client::PlanView>>>;
@@ -42,7 +46,8 @@ impl<'a> Planner<'a> {
     pub(super) fn new(user_options: &'a Global, user_output: &'a Output) -> Planner<'a> {
         // A plan already shows the settled state, so there is nothing to wait for.
         let global = Global { no_wait: user_options.no_wait || user_options.plan, ..user_options.clone() };
-        let output = if user_options.plan { user_output.muted() } else { user_output.clone() };
+        // The results of the command would not be true yet, but its warnings belong to the plan.
+        let output = if user_options.plan { Output::captured().0 } else { user_output.clone() };
         Planner { user_options, user_output, global, output }
     }
 
@@ -69,30 +74,65 @@ impl<'a> Planner<'a> {
             return Ok(());
         }
         let token = format!("{}-{}", plan.next_event, plan.fingerprint);
-        let view = PlanView::new(plan, &client.account_names().await?)
+        let mut view = PlanView::new(plan, &client.account_names().await?)
             .with_command(command_with_token(&self.user_options.typed, &token), token);
+        (view.changes, view.notes) = (planned_changes(client).await?, self.output.take_notes());
         self.user_output.print_result(&view, |page| render::plan_page(page, &view));
         Ok(())
+    }
+}
+
+/// Returns what the history would record, with one entry for each object.
+async fn planned_changes(client: &Client) -> Result<Vec<ChangedObjectView>, Failure> {
+    let mut changes = client.changes(0, PLANNED_CHANGES_MAX).await?;
+    // Only hypothetical changes have no request.
+    changes.drain(..changes.iter().rposition(|change| change.request.is_some()).map_or(0, |last| last + 1));
+    if changes.is_empty() {
+        return Ok(Vec::new());
+    }
+    let configuration = client.configuration().await?;
+    let (mut formatter, mut objects) = (DiffFormatter::new(&configuration), Vec::<ObjectDiff>::new());
+    changes.iter().for_each(|change| formatter.add_names(&change.objects));
+    for change in &changes {
+        let earlier = objects.len();
+        for object in formatter.describe(&change.objects) {
+            let is_same = |known: &&mut ObjectDiff| (known.kind, &known.name) == (object.kind, &object.name);
+            match objects[..earlier].iter_mut().find(is_same).filter(|_| object.fate == Fate::Changed) {
+                Some(known) => merge_values(known, object),
+                None => objects.push(object),
+            }
+        }
+    }
+    Ok(objects.iter().map(ChangedObjectView::from).collect())
+}
+
+fn merge_values(earlier: &mut ObjectDiff, later: ObjectDiff) {
+    for value in later.values {
+        match earlier.values.iter_mut().find(|known| known.name == value.name) {
+            Some(known) => known.after = value.after,
+            None => earlier.values.push(value),
+        }
     }
 }
 
 /// Returns the original command line, changed to execute the plan.
 fn command_with_token(typed: &[String], token: &str) -> String {
     let mut words: Vec<&str> = typed.iter().map(String::as_str).filter(|word| *word != "--plan").collect();
-    words.extend(["--if-unchanged", token]);
+    let end_of_options = words.iter().position(|word| *word == "--").unwrap_or(words.len());
+    words.splice(end_of_options..end_of_options, ["--if-unchanged", token]);
     shell::quorate(&words)
 }
 
-/// Refuses to plan commands that change anything other than the cluster's state.
+/// Refuses to plan commands that would change something outside the cluster's state even in a dry run.
 pub(super) fn check_plannable(command: &Command, global: &Global) -> Result<(), Failure> {
     if (!global.plan && global.if_unchanged.is_none()) || can_be_planned(command) {
         return Ok(());
     }
-    let message = "Only changes to groups, resources, nodes, affinity rules, sets, networks and votes can be planned; nothing was done";
+    let message = "This command cannot be planned; nothing was done";
     Err(Failure::usage(message).next("quorate plan --help"))
 }
 
-fn can_be_planned(command: &Command) -> bool {
+pub(crate) fn can_be_planned(command: &Command) -> bool {
     match command {
         Command::Group(_)
         | Command::GroupSet(_)
@@ -102,11 +142,20 @@ fn can_be_planned(command: &Command) -> bool {
         | Command::FaultDomain(_)
         | Command::Network(_)
         | Command::Quorum(QuorumCommand::Set(_))
-        | Command::Cluster(ClusterCommand::Set { .. } | ClusterCommand::Maintenance { .. }) => true,
-        Command::Resource(command) => !matches!(
-            command,
-            ResourceCommand::Log { .. } | ResourceCommand::Signal { .. } | ResourceCommand::ConfirmStopped { .. }
-        ),
+        | Command::Role(_)
+        | Command::Task(_)
+        | Command::Disk(_)
+        | Command::Volume(_)
+        | Command::Alert(_)
+        | Command::Health(_)
+        | Command::Secret(_)
+        | Command::Apply(_)
+        | Command::Revert(_)
+        | Command::Cluster(
+            ClusterCommand::Set { .. } | ClusterCommand::Maintenance { .. } | ClusterCommand::Update(_),
+        ) => true,
+        Command::Access(command) => !matches!(command, AccessCommand::Token { .. }),
+        Command::Resource(command) => !matches!(command, ResourceCommand::Log { .. }),
         Command::ResourceType(command) => {
             !matches!(command, ResourceTypeCommand::Test { .. } | ResourceTypeCommand::List { .. })
         }

@@ -4,11 +4,11 @@ use super::Session;
 use crate::args::secret::SecretCommand;
 use crate::exit_status::Failure;
 use crate::render;
+use crate::view::SecretView;
 use client::Reply;
 use model::Win32Code;
 use model::secret::{VALUE_BYTES_MAX, reference};
 use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
-use serde_json::json;
 use std::fs::File;
 use std::io::{self, IsTerminal, Read, stdin};
 use std::path::Path;
@@ -30,7 +30,7 @@ pub(super) async fn run(session: &Session<'_>, command: SecretCommand) -> Result
         }
         SecretCommand::List => {
             let secrets = client.secrets().await?;
-            let views: Vec<_> = secrets.iter().map(|it| json!({ "name": it.name, "changed": it.changed })).collect();
+            let views: Vec<_> = secrets.iter().map(|it| SecretView { name: &it.name, changed: &it.changed }).collect();
             session.output.print_result(&views, |page| render::secret_list(page, &secrets));
         }
         SecretCommand::Delete { name } => {
@@ -41,11 +41,11 @@ pub(super) async fn run(session: &Session<'_>, command: SecretCommand) -> Result
 }
 
 fn read_value(session: &Session<'_>, file: Option<&Path>) -> Result<String, Failure> {
-    let bytes = match file.filter(|file| *file != Path::new("-")) {
+    let bytes = session.global.input_or(|| match file.filter(|file| *file != Path::new("-")) {
         Some(file) => File::open(file).and_then(read_limited),
         None if stdin().is_terminal() => prompt(session),
         None => read_limited(stdin()),
-    };
+    });
     let text = model::saved_text(&bytes.map_err(|error| Failure::io("Cannot read the value", &error))?)
         .map_err(|why| Failure::refused(Win32Code::ERROR_INVALID_DATA, format!("The value {why}")))?;
     // Some programs refuse a PEM key without its last line end.

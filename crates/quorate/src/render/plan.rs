@@ -1,16 +1,20 @@
 //! Renders a plan: which groups move, stop and start, in what order, and for how long.
 
 use super::text::{format_duration, printable};
-use super::{Cell, Column, Page, or_dash, table};
+use super::{Cell, Column, Page, changed_objects, lines, or_dash, table};
 use crate::view::{LossView, PlanView, PlannedGroupView};
 
 pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
-    let mut text = String::new();
+    let mut text = changed_objects(&view.changes) + &lines(&view.notes, "");
+    if !text.is_empty() {
+        text.push('\n');
+    }
     if view.quorum_lost {
         text.push_str("The remaining nodes have no majority, so everything stops.\n\n");
     }
     if view.groups.is_empty() {
-        text.push_str("No group would move, start or stop.\n");
+        let scope = if view.notes.is_empty() { "No" } else { "Apart from that, no" };
+        text.push_str(&format!("{scope} group would move, start or stop.\n"));
     } else {
         let columns = [
             Column::name("GROUP"),

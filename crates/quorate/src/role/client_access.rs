@@ -34,7 +34,7 @@ impl AccessPoint {
     }
 }
 
-fn address_resource(name: String, Address { address, prefix }: Address) -> PlannedResource {
+pub(crate) fn address_resource(name: String, Address { address, prefix }: Address) -> PlannedResource {
     let mut properties = vec![assignment("Address", &address.to_string())];
     match address {
         IpAddr::V4(_) => {

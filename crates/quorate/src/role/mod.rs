@@ -2,7 +2,7 @@
 //! contact the cluster.
 
 mod address;
-mod client_access;
+pub(crate) mod client_access;
 pub(crate) mod domain;
 mod file_server;
 mod postgresql;

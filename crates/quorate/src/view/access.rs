@@ -1,9 +1,10 @@
 //! JSON output of `access list` and `access token`.
 
 use client::{AccessEntry, AccessKind, AccountNames};
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct AccessEntryView {
     /// The account's name on this machine, or its SID.
     pub(crate) account: String,
@@ -15,13 +16,15 @@ pub(crate) struct AccessEntryView {
 }
 
 /// Output of `access token`.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct AccessTokenView {
     /// `key:NAME`.
     pub(crate) account: String,
     pub(crate) sid: String,
     /// Contents of the token file to save on the other machine.
     pub(crate) file: String,
+    /// The secret alone, for the HTTP API; null with `--certificate`.
+    pub(crate) bearer: Option<String>,
 }
 
 impl AccessEntryView {
@@ -36,4 +39,11 @@ impl AccessEntryView {
             rights: entry.rights.to_string(),
         }
     }
+}
+
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct SecretView<'a> {
+    pub(crate) name: &'a str,
+    /// RFC 3339, UTC.
+    pub(crate) changed: &'a str,
 }

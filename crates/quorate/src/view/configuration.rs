@@ -4,11 +4,12 @@ use client::{AccountNames, Change, Fate};
 use config_file::{DisplayedValue, ObjectDiff, ValueDiff};
 use jiff::Timestamp;
 use model::Win32Code;
+use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value as Json;
 
 /// The changed objects and the outcome of the change.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct ConfigurationView {
     /// 0, or an informational success code: 997 or 5024.
     pub(crate) code: u32,
@@ -48,7 +49,7 @@ impl ConfigurationView {
     }
 }
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct ChangedObjectView {
     /// Same values as `subject_kind` of events.
     pub(crate) kind: String,
@@ -60,7 +61,7 @@ pub(crate) struct ChangedObjectView {
     pub(crate) values: Vec<ChangedValueView>,
 }
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct ChangedValueView {
     pub(crate) name: String,
     /// Null if there was no value.
@@ -105,7 +106,7 @@ impl ChangedValueView {
 }
 
 /// A recorded change.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct ChangeView {
     pub(crate) number: u64,
     /// RFC 3339, UTC.
@@ -136,4 +137,15 @@ impl ChangeView {
             objects: changed_objects.iter().map(ChangedObjectView::from).collect(),
         }
     }
+}
+
+/// A property in which `search` has found its text.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct MatchView {
+    /// group, resource, node, network, network_interface, group_set, fault_domain or node_check.
+    pub(crate) kind: String,
+    pub(crate) id: String,
+    pub(crate) name: String,
+    pub(crate) property: String,
+    pub(crate) value: String,
 }

@@ -12,8 +12,8 @@ pub(crate) mod storage;
 pub(crate) mod topology;
 pub(crate) mod workloads;
 
-pub(crate) use access::{AccessEntryView, AccessTokenView};
-pub(crate) use configuration::{ChangeView, ChangedObjectView, ConfigurationView};
+pub(crate) use access::{AccessEntryView, AccessTokenView, SecretView};
+pub(crate) use configuration::{ChangeView, ChangedObjectView, ConfigurationView, MatchView};
 pub(crate) use database::{KeyView, TreeView, ValueView};
 pub(crate) use monitoring::alert::{AlertView, DeliveryView};
 pub(crate) use monitoring::check::{CheckStatus, CheckView, Measure};
@@ -25,7 +25,7 @@ pub(crate) use plan::{LossView, PlanView, PlannedGroupView};
 pub(crate) use property::{DecodedProperty, PropertyView, value_json};
 pub(crate) use storage::disk::{DiskView, FileSystemView};
 pub(crate) use storage::volume::{VolumeOnNodeView, VolumeView};
-pub(crate) use topology::cluster::{ClusterView, RestoredView, RotatedKeyView, StatusView};
+pub(crate) use topology::cluster::{ClusterView, RestoredView, RotatedKeyView, StatusView, UpdateView};
 pub(crate) use topology::dns::{NameServerView, RegisteredNameView};
 pub(crate) use topology::network::{NetworkInterfaceView, NetworkView};
 pub(crate) use topology::node::{JoinCodeView, NodeView};
@@ -42,10 +42,11 @@ pub(crate) use workloads::role::RolePlanView;
 pub(crate) use workloads::task::{RunView, TaskView};
 
 use model::Win32Code;
+use schemars::JsonSchema;
 use serde::Serialize;
 
 /// Result of a command that changes something and has no object to show.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct DoneView {
     /// 0, or an informational success code: 997 or 5024.
     pub(crate) code: u32,

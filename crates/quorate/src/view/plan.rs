@@ -1,17 +1,22 @@
 //! JSON output of `plan` and of every command with `--plan`.
 
 use super::monitoring::event::{CandidateView, EventView};
-use super::text_or_none;
+use super::{ChangedObjectView, text_or_none};
 use client::AccountNames;
 use proto::client as wire;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct PlanView {
     /// True if the remaining nodes have no majority, so everything stops.
     pub(crate) quorum_lost: bool,
     /// Affected groups, in the order in which their changes begin.
     pub(crate) groups: Vec<PlannedGroupView>,
+    /// Changes to the configuration, as `history` would show them.
+    pub(crate) changes: Vec<ChangedObjectView>,
+    /// Warnings, and steps that cannot be simulated.
+    pub(crate) notes: Vec<String>,
     /// Milliseconds until the cluster settles; null if a resource's start or stop time is unknown.
     pub(crate) duration_ms: Option<u64>,
     pub(crate) at_rest: bool,
@@ -23,7 +28,7 @@ pub(crate) struct PlanView {
     pub(crate) command: Option<String>,
 }
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct PlannedGroupView {
     pub(crate) id: String,
     pub(crate) name: String,
@@ -45,7 +50,7 @@ pub(crate) struct PlannedGroupView {
     pub(crate) resources: Vec<PlannedResourceView>,
 }
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct PlannedResourceView {
     pub(crate) name: String,
     pub(crate) state_before: Option<String>,
@@ -54,7 +59,7 @@ pub(crate) struct PlannedResourceView {
 }
 
 /// Effect of losing one node.
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct LossView {
     pub(crate) node: String,
     pub(crate) quorum_lost: bool,
@@ -71,6 +76,8 @@ impl PlanView {
             duration_ms: view.duration_ms,
             at_rest: view.at_rest,
             events: view.events.into_iter().map(|event| EventView::new(event, names)).collect(),
+            changes: Vec::new(),
+            notes: Vec::new(),
             token: None,
             command: None,
         }

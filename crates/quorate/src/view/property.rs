@@ -3,10 +3,11 @@
 use super::text_or_none;
 use model::Value;
 use proto::command::value_from_wire;
+use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value as Json;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct PropertyView {
     pub(crate) name: String,
     /// SZ, EXPAND_SZ, MULTI_SZ, DWORD, QWORD, BINARY.

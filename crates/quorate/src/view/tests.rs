@@ -169,7 +169,7 @@ fn field_names_of_explanations_and_plans() {
     assert_eq!(names(&StatementView::from(wire::StatementView::default())), "in_ms next node possible rule text");
     assert_eq!(
         names(&PlanView::new(wire::PlanView::default(), &accounts)),
-        "at_rest command duration_ms events groups quorum_lost token"
+        "at_rest changes command duration_ms events groups notes quorum_lost token"
     );
     assert_eq!(
         names(&PlannedGroupView::from(wire::PlannedGroupView::default())),

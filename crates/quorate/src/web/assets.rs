@@ -1,52 +1,88 @@
-//! Static files of the web page, embedded in the binary.
+//! Static files of the web console, embedded in the binary.
 
 use axum::Router;
 use axum::http::header::CONTENT_TYPE;
 use axum::routing::get;
 
-const HTML: &str = "text/html; charset=utf-8";
-const CSS: &str = "text/css; charset=utf-8";
-const SCRIPT: &str = "text/javascript; charset=utf-8";
-const ICON: &str = "image/svg+xml";
+const JAVASCRIPT: &str = "text/javascript; charset=utf-8";
+const TEXT: &str = "text/plain; charset=utf-8";
 
-macro_rules! files {
-    ($($kind:ident $name:literal)*) => {
-        &[$(($name, $kind, include_bytes!(concat!("../../web/", $name)) as &[u8])),*]
-    };
+/// The concatenation of files in `web/`.
+macro_rules! content {
+    ($($name:literal)*) => { concat!($(include_str!(concat!("../../web/", $name))),*) };
 }
 
-const FILES: &[(&str, &str, &[u8])] = files! {
-    HTML "index.html"
-    CSS "style.css"
-    ICON "icon.svg"
-    SCRIPT "change.js"
-    SCRIPT "checks.js"
-    SCRIPT "detail.js"
-    SCRIPT "door.js"
-    SCRIPT "drawing.js"
-    SCRIPT "events.js"
-    SCRIPT "explanation.js"
-    SCRIPT "grid.js"
-    SCRIPT "groups.js"
-    SCRIPT "login.js"
-    SCRIPT "main.js"
-    SCRIPT "networks.js"
-    SCRIPT "nodes.js"
-    SCRIPT "overview.js"
-    SCRIPT "preact.js"
-    SCRIPT "state.js"
-    SCRIPT "storage.js"
-    SCRIPT "verbs.js"
-    SCRIPT "words.js"
+macro_rules! scripts {
+    ($($name:literal)*) => { &[$((concat!("/", $name), JAVASCRIPT, content!($name))),*] };
+}
+
+/// Path, media type and content.
+type File = (&'static str, &'static str, &'static str);
+
+const FILES: &[File] = &[
+    ("/", "text/html; charset=utf-8", content!("index.html")),
+    ("/icon.svg", "image/svg+xml", content!("icon.svg")),
+    (
+        "/style.css",
+        "text/css; charset=utf-8",
+        content!("styles/base.css" "styles/layout.css" "styles/lists.css" "styles/forms.css" "styles/pictures.css"),
+    ),
+    ("/policies.md", TEXT, include_str!("../../../../docs/rules.md")),
+    ("/leases.md", TEXT, include_str!("../../../../docs/decisions/0002-leases.md")),
+];
+
+/// All of them are loaded before the login. On loopback, a later one could come from another program.
+const SCRIPTS: &[File] = scripts! {
+    "api/operations.js"
+    "api/query.js"
+    "api/session.js"
+    "api/stream.js"
+    "components/actions.js"
+    "components/change-dialog.js"
+    "components/create-role.js"
+    "components/dependency-graph.js"
+    "components/elements.js"
+    "components/form.js"
+    "components/grid.js"
+    "components/log.js"
+    "components/messages.js"
+    "components/node-map.js"
+    "components/plan.js"
+    "components/properties.js"
+    "components/timeline.js"
+    "components/trends.js"
+    "format.js"
+    "layout.js"
+    "main.js"
+    "panels/group.js"
+    "panels/node.js"
+    "panels/panel.js"
+    "panels/parts.js"
+    "panels/resource.js"
+    "panels/rule.js"
+    "router.js"
+    "state.js"
+    "vendor/hooks.js"
+    "vendor/preact.js"
+    "views/alerts.js"
+    "views/cluster.js"
+    "views/events.js"
+    "views/groups.js"
+    "views/history.js"
+    "views/login.js"
+    "views/networks.js"
+    "views/nodes.js"
+    "views/overview.js"
+    "views/placement.js"
+    "views/search.js"
+    "views/storage.js"
+    "views/timeline.js"
 };
 
 pub(super) fn routes() -> Router {
-    let add = |router: Router, (name, kind, bytes): &(&str, &'static str, &'static [u8])| {
-        let (kind, bytes) = (*kind, *bytes);
-        let path = if *name == "index.html" { "/".to_owned() } else { format!("/{name}") };
-        router.route(&path, get(move || async move { ([(CONTENT_TYPE, kind)], bytes) }))
-    };
-    FILES.iter().fold(Router::new(), add)
+    FILES.iter().chain(SCRIPTS).fold(Router::new(), |router, &(path, media_type, content)| {
+        router.route(path, get(move || async move { ([(CONTENT_TYPE, media_type)], content) }))
+    })
 }
 
 #[cfg(test)]
@@ -54,15 +90,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_assets_are_served() {
-        let directory = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("web");
-        let files =
-            std::fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
-        let is_served = |name: &String| [".js", ".css", ".html", ".svg"].iter().any(|ending| name.ends_with(ending));
-        let mut on_disk: Vec<String> = files.filter(is_served).collect();
-        let mut served: Vec<String> = FILES.iter().map(|(name, ..)| (*name).to_owned()).collect();
-        on_disk.sort();
-        served.sort();
-        assert_eq!(served, on_disk);
+    fn every_import_is_served() {
+        for (path, _, content) in SCRIPTS {
+            for import in content.lines().filter_map(|line| line.strip_suffix("';")?.split_once("} from '.")) {
+                let wanted = match import.1.strip_prefix('.') {
+                    Some(from_root) => from_root.to_owned(),
+                    None => format!("{}{}", path.rsplit_once('/').unwrap().0, import.1),
+                };
+                assert!(SCRIPTS.iter().any(|(served, ..)| *served == wanted), "{path} imports {wanted}");
+            }
+        }
     }
 }

@@ -4,7 +4,7 @@
 //! Keys of a line: `service` (starts the stream; the whole state follows); `nodes`, `groups` and `events` (new or
 //! changed items); `gone` and `gone_nodes` (IDs of deleted groups and nodes); `quorum`, `problems`, `networks`,
 //! `interfaces`, `degraded` and `findings` (each whole); `name` (of the cluster); `complete` (ends the initial state);
-//! `there` (heartbeat).
+//! `access` (the user's rights); `there` (heartbeat).
 
 use crate::exit_status::Failure;
 use crate::view::{
@@ -47,10 +47,10 @@ const CLUSTER_OBJECT_TYPES: &[u32] =
 
 type Lines = mpsc::Sender<Result<Bytes, Infallible>>;
 
-pub(super) async fn handle(Extension(visit): Extension<WebSession>) -> Response {
+pub(super) async fn handle(Extension(session): Extension<WebSession>) -> Response {
     let (lines, receiver) = mpsc::channel(QUEUED_LINES_MAX);
     tokio::spawn(async move {
-        if let Err(refusal) = follow(visit, &lines).await {
+        if let Err(refusal) = follow(session, &lines).await {
             let failure = Failure::from(refusal);
             drop(send(&lines, "refusal", &failure.view()).await);
         }
@@ -60,10 +60,10 @@ pub(super) async fn handle(Extension(visit): Extension<WebSession>) -> Response 
 
 /// Streams until the page disconnects or a change may have been missed, in which case the page reconnects. Users wait
 /// to see where groups run, so group updates never wait for other queries.
-async fn follow(visit: WebSession, lines: &Lines) -> Result<(), Refusal> {
-    let account = visit.account();
+async fn follow(session: WebSession, lines: &Lines) -> Result<(), Refusal> {
+    let account = session.account();
     // Local consistency keeps the stream running without quorum.
-    let client = Client::connect(&super::endpoint(visit)).await?.with_consistency(Consistency::Local);
+    let client = Client::connect(&super::endpoint(session)).await?.with_consistency(Consistency::Local);
     let (group_watch, cluster_watch) =
         (client.watch(GROUP_OBJECT_TYPES).await?, client.watch(CLUSTER_OBJECT_TYPES).await?);
     let names = client.account_names().await?;
@@ -285,6 +285,7 @@ impl ClusterStream<'_> {
             self.send_all_nodes().await?;
         }
         self.send_cluster().await?;
+        self.send_if_changed("access", json!(self.client.status().await?.access)).await?;
         send(self.lines, "there", &true).await
     }
 

@@ -1,28 +1,27 @@
-//! Backend of the web page, which is one more front end of this program: it sends the command lines that users type and
-//! receives a stream of changes. The service authenticates visitors and connects each to the client API under their own
-//! account (docs/decisions/0021-web-page.md).
+//! The HTTP API and the web console, which are further front ends of this program: a request runs a command, and gets
+//! what `-o json` prints. The service authenticates the users and connects each to the client API under their own
+//! account (docs/decisions/0021-web-console.md).
 //!
-//! Start reading at [`command`] and [`live`]. The page itself is in this crate's `web/` directory.
+//! Start reading at [`api`]. The console is in this crate's `web/` directory, and also uses [`live`].
 
+mod api;
 mod assets;
-mod command;
 mod live;
 #[cfg(test)]
 mod tests;
 
-use axum::Router;
-use axum::routing::{get, post};
+use axum::routing::get;
 use client::Endpoint;
 use service::{Page, WebSession};
 
 pub(crate) fn page() -> Page {
     Page {
-        files: assets::routes(),
-        protected: Router::new().route("/ask", post(command::handle)).route("/live", get(live::handle)),
+        files: assets::routes().merge(api::public_routes()),
+        protected: api::routes().route("/live", get(live::handle)),
     }
 }
 
-/// Returns an endpoint for the client API with the visitor's rights.
-fn endpoint(visit: WebSession) -> Endpoint {
-    Endpoint::within(move || visit.open())
+/// Returns an endpoint for the client API with the user's rights.
+fn endpoint(session: WebSession) -> Endpoint {
+    Endpoint::within(move || session.open())
 }

@@ -15,4 +15,5 @@ mod readme;
 mod resources;
 mod security;
 mod support;
+mod web;
 mod witness;

@@ -1,4 +1,4 @@
-// Shared functions of the browser tests: Chromium, the command line and the keyboard.
+// Shared functions of the browser tests: Chromium, axe and the command line.
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -18,10 +18,14 @@ const FLAGS = [
 ];
 const PATIENCE_MS = 120_000;
 
-/** @param {string} url */
-export async function open(url) {
-    const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: FLAGS });
-    const page = await browser.newPage({ viewport: { width: 1200, height: 720 }, colorScheme: 'light' });
+/** @param {string} url @param {string} [home] where Chromium finds the CAs that its user trusts */
+export async function open(url, home = process.env.HOME) {
+    const browser = await chromium.launch({
+        executablePath: process.env.CHROMIUM,
+        args: FLAGS,
+        env: { ...process.env, HOME: home },
+    });
+    const page = await browser.newPage({ viewport: { width: 1360, height: 800 }, colorScheme: 'light' });
     page.setDefaultTimeout(PATIENCE_MS);
     /** @type {string[]} */
     const complaints = [];
@@ -78,30 +82,8 @@ export async function picture(page, name) {
 }
 
 /** @param {import('playwright-core').Page} page @param {string} view */
-export const goTo = (page, view) => page.getByRole('navigation').getByRole('link', { name: view }).click();
-
-/**
- * Presses Tab, or Shift and Tab, until the element with this name has the focus.
- * @param {import('playwright-core').Page} page
- * @param {RegExp} name
- */
-export async function tabTo(page, name) {
-    for (let steps = 0; steps < 200; steps += 1) {
-        const key = await page.evaluate(name => {
-            const controls = [...document.querySelectorAll('a, button, select, input, [tabindex]')];
-            const isMeant = (/** @type {Element | null} */ it) =>
-                it !== null && name.test(it.getAttribute('aria-label') ?? it.textContent ?? '');
-            const at = document.activeElement;
-            if (at?.matches('a, button, select, input, [tabindex]') && isMeant(at)) return '';
-            const to = controls.find(isMeant);
-            const isBefore = to && at && at.compareDocumentPosition(to) & Node.DOCUMENT_POSITION_PRECEDING;
-            return isBefore ? 'Shift+Tab' : 'Tab';
-        }, name);
-        if (!key) return;
-        await page.keyboard.press(key);
-    }
-    assert.fail(`nothing with the name ${name} can be reached by Tab`);
-}
+export const goTo = (page, view) =>
+    page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name: view }).click();
 
 /** @template T @param {string} what @param {() => T | Promise<T>} look @returns {Promise<NonNullable<T>>} */
 export async function until(what, look) {

@@ -1,7 +1,7 @@
 // Measures the delay between a failover event and its display on the page.
 
 import assert from 'node:assert/strict';
-import { goTo, picture, quorate, until } from './browser.js';
+import { goTo, quorate, until } from './browser.js';
 
 const FAILOVERS = 10;
 /**
@@ -27,13 +27,6 @@ export async function failovers(page, server) {
     while (delays.length < FAILOVERS) {
         const last = quorate('events').at(-1).sequence;
         process.kill(quorate('node', 'show', owner()).pid, 'SIGKILL');
-        if (delays.length === 0) {
-            await page
-                .getByText(/Pending/)
-                .first()
-                .waitFor();
-            await picture(page, 'web-failover');
-        }
         const event = await until('the group is online again', () =>
             quorate('events', '--for', 'group:Shop', '--limit', '0').find(
                 (/** @type {any} */ it) => it.sequence > last && /is Online on/.test(it.text),

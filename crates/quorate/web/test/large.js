@@ -2,7 +2,8 @@
 // of an update.
 
 import assert from 'node:assert/strict';
-import { checkAccess, goTo, open, picture, tabTo, until } from './browser.js';
+import { checkAccess, goTo, open, picture } from './browser.js';
+import { navigate, tabTo } from './keyboard.js';
 
 const GROUPS = 8_000;
 /** The limit on rendered rows, however long the list is. */
@@ -22,7 +23,7 @@ await grid.waitFor();
 const rows = await grid.getAttribute('aria-rowcount');
 assert.ok(Number(rows) > GROUPS, `${rows} rows`);
 assert.ok((await page.getByRole('row').count()) < ROWS_DRAWN_MAX, 'only what can be seen is drawn');
-await tabTo(page, /^Groups$/);
+await tabTo(grid);
 await page.keyboard.press('End');
 await page.getByRole('gridcell', { name: 'Wiki 1000', exact: true }).waitFor();
 await checkAccess(page, 'a long list');
@@ -31,6 +32,8 @@ const typed = Date.now();
 await page.getByRole('searchbox').fill('mail 77');
 await page.getByRole('gridcell', { name: 'Mail 777', exact: true }).waitFor();
 console.log(`found after ${Date.now() - typed} ms`);
+await page.getByRole('link', { name: 'Mail 777 Address' }).waitFor();
+console.log(`values are found after ${Date.now() - typed} ms`);
 await page.getByRole('searchbox').fill('');
 
 await goTo(page, 'Nodes');
@@ -39,26 +42,31 @@ await page.getByRole('button', { name: 'What if n7 failed?' }).click();
 await page.getByText('125 groups would change').waitFor();
 
 // The service is a fake, so keep it from listing the disks of this machine.
-await page.route('**/ask', route =>
-    route.request().postData() === '["disk","list"]' ? route.fulfill({ json: [] }) : route.continue(),
-);
+await page.route('**/api/v1/disks', route => route.fulfill({ json: [] }));
 await goTo(page, 'Storage');
 const volume = page.getByRole('row', { name: /^Volume1/ });
 await volume.getByText('/ClusterStorage/Volume1').waitFor();
 assert.match(String(await volume.textContent()), /Disk 1n1unavailable n1: it is not mounted yet/);
 await checkAccess(page, 'a shared volume');
 await volume.getByRole('link').click();
-await page.getByRole('button', { name: 'Move' }).waitFor();
+await page.locator('aside').getByRole('button', { name: 'Move' }).waitFor();
+
+const pressed = Date.now();
+await page.getByRole('button', { name: 'Pin' }).click();
+await page.getByRole('dialog').getByText('LockedFromMoving: 0').waitFor();
+console.log(`a changed property is planned after ${Date.now() - pressed} ms`);
+await page.keyboard.press('Escape');
 
 await goTo(page, 'Overview');
 const lost = Date.now();
 console.log('lose n7');
 await page.getByText(/1 problem/).waitFor();
 console.log(`a loss is shown after ${Date.now() - lost} ms`);
-await page.getByRole('button', { name: 'Why is n7 Down?' }).click();
+await page.locator('.problems').getByRole('link', { name: 'n7' }).click();
 await page.getByText('0 groups on this node').waitFor();
 console.log(`its 125 groups are shown elsewhere after ${Date.now() - lost} ms`);
-await until('it is explained', () => page.getByRole('heading', { name: 'What led to this' }).isVisible());
+await navigate(page, 'Details', 'Events');
+await page.getByRole('heading', { name: 'What led to this' }).waitFor();
 await picture(page, 'web-large');
 await checkAccess(page, 'a node that is down');
 assert.deepEqual(complaints, []);

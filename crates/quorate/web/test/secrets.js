@@ -19,7 +19,7 @@ export async function secretStaysHidden(page) {
     quorate('group', 'online', 'Leaky', '--no-wait');
     await goTo(page, 'Events');
     await page.getByText('bad (secret)').first().waitFor();
-    for (const view of ['Overview', 'Groups', 'Nodes', 'Networks', 'Storage', 'Events']) {
+    for (const view of ['Overview', 'Groups', 'Nodes', 'Networks', 'Storage', 'History', 'Cluster', 'Events']) {
         await goTo(page, view);
         assert.ok(!(await page.content()).includes(value), view);
     }

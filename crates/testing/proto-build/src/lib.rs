@@ -7,7 +7,16 @@ use std::error::Error;
 use std::path::Path;
 
 /// Messages that the client crate exports, and that may gain fields. A released message cannot be added here.
-const NON_EXHAUSTIVE: [&str; 3] = ["ReplicaView", "NodeCheckView", "NodeCheckResult"];
+const NON_EXHAUSTIVE: &[&str] = &[
+    "ReplicaView",
+    "NodeCheckView",
+    "NodeCheckResult",
+    "TrendsReply",
+    "TimeSeries",
+    "OnlinePeriod",
+    "SearchReply",
+    "SearchMatch",
+];
 
 /// A crate with schemas in `proto/`, and the protobuf packages whose types it imports from another crate.
 pub struct Schemas {

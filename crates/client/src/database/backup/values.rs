@@ -26,6 +26,8 @@ const SKIPPED_KEYS: &[&str] = &[
     keys::NETWORK_INTERFACES,
     api::alert::DELIVERIES,
     api::rolling_update::KEY,
+    api::https::KEY,
+    api::https::IDEMPOTENCY_KEYS,
 ];
 /// Root values that are not restored, because they describe the cluster's identity and state rather than its settings.
 /// This includes the access list, because an old one would grant rights that have been revoked.

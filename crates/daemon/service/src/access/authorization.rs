@@ -15,7 +15,7 @@ use tonic::Status;
 use tonic::body::Body;
 use tower::{Layer, Service};
 
-/// Read-only RPCs of `quorate.client.v1.FakeCluster`. All others require the change right, including any new RPC that
+/// Read-only RPCs of `quorate.client.v1.Cluster`. All others require the change right, including any new RPC that
 /// is missing from this list. Some reads are left out on purpose: a backup contains every secret in the database,
 /// decrypted data is a secret, and an application may print one to its log.
 const READ_ONLY_RPCS: &[&str] = &[
@@ -28,6 +28,9 @@ const READ_ONLY_RPCS: &[&str] = &[
     "Validate",
     "Disks",
     "Volumes",
+    "Trends",
+    "Timeline",
+    "Search",
     "OpenPage",
 ];
 /// This RPC requires the change right but changes nothing, and must work without quorum.

@@ -7,7 +7,7 @@ use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use api::keys::Object;
 use cluster_state::State;
-use cluster_state::command::{Command, RegistryCommand, ResourceCommand, ResourceTypeCommand};
+use cluster_state::command::{Command, LogCommand, RegistryCommand, ResourceCommand, ResourceTypeCommand};
 use cluster_state::outcome::Reply;
 use model::limit::milliseconds;
 use model::message::capitalized;
@@ -22,18 +22,24 @@ const DEFAULT_IS_ALIVE_INTERVAL: Duration = Duration::from_secs(60);
 const LIST_AGENTS_COMMAND: &str = "quorate resource-type list --agents";
 
 impl ClientApi {
-    /// Executes a client command, after registering any OCF agent types that it uses.
+    /// Executes a client command, after registering any OCF agent types that it uses. With `only_at_event`, fails with
+    /// ERROR_REVISION_MISMATCH if anything has happened since the command was planned.
     pub(super) async fn execute_registering_agents(
         &self,
         request: Request,
         mut command: Command,
+        only_at_event: Option<u64>,
     ) -> Result<Reply, Refusal> {
+        let to_log = |command: Command| match only_at_event {
+            Some(next_event) => LogCommand::Planned { next_event, command },
+            None => command.into(),
+        };
         if let Some(type_name) = agent_type(&command)
             && let Some(definition) = self.read_agent_metadata(type_name, &command).await?
         {
             let type_name = type_name.to_owned();
             if matches!(command, Command::ResourceType(_)) {
-                let reply = self.router.execute(request, create_type_command(&type_name, &definition).into()).await?;
+                let reply = self.router.execute(request, to_log(create_type_command(&type_name, &definition))).await?;
                 return self.store_agent_metadata(derived_request(None), &type_name, &definition).await.map(|()| reply);
             }
             self.register_agent_type(&request, &type_name, &definition).await?;
@@ -50,7 +56,7 @@ impl ClientApi {
             }
         }
         check_agent_parameters(&self.router.latest.get().state, &mut command)?;
-        self.router.execute(request, command.into()).await
+        self.router.execute(request, to_log(command)).await
     }
 
     /// Returns the state with the agent types that executing the command would register.
@@ -65,7 +71,9 @@ impl ClientApi {
             if let Some(type_name) = agent_type(step).filter(|name| state.resolve_type(name).is_err())
                 && let Some(definition) = self.read_agent_metadata(type_name, step).await?
             {
-                state = state.after(&create_type_command(type_name, &definition));
+                state = state
+                    .after(&create_type_command(type_name, &definition))
+                    .after(&store_metadata_command(type_name, &definition));
             }
         }
         Ok(state)
@@ -97,9 +105,7 @@ impl ClientApi {
         type_name: &str,
         definition: &AgentMetadata,
     ) -> Result<(), Refusal> {
-        let root = Object::ResourceType(type_name.into()).path();
-        let command = Command::Registry(RegistryCommand::Batch { root, steps: metadata_steps(type_name, definition) });
-        self.router.execute(request, command.into()).await.map(drop)
+        self.router.execute(request, store_metadata_command(type_name, definition).into()).await.map(drop)
     }
 
     /// Reads the agent's metadata, unless the cluster already has it.
@@ -150,6 +156,11 @@ impl ClientApi {
         })?;
         Ok(Some(definition))
     }
+}
+
+fn store_metadata_command(type_name: &str, definition: &AgentMetadata) -> Command {
+    let root = Object::ResourceType(type_name.into()).path();
+    Command::Registry(RegistryCommand::Batch { root, steps: metadata_steps(type_name, definition) })
 }
 
 /// Returns the agent type of the resource or resource type that `command` creates.

@@ -20,6 +20,8 @@ mod query;
 mod replicate;
 pub mod resource_control;
 pub mod resource_log;
+mod search;
+mod timeline;
 mod value_checks;
 mod views;
 mod watch_stream;
@@ -192,6 +194,18 @@ impl wire::cluster_server::Cluster for ClientApi {
         Ok(Response::new(Volumes::new(self.clone()).cluster_status().await))
     }
 
+    async fn trends(&self, _: Request<wire::TrendsRequest>) -> Reply<wire::TrendsReply> {
+        Ok(Response::new(crate::metrics::trends::collect(self).await))
+    }
+
+    async fn timeline(&self, request: Request<wire::TimelineRequest>) -> Reply<wire::TimelineReply> {
+        self.scan_state(move |state| timeline::build(state, request.get_ref())).await
+    }
+
+    async fn search(&self, request: Request<wire::SearchRequest>) -> Reply<wire::SearchReply> {
+        self.scan_state(move |state| search::find(state.hive(), request.get_ref())).await
+    }
+
     async fn replicate(&self, request: Request<wire::ReplicateRequest>) -> Reply<wire::ReplicateReply> {
         let answer = async {
             let (requester, request) = (self.requester(&request, Rights::CHANGE)?, request.get_ref());
@@ -234,7 +248,7 @@ impl wire::cluster_server::Cluster for ClientApi {
     }
 
     async fn open_page(&self, request: Request<wire::OpenPageRequest>) -> Reply<wire::OpenPageReply> {
-        let opened = self.web.login_url(&principal_of(request.extensions()));
+        let opened = self.web.login_url(self.me(), &principal_of(request.extensions()));
         Ok(Response::new(match opened {
             Ok(url) => wire::OpenPageReply { url, refusal: None },
             Err(refusal) => wire::OpenPageReply { url: String::new(), refusal: Some((&refusal).into()) },
@@ -283,14 +297,22 @@ impl ClientApi {
         if library_hooks::applies_to(&command) {
             told = Box::pin(library_hooks::before(self, &command, only_at_event)).await?;
         }
-        let result = match only_at_event {
-            None => self.execute_registering_agents(request, command).await,
-            Some(event) => Box::pin(self.execute_planned(request, event, command)).await,
-        };
+        let result = self.execute_registering_agents(request, command, only_at_event).await;
         if result.is_err() && !told.is_empty() {
             Box::pin(library_hooks::undelete(self, told)).await;
         }
         result
+    }
+
+    /// Answers from the local state, on a thread that may be busy for long.
+    async fn scan_state<T: Send + 'static>(
+        &self,
+        scan: impl FnOnce(&cluster_state::State) -> Result<T, Refusal> + Send + 'static,
+    ) -> Reply<T> {
+        let published = self.router.latest.get();
+        let result = tokio::task::spawn_blocking(move || scan(&published.state)).await;
+        let result = result.unwrap_or_else(|_| Err(router::shutting_down()));
+        result.map(Response::new).map_err(|refusal| proto::answer::refusal_to_status(&refusal))
     }
 
     /// Returns the state to read from. `consistency` is the raw value of the protobuf field.
@@ -335,6 +357,7 @@ impl ClientApi {
         let mut listen_addresses = vec![settings.socket.display().to_string(), settings.peer_listen.to_string()];
         listen_addresses.extend(settings.client_listen.map(|address| address.to_string()));
         listen_addresses.extend(crate::web_login::listen_address().map(|address| format!("http://{address}/metrics")));
+        listen_addresses.extend(self.web.https.borrow().url.clone());
         wire::LocalStatus {
             node_id: settings.node_id,
             node_name: settings.node_name.clone(),

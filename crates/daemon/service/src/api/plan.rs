@@ -1,5 +1,4 @@
-//! Dry runs: predicts the effects of commands and node losses, and executes a command only if its plan is still
-//! current.
+//! Dry runs: predicts the effects of commands and node losses.
 
 use super::agent_parameters::check_agent_parameters;
 use super::{decode_command, unsupported_request, views};
@@ -9,10 +8,8 @@ use crate::runtime::display::node_name;
 use crate::runtime::published_state::PublishedState;
 use crate::system::clock::wall_time;
 use cluster_state::State;
-use cluster_state::command::{Command, LogCommand};
-use cluster_state::outcome::Reply;
 use cluster_state::plan::{DryRun, GroupChange, NodeLoss, PlanStep, ResourceChange};
-use model::{GroupState, NodeId, Refusal, Request, ResourceState};
+use model::{GroupState, NodeId, Refusal, ResourceState};
 use proto::client as wire;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -72,23 +69,19 @@ impl ClientApi {
     }
 
     async fn dry_run(&self, published: &PublishedState, supposed: Vec<wire::Supposition>) -> Result<DryRun, Refusal> {
-        let state = published.state.clone();
-        let steps: Result<Vec<PlanStep>, Refusal> =
-            supposed.into_iter().map(|step| decode_step(&state, step)).collect();
-        let steps = steps?;
-        let result = self.foresight.run(move || state.dry_run(&steps, wall_time())).await;
+        let mut state = published.state.clone();
+        let mut steps: Vec<PlanStep> =
+            supposed.into_iter().map(|step| decode_step(&state, step)).collect::<Result<_, _>>()?;
+        for step in &steps {
+            if let PlanStep::Client(command) = step {
+                state = Box::pin(self.with_agent_types(&state, command)).await?;
+            }
+        }
+        let result = self
+            .foresight
+            .run(move || check_values(&state, &mut steps).and_then(|()| state.dry_run(&steps, wall_time())))
+            .await;
         result.unwrap_or_else(|| Err(crate::router::shutting_down()))
-    }
-
-    /// Executes a planned command. Fails with ERROR_REVISION_MISMATCH if anything has happened since the plan was made.
-    pub(super) async fn execute_planned(
-        &self,
-        request: Request,
-        next_event: u64,
-        mut command: Command,
-    ) -> Result<Reply, Refusal> {
-        check_agent_parameters(&self.router.latest.get().state, &mut command)?;
-        self.router.execute(request, LogCommand::Planned { next_event, command }).await
     }
 }
 
@@ -98,16 +91,25 @@ fn is_plan(request: &wire::QueryRequest) -> bool {
 
 fn decode_step(state: &State, supposition: wire::Supposition) -> Result<PlanStep, Refusal> {
     Ok(match supposition.supposed.ok_or_else(unsupported_request)? {
-        Supposed::Command(command) => {
-            let mut command = decode_command(Some(command))?;
-            check_agent_parameters(state, &mut command)?;
-            super::value_checks::check(state, &command)?;
-            PlanStep::Client(command)
-        }
+        Supposed::Command(command) => PlanStep::Client(decode_command(Some(command))?),
         Supposed::Evict(node) => PlanStep::Evict(node),
         Supposed::Loss(lost) => PlanStep::NodeLoss { nodes: lost.nodes, noticed_ms: failure_detection_ms(state) },
         Supposed::Stop(node) => PlanStep::Stop(node),
     })
+}
+
+/// Makes the checks that precede the execution of each command, on what the commands before it have created.
+fn check_values(state: &State, steps: &mut [PlanStep]) -> Result<(), Refusal> {
+    let (mut state, last) = (state.clone(), steps.len().saturating_sub(1));
+    for (index, step) in steps.iter_mut().enumerate() {
+        let PlanStep::Client(command) = step else { continue };
+        check_agent_parameters(&state, command)?;
+        super::value_checks::check(&state, command)?;
+        if index < last {
+            state = state.after(command);
+        }
+    }
+    Ok(())
 }
 
 /// Returns the nodes whose votes the hypothetical steps would remove.

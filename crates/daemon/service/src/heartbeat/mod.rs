@@ -12,7 +12,7 @@ pub(crate) mod release_verifier;
 pub(crate) mod split_brain;
 
 use crate::runtime::event::{Event, EventSender};
-use crate::runtime::instruments::LEASE_MARGINS;
+use crate::runtime::instruments::observe_lease_margin;
 use crate::runtime::log_writer::spawn_thread;
 use crate::system::clock::boot_time;
 use dedup::Deduplicator;
@@ -515,7 +515,7 @@ impl HeartbeatThread {
             Output::Lease { until, index } => {
                 let before = BootTime(self.shared.contacts.lease_until.swap(until.0, Ordering::Relaxed));
                 if before > BootTime(0) {
-                    LEASE_MARGINS.observe(Duration::from_nanos(before.since_ns(boot_time())));
+                    observe_lease_margin(Duration::from_nanos(before.since_ns(boot_time())));
                 }
                 self.renew_host(until);
                 self.events.input(node::Input::Lease { until, index });

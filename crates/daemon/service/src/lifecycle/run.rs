@@ -394,6 +394,7 @@ fn spawn_background_tasks(
     runtime.spawn(crate::tasks::library_notifications::watch(api.clone()));
     runtime.spawn(crate::tasks::agent_calls::watch(api.clone()));
     runtime.spawn(crate::node_checks::watch(api.clone()));
+    runtime.spawn(crate::metrics::trends::record(api.clone()));
     runtime.spawn(node_loss::watch(api.clone()));
     runtime.spawn(crate::tasks::backups::watch(api.clone()));
     runtime.spawn(crate::rolling_update::watch(api.clone()));

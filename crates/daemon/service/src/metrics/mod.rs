@@ -8,6 +8,7 @@ mod event_counters;
 mod node;
 mod table;
 mod text_format;
+pub mod trends;
 
 pub use event_counters::{cause_of, count_events};
 pub use text_format::CONTENT_TYPE;

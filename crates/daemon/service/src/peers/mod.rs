@@ -18,7 +18,9 @@ use node::Input;
 use node::quorum::split_brain::SplitBrain;
 use peer_proto::forward::Forwarded;
 use peer_proto::peer::{FindWitnessReply, FindWitnessRequest, MachineFrame, VolumeFrame};
-use proto::client::{ControlResourceReply, ControlResourceRequest, DisksReply, ResourceLogLine, ResourceLogRequest};
+use proto::client::{
+    ControlResourceReply, ControlResourceRequest, DisksReply, ResourceLogLine, ResourceLogRequest, TimeSeries,
+};
 use proto::client::{ValidateReply, ValidateRequest, VolumesReply};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
@@ -321,6 +323,14 @@ impl Forwarder {
     /// Lists the disks that another node sees.
     pub async fn disks(&self, node: NodeId) -> Result<DisksReply, tonic::Status> {
         self.links.disks(node).await
+    }
+
+    pub async fn lease_margins(&self, node: NodeId) -> Result<TimeSeries, tonic::Status> {
+        self.links.lease_margins(node).await
+    }
+
+    pub async fn redeem_ticket(&self, node: NodeId, code: String) -> Result<String, tonic::Status> {
+        self.links.redeem_ticket(node, code).await
     }
 
     /// Lists the shared volumes as another node sees them.

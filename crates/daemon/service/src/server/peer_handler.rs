@@ -15,7 +15,7 @@ use node::Input;
 use peer_proto::forward::Forwarded;
 use peer_proto::peer::{FindWitnessReply, FindWitnessRequest, MachineFrame, VolumeFrame};
 use proto::client::{ControlResourceReply, ControlResourceRequest, ResourceLogRequest, ValidateReply, ValidateRequest};
-use proto::client::{DisksReply, VolumesReply};
+use proto::client::{DisksReply, TimeSeries, VolumesReply};
 use std::sync::Arc;
 use transport::{MachineResponses, PeerHandler, ResourceLog, VolumeResponses};
 
@@ -80,6 +80,14 @@ impl PeerHandler for PeerRequestHandler {
         let published = self.api.router.latest.get();
         let found = self.api.witnesses.find(&published.state, &request).await;
         FindWitnessReply { problem: found.err().map(|error| error.to_string()).unwrap_or_default() }
+    }
+
+    fn lease_margins(&self) -> TimeSeries {
+        crate::metrics::trends::own_lease_margins(&self.api)
+    }
+
+    fn redeem_ticket(&self, code: &str) -> Option<String> {
+        Some(self.api.web.tickets.redeem(code, crate::system::clock::boot_time())?.to_string())
     }
 
     async fn disks(&self) -> DisksReply {

@@ -17,10 +17,11 @@ pub use hourly::watch;
 pub use machine::Machine;
 
 use crate::api_handle::ClientApi;
+use crate::finding::finding;
 use crate::planner;
 use crate::system::clock::{boot_time, system_zone_offset_s, wall_time};
 use model::NodeId;
-use proto::client::{MachineFacts, ValidateReply, ValidateRequest};
+use proto::client::{MachineFacts, Severity, ValidateReply, ValidateRequest};
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -88,6 +89,12 @@ impl ClientApi {
         if !request.only_facts {
             reply.findings.extend(requirements::findings(&published.state, self.me()).await);
             reply.findings.extend(domains::findings(&published.state, self.me()).await);
+        }
+        if !request.only_facts && published.state.hive().key(api::https::KEY).is_some() {
+            let warning = |text| {
+                finding(Severity::Warning, &self.settings.node_name, api::https::CHECK, text, "quorate web show")
+            };
+            reply.findings.extend(self.web.https_problem(published.state.index()).await.map(warning));
         }
         if request.alone {
             return reply;

@@ -1,10 +1,18 @@
 //! The node's HTTP server: metrics for Prometheus, health checks for load balancers, and the web page. Listens on
-//! loopback only, unless the settings say otherwise.
+//! loopback only, unless the settings say otherwise. [`https`] serves the console and the HTTP API to other machines.
 //!
 //! The service works without this port, so no error here is fatal.
 
 mod auth;
+pub mod certificates;
+mod connection;
 mod health;
+mod https;
+mod idempotency;
+pub mod limits;
+mod login;
+mod origin;
+mod response;
 
 pub use auth::WebSession;
 
@@ -20,52 +28,31 @@ use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use bytes::Bytes;
-use hyper::body::Incoming;
-use hyper::server::conn::http1;
-use hyper_util::rt::{TokioIo, TokioTimer};
-use hyper_util::service::TowerToHyperService;
 use model::BootTime;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
+use tokio::net::TcpListener;
+use tokio::sync::Mutex;
 use tokio::time::sleep;
-use tower::ServiceExt;
 
-/// Maximum number of connections; further ones wait. Each open page uses one.
-const CONNECTIONS_MAX: usize = 256;
-/// A connection that sends no request for this long is closed.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Retry interval while another program holds the port.
 const BIND_RETRY_INTERVAL: Duration = Duration::from_secs(10);
-/// Delay after a failed `accept`.
-const ACCEPT_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// Lifetime of a cached metrics page, however many scrapers there are.
 const METRICS_CACHE_TTL_MS: u64 = 1_000;
 
-/// Serves HTTP until the service stops.
-pub async fn serve(api: ClientApi, entrance: LocalConnector) {
-    let Some(address) = api.settings.web_address() else { return };
-    let listener = listen(address).await;
-    let (routes, permits) = (routes(api, entrance), Arc::new(Semaphore::new(CONNECTIONS_MAX)));
-    while let Ok(permit) = permits.clone().acquire_owned().await {
-        match listener.accept().await {
-            Ok((stream, from)) => {
-                drop(tokio::spawn(serve_connection(stream, RemoteAddr(from), routes.clone(), permit)))
-            }
-            Err(error) => {
-                tracing::warn!("cannot accept a connection on {address}: {error}");
-                sleep(ACCEPT_RETRY_INTERVAL).await;
-            }
-        }
+/// Serves HTTP and HTTPS until the service stops.
+pub async fn serve(api: ClientApi, connector: LocalConnector) {
+    tokio::spawn(https::serve(api.clone(), connector.clone()));
+    if let Some(address) = api.settings.web_address() {
+        connection::accept_http(listen(address).await, routes(api, connector)).await;
     }
 }
 
 async fn listen(address: SocketAddr) -> TcpListener {
     let mut warned = false;
     loop {
-        match TcpListener::bind(address).await {
+        match connection::bind(address) {
             Ok(listener) => {
                 if let Ok(address) = listener.local_addr() {
                     set_listen_address(address);
@@ -87,19 +74,7 @@ async fn listen(address: SocketAddr) -> TcpListener {
 
 /// The remote address of a request.
 #[derive(Clone, Copy)]
-struct RemoteAddr(SocketAddr);
-
-async fn serve_connection(stream: TcpStream, from: RemoteAddr, routes: Router, permit: OwnedSemaphorePermit) {
-    let routes = routes.map_request(move |mut request: http::Request<Incoming>| {
-        request.extensions_mut().insert(from);
-        request
-    });
-    let mut server = http1::Builder::new();
-    server.timer(TokioTimer::new()).header_read_timeout(IDLE_TIMEOUT);
-    // Errors only mean that the client has gone.
-    drop(server.serve_connection(TokioIo::new(stream), TowerToHyperService::new(routes)).await);
-    drop(permit);
-}
+struct RemoteAddr(IpAddr);
 
 #[derive(Clone)]
 struct HttpState {
@@ -114,8 +89,8 @@ struct CachedMetrics {
     text: Bytes,
 }
 
-fn routes(api: ClientApi, entrance: LocalConnector) -> Router {
-    let page = auth::routes(&api, entrance);
+fn routes(api: ClientApi, connector: LocalConnector) -> Router {
+    let page = auth::routes(&api, connector, auth::Scheme::Http, api.web.sessions.clone());
     let state = HttpState { api, pages: Arc::default() };
     let router = Router::new()
         .route("/metrics", get(metrics_page))

@@ -1,4 +1,4 @@
-//! Sessions of the web page: login tickets and signed requests (docs/decisions/0021-web-page.md).
+//! Sessions of the web console, and their signed requests (docs/decisions/0021-web-console.md).
 //!
 //! Every local user can reach the port, and could even bind it while the service is down. So a browser never sends
 //! anything replayable: it signs each request for one incarnation of the service, with a key that both have shared
@@ -6,32 +6,19 @@
 
 use crate::access::Principal;
 use crate::secrets::random;
-use model::BootTime;
 use model::security::sid::{Account, Sid};
 use ring::hmac;
 use std::fmt;
 use std::str::FromStr;
-use std::sync::{Mutex, PoisonError};
 use sys::Caller;
 
-/// Lifetime of a login ticket; long enough to set up a tunnel to the machine.
-const TICKET_TTL_MS: u64 = 10 * 60_000;
 /// Lifetime of a session. It is limited because, for example, the user's groups may change.
 const SESSION_TTL_MS: u64 = 12 * 3_600_000;
-/// Maximum number of unused tickets. The oldest is evicted first.
-const TICKETS_MAX: usize = 256;
 
 pub struct Sessions {
     secret: hmac::Key,
     /// Random id of this process, which invalidates signatures made for an earlier one.
     incarnation: String,
-    tickets: Mutex<Vec<Ticket>>,
-}
-
-struct Ticket {
-    code: String,
-    user: SessionUser,
-    expires_at: BootTime,
 }
 
 /// The credentials that a browser receives at login.
@@ -45,32 +32,9 @@ pub struct SessionCredentials {
 
 impl Sessions {
     /// `secret` must be the same in every incarnation of the node, so that sessions survive restarts.
-    pub fn new(secret: [u8; 32]) -> Sessions {
-        let secret = hmac::Key::new(hmac::HMAC_SHA256, &secret);
-        Sessions { secret, incarnation: hex::encode(random::<16>()), tickets: Mutex::default() }
-    }
-
-    /// Issues a single-use login ticket for `principal`. Returns `None` for an anonymous caller.
-    pub fn issue_ticket(&self, principal: &Principal, now: BootTime) -> Option<String> {
-        let ticket = Ticket {
-            code: hex::encode(random::<16>()),
-            user: SessionUser::from_principal(principal)?,
-            expires_at: now.plus_ms(TICKET_TTL_MS),
-        };
-        let code = ticket.code.clone();
-        let mut tickets = self.tickets.lock().unwrap_or_else(PoisonError::into_inner);
-        tickets.retain(|ticket| ticket.expires_at > now);
-        if tickets.len() >= TICKETS_MAX {
-            tickets.remove(0);
-        }
-        tickets.push(ticket);
-        Some(code)
-    }
-
-    pub fn redeem(&self, code: &str, now: BootTime) -> Option<Principal> {
-        let mut tickets = self.tickets.lock().unwrap_or_else(PoisonError::into_inner);
-        let found = tickets.iter().position(|ticket| ticket.code == code && ticket.expires_at > now)?;
-        Some(tickets.remove(found).user.into_principal())
+    pub fn new(secret: impl AsRef<[u8]>) -> Sessions {
+        let secret = hmac::Key::new(hmac::HMAC_SHA256, secret.as_ref());
+        Sessions { secret, incarnation: hex::encode(random::<16>()) }
     }
 
     /// Starts a session. `now_ms` is wall-clock time, because sessions outlive the service.
@@ -122,13 +86,13 @@ fn claim_mac_input(claim: &str) -> String {
 
 /// The user of a session, with a text form that fits into an HTTP header.
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum SessionUser {
+pub enum SessionUser {
     User { uid: u32, gids: Vec<u32> },
     Key(Account),
 }
 
 impl SessionUser {
-    fn from_principal(principal: &Principal) -> Option<SessionUser> {
+    pub fn from_principal(principal: &Principal) -> Option<SessionUser> {
         Some(match principal {
             Principal::Administrator { uid } => SessionUser::User { uid: *uid, gids: Vec::new() },
             Principal::Local { caller, .. } => SessionUser::User { uid: caller.uid, gids: caller.gids.clone() },
@@ -137,10 +101,9 @@ impl SessionUser {
         })
     }
 
-    fn into_principal(self) -> Principal {
+    pub fn into_principal(self) -> Principal {
         match self {
             SessionUser::User { uid, gids } => Principal::from_caller(Caller { uid, gids, pid: 0 }),
-            // The browser is on this machine, so there is no remote address.
             SessionUser::Key(key) => Principal::Remote { key: Some(key), from: None },
         }
     }
@@ -179,7 +142,6 @@ impl FromStr for SessionUser {
 mod tests {
     use super::*;
 
-    const NOW: BootTime = BootTime(1);
     const DAY_MS: u64 = 86_400_000;
 
     fn local_user(uid: u32) -> Principal {
@@ -189,20 +151,6 @@ mod tests {
     fn sign(credentials: &SessionCredentials, text: &str) -> String {
         let key = hmac::Key::new(hmac::HMAC_SHA256, &hex::decode(&credentials.key).expect("digits"));
         hex::encode(hmac::sign(&key, text.as_bytes()).as_ref())
-    }
-
-    #[test]
-    fn ticket_is_single_use_and_expires() {
-        let sessions = Sessions::new([1; 32]);
-        let ticket = sessions.issue_ticket(&local_user(4_000_001), NOW).expect("a ticket");
-        assert!(sessions.redeem("", NOW).is_none());
-        assert!(sessions.redeem(&ticket, NOW.plus_ms(TICKET_TTL_MS)).is_none());
-        let principal = sessions.redeem(&ticket, NOW).expect("somebody");
-        assert_eq!(principal.account(), "S-1-22-1-4000001");
-        assert!(sessions.redeem(&ticket, NOW).is_none());
-        assert!(sessions.issue_ticket(&Principal::Network, NOW).is_none());
-        let tickets: Vec<_> = (0..=TICKETS_MAX).filter_map(|_| sessions.issue_ticket(&local_user(0), NOW)).collect();
-        assert!(sessions.redeem(&tickets[0], NOW).is_none() && sessions.redeem(&tickets[1], NOW).is_some());
     }
 
     #[test]
@@ -235,6 +183,7 @@ mod tests {
             assert_eq!(user.to_string().parse(), Ok(user.clone()));
             assert_eq!(user.into_principal().account(), principal.account());
         }
+        assert_eq!(SessionUser::from_principal(&Principal::Network), None);
         for text in ["", "x", "1:", "-1", "S-1-1-0", "S-1-22-1-0"] {
             assert_eq!(text.parse::<SessionUser>(), Err(()), "{text}");
         }

@@ -18,6 +18,9 @@ pub(crate) struct Events {
     /// Show only events since this time: 2h, yesterday, 14:00, "2026-01-31 14:00+01:00" (UTC without an offset)
     #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true)]
     pub(crate) since: Option<Timestamp>,
+    /// Show only events after the one with this sequence number, to resume after an interruption
+    #[arg(long, value_name = "SEQUENCE")]
+    pub(crate) after: Option<u64>,
     /// Show only events up to this time
     #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true, conflicts_with = "follow")]
     pub(crate) until: Option<Timestamp>,
@@ -30,7 +33,7 @@ pub(crate) struct Events {
     /// Explain what events with this number mean and what to do; `-o json` shows the number of each event
     #[arg(long, value_name = "NUMBER")]
     pub(crate) explain: Option<u32>,
-    /// Number of recent events to show; 0 for all [default: 50; all with --since or --until]
+    /// Number of recent events to show; 0 for all [default: 50; all with --after, --since or --until]
     #[arg(long, value_name = "N")]
     pub(crate) limit: Option<u32>,
 }
@@ -50,7 +53,7 @@ impl Events {
     }
 
     pub(crate) fn limit(&self) -> usize {
-        let default_limit = if self.since.is_some() || self.until.is_some() { 0 } else { 50 };
+        let default_limit = if self.since.is_some() || self.until.is_some() || self.after.is_some() { 0 } else { 50 };
         match self.limit.unwrap_or(default_limit) {
             0 => usize::MAX,
             limit => limit as usize,

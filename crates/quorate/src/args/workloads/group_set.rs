@@ -102,7 +102,7 @@ pub(crate) struct GroupDependencyChange {
     /// Replace the group dependencies with this expression, such as "[Database] and [Names]"; empty for none
     #[arg(long, visible_alias = "expression", value_name = "EXPRESSION")]
     pub(crate) on: Option<String>,
-    /// Same as the second GROUP argument
+    /// Also start after this group (name or ID)
     #[arg(long, value_name = "GROUP")]
     pub(crate) add: Option<String>,
     /// No longer start after this group (name or ID)

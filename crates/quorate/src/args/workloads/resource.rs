@@ -176,7 +176,7 @@ pub(crate) struct DependencyChange {
     /// Replace the dependencies with this expression, such as "[Disk] and ([Address 1] or [Address 2])"; empty for none
     #[arg(long, value_name = "EXPRESSION")]
     pub(crate) on: Option<String>,
-    /// Same as the second RESOURCE argument
+    /// Also depend on this resource (name or ID)
     #[arg(long, value_name = "RESOURCE")]
     pub(crate) add: Option<String>,
     /// No longer depend on this resource (name or ID)

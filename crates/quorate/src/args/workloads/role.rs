@@ -156,6 +156,7 @@ pub(crate) struct FileServer {
     /// A directory to share, and its share name [default: the name of the directory]
     #[arg(long, required = true, value_name = "[NAME=]DIR")]
     pub(crate) share: Vec<String>,
+    /// How clients reach the shares
     #[arg(long, value_enum, default_value_t = Protocol::Smb, value_name = "PROTOCOL")]
     pub(crate) protocol: Protocol,
     /// A client that may use the shares: a network such as 10.0.0.0/24, or a host; required for NFS
@@ -259,7 +260,7 @@ fn parse_absolute_path(text: &str) -> Result<String, ValueError> {
     if text.starts_with('/') { Ok(text.to_owned()) } else { Err(ValueError::RelativePath) }
 }
 
-fn parse_address(text: &str) -> Result<Address, ValueError> {
+pub(crate) fn parse_address(text: &str) -> Result<Address, ValueError> {
     let (address, prefix) = text.split_once('/').map_or((text, None), |(address, prefix)| (address, Some(prefix)));
     let address: IpAddr = address.parse().map_err(|source| ValueError::Address { text: address.to_owned(), source })?;
     let prefix_max = if address.is_ipv4() { 32 } else { 128 };

@@ -156,6 +156,10 @@ fn usage_error(error: DeliveryOptionsError, command: &str) -> Failure {
 }
 
 async fn test(session: &Session<'_>, name: &str) -> Result<(), Failure> {
+    session.client.alert(name).await?;
+    if session.describe_if_planning(format!("A test message is sent through alert {name}.")) {
+        return Ok(());
+    }
     let delivery = session.client.test_alert(name, session.global.timeout.min(TEST_TIMEOUT)).await?;
     if !delivery.failure.is_empty() {
         let message = format!("Alert {name} could not be delivered: {}", delivery.failure);

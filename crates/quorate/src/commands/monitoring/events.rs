@@ -24,10 +24,16 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<(), Fai
     // Filtering happens here, so fetch all retained events if there is a filter.
     let is_filtered = subjects.is_some() || events.level.is_some() || events.since.is_some() || events.until.is_some();
     let limit = if is_filtered { 0 } else { u32::try_from(events.limit()).unwrap_or(0) };
-    let query = EventsQuery { after_sequence: 0, limit, subject: None };
-    let mut found = session.client.events(&query).await?;
+    let after_sequence = events.after.unwrap_or_default();
+    let mut found = session.client.events(&EventsQuery { after_sequence, limit, subject: None }).await?;
+    if events.after.is_some()
+        && limit == 0
+        && let Some(first) = found.first().filter(|first| first.sequence - 1 > after_sequence)
+    {
+        session.output.warn(&format!("the events before {} are no longer retained", first.sequence));
+    }
     let names = session.client.account_names().await?;
-    let newest = found.last().map_or(0, |event| event.sequence);
+    let newest = found.last().map_or(after_sequence, |event| event.sequence);
     found.retain(is_selected);
     let excess = found.len().saturating_sub(events.limit());
     let views: Vec<EventView> = found.into_iter().skip(excess).map(|event| EventView::new(event, &names)).collect();
@@ -36,6 +42,7 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<(), Fai
         session.output.print_result(&views, |page| render::events_page(page, &views, &zone));
         return Ok(());
     }
+    session.output.start_stream();
     for view in &views {
         session.output.stream_item(view, |page| render::event_page(page, view, &zone));
     }

@@ -7,4 +7,5 @@ pub(crate) mod explain;
 pub(crate) mod health;
 pub(crate) mod report;
 pub(crate) mod status;
+pub(crate) mod trends;
 pub(crate) mod wait;

@@ -63,6 +63,9 @@ pub(super) async fn grow(
     volume: Option<String>,
     NewSize { size }: NewSize,
 ) -> Result<(), Failure> {
+    if session.describe_if_planning(format!("{name} grows while it stays online. This cannot be undone.")) {
+        return Ok(());
+    }
     let mut request = GrowRequest::default();
     (request.volume, request.size) = (volume.unwrap_or_default(), size.unwrap_or_default());
     session.client.grow_disk(resource, &request).await?;

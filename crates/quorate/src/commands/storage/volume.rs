@@ -24,6 +24,9 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let name = name.as_deref();
             let share = async |disk: &str| Ok((client.share_disk(disk, name).await?, disk.to_owned()));
             let (name, disk) = disk::with_online_disk(session, &disk, DiskPurpose::Volume { name }, share).await?;
+            if session.describe_if_planning(format!("Every node mounts the shared volume {name}.")) {
+                return Ok(());
+            }
             let volume = client.volume(&name).await?;
             let unavailable = VolumeState::Unavailable.number().unsigned_abs();
             let unmounted = volume.nodes.iter().filter(|node| node.state == unavailable);
@@ -65,11 +68,13 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::Backup { volume, mode, limit } => {
             let volume = client.volume(&volume).await?;
             let (on, seconds) = (mode == MaintenanceMode::On, limit.as_secs_f64().ceil() as u32);
-            client.set_volume_backup(&volume, on, seconds).await?;
             let sentence = match on {
                 true => format!("Writes to {} are frozen for at most {seconds} s", volume.name),
                 false => format!("Writes to {} have resumed", volume.name),
             };
+            if !session.describe_if_planning(format!("{sentence}.")) {
+                client.set_volume_backup(&volume, on, seconds).await?;
+            }
             session.report_done(Reply::Done, sentence);
             Ok(())
         }

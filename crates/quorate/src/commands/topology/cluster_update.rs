@@ -3,9 +3,9 @@
 use crate::args::topology::cluster::Update;
 use crate::commands::Session;
 use crate::exit_status::Failure;
-use client::{NodeView, Reply, UpdateRun};
+use crate::view::UpdateView;
+use client::{NodeView, Reply, UpdateRun, UpdateStep};
 use model::{NodeState, Win32Code, shell_word};
-use serde_json::json;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
@@ -14,6 +14,7 @@ const STATUS_COMMAND: &str = "quorate cluster update --status";
 
 pub(super) async fn run(session: &Session<'_>, args: Update) -> Result<(), Failure> {
     if args.cancel {
+        session.describe_if_planning("The update stops before its next step; a drained node stays paused.".into());
         let sentence = match session.client.cancel_update().await? {
             true => "Cancelled the update; a command that has started continues, and a drained node stays paused",
             false => "No update is in progress",
@@ -22,7 +23,10 @@ pub(super) async fn run(session: &Session<'_>, args: Update) -> Result<(), Failu
         return Ok(());
     }
     if !args.status {
-        session.client.start_update(new_run(session, args).await?).await?;
+        let run = new_run(session, args).await?;
+        let (nodes, steps) = (run.pending.join(", "), Vec::from_iter(run.steps().map(UpdateStep::name)).join(", "));
+        session.client.start_update(run).await?;
+        session.describe_if_planning(format!("The nodes are updated in the order {nodes}, each with these steps: {steps}. Each drain moves the groups of its node."));
     }
     match session.client.update_run().await? {
         Some(run) if session.global.no_wait => report(session, &run),
@@ -106,7 +110,12 @@ fn report(session: &Session<'_>, run: &UpdateRun) -> Result<(), Failure> {
         let message = format!("{}. To continue, repeat the update with --nodes {}", run.error, run.pending.join(","));
         return Err(Failure::failed(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate status"));
     }
-    let view = json!({ "done": run.done, "pending": run.pending, "step": run.current_node().map(|_| run.step.name()) });
+    let view = UpdateView {
+        done: run.done.clone(),
+        pending: run.pending.clone(),
+        step: run.current_node().map(|_| run.step.name()),
+        steps: run.steps().map(UpdateStep::name).collect(),
+    };
     session.output.print_result(&view, |_| progress(run).unwrap_or_else(|| format!("Updated {}", run.done.join(", "))));
     Ok(())
 }

@@ -36,7 +36,8 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             report_witness(session, &directory).await;
         }
         Arguments::Set(Witness { cloud: Some(url), endpoint, .. }) => {
-            let found = parse_cloud_witness(&url, endpoint.as_deref(), |name| std::env::var(name).ok());
+            let found =
+                parse_cloud_witness(&url, endpoint.as_deref(), |name| session.global.environment_variable(name));
             let (location, secret) =
                 found.map_err(|error| Failure::usage(error.to_string()).next("quorate quorum set --help"))?;
             client.set_cloud_witness(&location, secret, session.global.timeout).await?;
@@ -59,7 +60,9 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
 
 async fn report_witness(session: &Session<'_>, location: &str) {
     session.report_done(Reply::Done, format!("{location} is the witness"));
-    print_validation_warnings(session, "witness").await;
+    if !session.describe_if_planning(format!("{location} becomes the witness, if the nodes can use it.")) {
+        print_validation_warnings(session, "witness").await;
+    }
 }
 
 /// Prints warnings from the validation check `check` after a setting has changed. A node that cannot reach the new

@@ -8,6 +8,7 @@ use crate::render;
 use crate::view::{GroupSetView, GroupView};
 use client::{GroupDependency, Object};
 
+use schemars::JsonSchema;
 use serde::Serialize;
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
@@ -96,8 +97,8 @@ async fn depend(session: &Session<'_>, set: &str, change: SetDependencyChange) -
 }
 
 /// Output of `group depend -o json`.
-#[derive(Serialize)]
-struct GroupDependenciesView {
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct GroupDependenciesView {
     group: String,
     /// Names of groups.
     depends_on: Vec<String>,

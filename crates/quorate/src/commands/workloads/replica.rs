@@ -20,6 +20,11 @@ pub(crate) async fn run(session: &Session<'_>, command: ReplicaCommand) -> Resul
                 Some(name) => Some(session.client.node(&name).await?.id),
                 None => None,
             };
+            if session.describe_if_planning(format!(
+                "{group} continues without its missing replicas. Commits that only they have are lost."
+            )) {
+                return Ok(());
+            }
             let request =
                 Request { resource: group.clone(), attempt: 0, operation: Operation::Submit(Change::Force { node }) };
             crate::replica::call::<()>(&session.client, &request).await?;

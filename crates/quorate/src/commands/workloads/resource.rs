@@ -21,6 +21,7 @@ use model::{Refusal, ResourceState, fold, shell_word};
 use resource_schema::LEFTOVER;
 use resource_schema::control_codes::{GET_USAGE, SEND_SIGNAL};
 use resource_schema::ocf::AgentName;
+use schemars::JsonSchema;
 use serde::Serialize;
 
 /// Number of log lines shown for a failed resource.
@@ -86,7 +87,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
 }
 
 /// Creates a resource with its properties, and returns its ID.
-pub(super) async fn create(
+pub(crate) async fn create(
     session: &Session<'_>,
     group: &str,
     name: &str,
@@ -132,6 +133,9 @@ async fn send_signal(session: &Session<'_>, resource: &str, signal: &str) -> Res
     };
     let signal = resource_types::context::process::Signal::parse(signal).ok_or_else(unknown)?.to_string();
     let view = session.client.resource(resource).await?;
+    if session.describe_if_planning(format!("The main process of {} gets {signal}.", view.name)) {
+        return Ok(());
+    }
     let mut targets = copies::of_resource(session, &view).await?.unwrap_or_default();
     targets.retain(|copy| copy.state() == ResourceState::Online);
     for target in if targets.is_empty() { vec![view] } else { targets } {
@@ -173,6 +177,12 @@ pub(super) async fn control(
 }
 
 async fn confirm_stopped(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
+    let name = session.client.resource(resource).await?.name;
+    if session.describe_if_planning(format!(
+        "The cluster takes your word that nothing is left of {name}, and may start it on another node."
+    )) {
+        return Ok(());
+    }
     let confirm = async { session.client.confirm_resource_stopped(resource).await.map(|()| Reply::Pending) };
     run_operation(session, resource, confirm, ResourceGoal::Stopped).await
 }
@@ -268,6 +278,7 @@ async fn show(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
 
 async fn log(session: &Session<'_>, resource: &str, lines: u32, follow: bool) -> Result<(), Failure> {
     let mut log = session.client.resource_log(resource, lines, follow).await?;
+    session.output.start_stream();
     while let Some(line) = log.next().await? {
         if line.missing {
             session.output.warn(&line.text);
@@ -302,8 +313,8 @@ async fn run_operation(
 }
 
 /// Output of `resource depend -o json`.
-#[derive(Serialize)]
-struct DependenciesView {
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct DependenciesView {
     resource: String,
     /// Dependency expression with resource names; empty if there are no dependencies.
     dependencies: String,

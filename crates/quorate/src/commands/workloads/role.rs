@@ -40,7 +40,9 @@ pub(crate) async fn run(session: &Session<'_>, command: RoleCommand) -> Result<(
         Ok(group) => group,
         Err(failure) => return Err(created.roll_back(session, failure).await),
     };
-    if let Some((_, password)) = created.secrets.iter().find(|(name, _)| *name == superuser_secret(&plan.group)) {
+    if let Some((_, password)) = created.secrets.iter().find(|(name, _)| *name == superuser_secret(&plan.group))
+        && !session.global.plan
+    {
         session.output.note(&format!(
             "If the database is new, its superuser has this password, which is not shown again: {password}"
         ));

@@ -109,6 +109,9 @@ async fn create(
 }
 
 async fn run_now(session: &Session<'_>, task: ResourceView) -> Result<(), Failure> {
+    if session.describe_if_planning(format!("Task {} runs now, on {}.", task.name, task.owner)) {
+        return Ok(());
+    }
     let earlier = view(session, task.clone()).await?.runs;
     control(session, &task, RUN_TASK, "").await?;
     if session.global.no_wait {

@@ -6,3 +6,4 @@ pub(crate) mod event;
 pub(crate) mod explain;
 pub(crate) mod health;
 pub(crate) mod overview;
+pub(crate) mod trends;

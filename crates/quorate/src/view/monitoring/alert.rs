@@ -3,9 +3,10 @@
 use super::super::text_or_none;
 use client::{Alert, Delivery, Way};
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug, Default)]
+#[derive(Serialize, JsonSchema, Debug, Default)]
 pub(crate) struct AlertView {
     pub(crate) name: String,
     pub(crate) enabled: bool,
@@ -53,7 +54,7 @@ impl AlertView {
     }
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct DeliveryView {
     pub(crate) alert: String,
     /// RFC 3339, UTC.

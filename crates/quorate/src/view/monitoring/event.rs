@@ -3,9 +3,10 @@
 use super::super::text_or_none;
 use client::AccountNames;
 use proto::client as wire;
+use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct EventView {
     pub(crate) sequence: u64,
     /// RFC 3339, UTC.
@@ -23,6 +24,7 @@ pub(crate) struct EventView {
     pub(crate) refused: Vec<CandidateView>,
     /// Phases of bringing a group online, in milliseconds since the first phase; empty for other events.
     #[serde(serialize_with = "as_object")]
+    #[schemars(with = "std::collections::BTreeMap<String, u32>")]
     pub(crate) phases: Vec<(String, u32)>,
     /// Reason that the requester gave, if a request directly caused the event.
     pub(crate) reason: Option<String>,
@@ -47,14 +49,14 @@ impl EventView {
 }
 
 /// A node that was not chosen, and why.
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct CandidateView {
     pub(crate) node: String,
     pub(crate) reason: String,
 }
 
 /// Serializes the phases as an object, preserving their order.
-fn as_object<S: Serializer>(phases: &[(String, u32)], serializer: S) -> Result<S::Ok, S::Error> {
+pub(super) fn as_object<S: Serializer>(phases: &[(String, u32)], serializer: S) -> Result<S::Ok, S::Error> {
     serializer.collect_map(phases.iter().map(|(phase, ms)| (phase, ms)))
 }
 

@@ -5,9 +5,10 @@ use super::event::{EventView, kind_name};
 use client::AccountNames;
 use model::message::EventKind;
 use proto::client as wire;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct ExplanationView {
     /// cluster, node, group, resource, network.
     pub(crate) kind: Option<&'static str>,
@@ -37,7 +38,7 @@ pub(crate) struct ExplanationView {
     pub(crate) others: Vec<&'static str>,
 }
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct StatementView {
     pub(crate) text: String,
     pub(crate) rule: Option<String>,
@@ -50,7 +51,7 @@ pub(crate) struct StatementView {
 }
 
 /// Description of an event number.
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct EventKindView {
     pub(crate) number: u32,
     pub(crate) meaning: &'static str,

@@ -3,9 +3,10 @@
 use super::super::text_or_none;
 use client::Severity;
 use model::health::HealthFault;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct HealthFaultView {
     pub(crate) id: String,
     pub(crate) error_type: u32,
@@ -28,7 +29,7 @@ impl From<HealthFault> for HealthFaultView {
     }
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct FindingView {
     /// Name of the node; null for a cluster-wide finding.
     pub(crate) node: Option<String>,

@@ -5,6 +5,7 @@ use crate::view::workloads::replica::ReplicaView;
 use client as wire;
 use model::group_type::SHARED_VOLUME;
 use model::{GroupState, NodeState, shell_word};
+use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeSet;
 
@@ -27,7 +28,7 @@ pub(crate) struct Overview {
     pub(crate) replicas: Vec<wire::ReplicaView>,
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct OverviewView {
     #[serde(flatten)]
     pub(crate) service: StatusView,
@@ -56,7 +57,7 @@ pub(crate) struct OverviewView {
 }
 
 /// An object that is not in its desired state.
-#[derive(Serialize, PartialEq, Eq, Clone, Debug)]
+#[derive(Serialize, JsonSchema, PartialEq, Eq, Clone, Debug)]
 pub(crate) struct Problem {
     /// node, group, resource, affinity, health, degraded.
     pub(crate) kind: &'static str,
@@ -66,7 +67,7 @@ pub(crate) struct Problem {
 }
 
 /// An object that an administrator has paused, locked or put in maintenance mode.
-#[derive(Serialize, PartialEq, Eq, Clone, Debug)]
+#[derive(Serialize, JsonSchema, PartialEq, Eq, Clone, Debug)]
 pub(crate) struct Held {
     pub(crate) kind: &'static str,
     pub(crate) name: String,

@@ -1,9 +1,10 @@
 //! JSON output of `disk list`.
 
 use super::super::text_or_none;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct DiskView {
     /// Stable ID, the same on every node; null if the disk has none.
     pub(crate) id: Option<String>,
@@ -21,7 +22,7 @@ pub(crate) struct DiskView {
     pub(crate) available: bool,
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct FileSystemView {
     /// 0 for the whole disk.
     pub(crate) partition: u32,
@@ -31,7 +32,7 @@ pub(crate) struct FileSystemView {
     pub(crate) uuid: Option<String>,
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct DiskPathView {
     pub(crate) node: String,
     pub(crate) device: String,

@@ -2,9 +2,10 @@
 
 use super::super::text_or_none;
 use model::VolumeState;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct VolumeView {
     pub(crate) name: String,
     pub(crate) folder: String,
@@ -16,7 +17,7 @@ pub(crate) struct VolumeView {
     pub(crate) nodes: Vec<VolumeOnNodeView>,
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct VolumeOnNodeView {
     pub(crate) node: String,
     /// direct, redirected, paused, unavailable.

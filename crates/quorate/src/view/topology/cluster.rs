@@ -2,9 +2,10 @@
 
 use super::super::text_or_none;
 use proto::client as wire;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct ClusterView {
     pub(crate) name: String,
     /// GUID.
@@ -58,7 +59,7 @@ impl From<wire::ClusterView> for ClusterView {
 }
 
 /// Output of `cluster restore`.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct RestoredView {
     /// Number of values that were set or deleted.
     pub(crate) values: usize,
@@ -92,7 +93,7 @@ impl RestoredView {
 }
 
 /// Output of `cluster rotate-key`.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct RotatedKeyView {
     pub(crate) generation: u32,
     /// Names of the nodes that have the key.
@@ -118,7 +119,7 @@ impl RotatedKeyView {
     }
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct StatusView {
     pub(crate) node_id: u32,
     pub(crate) node_name: String,
@@ -144,7 +145,7 @@ pub(crate) struct StatusView {
     pub(crate) hand_overs: u32,
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct PeerView {
     pub(crate) node_id: u32,
     pub(crate) name: String,
@@ -190,4 +191,17 @@ impl From<wire::PeerStatus> for PeerView {
             last_contact_ms: peer.last_contact_ms,
         }
     }
+}
+
+/// The current or the last rolling update.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct UpdateView {
+    /// Names of nodes.
+    pub(crate) done: Vec<String>,
+    /// The first of these nodes is being updated.
+    pub(crate) pending: Vec<String>,
+    /// Its step; null after the update.
+    pub(crate) step: Option<&'static str>,
+    /// The steps of each node, in order.
+    pub(crate) steps: Vec<&'static str>,
 }

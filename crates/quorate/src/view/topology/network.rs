@@ -2,9 +2,10 @@
 
 use super::super::text_or_none;
 use proto::client as wire;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct NetworkView {
     pub(crate) name: String,
     pub(crate) id: String,
@@ -36,7 +37,7 @@ impl From<wire::NetworkView> for NetworkView {
     }
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct NetworkInterfaceView {
     pub(crate) name: String,
     pub(crate) id: String,

@@ -2,9 +2,10 @@
 
 use super::super::text_or_none;
 use proto::client as wire;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct NodeView {
     pub(crate) id: u32,
     pub(crate) name: String,
@@ -41,7 +42,7 @@ pub(crate) struct NodeView {
 }
 
 /// Output of `node join-code`.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct JoinCodeView {
     pub(crate) code: String,
     pub(crate) host_name: String,

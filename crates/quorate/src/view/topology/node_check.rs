@@ -1,9 +1,10 @@
 //! JSON output of `node-check list` and `node-check show`.
 
 use crate::view::text_or_none;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct NodeCheckView {
     pub(crate) name: String,
     /// command, http, tcp, process, link or ping.
@@ -20,7 +21,7 @@ pub(crate) struct NodeCheckView {
     pub(crate) results: Vec<CheckResultView>,
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct CheckResultView {
     pub(crate) node: String,
     /// Passing, Failing or Unknown.

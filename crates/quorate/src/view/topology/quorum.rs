@@ -2,12 +2,13 @@
 
 use client as wire;
 use model::NodeState;
+use schemars::JsonSchema;
 use serde::Serialize;
 
 /// Without quorum, a node that has not been heard from for this long is shown as unreachable.
 const UNREACHABLE_AFTER_MS: u64 = 2_000;
 
-#[derive(Serialize, Clone, PartialEq, Eq, Default, Debug)]
+#[derive(Serialize, JsonSchema, Clone, PartialEq, Eq, Default, Debug)]
 pub(crate) struct QuorumView {
     pub(crate) quorum: bool,
     /// Nodes with a vote.
@@ -26,7 +27,7 @@ pub(crate) struct QuorumView {
     pub(crate) witness: Option<WitnessView>,
 }
 
-#[derive(Serialize, Clone, PartialEq, Eq, Debug)]
+#[derive(Serialize, JsonSchema, Clone, PartialEq, Eq, Debug)]
 pub(crate) struct WitnessView {
     /// Name of the witness resource.
     pub(crate) resource: String,

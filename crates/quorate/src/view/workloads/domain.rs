@@ -1,8 +1,9 @@
 //! JSON output of `domain show`.
 
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct DomainView {
     pub(crate) resource: String,
     pub(crate) xml: String,

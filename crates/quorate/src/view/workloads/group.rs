@@ -3,9 +3,10 @@
 use super::super::ResourceView;
 use super::super::text_or_none;
 use proto::client as wire;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct GroupView {
     pub(crate) id: String,
     pub(crate) name: String,
@@ -82,7 +83,7 @@ impl From<wire::GroupView> for GroupView {
 }
 
 /// Output of `group show`: the group, with the details of its resources.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct GroupDetailView {
     #[serde(flatten)]
     pub(crate) group: GroupView,

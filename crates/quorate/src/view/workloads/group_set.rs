@@ -2,9 +2,10 @@
 
 use super::super::text_or_none;
 use proto::client as wire;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct GroupSetView {
     pub(crate) id: String,
     pub(crate) name: String,

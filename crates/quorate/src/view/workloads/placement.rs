@@ -2,9 +2,10 @@
 
 use super::super::text_or_none;
 use proto::client as wire;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct AffinityRuleView {
     pub(crate) name: String,
     pub(crate) id: String,
@@ -34,7 +35,7 @@ impl From<wire::AffinityRuleView> for AffinityRuleView {
     }
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct FaultDomainView {
     pub(crate) name: String,
     /// For a node, its number.

@@ -1,9 +1,10 @@
 //! JSON output of `replica list`.
 
 use crate::view::text_or_none;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct ReplicaView {
     pub(crate) resource: String,
     pub(crate) node: String,

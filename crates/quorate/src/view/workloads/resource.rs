@@ -2,9 +2,10 @@
 
 use super::super::text_or_none;
 use proto::client as wire;
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Clone, Debug)]
+#[derive(Serialize, JsonSchema, Clone, Debug)]
 pub(crate) struct ResourceView {
     pub(crate) id: String,
     pub(crate) name: String,
@@ -70,7 +71,7 @@ impl From<wire::ResourceView> for ResourceView {
 }
 
 /// Output of `resource show`.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct ResourceDetailView {
     #[serde(flatten)]
     pub(crate) resource: ResourceView,
@@ -81,7 +82,7 @@ pub(crate) struct ResourceDetailView {
 }
 
 /// A line of `resource log`.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct LogLineView {
     /// RFC 3339, UTC.
     pub(crate) time: String,
@@ -98,7 +99,7 @@ impl From<wire::ResourceLogLine> for LogLineView {
     }
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct ResourceTypeView {
     pub(crate) name: String,
     pub(crate) display_name: String,
@@ -130,7 +131,7 @@ impl From<wire::ResourceTypeView> for ResourceTypeView {
 }
 
 /// Output of `resource-type list --agents`.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct AgentView {
     /// The name of its resource type.
     pub(crate) name: String,
@@ -146,7 +147,7 @@ impl From<ocf::InstalledAgent> for AgentView {
 }
 
 /// What the processes of an online resource use.
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct UsageView {
     pub(crate) memory_bytes: u64,
     /// CPU time since its start.

@@ -1,8 +1,9 @@
 //! JSON output of `task`.
 
+use schemars::JsonSchema;
 use serde::Serialize;
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct TaskView {
     pub(crate) name: String,
     pub(crate) group: String,
@@ -16,7 +17,7 @@ pub(crate) struct TaskView {
     pub(crate) runs: Vec<RunView>,
 }
 
-#[derive(Serialize, Debug)]
+#[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct RunView {
     /// RFC 3339, in the time zone of its node.
     pub(crate) started: String,

@@ -1,5 +1,5 @@
-//! Tests of the command line: usage and help, administrative commands, configuration files, plans, `quorate dev` and
-//! the web page.
+//! Tests of the command line: usage and help, administrative commands, configuration files, plans and
+//! `quorate dev`.
 
 pub(crate) mod administration;
 pub(crate) mod apply;
@@ -11,4 +11,3 @@ pub(crate) mod plan_and_explain;
 mod scripting;
 pub(crate) mod troubleshooting;
 pub(crate) mod usage;
-pub(crate) mod web_page;

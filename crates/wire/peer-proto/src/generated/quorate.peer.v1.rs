@@ -202,6 +202,17 @@ pub struct NotLeader {
     #[prost(uint64, optional, tag = "1")]
     pub leader: ::core::option::Option<u64>,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RedeemTicketRequest {
+    #[prost(string, tag = "1")]
+    pub code: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RedeemTicketReply {
+    /// The user, as in the name of a session; empty if the ticket is not valid.
+    #[prost(string, tag = "1")]
+    pub user: ::prost::alloc::string::String,
+}
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum EntryKind {
@@ -452,6 +463,56 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorate.peer.v1.Peer", "ResourceLog"));
             self.inner.server_streaming(req, path, codec).await
         }
+        /// Returns this node's lease margins. Services of functional level 2 and below have neither this call nor the next.
+        pub async fn lease_margins(
+            &mut self,
+            request: impl tonic::IntoRequest<super::Empty>,
+        ) -> std::result::Result<
+            tonic::Response<::proto::client::TimeSeries>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorate.peer.v1.Peer/LeaseMargins",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorate.peer.v1.Peer", "LeaseMargins"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Uses up a login ticket of the web console that this node has issued.
+        pub async fn redeem_ticket(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RedeemTicketRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RedeemTicketReply>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorate.peer.v1.Peer/RedeemTicket",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorate.peer.v1.Peer", "RedeemTicket"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Lists the disks that this node sees.
         pub async fn disks(
             &mut self,
@@ -673,6 +734,22 @@ pub mod peer_server {
             request: tonic::Request<::proto::client::ResourceLogRequest>,
         ) -> std::result::Result<
             tonic::Response<Self::ResourceLogStream>,
+            tonic::Status,
+        >;
+        /// Returns this node's lease margins. Services of functional level 2 and below have neither this call nor the next.
+        async fn lease_margins(
+            &self,
+            request: tonic::Request<super::Empty>,
+        ) -> std::result::Result<
+            tonic::Response<::proto::client::TimeSeries>,
+            tonic::Status,
+        >;
+        /// Uses up a login ticket of the web console that this node has issued.
+        async fn redeem_ticket(
+            &self,
+            request: tonic::Request<super::RedeemTicketRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RedeemTicketReply>,
             tonic::Status,
         >;
         /// Lists the disks that this node sees.
@@ -1085,6 +1162,92 @@ pub mod peer_server {
                                 max_encoding_message_size,
                             );
                         let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorate.peer.v1.Peer/LeaseMargins" => {
+                    #[allow(non_camel_case_types)]
+                    struct LeaseMarginsSvc<T: Peer>(pub Arc<T>);
+                    impl<T: Peer> tonic::server::UnaryService<super::Empty>
+                    for LeaseMarginsSvc<T> {
+                        type Response = ::proto::client::TimeSeries;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::Empty>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Peer>::lease_margins(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = LeaseMarginsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorate.peer.v1.Peer/RedeemTicket" => {
+                    #[allow(non_camel_case_types)]
+                    struct RedeemTicketSvc<T: Peer>(pub Arc<T>);
+                    impl<T: Peer> tonic::server::UnaryService<super::RedeemTicketRequest>
+                    for RedeemTicketSvc<T> {
+                        type Response = super::RedeemTicketReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RedeemTicketRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Peer>::redeem_ticket(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RedeemTicketSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
                         Ok(res)
                     };
                     Box::pin(fut)

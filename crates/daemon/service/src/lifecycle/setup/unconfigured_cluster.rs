@@ -96,6 +96,18 @@ impl wire::cluster_server::Cluster for UnconfiguredCluster {
         Err(self.status())
     }
 
+    async fn trends(&self, _: Request<wire::TrendsRequest>) -> Reply<wire::TrendsReply> {
+        Err(self.status())
+    }
+
+    async fn timeline(&self, _: Request<wire::TimelineRequest>) -> Reply<wire::TimelineReply> {
+        Err(self.status())
+    }
+
+    async fn search(&self, _: Request<wire::SearchRequest>) -> Reply<wire::SearchReply> {
+        Err(self.status())
+    }
+
     async fn disks(&self, _: Request<wire::DisksRequest>) -> Reply<wire::DisksReply> {
         Err(self.status())
     }

@@ -48,7 +48,7 @@ pub(crate) async fn take_over(session: &Session<'_>, name: &str, role: &Role) ->
     }
     let Err(cause) = takeover.execute().await else { return Ok(()) };
     // A domain that is only slow to start may be running by now.
-    if cause.exit != Exit::Unknown && cause.refusal.code != Win32Code::ERROR_TIMEOUT {
+    if !session.global.plan && cause.exit != Exit::Unknown && cause.refusal.code != Win32Code::ERROR_TIMEOUT {
         return Err(takeover.roll_back(cause).await);
     }
     Err(cause)
@@ -113,8 +113,12 @@ impl Takeover<'_> {
         let (session, name) = (self.session, self.original.name().to_owned());
         let group = self.create().await?;
         let refuse = |error| refusal(&format!("Domain {name} cannot be undefined"), &error).next("virsh list --all");
-        VIRSH.undefine(self.original.uuid()).await.map_err(refuse)?;
-        self.check_nodes().await?;
+        if !session
+            .describe_if_planning(format!("Domain {name} is undefined in libvirt, and the cluster keeps its XML."))
+        {
+            VIRSH.undefine(self.original.uuid()).await.map_err(refuse)?;
+            self.check_nodes().await?;
+        }
         if self.role.offline {
             return group::show(session, &group).await;
         }

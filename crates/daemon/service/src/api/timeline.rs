@@ -1,0 +1,107 @@
+//! The Timeline RPC: works out from the retained events where each group ran, and when.
+
+use crate::runtime::display::{node_name, rfc3339};
+use cluster_state::State;
+use cluster_state::outcome::Event;
+use model::message::MessageKind;
+use model::{GroupId, GroupState, ObjectKind, Refusal, WallTime};
+use proto::client::{EventPhase, OnlinePeriod, TimelineReply, TimelineRequest};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+pub(super) fn build(state: &State, request: &TimelineRequest) -> Result<TimelineReply, Refusal> {
+    let events = state.events_after(0, usize::MAX);
+    let mut histories: BTreeMap<GroupId, History> = BTreeMap::new();
+    for event in events.iter().filter(|event| event.subject.kind == ObjectKind::Group) {
+        if let Ok(group) = event.subject.id.parse() {
+            histories.entry(group).or_default().add(event);
+        }
+    }
+    let mut groups = match request.group.as_str() {
+        "" => state.config().groups.keys().copied().collect(),
+        name => vec![state.resolve_group(name)?],
+    };
+    groups.sort_by_key(|group| Reverse(histories.get(group).map(|history| history.last_change)));
+    let periods = groups.into_iter().map(|group| histories.remove(&group).unwrap_or_default().finish(state, group));
+    let limit = if request.limit == 0 { usize::MAX } else { request.limit as usize };
+    Ok(TimelineReply { periods: periods.filter(|periods| !periods.is_empty()).take(limit).flatten().collect() })
+}
+
+struct Period<'a> {
+    node: String,
+    started: Option<&'a Event>,
+    moved: Option<&'a Event>,
+    end: Option<WallTime>,
+}
+
+#[derive(Default)]
+struct History<'a> {
+    periods: Vec<Period<'a>>,
+    /// The move after which the group has not started yet, and the node that it left.
+    moved: Option<(&'a Event, String)>,
+    was_stopped: bool,
+    last_change: u64,
+}
+
+impl<'a> History<'a> {
+    fn add(&mut self, event: &'a Event) {
+        match event.text.id() {
+            MessageKind::GroupIsOnline { owner, .. } | MessageKind::GroupIsPartialOnline { owner, .. } => {
+                self.start(event, owner.to_string())
+            }
+            MessageKind::GroupIsOffline { .. } | MessageKind::GroupIsFailed { .. } => {
+                self.was_stopped = true;
+                self.end_by(event.wall);
+            }
+            MessageKind::GroupMoved { from, .. } => {
+                self.moved = Some((event, from.to_string()));
+                self.end_by(event.wall);
+            }
+            _ => return,
+        }
+        self.last_change = event.sequence;
+    }
+
+    fn start(&mut self, event: &'a Event, node: String) {
+        let (moved, from) = self.moved.take().unzip();
+        let downtime_ms = event.phases.last().map_or(0, |(_, ms)| u64::from(*ms));
+        let began = WallTime(event.wall.0.saturating_sub(downtime_ms));
+        // The first phase of a failover precedes the move, so the group ran there even if that event is gone.
+        let has_failed_over = moved.is_some_and(|moved| began < moved.wall) && !self.was_stopped;
+        if let Some(node) = from.filter(|_| has_failed_over && self.periods.is_empty()) {
+            self.periods.push(Period { node, started: None, moved: None, end: None });
+        }
+        self.end_by(began);
+        self.periods.push(Period { node, started: Some(event), moved, end: None });
+    }
+
+    fn end_by(&mut self, time: WallTime) {
+        if let Some(last) = self.periods.last_mut() {
+            let time = last.started.map_or(time, |started| time.max(started.wall));
+            last.end = Some(last.end.map_or(time, |end| end.min(time)));
+        }
+    }
+
+    fn finish(mut self, state: &State, group: GroupId) -> Vec<OnlinePeriod> {
+        let is_running = matches!(state.group_state(group), GroupState::Online | GroupState::PartialOnline);
+        if let Some(runtime) = state.group_runtime(group).filter(|_| is_running && self.periods.is_empty()) {
+            self.periods.push(Period { node: node_name(state, runtime.owner), started: None, moved: None, end: None });
+        }
+        let to_wire = |period: Period| {
+            let mut wire = OnlinePeriod::default();
+            (wire.group, wire.group_id) = (state.config().groups[&group].name.clone(), group.to_string());
+            (wire.node, wire.end) = (period.node, period.end.map(rfc3339).unwrap_or_default());
+            if let Some(started) = period.started {
+                wire.start = rfc3339(started.wall);
+                wire.phases.extend(
+                    started.phases.iter().map(|(phase, ms)| EventPhase { phase: phase.name().into(), ms: *ms }),
+                );
+            }
+            if let Some(moved) = period.moved {
+                (wire.cause, wire.rule) = (moved.text.to_string(), moved.rule.clone());
+            }
+            wire
+        };
+        self.periods.into_iter().map(to_wire).collect()
+    }
+}

@@ -1,0 +1,102 @@
+//! One row of the table of operations.
+
+use axum::http::Method;
+use client::Rights;
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+
+#[derive(Clone, Copy)]
+pub(super) struct Operation {
+    /// Method and path. The path's parameters are the first positional arguments of the command.
+    pub route: &'static str,
+    /// The command without `quorate`, and any arguments that are fixed.
+    pub command: &'static str,
+    /// Checked before the command starts, because that runs with the privileges of the service.
+    pub rights: Rights,
+    pub result: fn(&mut SchemaGenerator) -> Schema,
+    /// Replaces the first line of the command's help.
+    pub summary: Option<&'static str>,
+    /// Arguments of the command that the route does not offer; `None` for all of them.
+    pub omitted: Option<&'static [&'static str]>,
+    /// Environment variables of the command. Each is a parameter, in lower case.
+    pub variables: &'static [&'static str],
+    /// The media type of the request's body, if that is the command's input file.
+    pub input: Option<&'static str>,
+    /// The response has one line of JSON for each item.
+    pub is_stream: bool,
+}
+
+pub(super) const fn read<T: JsonSchema>(route: &'static str, command: &'static str) -> Operation {
+    let result = SchemaGenerator::subschema_for::<T>;
+    Operation {
+        route,
+        command,
+        rights: Rights::READ,
+        result,
+        summary: None,
+        omitted: Some(&[]),
+        variables: &[],
+        input: None,
+        is_stream: false,
+    }
+}
+
+pub(super) const fn operate<T: JsonSchema>(route: &'static str, command: &'static str) -> Operation {
+    Operation { rights: Rights::OPERATE, ..read::<T>(route, command) }
+}
+
+pub(super) const fn full<T: JsonSchema>(route: &'static str, command: &'static str) -> Operation {
+    Operation { rights: Rights::ALL, ..read::<T>(route, command) }
+}
+
+impl Operation {
+    pub const fn summary(self, text: &'static str) -> Operation {
+        Operation { summary: Some(text), ..self }
+    }
+
+    pub const fn without(self, arguments: &'static [&'static str]) -> Operation {
+        Operation { omitted: Some(arguments), ..self }
+    }
+
+    pub const fn without_arguments(self) -> Operation {
+        Operation { omitted: None, ..self }
+    }
+
+    pub const fn variables(self, variables: &'static [&'static str]) -> Operation {
+        Operation { variables, ..self }
+    }
+
+    pub const fn input(self, media_type: &'static str) -> Operation {
+        Operation { input: Some(media_type), ..self }
+    }
+
+    pub const fn stream(self) -> Operation {
+        Operation { is_stream: true, ..self }
+    }
+
+    pub fn method(&self) -> Method {
+        self.route.split(' ').next().and_then(|method| method.parse().ok()).expect("a route begins with a method")
+    }
+
+    pub fn path(&self) -> &'static str {
+        self.route.split_once(' ').expect("a route has a path").1
+    }
+
+    pub fn is_change(&self) -> bool {
+        self.method() != Method::GET
+    }
+
+    pub fn has_json_body(&self) -> bool {
+        self.is_change() && self.method() != Method::DELETE && self.input.is_none()
+    }
+
+    /// Returns the words of the command without its fixed arguments.
+    pub fn subcommands(&self) -> impl Iterator<Item = &'static str> + use<> {
+        self.command.split(' ').take_while(|word| !word.starts_with('-'))
+    }
+
+    /// Returns the operationId, such as `group-move` or `events-follow`.
+    pub fn id(&self) -> String {
+        let words = self.command.split(' ').filter(|word| !["-", "--no-wait"].contains(word));
+        Vec::from_iter(words.map(|word| word.trim_start_matches('-'))).join("-")
+    }
+}

@@ -1,0 +1,187 @@
+// The dialog for every change: a form, the plan of what it says, the command, and a button that applies that plan.
+
+import { operations, sendRequest } from '../api/operations.js';
+import { useQuery } from '../api/query.js';
+import { refusalOf } from '../api/session.js';
+import { refreshQueries } from '../state.js';
+import { useEffect, useLayoutEffect, useRef, useState } from '../vendor/hooks.js';
+import { h } from '../vendor/preact.js';
+import { actionBar } from './actions.js';
+import { button, hint } from './elements.js';
+import { FormField, labelOf, parameterOf } from './form.js';
+import { errorBox, whenLoaded } from './messages.js';
+import { planSummary } from './plan.js';
+
+/** Time after the last keystroke at which the form is planned, which also validates it. */
+const TYPING_PAUSE_MS = 300;
+const TOAST_MS = 8_000;
+/** @type {Field} */
+const REASON = { name: 'reason', type: 'string', help: 'Recorded with the change' };
+
+/** @type {(change: Change) => void} */
+let show = () => {};
+
+/** @param {Change} change */
+export const openChange = change => show(change);
+
+export function ChangeDialog() {
+    const [change, setChange] = useState(/** @type {Change | null} */ (null));
+    const [toast, setToast] = useState('');
+    const element = useRef(/** @type {HTMLDialogElement | null} */ (null));
+    show = setChange;
+    useLayoutEffect(() => {
+        if (!change) return;
+        if (!element.current?.open) element.current?.showModal();
+        /** @type {HTMLElement | null} */ (
+            element.current?.querySelector(':is(input, select, textarea, button):not(details *)')
+        )?.focus();
+    }, [change]);
+    useEffect(() => {
+        const timer = setTimeout(() => setToast(''), TOAST_MS);
+        return () => clearTimeout(timer);
+    }, [toast]);
+    const close = (message = '') => {
+        element.current?.close();
+        setChange(null);
+        setToast(message);
+    };
+    const content = change && [
+        h('h2', { id: 'change-title' }, change.title),
+        change.alternatives ? chooser(change.alternatives, close) : h(ChangeForm, { key: change, change, close }),
+    ];
+    return [
+        h(
+            'dialog',
+            {
+                'aria-labelledby': 'change-title',
+                ref: element,
+                onClose: () => element.current?.open || setChange(null),
+            },
+            content,
+        ),
+        h('p', { class: toast ? 'toast' : 'unseen', role: 'status' }, toast),
+    ];
+}
+
+/** @param {Change[]} changes @param {() => void} close */
+function chooser(changes, close) {
+    const card = (/** @type {Change} */ change) =>
+        h(
+            'button',
+            { type: 'button', onClick: () => show(change) },
+            h('strong', null, change.title),
+            ' ',
+            h('span', { class: 'quiet' }, change.summary),
+        );
+    return [h('div', { class: 'chooser' }, changes.map(card)), button('Cancel', () => close())];
+}
+
+/** @param {Change} change @param {Operation} operation @param {Values} values @returns {Field[]} */
+function fieldsOf({ form, fixed = {}, only, primary = only ?? [], fields }, operation, values) {
+    const offered = operation.fields.filter(({ name }) => !(name in fixed) && (only?.includes(name) ?? true));
+    const all =
+        form ??
+        offered.map(field => ({
+            ...field,
+            resourceType: field.type === 'object' ? values.type : undefined,
+            ...fields?.[field.name],
+        }));
+    return all.toSorted((a, b) => primary.indexOf(a.name) - primary.indexOf(b.name));
+}
+
+/** @param {{ change: Change, close: (message?: string) => void }} props */
+function ChangeForm({ change, close }) {
+    const operation = /** @type {Operation} */ (operations.get(change.operation));
+    const [values, setValues] = useState(change.values ?? {});
+    const [reason, setReason] = useState('');
+    const [attempt, setAttempt] = useState(/** @type {{ isBusy?: boolean, error?: Refusal, notes?: string[] }} */ ({}));
+    const fields = fieldsOf(change, operation, values);
+    const entered = Object.fromEntries(fields.map(field => [field.name, parameterOf(field, values[field.name])]));
+    const missing = fields.filter(field => field.isRequired && entered[field.name] === undefined);
+    const request = { ...change.fixed, ...(change.toRequest?.(entered) ?? entered) };
+    // The plan is not refreshed behind the user's back. It is made again after a failed attempt.
+    const isPlannable = missing.length === 0 && !attempt.isBusy && !attempt.notes;
+    const delayMs = Object.keys(values).length === 0 || values === change.values ? 0 : TYPING_PAUSE_MS;
+    /** @type {Query<Plan>} */
+    const planned = useQuery(/** @type {any} */ (operation.id), isPlannable ? { ...request, plan: true } : null, {
+        isCostly: true,
+        delayMs,
+    });
+    const plan = planned.data;
+
+    const onSubmit = async (/** @type {Event} */ event) => {
+        event.preventDefault();
+        if (!plan) return;
+        setAttempt({ isBusy: true });
+        try {
+            const options = {
+                if_unchanged: plan.token,
+                reason: reason || undefined,
+                no_wait: !operation.command.includes('--no-wait') || undefined,
+            };
+            const result = await (await sendRequest(operation.id, { ...request, ...options })).json();
+            // A new note may have a password that is never shown again.
+            const notes = result.notes?.filter((/** @type {string} */ note) => !plan.notes.includes(note)) ?? [];
+            if (notes.length > 0) setAttempt({ notes });
+            else close(result.message ?? `${change.title}: applied`);
+            change.onApplied?.(request);
+        } catch (error) {
+            setAttempt({ error: refusalOf(error) });
+        }
+        refreshQueries();
+    };
+    if (attempt.notes) return [h('pre', { role: 'alert' }, attempt.notes.join('\n')), button('Close', () => close())];
+
+    const input = (/** @type {Field} */ field) =>
+        h(FormField, {
+            key: field.name,
+            field,
+            value: values[field.name],
+            onChange: value => setValues(old => ({ ...old, [field.name]: value })),
+        });
+    const isPrimary = (/** @type {Field} */ it) =>
+        it.isRequired || change.form || change.only || change.primary?.includes(it.name);
+    const others = fields.filter(field => !isPrimary(field));
+    const waitsFor = attempt.isBusy
+        ? 'Applying …'
+        : missing.length > 0 && `The plan needs: ${missing.map(labelOf).join(', ')}`;
+    return h(
+        'form',
+        { onSubmit },
+        h(
+            'div',
+            { class: 'fields' },
+            change.title !== operation.summary && !change.form && hint(change.summary ?? operation.summary),
+            !change.summary && !change.only && operation.description && hint(operation.description),
+            fields.filter(isPrimary).map(input),
+            others.length > 0 && h('details', null, h('summary', null, 'More options'), others.map(input)),
+            h(FormField, { field: REASON, value: reason, onChange: setReason }),
+        ),
+        h(
+            'div',
+            { class: 'plan', role: 'group', tabIndex: 0, 'aria-label': 'Plan', 'aria-live': 'polite' },
+            attempt.error && failedAttempt(attempt.error),
+            waitsFor ? hint(waitsFor) : whenLoaded(planned, planWithCommand),
+        ),
+        actionBar(
+            h('button', { type: 'submit', class: 'primary', 'aria-disabled': !plan }, 'Apply'),
+            button('Cancel', () => close()),
+        ),
+    );
+}
+
+/** @param {Plan} plan */
+const planWithCommand = plan => [
+    planSummary(plan),
+    h('pre', null, plan.command?.replace(` --if-unchanged ${plan.token}`, '')),
+];
+
+/** @param {Refusal} error */
+function failedAttempt(error) {
+    if (error.name === 'ERROR_REVISION_MISMATCH')
+        return h('p', { role: 'alert' }, 'The cluster has changed, so nothing was done. This is the new plan:');
+    return [
+        errorBox(error),
+        error.outcome !== 'refused' && h('p', null, 'Some or all of the change may have been made.'),
+    ];
+}

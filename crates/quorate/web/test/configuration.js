@@ -1,0 +1,260 @@
+// Sets up an empty cluster by keyboard, over HTTPS, in a browser that trusts the cluster's CA.
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { checkAccess, open, picture, quorate, until } from './browser.js';
+import { activate, apply, change, fill, navigate, openObject, press, readPlan, tabTo } from './keyboard.js';
+
+const FOLDER = String(process.env.QUORATE_CLUSTER);
+const MARKUP = '<img src=x onerror=alert(1)>';
+
+quorate('web', 'enable', '--port', String(process.env.HTTPS_PORT));
+const { browser, page, complaints } = await open(quorate('web').https_url, homeWithCa());
+const [main, panel] = [page.locator('main'), page.locator('aside')];
+await main.getByText('Everything is running as expected').waitFor();
+await page.reload();
+await main.getByText('Everything is running as expected').waitFor();
+
+await createRoles();
+await failOver();
+await editAndUndo();
+await readLog();
+await explainFailure();
+await placeGroups();
+await setUpAlert();
+await updateCluster();
+await planEveryKindOfRole();
+await loseAccess();
+// The browser logs each refusal of the cluster.
+assert.deepEqual(
+    complaints.filter(text => !/status of 4(00|01|04|09|12)/.test(text)),
+    [],
+);
+await browser.close();
+
+function homeWithCa() {
+    const store = `${FOLDER}/home/.pki/nssdb`;
+    mkdirSync(store, { recursive: true });
+    execFileSync('certutil', ['-d', `sql:${store}`, '-N', '--empty-password']);
+    execFileSync('certutil', ['-d', `sql:${store}`, '-A', '-a', '-t', 'C,,', '-n', 'cluster'], {
+        input: quorate('web', 'ca-certificate').certificate,
+    });
+    return `${FOLDER}/home`;
+}
+
+/** @param {string} where */
+async function checkPage(where) {
+    assert.equal(await page.locator('img').count(), 0, where);
+    await checkAccess(page, where);
+}
+
+async function createRoles() {
+    await press(page, 'Create role');
+    await checkPage('the kinds of role');
+    await press(page, 'Application role');
+    await fill(page, { Name: 'Shop', Command: 'tail -F shop.log' });
+    await readPlan(page, 'New resource Shop');
+    await picture(page, 'web-form');
+    await activate(page.getByText('More options'));
+    await fill(page, { Directory: FOLDER, Owner: 'n2' });
+    await checkPage('the form of a role');
+    assert.ok(!JSON.stringify(quorate('export')).includes('Shop'), 'a plan creates nothing');
+    assert.equal(
+        await apply(page, '--owner n2'),
+        `quorate role create application Shop --owner n2 --command 'tail -F shop.log' --directory ${FOLDER}`,
+    );
+    await panel.getByText('Online on n2').waitFor();
+    for (const name of ['Wiki', 'Mail', 'Queue'])
+        quorate(
+            'role',
+            'create',
+            'application',
+            name,
+            '--command',
+            'sleep infinity',
+            '--directory',
+            '/',
+            '--owner',
+            name === 'Wiki' ? 'n1' : 'n3',
+        );
+    await change(
+        page,
+        ['Add a resource'],
+        {
+            Name: 'Cache',
+            Type: 'Generic Application',
+            Properties: 'CommandLine=sleep infinity',
+            'Properties 2': 'CurrentDirectory=/',
+        },
+        'CurrentDirectory: /',
+    );
+    await change(page, ['Bring online'], {}, 'would change');
+    await panel.getByText(/^Online on n2/).waitFor();
+    await openObject(page, ['Groups', 'Shop', 'Shop']);
+    await change(page, ['Edit dependencies'], { Add: 'C' }, '--add Cache');
+    await panel.getByText('[Cache]').waitFor();
+}
+
+async function failOver() {
+    process.kill(quorate('node', 'show', 'n2').pid, 'SIGKILL');
+    await panel.getByText(/Online on n[13]/).waitFor();
+    quorate('wait');
+    quorate('group', 'move', 'Queue', 'n2');
+    await navigate(page, 'Views', 'Timeline');
+    await main
+        .getByRole('listitem')
+        .filter({ hasText: /"Shop" moved from n2.* start \d/ })
+        .waitFor();
+    await main.getByText(/n3 lowest \d/).waitFor();
+    await checkPage('the timeline');
+    await activate(main.getByRole('link', { name: /^leases \d/ }));
+    await panel.locator('.cause', { hasText: /^(Released|Removal)/ }).waitFor();
+    await navigate(page, 'Views', 'Overview');
+    await activate(main.getByRole('link', { name: 'Shop' }));
+    await panel.getByText('moved from n2').waitFor();
+    await checkPage('the overview');
+    await picture(page, 'web');
+}
+
+async function editAndUndo() {
+    const priority = () => quorate('group', 'show', 'Shop').priority;
+    await navigate(page, 'Details', 'Properties');
+    await change(page, ['Edit Description'], { Description: `${MARKUP} 10.9.8.7`, Reason: MARKUP }, MARKUP);
+    await panel.getByText(MARKUP).waitFor();
+    await checkPage('properties');
+    await press(page, 'Edit Priority');
+    await fill(page, { Priority: '5000' });
+    await page.getByRole('alert').filter({ hasText: '4999' }).waitFor();
+    await change(page, [], { Priority: '3000' }, 'Priority: 2000 → 3000');
+    assert.equal(priority(), 3000);
+    await navigate(page, 'Views', 'History');
+    await main.getByText('Priority: 2000 → 3000').waitFor();
+    await checkPage('the history');
+    await change(page, ['Undo change'], {}, 'Priority: 3000 → 2000');
+    assert.equal(priority(), 2000);
+    await page.keyboard.press('Control+k');
+    await page.keyboard.type('10.9.8');
+    await main.getByRole('row', { name: `Group Shop Description ${MARKUP}` }).waitFor();
+    await checkPage('a search');
+}
+
+async function readLog() {
+    await openObject(page, ['Groups', 'Shop', 'Shop']);
+    await navigate(page, 'Details', 'Log');
+    await page
+        .getByRole('log')
+        .getByText(/n2 tail: /)
+        .first()
+        .waitFor();
+    writeFileSync(`${FOLDER}/shop.log`, `${MARKUP}\n`);
+    await page.getByRole('log').getByText(MARKUP).waitFor();
+    await checkPage('a log');
+}
+
+async function explainFailure() {
+    quorate(
+        'role',
+        'create',
+        'application',
+        'Bad',
+        '--command',
+        "sh -c 'echo no licence >&2; exit 3'",
+        'RestartAction=0',
+        '--no-wait',
+    );
+    await openObject(page, ['Groups', 'Bad']);
+    await panel.getByText('no licence').waitFor();
+    assert.equal((await page.locator('body').innerText()).match(/no licence/g)?.length, 1, 'the cause is shown once');
+    await panel.getByRole('button', { name: 'Pin: Bad' }).waitFor();
+    assert.equal(await panel.getByRole('button', { name: /^(Unpin|Cancel|End maintenance)/ }).count(), 0);
+    await checkPage('a failed group');
+    await activate(panel.getByRole('link', { name: 'policies 5.1' }));
+    await panel.locator('.cause', { hasText: 'RestartAction' }).waitFor();
+    await change(page, ['Back', 'Delete'], {}, 'Deletion of resource Bad');
+}
+
+async function placeGroups() {
+    await navigate(page, 'Views', 'Placement');
+    await change(page, ['Create a check', 'A network link'], { Name: 'uplink', Link: 'lo' }, 'New node check uplink');
+    await change(page, ['Edit: uplink'], { Fall: '3' }, '→ 3');
+    await change(page, ['Create a rule'], { Name: 'apart', Type: 'd', Groups: 'Queue' }, 'apart Queue');
+    await openObject(page, ['Groups', 'Shop']);
+    await navigate(page, 'Details', 'Placement');
+    await change(page, ['Edit preferred owners'], { Nodes: 'n3', 'Nodes 2': 'n1' }, 'owners Shop n3 n1');
+    await change(page, ['Edit NodeChecks'], { NodeChecks: 'uplink' }, 'NodeChecks=uplink');
+    await change(page, ['Join'], { Rule: 'a' }, 'affinity add apart Shop');
+    await panel.locator('dl', { hasText: /n3, n1.*uplink.*apart/ }).waitFor();
+    await checkPage('the placement of a group');
+    await openObject(page, ['Groups', 'Wiki', 'Wiki']);
+    await change(page, ['Edit possible owners'], { n2: ' ' }, '--remove n2');
+    assert.deepEqual(quorate('resource', 'show', 'Wiki').possible_owners, ['n1', 'n3']);
+}
+
+async function setUpAlert() {
+    await navigate(page, 'Views', 'Alerts');
+    await change(page, ['Create an alert', 'Alert by command'], { Name: 'ops', Command: 'true' }, 'New alert ops');
+    await change(page, ['Edit: ops'], { 'At most': '5' }, '→ 5');
+    await change(page, ['Test: ops'], {}, 'test message');
+    await main.getByText('Delivered', { exact: true }).first().waitFor();
+    await checkPage('alerts');
+}
+
+async function updateCluster() {
+    await navigate(page, 'Views', 'Cluster');
+    mkdirSync(`${FOLDER}/witness`);
+    await change(
+        page,
+        ['Set the witness', 'File share witness'],
+        { 'File share': `${FOLDER}/witness` },
+        'becomes the witness',
+    );
+    await main.getByText('The witness is').waitFor();
+    await change(page, ['Add a secret'], { Name: 'db', Content: 'hunter2' }, 'New secret db');
+    await change(
+        page,
+        ['Start an update'],
+        { Command: `until [ -e ${FOLDER}/updated ]; do sleep 0.1; done` },
+        'in the order',
+    );
+    await main.getByText(/0 of 3 nodes updated; n\d is at the step “update”/).waitFor();
+    await checkPage('a rolling update');
+    writeFileSync(`${FOLDER}/updated`, '');
+    await main.getByText('3 of 3 nodes updated').waitFor();
+}
+
+async function planEveryKindOfRole() {
+    const kinds = {
+        Address: { Address: '192.0.2.1', Check: 'link:lo' },
+        Service: { Service: 'nginx' },
+        Script: { Script: '/bin/true' },
+        Container: { Image: 'redis:7' },
+        Database: { Replicas: '3' },
+        'File server': { Share: '/srv', Address: '192.0.2.1' },
+        'Virtual machine': { Image: '/srv/machine.qcow2' },
+    };
+    for (const [kind, entries] of Object.entries(kinds)) {
+        await press(page, 'Create role');
+        assert.equal(await page.locator('.chooser button').count(), Object.keys(kinds).length + 1);
+        await press(page, `${kind} role`);
+        await fill(page, { Name: 'New', ...entries });
+        console.log(`planned: ${await readPlan(page, 'New group New')}`);
+        await page.keyboard.press('Escape');
+    }
+}
+
+/** A reader gets no buttons, gets them with the right, and is logged out when the token is revoked. */
+async function loseAccess() {
+    await press(page, 'Log out');
+    await tabTo(page.getByLabel('paste'));
+    await checkPage('the login');
+    await page.keyboard.type(`${quorate('access', 'token', 'guest', 'read').bearer}\n`);
+    await openObject(page, ['Groups', 'Shop']);
+    await panel.getByText('moved from').first().waitFor();
+    const actions = () => page.locator('button', { hasText: '…' }).allTextContents();
+    assert.deepEqual(await actions(), []);
+    quorate('access', 'grant', 'key:guest', 'operate');
+    await until('an operator has two actions', async () => String(await actions()) === 'Move …,Take offline …');
+    quorate('access', 'remove', 'key:guest');
+    await page.getByText('Your session is no longer valid').waitFor();
+}

@@ -1,0 +1,120 @@
+// The cluster itself: quorum and witness, rolling updates, secrets and properties.
+
+import { useQuery } from '../api/query.js';
+import { action, actionBar } from '../components/actions.js';
+import { facts, hint, section, table } from '../components/elements.js';
+import { whenLoaded } from '../components/messages.js';
+import { voteBar } from '../components/node-map.js';
+import { Properties } from '../components/properties.js';
+import { counted, timestamp } from '../format.js';
+import { cluster, nodeNames } from '../state.js';
+import { h } from '../vendor/preact.js';
+
+/** The fields of each kind of witness; the first one is required. */
+const WITNESSES = {
+    'File share': ['file_share'],
+    'S3 bucket': ['cloud', 'aws_access_key_id', 'aws_secret_access_key', 'aws_region', 'endpoint'],
+    'Azure container': ['cloud', 'azure_storage_key', 'azure_storage_sas_token', 'endpoint'],
+    Disk: ['disk'],
+};
+
+export function ClusterView() {
+    const secrets = useQuery('secret-list');
+    return [
+        cluster.quorum && quorumSection(cluster.quorum),
+        h(RollingUpdate, null),
+        section(
+            'Secrets',
+            whenLoaded(secrets, secretTable),
+            action('Add a secret', 'secret-set', {}, { fields: { secret: { label: 'Name' } } }),
+        ),
+        section(
+            'Settings',
+            h(Properties, { kind: 'cluster', object: {} }),
+            action('Apply a file', 'apply', {}, { primary: ['prune'] }),
+        ),
+    ];
+}
+
+/** @param {Quorum} quorum */
+function quorumSection(quorum) {
+    const { witness } = quorum;
+    const alternatives = Object.entries(WITNESSES).map(([kind, only]) => ({
+        title: `${kind} witness`,
+        operation: 'quorum-set',
+        only,
+        fields: { [only[0]]: { isRequired: true } },
+    }));
+    const description = witness
+        ? `The witness is ${witness.place}${witness.votes ? '' : '; it votes only beside an even number of nodes'}.`
+        : 'There is no witness.';
+    return section(
+        'Quorum',
+        [voteBar(quorum), h('p', null, description)],
+        action('Set the witness', 'quorum-set', {}, { alternatives }),
+        witness &&
+            action('Remove the witness', 'quorum-set', { none: true }, { title: 'Remove the witness', form: [] }),
+    );
+}
+
+function RollingUpdate() {
+    const status = useQuery('cluster-update-status', {}, { pollMs: 1_000 });
+    const isRunning = Boolean(status.data?.step);
+    const hasFailed = status.error?.name === 'ERROR_CLUSTER_UPGRADE_INCOMPLETE';
+    const mayStart = !isRunning && nodeNames(node => !['Up', 'Paused'].includes(node.state)).length === 0;
+    const content =
+        status.error?.name === 'ERROR_FILE_NOT_FOUND'
+            ? hint('An update drains, updates and resumes one node after the other. It needs all nodes up.')
+            : whenLoaded(status, updateProgress);
+    return section(
+        'Rolling update',
+        content,
+        mayStart &&
+            action(
+                'Start an update',
+                'cluster-update',
+                {},
+                { primary: ['reboot'], fields: { command: { isRequired: true } } },
+            ),
+        isRunning && action('Cancel the update', 'cluster-update-cancel'),
+        hasFailed && cluster.problems.length > 0 && action('Acknowledge', 'cluster-update-cancel'),
+    );
+}
+
+/** @param {RollingUpdateStatus} update */
+function updateProgress({ done, pending, step, steps }) {
+    const nodes = [...done, ...pending];
+    const completed = done.length * steps.length + (step ? steps.indexOf(step) : 0);
+    const stepOf = (/** @type {number} */ node) => (/** @type {string} */ name, /** @type {number} */ nth) => {
+        const ahead = node * steps.length + nth - completed;
+        return h('span', { class: `state step ${ahead < 0 ? 'good' : ahead === 0 ? 'busy' : 'off'}` }, name);
+    };
+    return [
+        h(
+            'p',
+            { role: 'status' },
+            h('progress', {
+                value: completed,
+                max: nodes.length * steps.length,
+                'aria-label': 'Progress of the update',
+            }),
+            ` ${done.length} of ${counted(nodes.length, 'node')} updated`,
+            step && `; ${pending[0]} is at the step “${step}”`,
+        ),
+        step && facts(nodes.map((node, nth) => [node, steps.map(stepOf(nth))])),
+    ];
+}
+
+/** @param {Secret[]} secrets */
+const secretTable = secrets =>
+    table(
+        'Secrets',
+        secrets,
+        {
+            Secret: it => it.name,
+            Changed: it => timestamp(it.changed),
+            Actions: ({ name: secret }) =>
+                actionBar(action('Replace', 'secret-set', { secret }), action('Delete', 'secret-delete', { secret })),
+        },
+        'No secrets.',
+    );

@@ -1,0 +1,38 @@
+// The Nodes view.
+
+import { Grid } from '../components/grid.js';
+import { badge } from '../format.js';
+import { currentRoute, openPanel } from '../router.js';
+import { cluster, groupsByName } from '../state.js';
+import { h } from '../vendor/preact.js';
+
+export function NodesView() {
+    /** @type {Map<string | null, Group[]>} */
+    const own = Map.groupBy(groupsByName(), group => group.owner);
+    const count = (/** @type {ClusterNode} */ { name }, /** @type {(group: Group) => boolean} */ which) =>
+        (own.get(name) ?? []).filter(which).length.toLocaleString('en');
+    /** @type {Column<ClusterNode>[]} */
+    const columns = [
+        { name: 'Node', class: 'name', cell: node => node.name },
+        { name: 'State', class: 'now', cell: node => badge(node.state) },
+        { name: 'Groups', class: 'number', cell: node => count(node, () => true) },
+        { name: 'Problems', class: 'number', cell: node => count(node, group => group.problem !== null) },
+        { name: 'Vote', class: 'now', cell: node => (node.is_leader ? 'leader' : node.is_voter ? 'voter' : '') },
+        { name: 'Reason', class: 'text reason', cell: node => node.problem?.cause ?? node.held?.how },
+        { name: 'Address', class: 'text more', cell: node => node.address },
+        { name: 'Version', class: 'now more', cell: node => node.version },
+    ];
+    const rows = [...cluster.nodes.values()];
+    return h(
+        'div',
+        { class: 'list' },
+        h(/** @type {typeof Grid<ClusterNode>} */ (Grid), {
+            label: 'Nodes',
+            columns,
+            rows,
+            keyOf: node => node.name,
+            open: node => openPanel('node', node.name),
+            shown: currentRoute().name,
+        }),
+    );
+}

@@ -1,0 +1,128 @@
+// What steers groups to nodes: node checks with their results, and affinity rules.
+
+import { useQuery } from '../api/query.js';
+import { action, actionBar } from '../components/actions.js';
+import { section, table } from '../components/elements.js';
+import { whenLoaded } from '../components/messages.js';
+import { badge, duration, statesByNode } from '../format.js';
+import { panelLink } from '../router.js';
+
+/** The first result of a check causes no event. */
+const POLL_INTERVAL_MS = 1_000;
+const PROBES = {
+    http: 'An HTTP request',
+    tcp: 'A TCP connection',
+    process: 'A process',
+    link: 'A network link',
+    ping: 'A ping',
+    command: 'A command',
+};
+const SETTINGS = ['interval', 'probe_timeout', 'rise', 'fall', 'invert'];
+
+/** @param {string} probe @returns {Partial<Change>} */
+const checkForm = probe => ({
+    only: ['check', probe, ...(probe === 'command' ? ['user'] : []), ...SETTINGS],
+    fields: { check: { label: 'Name' }, [probe]: { isRequired: true }, invert: { choices: ['no', 'yes'] } },
+});
+
+export function PlacementView() {
+    const [checks, rules] = [useQuery('node-check-list', {}, { pollMs: POLL_INTERVAL_MS }), useQuery('affinity-list')];
+    const alternatives = Object.entries(PROBES).map(([probe, title]) => ({
+        ...checkForm(probe),
+        title,
+        operation: 'node-check-create',
+    }));
+    const newRule = { primary: ['groups', 'enabled'], values: { enabled: true }, fields: { rule: { label: 'Name' } } };
+    return [
+        section(
+            'Node checks',
+            whenLoaded(checks, checkTable),
+            action('Create a check', 'node-check-create', {}, { alternatives }),
+        ),
+        section(
+            'Affinity rules',
+            whenLoaded(rules, ruleTable),
+            action('Create a rule', 'affinity-create', {}, newRule),
+        ),
+    ];
+}
+
+/** @param {string[]} names */
+const groupLinks = names => names.map((name, nth) => [nth > 0 && ', ', panelLink('group', name)]);
+
+/** @param {NodeCheck} check */
+function checkActions({
+    name,
+    probe,
+    target,
+    user,
+    interval_ms: interval,
+    timeout_ms: timeout,
+    rise,
+    fall,
+    invert,
+    groups,
+}) {
+    const values = {
+        [probe]: target,
+        user,
+        interval: `${interval}ms`,
+        probe_timeout: `${timeout}ms`,
+        rise: `${rise}`,
+        fall: `${fall}`,
+        invert: invert ? 'yes' : 'no',
+    };
+    return actionBar(
+        action('Edit', 'node-check-set', { check: name }, { ...checkForm(probe), values }),
+        groups.length === 0 && action('Delete', 'node-check-delete', { check: name }),
+    );
+}
+
+/** @param {NodeCheck[]} checks */
+const checkTable = checks =>
+    table(
+        'Node checks',
+        checks,
+        {
+            Check: it => it.name,
+            Probe: it => `${it.invert ? 'not ' : ''}${it.probe} ${it.target}`,
+            Interval: it => duration(it.interval_ms),
+            Groups: it => groupLinks(it.groups),
+            'Result by node': it => statesByNode(it.results),
+            Actions: checkActions,
+        },
+        'No node checks. A check steers groups away from a node on which it fails.',
+    );
+
+/** @param {AffinityRule[]} rules */
+const ruleTable = rules =>
+    table(
+        'Affinity rules',
+        rules,
+        {
+            Rule: it => it.name,
+            Type: it => it.type,
+            State: it =>
+                it.violation ? [badge('Violated'), ` ${it.violation}`] : badge(it.enabled ? 'Enabled' : 'Disabled'),
+            Groups: it => groupLinks(it.groups),
+            Actions: ({ name: rule, enabled, groups }) =>
+                actionBar(
+                    action(
+                        enabled ? 'Disable' : 'Enable',
+                        'affinity-set',
+                        { rule, properties: { Enabled: !enabled } },
+                        { form: [] },
+                    ),
+                    action('Add groups', 'affinity-add', { rule }),
+                    groups.length > 0 &&
+                        action(
+                            'Remove a group',
+                            'affinity-remove',
+                            { rule },
+                            { fields: { group: { choices: groups } } },
+                        ),
+                    action('Delete', 'affinity-delete', { rule }),
+                ),
+        },
+        'No affinity rules. A rule keeps groups together or apart.',
+    );
