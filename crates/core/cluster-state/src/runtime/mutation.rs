@@ -4,6 +4,7 @@
 
 use super::{Failback, GroupRuntime, LastMove, NodeRuntime, ProviderWait, Quarantine, ResourceRuntime, Timer};
 use crate::apply::Apply;
+use crate::runtime::nodes::checks::CheckResult;
 use crate::state::State;
 use imbl::OrdSet;
 use model::{ClusterTime, GroupId, NodeId, ResourceId, Version};
@@ -132,6 +133,13 @@ impl Apply<'_> {
         if active_now != active {
             self.notify_membership();
         }
+    }
+
+    /// Unlike other changes of a node, this wakes only the templates that choose a primary. Checks may flap on all nodes.
+    pub(super) fn store_check_result(&mut self, id: NodeId, check: &str, result: CheckResult) {
+        let node = self.state.runtime.nodes.get_mut(&id).unwrap_or_else(|| panic!("node {id} has no runtime part"));
+        Arc::make_mut(node).check_results.insert(model::fold::fold(check), result);
+        self.dirty.extend(self.state.replicated_resources().map(|resource| self.state.config.resource(resource).group));
     }
 
     pub(super) fn move_timer(&mut self, timer: Timer, from: Option<ClusterTime>, to: Option<ClusterTime>) {

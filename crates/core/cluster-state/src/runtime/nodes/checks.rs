@@ -7,7 +7,7 @@ use crate::outcome::{Level, Reply};
 use crate::runtime::events::name_of_node;
 use crate::state::State;
 use api::node_check::{NODE_CHECKS, NodeCheck, REASON_CHARS_MAX};
-use model::fold::{Probe, fold};
+use model::fold::Probe;
 use model::hive::Key;
 use model::{GroupId, Message, NodeId, Refused, Version, WallTime, message};
 
@@ -42,7 +42,7 @@ impl Apply<'_> {
                 recovered.extend(affected.iter().filter(|_| failure.is_none()));
             }
             let result = CheckResult { failure, since: self.state.wall };
-            self.change_node(node, |runtime| drop(runtime.check_results.insert(fold(name), result)));
+            self.store_check_result(node, name, result);
         }
         self.fail_back_to_recovered(node, recovered);
         Ok(Reply::Done)
