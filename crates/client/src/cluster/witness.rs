@@ -213,7 +213,8 @@ impl Client {
         loop {
             let cluster = self.cluster().await?;
             let should_vote = cluster.witness.is_some() && cluster.voters % 2 == 0;
-            if cluster.witness.is_some_and(|witness| witness.votes) == should_vote {
+            // A dry run changes no votes.
+            if self.is_planning() || cluster.witness.is_some_and(|witness| witness.votes) == should_vote {
                 return Ok(());
             }
             if Instant::now() >= deadline {

@@ -55,8 +55,8 @@ pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<
         .map_err(|error| Failure::io("Cannot start the async runtime", &error))?;
     let default_next = default_next_command(&command);
     let result: Result<(), Failure> = runtime.block_on(async {
-        let planner = plan::Planner::new(global, output);
-        let client = planner.prepare(connection::open(global, output).await?);
+        let planner = plan::Planner::new(global, output, connection::open(global, output).await?);
+        let client = planner.client();
         let (global, output) = planner.command_context();
         let session = Session { client, output, global };
         session.warn_if_stale(&command).await;

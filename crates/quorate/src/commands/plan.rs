@@ -28,8 +28,6 @@ use std::rc::Rc;
 /// Maximum number of attempts. On a busy cluster, events can occur between the plan and the change several times in a
 /// row.
 const ATTEMPTS_MAX: usize = 5;
-/// More than the requests of the largest role.
-const PLANNED_CHANGES_MAX: u32 = 200;
 
 /// Receives a plan that should not be printed.
 pub(crate) type PlanSlot = Rc<RefCell<Option<client::PlanView>>>;
@@ -38,20 +36,23 @@ pub(crate) type PlanSlot = Rc<RefCell<Option<client::PlanView>>>;
 pub(super) struct Planner<'a> {
     user_options: &'a Global,
     user_output: &'a Output,
+    /// Sees the cluster without the planned changes.
+    actual: Client,
     global: Global,
     output: Output,
 }
 
 impl<'a> Planner<'a> {
-    pub(super) fn new(user_options: &'a Global, user_output: &'a Output) -> Planner<'a> {
+    pub(super) fn new(user_options: &'a Global, user_output: &'a Output, actual: Client) -> Planner<'a> {
         // A plan already shows the settled state, so there is nothing to wait for.
         let global = Global { no_wait: user_options.no_wait || user_options.plan, ..user_options.clone() };
         // The results of the command would not be true yet, but its warnings belong to the plan.
         let output = if user_options.plan { Output::captured().0 } else { user_output.clone() };
-        Planner { user_options, user_output, global, output }
+        Planner { user_options, user_output, actual, global, output }
     }
 
-    pub(super) fn prepare(&self, client: Client) -> Client {
+    pub(super) fn client(&self) -> Client {
+        let client = self.actual.clone();
         if let Some(event) = self.user_options.only_at {
             client.only_at_event(event);
         }
@@ -76,17 +77,18 @@ impl<'a> Planner<'a> {
         let token = format!("{}-{}", plan.next_event, plan.fingerprint);
         let mut view = PlanView::new(plan, &client.account_names().await?)
             .with_command(command_with_token(&self.user_options.typed, &token), token);
-        (view.changes, view.notes) = (planned_changes(client).await?, self.output.take_notes());
+        (view.changes, view.notes) = (planned_changes(client, &self.actual).await?, self.output.take_notes());
         self.user_output.print_result(&view, |page| render::plan_page(page, &view));
         Ok(())
     }
 }
 
 /// Returns what the history would record, with one entry for each object.
-async fn planned_changes(client: &Client) -> Result<Vec<ChangedObjectView>, Failure> {
-    let mut changes = client.changes(0, PLANNED_CHANGES_MAX).await?;
-    // Only hypothetical changes have no request.
-    changes.drain(..changes.iter().rposition(|change| change.request.is_some()).map_or(0, |last| last + 1));
+async fn planned_changes(client: &Client, actual: &Client) -> Result<Vec<ChangedObjectView>, Failure> {
+    let latest = actual.changes(0, 1).await?.last().map_or(0, |change| change.number);
+    let mut changes = client.changes(latest, 0).await?;
+    // A change that somebody has really made in the meantime has a request.
+    changes.retain(|change| change.request.is_none());
     if changes.is_empty() {
         return Ok(Vec::new());
     }

@@ -1,23 +1,35 @@
 //! Hashes a plan, so that two plans can be compared.
 
-use super::changes::GroupChange;
+use super::changes::{Effect, GroupChange};
 use crate::hash::StableHash;
 use crate::outcome::Event;
-use model::{Message, MessageArg};
+use model::{Message, MessageArg, ObjectKind};
+use std::collections::BTreeSet;
 
 /// Returns a hash that is equal for plans with the same outcome. It covers names, but not ids, durations or the order
-/// of groups and events.
+/// of groups and events. Of a new group it covers only the names, because its placement depends on its random id.
 pub(super) fn of(groups: &[GroupChange], events: &[Event]) -> u64 {
-    let group_hashes = groups.iter().map(|group| {
+    let (created, existing): (Vec<_>, Vec<_>) = groups.iter().partition(|group| group.effect == Effect::Created);
+    let mut new_objects = BTreeSet::new();
+    for group in created {
+        new_objects.insert(describe(ObjectKind::Group, &group.name));
+        new_objects.extend(group.resources.iter().map(|resource| describe(ObjectKind::Resource, &resource.name)));
+    }
+    let name_hashes = new_objects.iter().map(|object| StableHash::new(object.as_bytes()).finish());
+    let group_hashes = existing.iter().map(|group| {
         let fields = (&group.name, group.effect, &group.from, &group.to, group.before, group.after);
         let resources = group.resources.iter().map(|it| (&it.name, it.before, it.after, it.restarts));
         StableHash::new(format!("{fields:?} {:?}", resources.collect::<Vec<_>>()).as_bytes()).finish()
     });
-    let event_hashes = events.iter().map(|event| {
-        let about = format!("{:?} {}", event.subject.kind, event.subject.name);
-        hash_message(StableHash::new(about.as_bytes()), &event.text).finish()
+    let event_hashes = events.iter().filter_map(|event| {
+        let about = describe(event.subject.kind, &event.subject.name);
+        (!new_objects.contains(&about)).then(|| hash_message(StableHash::new(about.as_bytes()), &event.text).finish())
     });
-    group_hashes.chain(event_hashes).fold(0, u64::wrapping_add)
+    group_hashes.chain(name_hashes).chain(event_hashes).fold(0, u64::wrapping_add)
+}
+
+fn describe(kind: ObjectKind, name: &str) -> String {
+    format!("{kind:?} {name}")
 }
 
 fn hash_message(hash: StableHash, message: &Message) -> StableHash {

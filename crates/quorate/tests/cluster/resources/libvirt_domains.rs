@@ -100,7 +100,9 @@ fn refused_or_failed_takeover_leaves_the_domain_as_it_was() {
 fn domain_is_taken_over_changed_and_given_back() {
     let node = Node::start();
     assert!(node.ok(&format!("{TAKE_OVER} --dry-run")).contains("Libvirt Domain") && node.file("defined.xml").exists());
-    node.ok(&format!("{TAKE_OVER} --offline"));
+    let plan = node.ok(&format!("{TAKE_OVER} --offline --plan"));
+    assert!(plan.contains("is undefined in libvirt") && node.file("defined.xml").exists(), "{plan}");
+    node.ok(&format!("{TAKE_OVER} --offline --if-unchanged {}", plan.split_whitespace().last().unwrap()));
     assert!(!node.file("defined.xml").exists());
     let stored = node.ok("domain show web");
     assert!(stored.contains("machine='pc-q35-7.2'") && stored.contains("<model>EPYC</model>"), "{stored}");

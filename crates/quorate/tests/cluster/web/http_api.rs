@@ -60,7 +60,10 @@ fn results_and_errors_are_those_of_the_command_line() {
 #[test]
 fn plan_changes_nothing_and_its_token_applies_it() {
     let Some(https) = Https::start(2) else { return };
+    let share = tempfile::tempdir().unwrap();
+    let set_witness = format!("PUT /quorum/witness {}", json!({ "file_share": share.path() }));
     for (request, expected) in [
+        (&set_witness[..], "becomes the witness"),
         (CREATE_SHOP, "sleep 100000"),
         (r#"PATCH /groups/Shop/properties {"properties": {"Priority": 3000}}"#, r#""after":3000,"before":2000"#),
         ("POST /history/last/revert", r#""after":2000,"before":3000"#),
@@ -93,6 +96,18 @@ fn plan_changes_nothing_and_its_token_applies_it() {
         assert!(plan["changes"] == json!([]) || configuration(&https) != before, "{request}");
     }
     assert_eq!(https.expect(200, "GET /tasks/Nightly")["runs"].as_array().unwrap().len(), 1);
+}
+
+#[test]
+fn token_does_not_depend_on_the_ids_of_new_groups() {
+    let Some(https) = Https::start(3) else { return };
+    let group = "{online: true, properties: {Copies: 2}, resources: {a: {type: Generic Application, properties: {CommandLine: a}}}}";
+    let fingerprint = |_| {
+        let plan =
+            https.expect(200, &format!("PUT /configuration?plan=true apiVersion: quorate/v1\ngroups: {{A: {group}}}"));
+        plan["token"].as_str().unwrap().split_once('-').unwrap().1.to_owned()
+    };
+    assert_eq!(std::collections::BTreeSet::from_iter((0..10).map(fingerprint)).len(), 1);
 }
 
 #[test]
