@@ -61,7 +61,9 @@ export const isPermitted = id => ((cluster.service?.access ?? 0) & RIGHTS[operat
 export async function sendRequest(id, values, signal) {
     await loadOperations();
     const { method, path, fields } = /** @type {Operation} */ (operations.get(id));
-    const given = Object.entries(values).filter(([, value]) => value !== undefined);
+    const given = Object.entries(values).filter(([, value]) =>
+        Array.isArray(value) ? value.length > 0 : value !== undefined,
+    );
     const byLocation = Object.groupBy(given, ([name]) => fields.find(it => it.name === name)?.location ?? 'query');
     const query = new URLSearchParams(
         byLocation.query?.flatMap(([name, value]) => [value].flat().map(item => [name, item])),

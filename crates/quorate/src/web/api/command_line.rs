@@ -97,7 +97,10 @@ fn build(operation: &Operation, values: &Map<String, Json>) -> Result<CommandLin
                 text => vec![flag.clone(), text],
             })),
         }
-        if value.as_object().is_some_and(|properties| properties.values().any(Json::is_null)) {
+        if let Some(properties) = value.as_object().filter(|properties| properties.values().any(Json::is_null)) {
+            if !properties.values().all(Json::is_null) {
+                return Err(Failure::usage("One request cannot both set properties and reset them with null"));
+            }
             options.push("--reset".into());
         }
     }
@@ -129,6 +132,10 @@ fn texts(parameter: &Parameter, value: &Json) -> Result<Vec<String>, Failure> {
         Json::Bool(false) if parameter.kind == Kind::Flag => Vec::new(),
         Json::Object(properties) if parameter.kind == Kind::Properties => {
             properties.iter().map(assignment).collect::<Result<_, _>>()?
+        }
+        // The command would take it for an omitted argument, which may mean "all" or "unchanged".
+        Json::Array(items) if parameter.is_list && items.is_empty() => {
+            return Err(expected("left out, or have an item"));
         }
         Json::Array(items) if parameter.is_list => items.iter().map(item).collect::<Result<_, _>>()?,
         _ if parameter.is_list => return Err(expected("an array")),

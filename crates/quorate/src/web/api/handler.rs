@@ -26,6 +26,8 @@ pub(super) const STREAM_MEDIA_TYPE: &str = "application/x-ndjson";
 /// A quiet stream gets an empty line this often, so that both ends notice a dead connection.
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(15);
 const QUEUED_LINES_MAX: usize = 256;
+/// Keeps many expensive requests from delaying the event loop.
+const THREAD_NICENESS: i32 = 5;
 
 struct Call {
     operation: &'static Operation,
@@ -117,7 +119,11 @@ fn on_thread<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
 ) -> impl Future<Output = Result<T, Failure>> {
     let (sender, result) = oneshot::channel();
-    let started = std::thread::Builder::new().name("http request".into()).spawn(move || drop(sender.send(work())));
+    let started = std::thread::Builder::new().name("http request".into()).spawn(move || {
+        // This fails only if the service has a still lower priority.
+        let _ = rustix::process::setpriority_process(Some(rustix::thread::gettid()), THREAD_NICENESS);
+        drop(sender.send(work()));
+    });
     async move {
         started.map_err(|error| {
             Failure::refused(

@@ -126,7 +126,7 @@ fn schema(parameter: &Parameter) -> Json {
         }
     };
     if parameter.is_list {
-        schema = json!({ "type": "array", "items": schema, "maxItems": ITEMS_MAX });
+        schema = json!({ "type": "array", "items": schema, "minItems": 1, "maxItems": ITEMS_MAX });
     }
     if let Some(text) = &parameter.default {
         let number = text.parse::<u64>().ok().filter(|_| matches!(parameter.kind, Kind::Integer(_)));

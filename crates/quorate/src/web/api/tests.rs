@@ -83,6 +83,8 @@ fn doubtful_requests_are_refused() {
         (translate("group-move", "Web", "cluster=/run/other", Json::Null), "no parameter"),
         (translate("export", "", "file=/etc/passwd", Json::Null), "no parameter"),
         (translate("secret-set", "a", "file=/etc/shadow", Json::Null), "no parameter"),
+        (translate("cluster-update", "", "", json!({ "command": "true", "nodes": [] })), "left out"),
+        (translate("group-set", "Web", "", json!({ "properties": { "A": null, "B": "" } })), "both set"),
         (translate("group-move", "W\0b", "", Json::Null), "NUL"),
         (translate("role-create-virtual-machine", "", "", json!({ "properties": { "A": 1 } })), "name is required"),
     ];
