@@ -90,7 +90,8 @@ export function applyUpdate(update) {
     }
     if (incoming.complete && (update.groups || update.gone || update.nodes || update.events || update.complete))
         refreshQueries(false);
-    if (!update.there) changed();
+    // The first groups are rendered once, when all have arrived.
+    if (!update.there && (incoming.complete || !update.groups)) changed();
 }
 
 /** @param {Update} update */
@@ -118,9 +119,12 @@ function announceGroups(groups) {
 
 const { compare } = new Intl.Collator('en', { numeric: true });
 
+/** @param {{ name: string }} a @param {{ name: string }} b */
+export const byName = (a, b) => compare(a.name, b.name);
+
 /** All groups by name. */
 export function groupsByName() {
-    cluster.sorted ??= [...cluster.groups.values()].sort((a, b) => compare(a.name, b.name));
+    cluster.sorted ??= [...cluster.groups.values()].sort(byName);
     // The order is still right, but groups may have changed.
     return cluster.sorted.map(({ id }) => /** @type {Group} */ (cluster.groups.get(id)));
 }
@@ -135,14 +139,20 @@ export const findNode = name =>
 /** What is wrong, the most important first. Empty until the whole cluster is known. */
 export function allProblems() {
     if (!cluster.complete) return [];
-    const of = (/** @type {Iterable<Standing>} */ all) => [...all].flatMap(({ problem }) => problem ?? []);
-    return [...of(cluster.nodes.values()), ...of(groupsByName()), ...cluster.problems, ...cluster.degraded];
+    const of = (/** @type {Iterable<Standing>} */ all) =>
+        [...all].filter(it => it.problem).flatMap(({ problem }) => problem ?? []);
+    return [
+        ...of(cluster.nodes.values()),
+        ...of(cluster.groups.values()).sort(byName),
+        ...cluster.problems,
+        ...cluster.degraded,
+    ];
 }
 
 /** What an administrator has paused, locked or put into maintenance mode. */
 export function allHeld() {
     if (!cluster.complete) return [];
-    const all = [...cluster.nodes.values(), ...groupsByName()];
+    const all = [...cluster.nodes.values(), ...cluster.groups.values()].filter(it => it.held || it.maintenance);
     const inMaintenance = all.filter(({ maintenance }) => maintenance);
     const maintained = inMaintenance.map(({ name }) => ({
         kind: 'group',

@@ -27,27 +27,18 @@ interface Held {
 interface Standing {
     name: string;
     state: string;
-    problem: Problem | null;
-    held: Held | null;
-    maintenance: boolean;
+    problem?: Problem | null;
+    held?: Held | null;
+    maintenance?: boolean;
 }
 
 interface Group extends Standing {
     id: string;
     owner: string | null;
-    url?: string;
-    reason: string | null;
-    waiting?: string;
-    failback?: string;
     resources: string[];
-    core: boolean;
     group_type: number;
-    persistent_state: number;
-    status_information: number;
-    preferred_owners: string[];
-    depends_on: string[];
-    depends_on_set: string | null;
-    type_name: string;
+    core?: boolean;
+    remark?: string;
 }
 
 interface ClusterNode extends Standing {
@@ -77,6 +68,12 @@ interface Resource {
 }
 
 interface GroupDetail extends Group {
+    url?: string;
+    persistent_state: number;
+    status_information: number;
+    preferred_owners: string[];
+    depends_on: string[];
+    depends_on_set: string | null;
     resource_details: Resource[];
     forbidden_nodes: string[];
     node_checks?: string[];

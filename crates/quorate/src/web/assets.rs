@@ -2,6 +2,7 @@
 
 use axum::Router;
 use axum::http::header::CONTENT_TYPE;
+use axum::response::Html;
 use axum::routing::get;
 
 const JAVASCRIPT: &str = "text/javascript; charset=utf-8";
@@ -20,7 +21,6 @@ macro_rules! scripts {
 type File = (&'static str, &'static str, &'static str);
 
 const FILES: &[File] = &[
-    ("/", "text/html; charset=utf-8", content!("index.html")),
     ("/icon.svg", "image/svg+xml", content!("icon.svg")),
     (
         "/style.css",
@@ -80,7 +80,11 @@ const SCRIPTS: &[File] = scripts! {
 };
 
 pub(super) fn routes() -> Router {
-    FILES.iter().chain(SCRIPTS).fold(Router::new(), |router, &(path, media_type, content)| {
+    // Otherwise the browser finds the scripts one level of imports after the other.
+    let preloads =
+        String::from_iter(SCRIPTS.iter().map(|(path, ..)| format!("<link rel=\"modulepreload\" href=\"{path}\" />")));
+    let index = Html(content!("index.html").replace("</head>", &(preloads + "</head>")));
+    FILES.iter().chain(SCRIPTS).fold(Router::new().route("/", get(index)), |router, &(path, media_type, content)| {
         router.route(path, get(move || async move { ([(CONTENT_TYPE, media_type)], content) }))
     })
 }

@@ -8,7 +8,7 @@
 
 use crate::exit_status::Failure;
 use crate::view::{
-    EventView, FindingView, GroupView, Held, NetworkInterfaceView, NetworkView, NodeView, Problem, QuorumView,
+    EventView, FindingView, Held, NetworkInterfaceView, NetworkView, NodeView, Problem, QuorumView,
     is_additional_finding,
 };
 use axum::Extension;
@@ -21,6 +21,7 @@ use serde_json::{Value as Json, json};
 use service::WebSession;
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
+use std::ops::Not;
 use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, interval, sleep, timeout_at};
@@ -71,8 +72,8 @@ async fn follow(session: WebSession, lines: &Lines) -> Result<(), Refusal> {
     let mut cluster_stream =
         ClusterStream { client: &client, lines, nodes: BTreeMap::new(), last_sent: BTreeMap::new() };
     cluster_stream.send_initial(&account, &names).await?;
-    let newest = send_recent_events(&client, lines, &names).await?;
-    groups.send_groups(client.groups().await?).await?;
+    let (newest, all_groups) = tokio::try_join!(send_recent_events(&client, lines, &names), client.groups())?;
+    groups.send_groups(all_groups).await?;
     send(lines, "complete", &true).await?;
     tokio::select! {
         result = groups.follow(group_watch) => result,
@@ -137,29 +138,64 @@ async fn collect_batch(first: Notification, from: &mut Watch, until: Instant) ->
     Ok(all)
 }
 
-/// A view, together with what `status` reports about the object.
+/// What the console needs of every group. There may be thousands, so it queries the rest when a group is opened.
 #[derive(Serialize)]
-struct Row<T> {
-    #[serde(flatten)]
-    view: T,
-    problem: Option<Problem>,
-    held: Option<Held>,
+struct GroupRow {
+    id: String,
+    name: String,
+    state: String,
+    owner: String,
+    resources: Vec<String>,
+    group_type: u32,
+    #[serde(skip_serializing_if = "Not::not")]
+    core: bool,
     /// True if a resource of the group is in maintenance mode.
+    #[serde(skip_serializing_if = "Not::not")]
     maintenance: bool,
+    /// What the group waits for, or when it fails back.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    remark: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    problem: Option<Problem>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    held: Option<Held>,
 }
 
-impl From<client::GroupView> for Row<GroupView> {
-    fn from(group: client::GroupView) -> Row<GroupView> {
+impl From<client::GroupView> for GroupRow {
+    fn from(group: client::GroupView) -> GroupRow {
         let (problem, held) = (Problem::of_group(&group, group.unwell), Held::of_group(&group));
-        let maintenance = group.maintenance;
-        Row { view: GroupView::from(group), problem, held, maintenance }
+        let client::GroupView {
+            id,
+            name,
+            state,
+            owner,
+            resources,
+            group_type,
+            core,
+            maintenance,
+            waiting,
+            failback,
+            ..
+        } = group;
+        let remark = if waiting.is_empty() { failback } else { waiting };
+        GroupRow { id, name, state, owner, resources, group_type, core, maintenance, remark, problem, held }
     }
 }
 
-impl From<client::NodeView> for Row<NodeView> {
-    fn from(node: client::NodeView) -> Row<NodeView> {
+/// A node, together with what `status` reports about it.
+#[derive(Serialize)]
+struct NodeRow {
+    #[serde(flatten)]
+    view: NodeView,
+    problem: Option<Problem>,
+    held: Option<Held>,
+}
+
+impl From<client::NodeView> for NodeRow {
+    fn from(node: client::NodeView) -> NodeRow {
         let (problem, held) = (Problem::of_node(&node), Held::of_node(&node));
-        Row { view: NodeView::from(node), problem, held, maintenance: false }
+        // The console knows the owner of each group.
+        NodeRow { view: NodeView { groups: Vec::new(), ..node.into() }, problem, held }
     }
 }
 
@@ -204,7 +240,7 @@ impl GroupStream<'_> {
     }
 
     async fn send_groups(&self, groups: Vec<client::GroupView>) -> Result<(), Refusal> {
-        let mut groups = groups.into_iter().map(Row::<GroupView>::from).peekable();
+        let mut groups = groups.into_iter().map(GroupRow::from).peekable();
         while groups.peek().is_some() {
             let chunk: Vec<_> = groups.by_ref().take(GROUPS_PER_LINE).collect();
             send(self.lines, "groups", &chunk).await?;
@@ -315,7 +351,7 @@ impl ClusterStream<'_> {
         for node in nodes {
             let last = self.nodes.insert(node.id, node.clone());
             if last.as_ref().map(steady) != Some(steady(&node)) {
-                changed.push(Row::from(steady(&node)));
+                changed.push(NodeRow::from(steady(&node)));
             }
         }
         if changed.is_empty() { Ok(()) } else { send(self.lines, "nodes", &changed).await }

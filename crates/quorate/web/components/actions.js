@@ -18,7 +18,7 @@ export function action(text, operation, fixed = {}, options = {}) {
     return button(`${text} …`, () => openChange({ operation, fixed, ...options, title }), { 'aria-label': title });
 }
 
-/** @param {string} kind @param {string} name @param {boolean} isOn */
+/** @param {string} kind @param {string} name @param {boolean} [isOn] */
 export const maintenanceAction = (kind, name, isOn) =>
     action(isOn ? 'End maintenance' : 'Begin maintenance', `${kind}-maintenance`, {
         [kind]: name,

@@ -123,7 +123,7 @@ function ChangeForm({ change, close }) {
             // A new note may have a password that is never shown again.
             const notes = result.notes?.filter((/** @type {string} */ note) => !plan.notes.includes(note)) ?? [];
             if (notes.length > 0) setAttempt({ notes });
-            else close(result.message ?? `${change.title}: applied`);
+            else close(result.message ?? 'The change was applied');
             change.onApplied?.(request);
         } catch (error) {
             setAttempt({ error: refusalOf(error) });

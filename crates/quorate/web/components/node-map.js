@@ -2,7 +2,7 @@
 
 import { badge, counted, tone } from '../format.js';
 import { panelLink, panelUrl } from '../router.js';
-import { cluster, groupsByName } from '../state.js';
+import { byName, cluster } from '../state.js';
 import { h } from '../vendor/preact.js';
 import { nodeColour } from './timeline.js';
 
@@ -11,7 +11,7 @@ const CARDS_MAX = 9;
 const GROUPS_PER_CARD = 8;
 
 export function nodeMap() {
-    const byOwner = Map.groupBy(cluster.complete ? groupsByName() : [], group => group.owner);
+    const byOwner = Map.groupBy(cluster.complete ? cluster.groups.values() : [], group => group.owner);
     const isCompact = cluster.nodes.size > CARDS_MAX;
     const most = Math.max(1, ...[...byOwner.values()].map(groups => groups.length));
     const item = (/** @type {ClusterNode} */ node) => {
@@ -36,7 +36,7 @@ function card(node, groups) {
     const rank = (/** @type {Group} */ group) => (group.problem ? 0 : group.core ? 2 : 1);
     const visible = groups
         .filter(group => !group.core || group.resources.length > 0)
-        .toSorted((a, b) => rank(a) - rank(b));
+        .toSorted((a, b) => rank(a) - rank(b) || byName(a, b));
     const chip = (/** @type {Group} */ group) =>
         h('li', { key: group.id }, panelLink('group', group.name, group.id), badge(group.state));
     return [

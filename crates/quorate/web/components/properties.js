@@ -11,6 +11,9 @@ import { whenLoaded } from './messages.js';
 /** What the cluster shows in place of a password. */
 const MASK = '(secret)';
 
+/** What somebody has set comes first, and what nobody can set last. @param {Property} property */
+const rank = property => (property.read_only ? 2 : Number(property.is_default));
+
 /** @param {{ kind: string, object: Values }} props `object` has the parameter that names it */
 export function Properties({ kind, object }) {
     const [filter, setFilter] = useState('');
@@ -28,7 +31,10 @@ export function Properties({ kind, object }) {
                     h(
                         'ul',
                         { class: 'properties' },
-                        all.filter(matches).map(it => row(kind, fixed, it)),
+                        all
+                            .filter(matches)
+                            .toSorted((a, b) => rank(a) - rank(b))
+                            .map(it => row(kind, fixed, it)),
                     ),
                 ),
         );

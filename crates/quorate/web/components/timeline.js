@@ -16,12 +16,14 @@ const STAGES = {
     online: 'start',
 };
 const SPAN_MIN_MS = 10_000;
+/** Neither red nor green, which stand for states. */
+const NODE_HUES = [60, 218, 280, 182, 38, 315, 248, 198];
 
 /** @param {number} fraction */
 const percent = fraction => `${(100 * fraction).toFixed(2)}%`;
 
-/** The golden angle keeps the colours of consecutive nodes apart. @param {string} node */
-export const nodeColour = node => ({ '--hue': String((((findNode(node)?.id ?? 0) - 1) * 137.5 + 215) % 360) });
+/** @param {string} node */
+export const nodeColour = node => ({ '--hue': String(NODE_HUES[(findNode(node)?.id ?? 0) % NODE_HUES.length]) });
 
 /** @param {Period[]} periods @param {number} [spanMs] by default, since the oldest start */
 export function timelineChart(periods, spanMs) {
@@ -47,7 +49,7 @@ export function timelineChart(periods, spanMs) {
     ]);
     const ticks = [3, 2, 1].map(thirds => timestamp(new Date(now - (span * thirds) / 3).toISOString()));
     return rows.length === 0
-        ? hint('It has not run yet.')
+        ? hint('No run is recorded.')
         : h('div', { class: 'timeline' }, rows, h('div', { class: 'axis quiet' }, ticks, h('span', null, 'now')));
 }
 

@@ -25,18 +25,17 @@ export function GroupPanel({ name, tab }) {
     const properties = useQuery('group-properties', { group: name }).data ?? [];
     // The stream of changes is faster than a query.
     const live = findGroup(shown.data?.id ?? name);
-    const url = live?.url && [
+    const url = shown.data?.url;
+    const link = url && [
         ' ',
-        /^https?:/.test(live.url)
-            ? h('a', { href: live.url, rel: 'noreferrer', target: '_blank' }, live.url)
-            : live.url,
+        /^https?:/.test(url) ? h('a', { href: url, rel: 'noreferrer', target: '_blank' }, url) : url,
     ];
     return [
         panelTitle(
             live?.name ?? name,
             live && badge(live.state),
             live?.owner && !shown.data?.copies && [' on ', panelLink('node', live.owner)],
-            url,
+            link,
         ),
         whenLoaded(shown, group => [
             explained.data &&

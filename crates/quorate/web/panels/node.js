@@ -2,7 +2,7 @@
 
 import { useQuery } from '../api/query.js';
 import { action, actionBar } from '../components/actions.js';
-import { button, facts, section, table } from '../components/elements.js';
+import { facts, section, table } from '../components/elements.js';
 import { whenLoaded } from '../components/messages.js';
 import { planSummary } from '../components/plan.js';
 import { Properties } from '../components/properties.js';
@@ -10,7 +10,6 @@ import { TrendCharts } from '../components/trends.js';
 import { badge, counted } from '../format.js';
 import { closePanel, panelLink } from '../router.js';
 import { findNode, groupsByName, nodeNames } from '../state.js';
-import { useState } from '../vendor/hooks.js';
 import { h } from '../vendor/preact.js';
 import { diagnosis, ObjectEvents, panelTitle, tabs } from './parts.js';
 
@@ -40,11 +39,10 @@ export function NodePanel({ name, tab }) {
                     ['Address', node.address],
                     ['Version', node.version ?? 'unknown'],
                 ]),
-                node.state !== 'Down' && [
+                node.state !== 'Down' &&
                     section('Lease margin', h(TrendCharts, { measure: 'lease_margin_ms', ...object })),
-                    h(NodeLoss, object),
-                ],
             ],
+            'if-it-fails': node.state !== 'Down' && (() => h(NodeLoss, object)),
             groups: () =>
                 table(
                     'Its groups',
@@ -59,11 +57,4 @@ export function NodePanel({ name, tab }) {
 }
 
 /** @param {{ node: string }} props */
-function NodeLoss({ node }) {
-    const [isWanted, setWanted] = useState(false);
-    const plan = useQuery('plan-node-loss', isWanted ? { node } : null);
-    return [
-        button(`What if ${node} failed?`, () => setWanted(!isWanted), { 'aria-expanded': isWanted }),
-        isWanted && section(`If ${node} failed now`, whenLoaded(plan, planSummary)),
-    ];
-}
+const NodeLoss = ({ node }) => whenLoaded(useQuery('plan-node-loss', { node }), planSummary);

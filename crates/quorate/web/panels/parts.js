@@ -1,5 +1,6 @@
 // What the panels have in common: title, tabs, and the explanation of an object's state.
 
+import { parseCommand } from '../api/operations.js';
 import { useQuery } from '../api/query.js';
 import { actionBar } from '../components/actions.js';
 import { hint, section } from '../components/elements.js';
@@ -35,6 +36,12 @@ export function tabs(wanted, all) {
 /** @param {Statement} it */
 export const statement = it => [it.text, it.in_ms ? ` (in ${duration(it.in_ms)})` : '', ruleLink(it.rule)];
 
+/** The panels already show what the commands that only read would print. @param {string} command */
+function isWorthShowing(command) {
+    const operation = parseCommand(command)?.operation;
+    return operation?.method !== 'GET' || operation.id === 'resource-log';
+}
+
 /**
  * Why the object is not as it should be, and what helps. The summary and the events repeat the first obstacle, so only
  * that is shown here.
@@ -53,14 +60,14 @@ export function diagnosis({ state, summary, obstacles, ahead, next }) {
             h(
                 'details',
                 null,
-                h('summary', null, 'Details, and what happens next'),
+                h('summary', null, cause ? 'Details' : 'What happens next'),
                 h(
                     'ul',
                     null,
                     details.map(it => h('li', null, it)),
                 ),
             ),
-        actionBar([...commands].map(suggestion)),
+        actionBar([...commands].filter(isWorthShowing).map(suggestion)),
     ];
 }
 

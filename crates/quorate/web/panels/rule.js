@@ -38,12 +38,13 @@ function ruleInContext(manual, number) {
         .replaceAll('*Chosen:* ', '')
         .split(/^## /m)) {
         const rules = new Map([...chapter.matchAll(RULE)].map(found => [found[1] ?? found[3], found[2] ?? found[4]]));
-        if (!rules.has(number)) continue;
+        // An event may also cite a whole section.
+        if (!rules.has(number) && !chapter.startsWith(`${number} `)) continue;
         const others = [...rules]
             .filter(([other]) => other !== number)
             .map(([other, text]) => [h('strong', null, other), ` ${text}`]);
         return [
-            h('p', { class: 'cause', 'data-tone': 'busy' }, rules.get(number)),
+            rules.has(number) && h('p', { class: 'cause', 'data-tone': 'busy' }, rules.get(number)),
             listSection(chapter.split('\n')[0], others),
         ];
     }

@@ -25,7 +25,7 @@ export async function open(url, home = process.env.HOME) {
         args: FLAGS,
         env: { ...process.env, HOME: home },
     });
-    const page = await browser.newPage({ viewport: { width: 1360, height: 800 }, colorScheme: 'light' });
+    const page = await browser.newPage({ viewport: { width: 1360, height: 720 }, colorScheme: 'light' });
     page.setDefaultTimeout(PATIENCE_MS);
     /** @type {string[]} */
     const complaints = [];

@@ -10,10 +10,12 @@ const GROUPS = 8_000;
 const ROWS_DRAWN_MAX = 60;
 
 const { browser, page, complaints, begun, workMs } = await open(String(process.env.URL));
+/** Looks at every frame, where a locator would pause for up to half a second. @param {string} text */
+const shows = text => page.waitForFunction(text => document.body.textContent?.includes(text), text);
 // The page shows the nodes before it has all groups.
-await page.getByRole('link', { name: /^n64/ }).waitFor();
+await shows('n64');
 console.log(`the nodes are shown after ${Date.now() - begun} ms`);
-await page.getByText('Everything is running as expected').waitFor();
+await shows('Everything is running as expected');
 console.log(`complete after ${Date.now() - begun} ms, of which the browser worked ${await workMs()} ms`);
 await checkAccess(page, 'the overview');
 
@@ -38,7 +40,7 @@ await page.getByRole('searchbox').fill('');
 
 await goTo(page, 'Nodes');
 await page.getByRole('gridcell', { name: 'n7', exact: true }).click();
-await page.getByRole('button', { name: 'What if n7 failed?' }).click();
+await navigate(page, 'Details', 'If it fails');
 await page.getByText('125 groups would change').waitFor();
 
 // The service is a fake, so keep it from listing the disks of this machine.
@@ -60,10 +62,10 @@ await page.keyboard.press('Escape');
 await goTo(page, 'Overview');
 const lost = Date.now();
 console.log('lose n7');
-await page.getByText(/1 problem/).waitFor();
+await shows('1 problem');
 console.log(`a loss is shown after ${Date.now() - lost} ms`);
 await page.locator('.problems').getByRole('link', { name: 'n7' }).click();
-await page.getByText('0 groups on this node').waitFor();
+await shows(' 0 groups on this node');
 console.log(`its 125 groups are shown elsewhere after ${Date.now() - lost} ms`);
 await navigate(page, 'Details', 'Events');
 await page.getByRole('heading', { name: 'What led to this' }).waitFor();

@@ -12,7 +12,7 @@ import { h } from '../vendor/preact.js';
 /** @type {Record<string, (group: Group) => boolean>} */
 const FILTERS = {
     'All states': () => true,
-    'With a problem': group => group.problem !== null,
+    'With a problem': group => Boolean(group.problem),
     Online: group => group.state === 'Online',
     Offline: group => group.state === 'Offline',
     'In progress': group => group.state === 'Pending',
@@ -23,7 +23,7 @@ const COLUMNS = [
     { name: 'Group', class: 'name', cell: group => group.name },
     { name: 'State', class: 'now', cell: group => badge(group.state) },
     { name: 'Node', class: 'node', cell: group => group.owner },
-    { name: 'Reason', class: 'text reason', cell: group => group.problem?.cause ?? group.waiting ?? group.failback },
+    { name: 'Reason', class: 'text reason', cell: group => group.problem?.cause ?? group.remark },
     { name: 'Resources', class: 'text more', cell: group => group.resources.join(', ') },
 ];
 

@@ -16,7 +16,7 @@ export function NodesView() {
         { name: 'Node', class: 'name', cell: node => node.name },
         { name: 'State', class: 'now', cell: node => badge(node.state) },
         { name: 'Groups', class: 'number', cell: node => count(node, () => true) },
-        { name: 'Problems', class: 'number', cell: node => count(node, group => group.problem !== null) },
+        { name: 'Problems', class: 'number', cell: node => count(node, group => Boolean(group.problem)) },
         { name: 'Vote', class: 'now', cell: node => (node.is_leader ? 'leader' : node.is_voter ? 'voter' : '') },
         { name: 'Reason', class: 'text reason', cell: node => node.problem?.cause ?? node.held?.how },
         { name: 'Address', class: 'text more', cell: node => node.address },

@@ -18,7 +18,7 @@ pub(super) fn build(state: &State, request: &TimelineRequest) -> Result<Timeline
         }
     }
     let mut groups = match request.group.as_str() {
-        "" => state.config().groups.keys().copied().collect(),
+        "" => state.config().groups.keys().copied().filter(|group| state.config().is_ordinary(*group)).collect(),
         name => vec![state.resolve_group(name)?],
     };
     groups.sort_by_key(|group| Reverse(histories.get(group).map(|history| history.last_change)));
@@ -63,6 +63,9 @@ impl<'a> History<'a> {
     }
 
     fn start(&mut self, event: &'a Event, node: String) {
+        if self.periods.last().is_some_and(|last| last.end.is_none() && last.node == node) {
+            return;
+        }
         let (moved, from) = self.moved.take().unzip();
         let downtime_ms = event.phases.last().map_or(0, |(_, ms)| u64::from(*ms));
         let began = WallTime(event.wall.0.saturating_sub(downtime_ms));

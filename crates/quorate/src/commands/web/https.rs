@@ -1,5 +1,6 @@
 //! Implements `quorate web enable`, `disable`, `show` and `ca-certificate`.
 
+use crate::args::properties::Assignment;
 use crate::args::web::Enable;
 use crate::args::workloads::role::Address;
 use crate::commands::Session;
@@ -9,14 +10,17 @@ use crate::exit_status::Failure;
 use crate::input::text_file;
 use crate::render::{Cell, key_values};
 use crate::role::client_access::address_resource;
+use crate::view::DecodedProperty;
 use crate::wait::{self, ResourceGoal};
 use api::https::CHECK;
-use client::{HttpsSettings, Reply};
+use client::{HttpsSettings, Object, PropertyScope, Reply};
 use jiff::Timestamp;
 use model::flags::OfflineResourceFlags;
 use model::{Version, Win32Code};
 use serde::Serialize;
 use service::certificates::{CertificateError, Identity, inspect};
+
+const RESTART_ACTION: &str = "RestartAction";
 
 #[derive(Serialize)]
 struct HttpsView {
@@ -108,19 +112,22 @@ async fn add_cluster_address(session: &Session<'_>, address: Address) -> Result<
     let (client, text) = (&session.client, address.address.to_string());
     let group = client.value("", api::keys::CLUSTER_GROUP).await?.texts().concat();
     for existing in client.resources_of(&group).await? {
-        let properties =
-            client.properties(client::Object::Resource(&existing.id), client::PropertyScope::Private).await?;
-        let mut properties = properties.into_iter().map(crate::view::DecodedProperty::new);
+        let properties = client.properties(Object::Resource(&existing.id), PropertyScope::Private).await?;
+        let mut properties = properties.into_iter().map(DecodedProperty::new);
         if properties.any(|it| {
             it.property.name == api::keys::ADDRESS && it.value.is_some_and(|value| value.texts() == [text.as_str()])
         }) {
             return bring_online(session, &existing.id).await;
         }
     }
-    let planned = address_resource(format!("Cluster IP Address {text}"), address);
+    let mut planned = address_resource(format!("Cluster IP Address {text}"), address);
+    // Without recovery at first, so that a mistyped address does not send Cluster Group from node to node.
+    planned.properties.push(Assignment { name: RESTART_ACTION.into(), text: Some("0".into()) });
     let id = resource::create(session, &group, &planned.name, planned.type_name, false, planned.properties).await?;
-    let Err(failure) = bring_online(session, &id).await else { return Ok(()) };
-    // A failed resource would keep moving Cluster Group.
+    let Err(failure) = bring_online(session, &id).await else {
+        client.set_property(Object::Resource(&id), PropertyScope::Common, RESTART_ACTION, None).await?;
+        return Ok(());
+    };
     if client.offline_resource_with(&id, OfflineResourceFlags::FORCE_WITH_TERMINATION).await? == Reply::Pending {
         wait::resource(session, client.resource(&id).await?, ResourceGoal::Offline).await?;
     }
