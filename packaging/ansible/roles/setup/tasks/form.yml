@@ -2,10 +2,16 @@
   quorate.cluster.node_info:
   loop: "{{ quorate_hosts }}"
   delegate_to: "{{ item }}"
-  run_once: true
+  # With run_once, an unreachable host would end the play without a message.
+  when: inventory_hostname == ansible_play_batch[0]
   ignore_unreachable: true
   failed_when: false
   register: quorate_survey
+
+- name: Share the answers
+  ansible.builtin.set_fact:
+    quorate_answers: "{{ quorate_survey.results | selectattr('is_node', 'defined') | list }}"
+  run_once: true
 
 - name: Refuse to create a second cluster
   ansible.builtin.assert:

@@ -1,4 +1,3 @@
-quorate_answers: "{{ quorate_survey.results | selectattr('is_node', 'defined') | list }}"
 quorate_members: "{{ quorate_answers | selectattr('is_node') | list }}"
 # The host that runs the commands for the cluster: a node with a leader, any node, or else the one that creates it.
 quorate_delegate: >-
