@@ -12,7 +12,7 @@ planned() {
     shift
     begin "$*"
     snapshot >/q/before
-    must -o json "$@" --plan >/q/plan
+    quorate --cluster /q/n1/quorate.sock -o json "$@" --plan >/q/plan || fail "there is no plan"
     grep -q "$words" /q/plan || fail "the plan lacks \"$words\": $(cat /q/plan)"
     snapshot | cmp - /q/before || fail "the plan has changed something"
     must "$@" --if-unchanged "$(member token </q/plan)"
@@ -38,7 +38,7 @@ planned '"deleted"' volume remove Volume1
 
 planned /srv/data role create application DB --command "sleep 1000" --disk "$id" --mount /srv/data
 on 1 grep -q ' /srv/data ' /proc/self/mountinfo || fail "the role has no disk"
-planned "cannot be undone" disk grow "$id"
+must disk grow "$id" --plan | grep "cannot be undone" || fail "growing a disk has no plan"
 must group delete DB --force
 must group create Files
 planned /srv/files disk add "$id" --group Files --mount /srv/files

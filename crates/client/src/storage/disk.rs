@@ -172,6 +172,10 @@ impl Client {
     /// Like [`Client::check_disk`], for a disk that is already a resource.
     pub async fn check_disk_of(&self, resource: &ResourceView, purpose: DiskPurpose<'_>) -> Result<(), Refusal> {
         let seen = self.disks().await?;
+        // The nodes know nothing of a resource that a dry run has created.
+        if self.is_planning() && seen.disks.iter().all(|disk| disk.resource != resource.name) {
+            return Ok(());
+        }
         let unseen = Disk { resource: resource.name.clone(), ..Disk::default() };
         let disk = seen.disks.iter().find(|disk| disk.resource == resource.name).unwrap_or(&unseen);
         self.check_disk(&seen, disk, purpose).await
