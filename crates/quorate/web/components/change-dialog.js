@@ -47,7 +47,9 @@ export function ChangeDialog() {
     };
     const content = change && [
         h('h2', { id: 'change-title' }, change.title),
-        change.alternatives ? chooser(change.alternatives, close) : h(ChangeForm, { key: change, change, close }),
+        change.alternatives
+            ? chooser(change.alternatives, close)
+            : h(ChangeForm, { key: change, change, close, notify: setToast }),
     ];
     return [
         h(
@@ -89,12 +91,14 @@ function fieldsOf({ form, fixed = {}, only, primary = only ?? [], fields }, oper
     return all.toSorted((a, b) => primary.indexOf(a.name) - primary.indexOf(b.name));
 }
 
-/** @param {{ change: Change, close: (message?: string) => void }} props */
-function ChangeForm({ change, close }) {
+/** @param {{ change: Change, close: (message?: string) => void, notify: (message: string) => void }} props */
+function ChangeForm({ change, close, notify }) {
     const operation = /** @type {Operation} */ (operations.get(change.operation));
     const [values, setValues] = useState(change.values ?? {});
     const [reason, setReason] = useState('');
     const [attempt, setAttempt] = useState(/** @type {{ isBusy?: boolean, error?: Refusal, notes?: string[] }} */ ({}));
+    // The user may close the dialog while the change is being applied, and still has to learn how it ended.
+    const form = useRef(/** @type {HTMLFormElement | null} */ (null));
     const fields = fieldsOf(change, operation, values);
     const entered = Object.fromEntries(fields.map(field => [field.name, parameterOf(field, values[field.name])]));
     const missing = fields.filter(field => field.isRequired && entered[field.name] === undefined);
@@ -122,11 +126,14 @@ function ChangeForm({ change, close }) {
             const result = await (await sendRequest(operation.id, { ...request, ...options })).json();
             // A new note may have a password that is never shown again.
             const notes = result.notes?.filter((/** @type {string} */ note) => !plan.notes.includes(note)) ?? [];
-            if (notes.length > 0) setAttempt({ notes });
-            else close(result.message ?? 'The change was applied');
+            const message = result.message ?? 'The change was applied';
+            if (!form.current) notify([message, ...notes].join('. '));
+            else if (notes.length > 0) setAttempt({ notes });
+            else close(message);
             change.onApplied?.(request);
         } catch (error) {
-            setAttempt({ error: refusalOf(error) });
+            if (form.current) setAttempt({ error: refusalOf(error) });
+            else notify(`${change.title} has failed: ${refusalOf(error).message}`);
         }
         refreshQueries();
     };
@@ -147,12 +154,12 @@ function ChangeForm({ change, close }) {
         : missing.length > 0 && `The plan needs: ${missing.map(labelOf).join(', ')}`;
     return h(
         'form',
-        { onSubmit },
+        { onSubmit, ref: form },
         h(
             'div',
             { class: 'fields' },
             change.title !== operation.summary && !change.form && hint(change.summary ?? operation.summary),
-            !change.summary && !change.only && operation.description && hint(operation.description),
+            !change.summary && !change.only && !change.form && operation.description && hint(operation.description),
             fields.filter(isPrimary).map(input),
             others.length > 0 && h('details', null, h('summary', null, 'More options'), others.map(input)),
             h(FormField, { field: REASON, value: reason, onChange: setReason }),
