@@ -1,4 +1,4 @@
-//! The safe, async Rust client for Quorate. The command line, the C library and the web page all reach a cluster
+//! The safe, async Rust client for Quorate. The command line, the C library and the web console all reach a cluster
 //! through it.
 //!
 //! Start with [`Cluster`], which leads to its [`Group`]s, [`Resource`]s and [`Node`]s. The lower-level [`Client`] has

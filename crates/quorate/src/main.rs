@@ -5,7 +5,7 @@
 //! it other than the `client` crate.
 //!
 //! Start reading at [`args`] (syntax and help), then [`commands`] (implementations), [`view`] (JSON output), [`render`]
-//! (tables), [`web`] (the web page) and [`dev`].
+//! (tables), [`web`] (the web console) and [`dev`].
 
 mod args;
 mod commands;

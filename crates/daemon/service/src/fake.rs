@@ -62,7 +62,7 @@ struct FakeCluster {
 }
 
 impl FakeService {
-    /// Serves the cluster as its node n1 would, with its files in `dir` and the web page on a free port of 127.0.0.1.
+    /// Serves the cluster as its node n1 would, with its files in `dir` and the web console on a free port of 127.0.0.1.
     pub fn serve(state: State, dir: &Path, page: Page) -> Result<FakeService, Failure> {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
         let (events, inbox) = EventSender::channel();

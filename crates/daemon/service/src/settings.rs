@@ -10,7 +10,7 @@ use std::io::{ErrorKind, Write};
 use std::net::{AddrParseError, IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
-/// Default address for metrics, health checks and the web page.
+/// Default address for metrics, health checks and the web console.
 const DEFAULT_WEB_LISTEN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), DEFAULT_WEB_PORT);
 
 /// Contents of a node's settings file.

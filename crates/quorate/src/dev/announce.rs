@@ -32,7 +32,7 @@ struct ReadyView<'a> {
     group_state: Option<&'a str>,
     owner: Option<&'a str>,
     url: Option<&'a str>,
-    /// One-time login URL of the cluster's web page.
+    /// One-time login URL of the cluster's web console.
     page: Option<&'a str>,
 }
 

@@ -1,4 +1,4 @@
-//! Handles `GET /live`: streams the whole state and then each change to the web page, as lines of JSON. Costs nothing
+//! Handles `GET /live`: streams the whole state and then each change to the web console, as lines of JSON. Costs nothing
 //! while no page is open.
 //!
 //! Keys of a line: `service` (starts the stream; the whole state follows); `nodes`, `groups` and `events` (new or

@@ -1,4 +1,4 @@
-//! Tests the web page in Chromium against a large cluster, 64 nodes with 8,000 groups, served by the real service code.
+//! Tests the web console in Chromium against a large cluster, 64 nodes with 8,000 groups, served by the real service code.
 
 use client::{Client, Endpoint};
 use cluster_state::State;

@@ -1,4 +1,4 @@
-//! Binds the service's sockets and starts its servers on them: the client API, the web page and the node-to-node
+//! Binds the service's sockets and starts its servers on them: the client API, the web console and the node-to-node
 //! service.
 
 pub(crate) mod peer_handler;

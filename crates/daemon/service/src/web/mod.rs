@@ -1,4 +1,4 @@
-//! The node's HTTP server: metrics for Prometheus, health checks for load balancers, and the web page. Listens on
+//! The node's HTTP server: metrics for Prometheus, health checks for load balancers, and the web console. Listens on
 //! loopback only, unless the settings say otherwise. [`https`] serves the console and the HTTP API to other machines.
 //!
 //! The service works without this port, so no error here is fatal.

@@ -1,4 +1,4 @@
-//! What the client API and the HTTP server share about the web page: its routes, its address and its [`sessions`].
+//! What the client API and the HTTP server share about the web console: its routes, its address and its [`sessions`].
 
 pub(crate) mod sessions;
 pub(crate) mod tickets;
@@ -30,7 +30,7 @@ pub fn set_listen_address(address: SocketAddr) {
     LISTEN_ADDRESS.get_or_init(|| address);
 }
 
-/// The routes of the web page.
+/// The routes of the web console.
 #[derive(Clone, Debug, Default)]
 pub struct Page {
     /// Static files, served without a login. They contain no cluster data.
@@ -39,7 +39,7 @@ pub struct Page {
     pub protected: Router,
 }
 
-/// This node's web page and its sessions.
+/// This node's web console and its sessions.
 #[derive(Clone)]
 pub struct Web {
     pub page: Page,

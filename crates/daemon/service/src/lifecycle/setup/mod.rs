@@ -51,7 +51,7 @@ pub struct StartOptions {
     pub listen: SocketAddr,
     /// If the cluster starts with this node, nothing is brought online (policies 8.8).
     pub ignore_persistent_state: bool,
-    /// The web page that a node serves.
+    /// The web console that a node serves.
     pub page: crate::web_login::Page,
 }
 
