@@ -91,10 +91,11 @@ impl Config {
     }
 
     /// Channel binding authenticates the server by the password, so any certificate will do.
+    /// libpq verifies the certificate whenever `sslrootcert` exists, so that is a path that cannot exist.
     pub(crate) fn conninfo(&self, hosts: &[String], application: &str) -> String {
         format!(
             "host={} port={} user={REPLICATION_USER} dbname=postgres passfile={} application_name={application} sslmode=require \
-             sslrootcert=/nonexistent channel_binding=require gssencmode=disable connect_timeout=2 keepalives_idle=5 \
+             sslrootcert=/dev/null/none channel_binding=require gssencmode=disable connect_timeout=2 keepalives_idle=5 \
              keepalives_interval=1",
             quote(&hosts.join(",")),
             self.port,
