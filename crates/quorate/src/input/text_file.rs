@@ -16,6 +16,19 @@ pub(crate) fn read_input(global: &Global, file: &Path) -> Result<String, Failure
     decode(file, global.input_or(|| read_bytes(file)))
 }
 
+/// Like [`read`], for a certificate or a private key. Windows exports these in binary formats by default.
+pub(crate) fn read_pem(file: &Path) -> Result<String, Failure> {
+    let bytes = read_bytes(file);
+    // An ASN.1 sequence with a long or an indefinite length, which no text starts with.
+    if let Ok([0x30, 0x80..=0x84, ..]) = bytes.as_deref() {
+        let name = file.display();
+        let message =
+            format!("{name} is in DER or PKCS #12 format; convert it to PEM with openssl x509, pkey or pkcs12");
+        return Err(Failure::refused(Win32Code::ERROR_INVALID_DATA, message));
+    }
+    decode(file, bytes)
+}
+
 fn read_bytes(file: &Path) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     if file == Path::new("-") { io::stdin().read_to_end(&mut bytes).map(|_| bytes) } else { std::fs::read(file) }

@@ -66,8 +66,8 @@ fn new_settings(mut settings: HttpsSettings, args: &Enable, cluster: &str) -> Re
             .next("quorate web enable --help")
     };
     if let Some(file) = &args.certificate {
-        let certificate = text_file::read(file)?;
-        let key = args.key.as_deref().map(text_file::read).transpose()?;
+        let certificate = text_file::read_pem(file)?;
+        let key = args.key.as_deref().map(text_file::read_pem).transpose()?;
         let supplied = Identity::supplied(&certificate, key.as_ref().unwrap_or(&certificate), Timestamp::now())
             .map_err(unusable)?;
         let names = Vec::from_iter(

@@ -45,9 +45,12 @@ fn supplied_certificate_is_served_and_its_expiry_is_reported() {
         let files = [algorithm, "-out", &file(algorithm), "-keyout", &(file(algorithm) + ".key")];
         assert!(Command::new(&openssl).args(line.split(' ')).args(files).output().unwrap().status.success());
     }
+    let to_der = ["x509", "-outform", "der", "-in", &file("rsa:2048"), "-out", &file("der")];
+    assert!(Command::new(&openssl).args(to_der).status().unwrap().success());
     for (certificate, key, why) in [
         ("ed25519", "ed25519.key", "Ed25519"),
         ("rsa:2048", "ed25519.key", "does not belong"),
+        ("der", "rsa:2048.key", "is in DER"),
         ("rsa:2048", "missing", "Cannot read"),
     ] {
         let refusal =
