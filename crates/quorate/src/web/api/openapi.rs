@@ -88,6 +88,9 @@ fn describe(operation: &Operation, generator: &mut SchemaGenerator) -> Json {
 fn responses(operation: &Operation, generator: &mut SchemaGenerator) -> Json {
     let error = json!({ "$ref": "#/components/responses/Error" });
     let (mut responses, result) = (json!({ "4XX": error, "503": error }), json!((operation.result)(generator)));
+    // The HTTP library sends these itself, without a body.
+    responses["414"] = json!({ "description": "The URL is too long" });
+    responses["431"] = json!({ "description": "The headers are too long" });
     responses["200"] = if operation.is_stream {
         let description =
             "One item on each line. A line may also be empty, or have only the member `warning` or `error`";
