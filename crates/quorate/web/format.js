@@ -1,5 +1,6 @@
 // Formatting of states, times and values.
 
+import { isQuorumLost } from './state.js';
 import { h } from './vendor/preact.js';
 
 /** The tone of a state, which gives it a colour and a sign. @type {Record<string, string>} */
@@ -34,6 +35,9 @@ export const tone = state => TONES[state] ?? 'bad';
 
 /** The state is always written out, never shown by colour alone. @param {string} name */
 export const badge = name => h('span', { class: `state ${tone(name)}` }, name);
+
+/** The state of a group or resource. Without quorum, it may have stopped or moved since. @param {string} name */
+export const workloadBadge = name => (isQuorumLost() ? h('span', { class: 'state off' }, `was ${name}`) : badge(name));
 
 /**
  * One line for all nodes with the same state and reason.

@@ -7,7 +7,7 @@ import { button } from './components/elements.js';
 import { timestamp, toLabel } from './format.js';
 import { Panel } from './panels/panel.js';
 import { currentRoute } from './router.js';
-import { cluster, outage } from './state.js';
+import { cluster, isQuorumLost, outage } from './state.js';
 import { useState } from './vendor/hooks.js';
 import { h } from './vendor/preact.js';
 import { AlertsView } from './views/alerts.js';
@@ -62,7 +62,7 @@ export function Layout() {
     return [
         h('a', { class: 'skip', href: '#main', onClick: toMain }, 'Skip to the content'),
         header(search, setSearch),
-        outage && outageBanner(outage),
+        outage ? outageBanner(outage) : isQuorumLost() && noQuorumBanner(),
         h(
             'div',
             { class: route.name ? 'columns with-panel' : 'columns' },
@@ -119,4 +119,13 @@ const outageBanner = ({ why, since }) =>
         timestamp(since.toISOString()),
         ' and reconnects automatically. To use another node, run this there: ',
         h('code', null, 'quorate web'),
+    );
+
+const noQuorumBanner = () =>
+    h(
+        'p',
+        { class: 'outage', role: 'alert' },
+        h('strong', null, `${cluster.service?.node} has no quorum. `),
+        'This page shows its last known state, and cannot change anything. Start or reconnect the missing nodes, or see ',
+        h('code', null, 'quorate quorum --help'),
     );

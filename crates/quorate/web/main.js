@@ -52,7 +52,7 @@ async function start(credentials) {
 /** The state is shown first, and the buttons follow. @param {Update} update */
 function onUpdate(update) {
     applyUpdate(update);
-    if (update.there && !hasOperations)
+    if (update.heartbeat && !hasOperations)
         loadOperations().then(() => {
             hasOperations = true;
             scheduleRender();

@@ -91,7 +91,7 @@ export function applyUpdate(update) {
     if (incoming.complete && (update.groups || update.gone || update.nodes || update.events || update.complete))
         refreshQueries(false);
     // The first groups are rendered once, when all have arrived.
-    if (!update.there && (incoming.complete || !update.groups)) changed();
+    if (!update.heartbeat && (incoming.complete || !update.groups)) changed();
 }
 
 /** @param {Update} update */
@@ -135,6 +135,8 @@ export const findGroup = name => cluster.groups.get(name) ?? groupsByName().find
 /** @param {string} name or id */
 export const findNode = name =>
     [...cluster.nodes.values()].find(node => node.name === name || String(node.id) === name);
+
+export const isQuorumLost = () => cluster.quorum?.quorum === false;
 
 /** What is wrong, the most important first. Empty until the whole cluster is known. */
 export function allProblems() {

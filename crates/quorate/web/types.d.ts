@@ -248,7 +248,7 @@ interface Update {
     interfaces?: Interface[];
     findings?: Finding[];
     complete?: boolean;
-    there?: boolean;
+    heartbeat?: boolean;
     refusal?: Refusal;
 }
 

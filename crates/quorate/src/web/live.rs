@@ -4,7 +4,7 @@
 //! Keys of a line: `service` (starts the stream; the whole state follows); `nodes`, `groups` and `events` (new or
 //! changed items); `gone` and `gone_nodes` (IDs of deleted groups and nodes); `quorum`, `problems`, `networks`,
 //! `interfaces`, `degraded` and `findings` (each whole); `name` (of the cluster); `complete` (ends the initial state);
-//! `access` (the user's rights); `there` (heartbeat).
+//! `access` (the user's rights); `heartbeat`.
 
 use crate::exit_status::Failure;
 use crate::view::{
@@ -322,7 +322,7 @@ impl ClusterStream<'_> {
         }
         self.send_cluster().await?;
         self.send_if_changed("access", json!(self.client.status().await?.access)).await?;
-        send(self.lines, "there", &true).await
+        send(self.lines, "heartbeat", &true).await
     }
 
     async fn send_all_nodes(&mut self) -> Result<(), Refusal> {

@@ -1,6 +1,6 @@
 // The resources of a group. Those that start first are on the left, and lines lead to what depends on them.
 
-import { badge } from '../format.js';
+import { workloadBadge } from '../format.js';
 import { panelLink } from '../router.js';
 import { h } from '../vendor/preact.js';
 
@@ -58,7 +58,7 @@ function box(resource, at) {
         },
         panelLink('resource', name, resource.id),
         h('span', { class: 'quiet' }, type),
-        badge(now),
+        workloadBadge(now),
         maintenance && h('span', { class: 'quiet' }, ' maintenance'),
         dependencies && h('span', { class: 'unseen' }, `depends on ${dependencies}`),
     );

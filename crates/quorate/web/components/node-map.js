@@ -1,8 +1,8 @@
 // The picture of the cluster: each node with its groups, and the votes.
 
-import { badge, counted, tone } from '../format.js';
+import { badge, counted, tone, workloadBadge } from '../format.js';
 import { panelLink, panelUrl } from '../router.js';
-import { byName, cluster } from '../state.js';
+import { byName, cluster, isQuorumLost } from '../state.js';
 import { h } from '../vendor/preact.js';
 import { nodeColour } from './timeline.js';
 
@@ -38,7 +38,7 @@ function card(node, groups) {
         .filter(group => !group.core || group.resources.length > 0)
         .toSorted((a, b) => rank(a) - rank(b) || byName(a, b));
     const chip = (/** @type {Group} */ group) =>
-        h('li', { key: group.id }, panelLink('group', group.name, group.id), badge(group.state));
+        h('li', { key: group.id }, panelLink('group', group.name, group.id), workloadBadge(group.state));
     return [
         h(
             'div',
@@ -55,7 +55,7 @@ function card(node, groups) {
 
 /** @param {ClusterNode} node @param {Group[]} groups @param {number} most */
 function tile(node, groups, most) {
-    const byTone = Map.groupBy(groups, group => (group.problem ? 'bad' : tone(group.state)));
+    const byTone = Map.groupBy(groups, group => (group.problem ? 'bad' : isQuorumLost() ? 'off' : tone(group.state)));
     const failed = byTone.get('bad')?.length;
     const count = cluster.complete ? counted(groups.length, 'group') : '…';
     return h(
@@ -78,7 +78,7 @@ function tile(node, groups, most) {
     );
 }
 
-/** One box for each vote. @param {Quorum} quorum */
+/** One box for each voter. @param {Quorum} quorum */
 export function voteBar({
     votes,
     votes_needed: needed,
@@ -89,13 +89,19 @@ export function voteBar({
     decisive,
 }) {
     const box = (/** @type {string} */ name) =>
-        h('span', { 'data-tone': up.includes(name) ? 'good' : 'bad' }, name, !up.includes(name) && ' down');
+        h(
+            'span',
+            { 'data-tone': up.includes(name) ? 'good' : 'bad' },
+            name,
+            name === second && ' (2 votes)',
+            !up.includes(name) && ' down',
+        );
     return h(
         'p',
         { class: 'votes' },
-        [...voters, ...(second ? [second] : [])].map(box),
+        voters.map(box),
         witness?.votes && h('span', { 'data-tone': 'off', title: witness.place }, 'witness'),
         ` Quorum needs ${needed} of ${counted(votes, 'vote')}.`,
-        decisive.length > 0 && h('strong', null, ` Losing ${decisive.join(' or ')} would break it.`),
+        !isQuorumLost() && decisive.length > 0 && h('strong', null, ` Losing ${decisive.join(' or ')} would break it.`),
     );
 }

@@ -8,7 +8,7 @@ import { facts, listSection, section, table } from '../components/elements.js';
 import { whenLoaded } from '../components/messages.js';
 import { editProperty, Properties } from '../components/properties.js';
 import { failoverList, timelineChart } from '../components/timeline.js';
-import { badge } from '../format.js';
+import { workloadBadge } from '../format.js';
 import { closePanel, openPanel, panelLink } from '../router.js';
 import { findGroup } from '../state.js';
 import { h } from '../vendor/preact.js';
@@ -33,7 +33,7 @@ export function GroupPanel({ name, tab }) {
     return [
         panelTitle(
             live?.name ?? name,
-            live && badge(live.state),
+            live && workloadBadge(live.state),
             live?.owner && !shown.data?.copies && [' on ', panelLink('node', live.owner)],
             link,
         ),
@@ -103,7 +103,7 @@ function GroupSummary({ group, explained }) {
                   'Copies',
                   table('Copies', group.copies, {
                       Copy: it => panelLink('group', it.name, it.id),
-                      State: it => badge(it.state),
+                      State: it => workloadBadge(it.state),
                   }),
               )
             : section(

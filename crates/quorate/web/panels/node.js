@@ -7,7 +7,7 @@ import { whenLoaded } from '../components/messages.js';
 import { planSummary } from '../components/plan.js';
 import { Properties } from '../components/properties.js';
 import { TrendCharts } from '../components/trends.js';
-import { badge, counted } from '../format.js';
+import { badge, counted, workloadBadge } from '../format.js';
 import { closePanel, panelLink } from '../router.js';
 import { findNode, groupsByName, nodeNames } from '../state.js';
 import { h } from '../vendor/preact.js';
@@ -47,7 +47,7 @@ export function NodePanel({ name, tab }) {
                 table(
                     'Its groups',
                     groups,
-                    { Group: it => panelLink('group', it.name, it.id), State: it => badge(it.state) },
+                    { Group: it => panelLink('group', it.name, it.id), State: it => workloadBadge(it.state) },
                     'No groups.',
                 ),
             properties: () => h(Properties, { kind: 'node', object }),

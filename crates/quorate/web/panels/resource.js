@@ -7,7 +7,7 @@ import { facts, hint } from '../components/elements.js';
 import { ResourceLog } from '../components/log.js';
 import { whenLoaded } from '../components/messages.js';
 import { Properties } from '../components/properties.js';
-import { badge, byteSize, duration } from '../format.js';
+import { byteSize, duration, workloadBadge } from '../format.js';
 import { openPanel, panelLink } from '../router.js';
 import { findGroup, nodeNames } from '../state.js';
 import { h } from '../vendor/preact.js';
@@ -23,7 +23,7 @@ export function ResourcePanel({ name, tab }) {
         panelTitle(
             data?.name ?? 'Resource',
             data && [
-                badge(data.state),
+                workloadBadge(data.state),
                 data.owner && [' on ', panelLink('node', data.owner)],
                 ' in ',
                 panelLink('group', data.group, data.group_id),

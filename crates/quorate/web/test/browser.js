@@ -82,8 +82,12 @@ export async function picture(page, name) {
 }
 
 /** @param {import('playwright-core').Page} page @param {string} view */
-export const goTo = (page, view) =>
-    page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name: view }).click();
+export async function goTo(page, view) {
+    const link = page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name: view });
+    await link.click();
+    // The previous view stays until the next frame.
+    await link.and(page.locator('[aria-current]')).waitFor();
+}
 
 /** @template T @param {string} what @param {() => T | Promise<T>} look @returns {Promise<NonNullable<T>>} */
 export async function until(what, look) {

@@ -31,9 +31,10 @@ await checkAccess(page, 'Events');
 await deathOfTheServer();
 makeGroups();
 await everyAction(page);
+await lossOfQuorum();
 // The browser also logs an error when the service is down, and when the cluster refuses a request.
 const expected =
-    /ERR_CONNECTION_REFUSED|ERR_INCOMPLETE_CHUNKED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET|status of 4(01|04|09|12)/;
+    /ERR_CONNECTION_REFUSED|ERR_INCOMPLETE_CHUNKED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET|status of (401|404|409|412|503)/;
 assert.deepEqual(
     complaints.filter(said => !expected.test(said)),
     [],
@@ -94,6 +95,22 @@ async function deathOfTheServer() {
     await page.getByText(`The service of ${served.node} does not answer`).waitFor({ state: 'hidden' });
     await goTo(page, 'Overview');
     await page.getByText('Everything is running as expected').waitFor();
+}
+
+/** Without quorum, every view says so, and nothing is presented as running. */
+async function lossOfQuorum() {
+    await goTo(page, 'Groups');
+    /** @type {{ name: string, pid: number }[]} */
+    const nodes = quorate('node', 'list');
+    const others = nodes.filter(node => node.name !== served.node);
+    const banner = page.getByText(`${served.node} has no quorum.`);
+    for (const { pid } of others) process.kill(pid, 'SIGSTOP');
+    await banner.waitFor();
+    await page.getByRole('gridcell', { name: 'was Online' }).first().waitFor();
+    await goTo(page, 'Overview');
+    assert.equal(await page.getByText(/^Online$|would break it|running as expected/).count(), 0);
+    for (const { pid } of others) process.kill(pid, 'SIGCONT');
+    await banner.waitFor({ state: 'hidden' });
 }
 
 async function showsNodeChecks() {

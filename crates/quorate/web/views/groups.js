@@ -3,7 +3,7 @@
 import { action, actionBar } from '../components/actions.js';
 import { dropdown } from '../components/elements.js';
 import { Grid } from '../components/grid.js';
-import { badge } from '../format.js';
+import { workloadBadge } from '../format.js';
 import { currentRoute, openPanel } from '../router.js';
 import { groupsByName } from '../state.js';
 import { useState } from '../vendor/hooks.js';
@@ -21,7 +21,7 @@ const FILTERS = {
 /** @type {Column<Group>[]} */
 const COLUMNS = [
     { name: 'Group', class: 'name', cell: group => group.name },
-    { name: 'State', class: 'now', cell: group => badge(group.state) },
+    { name: 'State', class: 'now', cell: group => workloadBadge(group.state) },
     { name: 'Node', class: 'node', cell: group => group.owner },
     { name: 'Reason', class: 'text reason', cell: group => group.problem?.cause ?? group.remark },
     { name: 'Resources', class: 'text more', cell: group => group.resources.join(', ') },

@@ -5,7 +5,7 @@ import { hint, listSection, section } from '../components/elements.js';
 import { suggestion, whenLoaded } from '../components/messages.js';
 import { nodeMap, voteBar } from '../components/node-map.js';
 import { failoverList, timelineChart } from '../components/timeline.js';
-import { badge, counted, timestamp } from '../format.js';
+import { badge, counted, timestamp, toLabel } from '../format.js';
 import { currentRoute, panelLink } from '../router.js';
 import { allHeld, allProblems, cluster } from '../state.js';
 import { h } from '../vendor/preact.js';
@@ -20,8 +20,8 @@ export function OverviewView() {
     const problems = allProblems();
     // The groups arrive last, and there may be thousands, so the nodes are shown without waiting for them.
     return [
-        complete || !quorum.quorum
-            ? verdict(quorum, problems.length)
+        complete
+            ? quorum.quorum && verdict(quorum, problems.length)
             : h('p', { class: 'verdict', 'data-tone': 'off' }, 'Loading the groups …'),
         h('ul', { class: 'problems' }, problems.slice(0, PROBLEMS_MAX).map(problem)),
         problems.length > PROBLEMS_MAX && moreProblems(problems.slice(PROBLEMS_MAX)),
@@ -51,20 +51,15 @@ export function OverviewView() {
 }
 
 /** @param {Quorum} quorum @param {number} problems */
-function verdict({ quorum, losses_left: left }, problems) {
+function verdict({ losses_left: left }, problems) {
     const margin =
         left === 0 ? 'Losing a node may break quorum.' : `The cluster can lose ${counted(left, 'more node')}.`;
-    const [headline, rest] = quorum
-        ? [problems === 0 ? 'Everything is running as expected' : counted(problems, 'problem'), margin]
-        : [
-              'The cluster has no quorum',
-              'Nothing can be changed, and this page may be out of date. Start the nodes that are down, or see quorate quorum --help.',
-          ];
+    const headline = problems === 0 ? 'Everything is running as expected' : counted(problems, 'problem');
     return h(
         'p',
-        { class: 'verdict', 'data-tone': quorum && problems === 0 ? 'good' : 'bad' },
+        { class: 'verdict', 'data-tone': problems === 0 ? 'good' : 'bad' },
         h('strong', null, `${headline}. `),
-        rest,
+        margin,
     );
 }
 
@@ -75,7 +70,14 @@ const nameOf = ({ kind, name }) => (['group', 'node', 'resource'].includes(kind)
 function problem(it) {
     const { kind, name } = currentRoute();
     const isOpen = kind === it.kind && (cluster.groups.get(name)?.name ?? name) === it.name;
-    return h('li', null, badge(it.state), ' ', h('strong', null, nameOf(it)), it.cause && !isOpen && ` ${it.cause}`);
+    return h(
+        'li',
+        null,
+        badge(toLabel(it.state)),
+        ' ',
+        h('strong', null, nameOf(it)),
+        it.cause && !isOpen && ` ${it.cause}`,
+    );
 }
 
 /** Groups have a view that can list thousands. @param {Problem[]} problems */

@@ -5,7 +5,7 @@ import { action, actionBar, maintenanceAction, moveAction } from '../components/
 import { button, section, table } from '../components/elements.js';
 import { whenLoaded } from '../components/messages.js';
 import { TrendCharts } from '../components/trends.js';
-import { badge, byteSize, statesByNode } from '../format.js';
+import { byteSize, statesByNode, workloadBadge } from '../format.js';
 import { panelLink } from '../router.js';
 import { groupsByName, nodeNames, refreshQueries } from '../state.js';
 import { h } from '../vendor/preact.js';
@@ -41,7 +41,7 @@ const replicaTable = replicas =>
         {
             Resource: it => panelLink('resource', it.resource),
             Node: it => it.node,
-            Role: it => badge(it.role),
+            Role: it => workloadBadge(it.role),
             Timeline: it => it.timeline,
             Lag: it => it.lag_bytes !== null && byteSize(it.lag_bytes),
             Activity: it => it.problem ?? it.activity,

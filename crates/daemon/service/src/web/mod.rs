@@ -56,13 +56,13 @@ async fn listen(address: SocketAddr) -> TcpListener {
             Ok(listener) => {
                 if let Ok(address) = listener.local_addr() {
                     set_listen_address(address);
-                    tracing::info!("metrics are served at http://{address}/metrics, and the web page: quorate web");
+                    tracing::info!("metrics are served at http://{address}/metrics, and the web console: quorate web");
                 }
                 return listener;
             }
             Err(error) if !warned => {
                 tracing::warn!(
-                    "there are no metrics and no web page yet, because the service cannot listen on {address}: {error}; web_listen in the settings sets another port"
+                    "there are no metrics and no web console yet, because the service cannot listen on {address}: {error}; web_listen in the settings sets another port"
                 );
                 warned = true;
             }
