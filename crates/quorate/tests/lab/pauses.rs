@@ -3,10 +3,12 @@
 use crate::fixture::{DEADLINE, RoleFixture, assert_single_owner, start_fixture, start_fixture_with};
 use lab::quorate::{Address, Cluster, GROUP};
 use lab::{Lab, Networks, fake_s3, monotonic_ns, wait};
+use std::collections::BTreeMap;
 use std::process::{Child, Stdio};
 use std::time::{Duration, Instant};
 
 pub const PAUSE_SECONDS: [u64; 3] = [2, 5, 20];
+const BUCKET_ADDRESS: &str = "10.77.0.250:9000";
 
 /// A fault that hits all nodes at once.
 #[derive(Clone, Copy, Debug)]
@@ -48,13 +50,31 @@ pub struct BucketWitness(Child);
 impl BucketWitness {
     pub fn start(lab: &Lab) -> BucketWitness {
         let mut server = lab.client(lab::tool().unwrap().to_str().unwrap());
-        let witness = BucketWitness(server.args(["bucket", "10.77.0.250:9000"]).stdin(Stdio::piped()).spawn().unwrap());
+        let witness = BucketWitness(server.args(["bucket", BUCKET_ADDRESS]).stdin(Stdio::piped()).spawn().unwrap());
         let mut set = lab.node("n1").command(env!("CARGO_BIN_EXE_quorate"));
         set.env_remove("QUORATE_CLUSTER").env("AWS_ACCESS_KEY_ID", "id").env("AWS_SECRET_ACCESS_KEY", "key");
         set.args(["quorum", "set", "--cloud", &format!("s3://{}", fake_s3::NAME)]);
-        set.args(["--endpoint", "http://10.77.0.250:9000"]);
+        set.args(["--endpoint", &format!("http://{BUCKET_ADDRESS}")]);
         wait::until("the witness votes", DEADLINE, || set.output().unwrap().status.success().then_some(()));
         witness
+    }
+
+    /// A leader that still holds the vote from an earlier pause has a majority by itself, and rightly takes over.
+    pub fn wait_until_free(&self, lab: &Lab) {
+        let get = |path: &str| {
+            let url = format!("http://{BUCKET_ADDRESS}/{}{path}", fake_s3::NAME);
+            let output = lab.client("curl").args(["--silent", "--noproxy", "*", &url]).output().unwrap();
+            String::from_utf8(output.stdout).unwrap()
+        };
+        wait::until("the witness's vote is free", DEADLINE, || {
+            let listing = get("?prefix=quorate-");
+            let keys = listing.split("<Key>").filter_map(|rest| Some(rest.split_once("</Key>")?.0));
+            // Keys are listed in order. `quorum set` leaves a trial record beside the real one.
+            let versions = keys.filter_map(|key| key.rsplit_once('/')).filter(|(_, name)| name.parse::<u64>().is_ok());
+            let latest = BTreeMap::from_iter(versions);
+            let is_free = |(record, version)| get(&format!("/{record}/{version}")).contains("free_after");
+            (!latest.is_empty() && latest.into_iter().all(is_free)).then_some(())
+        });
     }
 }
 
@@ -93,10 +113,13 @@ fn assert_survives(fixture: &RoleFixture, pause: Pause, seconds: u64) {
     eprintln!("{nodes} nodes, {pause:?} for {seconds} s: served again after {gap:.0} ms");
 }
 
-fn assert_survives_all(fixture: &RoleFixture) {
+fn assert_survives_all(fixture: &RoleFixture, witness: Option<&BucketWitness>) {
     for (seconds, owner_leads) in PAUSE_SECONDS.into_iter().zip([false, true, false]) {
         for pause in Pause::ALL {
             fixture.settle_with_leader(owner_leads);
+            if let Some(witness) = witness {
+                witness.wait_until_free(&fixture.lab);
+            }
             assert_survives(fixture, pause, seconds);
         }
     }
@@ -116,7 +139,7 @@ fn application_survives_short_pause() {
 #[ignore = "slow: ./check full ignored"]
 fn three_nodes_survive_each_pause() {
     let Some(fixture) = cgroups_or_skip().and_then(|()| start_fixture(None, Address::Resource)) else { return };
-    assert_survives_all(&fixture);
+    assert_survives_all(&fixture, None);
 }
 
 #[test]
@@ -124,8 +147,8 @@ fn three_nodes_survive_each_pause() {
 fn two_nodes_with_witness_survive_each_pause() {
     let start = |()| start_fixture_with(2, Address::Resource, |_, _| Ok(()));
     let Some(fixture) = cgroups_or_skip().and_then(start) else { return };
-    let _witness = BucketWitness::start(&fixture.lab);
-    assert_survives_all(&fixture);
+    let witness = BucketWitness::start(&fixture.lab);
+    assert_survives_all(&fixture, Some(&witness));
 }
 
 #[test]

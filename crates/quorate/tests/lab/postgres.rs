@@ -164,7 +164,7 @@ fn postgresql_keeps_its_sessions_through_pauses() {
     for nodes in [3, 2] {
         let lab = Lab::with_nodes(nodes).unwrap_or_else(|error| panic!("{error}"));
         let (cluster, _database) = start_role(&lab, "none");
-        let _witness = (nodes == 2).then(|| BucketWitness::start(&lab));
+        let witness = (nodes == 2).then(|| BucketWitness::start(&lab));
         let mut psql = lab.client("psql");
         psql.args(["-XAtq", "-d", &format!("host={ADDRESS} user=postgres tcp_user_timeout=60000")]);
         let mut psql = psql.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
@@ -176,6 +176,9 @@ fn postgresql_keeps_its_sessions_through_pauses() {
         let before = backend_pid();
         for seconds in PAUSE_SECONDS {
             for pause in Pause::ALL {
+                if let Some(witness) = &witness {
+                    witness.wait_until_free(&lab);
+                }
                 pause.inject(&lab, seconds);
                 assert_eq!(backend_pid(), before, "{nodes} nodes, {pause:?} for {seconds} s");
                 wait::until("all nodes are up", DEADLINE, || cluster.is_settled(&lab).then_some(()));
