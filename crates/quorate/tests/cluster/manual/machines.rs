@@ -98,10 +98,14 @@ impl Machines {
 
     /// Deletes all non-core groups, for a page that creates its own.
     pub fn delete_groups(&self) {
-        self.wait_for_starts();
         let groups = self.cluster.json(&self.lab, "n1", &["group", "list"]).unwrap_or_else(|error| panic!("{error}"));
-        for group in groups.as_array().expect("a list").iter().filter(|group| group["core"] == false) {
+        // A copy is deleted with its template.
+        let is_copy = |group: &serde_json::Value| group["name"].as_str().expect("it has a name").contains('@');
+        for group in groups.as_array().expect("a list").iter().filter(|group| group["core"] == false && !is_copy(group))
+        {
             let name = group["id"].as_str().expect("it has an id");
+            // Deleting one group can start another that depended on it.
+            self.wait_for_starts();
             self.run_ok(&format!("quorate group delete {name} --force"));
         }
     }

@@ -9,7 +9,7 @@ use machines::Machines;
 use page::Page;
 
 /// Pages that need more than these machines offer, each with the test that covers it.
-const TESTED_ELSEWHERE: [(&str, &str); 10] = [
+const TESTED_ELSEWHERE: [(&str, &str); 11] = [
     ("README.md", "crates/quorate/tests/cluster/readme.rs"),
     // Generated from the definitions.
     ("docs/commands.md", "crates/quorate/src/args/tests.rs"),
@@ -19,6 +19,7 @@ const TESTED_ELSEWHERE: [(&str, &str); 10] = [
     ("docs/postgresql.md", "crates/quorate/tests/lab/replicas/operation.rs"),
     ("docs/promotable.md", "crates/quorate/tests/lab/replicas/agents.rs"),
     ("docs/replication.md", "system-tests/drbd"),
+    ("docs/san.md", "system-tests/storage-guest/layers.sh"),
     ("docs/two-machines.md", "system-tests/guide"),
     ("docs/volumes.md", "system-tests/volumes"),
 ];
@@ -40,6 +41,8 @@ const SETUP: &[(&str, Before, &str)] = &[
         "quorate group offline Shop; for last in 1 2; do
         quorate resource create \"Address $last\" --group Shop --type 'IP Address' Address=10.77.0.9$last; done",
     ),
+    // The check has to pass on a second node.
+    ("docs/haproxy.md", Before::Text, "timeout 60 sh -c 'until quorate group move Front --plan; do sleep 0.2; done'"),
     ("docs/monitoring.md", Before::Examples, SLEEPERS),
     ("docs/monitoring.md", Before::Text, "echo 'nagios:x:990:990::/:/bin/false' >>/etc/passwd"),
     ("docs/node-checks.md", Before::Examples, SLEEPERS),
@@ -87,6 +90,7 @@ const PLACEHOLDERS: &[(&str, &str)] = &[
     ("NETWORK", "'Cluster Network 1'"),
     ("NODE", "n2"),
     ("RESOURCE", "web"),
+    ("RESOURCE@NODE", "web"),
 ];
 
 /// Examples that would start something that these machines lack, each with an option that prevents the start.
@@ -120,6 +124,7 @@ const REFUSED: &[(&str, &str)] = &[
     ("quorate resource confirm-stopped ", "has no failed stop to confirm"),
     ("quorate resource restart Mail", "is Offline, not Online"),
     ("quorate resource-type test /usr/lib/quorate/libgreeter.so", "Cannot read /usr/lib/quorate/libgreeter.so"),
+    ("quorate role create virtual-machine --domain ", "Domain web cannot be taken over"),
     ("quorate serve", "the service cannot run"),
 ];
 
