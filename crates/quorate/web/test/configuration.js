@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { checkAccess, open, picture, quorate, until } from './browser.js';
+import { checkAccess, open, picture, quorate } from './browser.js';
 import { activate, apply, change, fill, navigate, openObject, press, readPlan, tabTo } from './keyboard.js';
 
 const FOLDER = String(process.env.QUORATE_CLUSTER);
@@ -254,7 +254,10 @@ async function loseAccess() {
     const actions = () => page.locator('button', { hasText: '…' }).allTextContents();
     assert.deepEqual(await actions(), []);
     quorate('access', 'grant', 'key:guest', 'operate');
-    await until('an operator has two actions', async () => String(await actions()) === 'Move …,Take offline …');
+    await panel.getByRole('button', { name: /^Take offline/ }).waitFor();
+    // Depending on where the group has failed over to, a move to its preferred owner is suggested as well.
+    const offered = (await actions()).filter(text => !text.startsWith('quorate group move'));
+    assert.deepEqual(offered, ['Move …', 'Take offline …']);
     quorate('access', 'remove', 'key:guest');
     await page.getByText('Your session is no longer valid').waitFor();
 }
