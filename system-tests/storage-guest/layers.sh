@@ -100,8 +100,8 @@ luks() {
     must disk grow disk
     has_size /srv/data 700
     moves_to n1
-    { ask export && ask resource show disk && ask resource log disk && ask events; } >/q/shown
-    ! grep -rl "$PASSPHRASE" /q/shown /q/n? || fail "the passphrase is readable"
+    { ask export && ask resource show disk && ask resource log disk && ask events; } >/q/shown || fail "no node answers"
+    grep -rl "$PASSPHRASE" /q/shown /q/n? | grep . && fail "the passphrase is readable"
     end_writer
     erase
 }

@@ -18,7 +18,10 @@ counts_on() { await 120 "the guest counts on" counts_beyond "$(count)"; }
 says() { ask resource show VM | grep -q "$1"; }
 # has_event PATTERN: ignores the events of earlier machines of the same name.
 has_event() { ask events VM | sed -n 'H; /Group "VM" was created/h; ${x;p}' | grep -q "$1"; }
-has_kept_its_memory() { ! has_event "cannot be live-migrated\|cannot resume\|failed" || fail "the guest has booted again"; }
+has_kept_its_memory() {
+    has_event VM || fail "the events cannot be read"
+    ! has_event "cannot be live-migrated\|cannot resume\|failed" || fail "the guest has booted again"
+}
 qemu_status() { grep "^$1:" "/proc/$(pidof qemu-system-x86_64)/status" | cut -f2; }
 has_no_qemu() { ! pidof qemu-system-x86_64 | tr " " "\n" | grep -xF "$(processes_of "$1")"; }
 
