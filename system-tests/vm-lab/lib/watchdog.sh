@@ -1,0 +1,32 @@
+# shellcheck shell=bash
+# What the scenarios with a watchdog share.
+
+# As in docs/nodes.md. It takes effect when the service restarts.
+configure_watchdog() {
+    on "$1" install -D -m 644 /opt/lab/watchdog.conf /etc/systemd/system/quorate.service.d/override.conf
+    on "$1" systemctl daemon-reload
+    on "$1" sync
+}
+
+# Arms the watchdog of n2, and lets a script there start a service that only the script or a reset can stop.
+start_external_service() {
+    configure_watchdog n2
+    on n2 systemctl restart quorate
+    eventually is_healthy n2
+    eventually on n2 grep -qx active /sys/class/watchdog/watchdog0/state
+    on n1 quorate group move Front n2
+    on n1 quorate resource create external --group Front --type "Generic Script" ScriptFilepath=/opt/lab/external-service
+    on n1 quorate group online Front
+    await_report n2 external
+}
+
+overlaps_or_was_reset() { seen n2 external "$1" || has_rebooted n2; }
+
+# assert_reset_before_failover SINCE
+assert_reset_before_failover() {
+    local failover
+    eventually seen n1 external "$1" || wrong "n1 does not take the service over"
+    failover=$(first_seen n1 external "$1")
+    within 600 overlaps_or_was_reset "$failover" || wrong "n2 is not reset"
+    not seen n2 external "$failover" || wrong "n1 has started the service while it still runs on n2"
+}
