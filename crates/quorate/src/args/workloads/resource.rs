@@ -98,7 +98,7 @@ pub(crate) enum ResourceCommand {
     Signal {
         /// Name or ID
         resource: String,
-        /// Name or number: HUP, SIGUSR1, 15
+        /// Name or number, from 1 to 31: HUP, SIGUSR1, 15
         signal: String,
     },
     /// Mark a resource as failed; recovery runs as it would after a real failure

@@ -9,12 +9,13 @@ pub struct Signal(i32);
 impl Signal {
     pub const TERMINATE: Signal = Signal(15);
     pub const KILL: Signal = Signal(9);
+    pub const STOP: Signal = Signal(19);
 
     pub fn number(self) -> i32 {
         self.0
     }
 
-    /// Parses `SIGINT`, `int` or `2`. Returns `None` for anything that is not a signal that stops a program.
+    /// Parses `SIGINT`, `int` or `2`. Returns `None` for anything that is not a standard signal.
     pub fn parse(text: &str) -> Option<Signal> {
         let text = text.trim();
         let is_match = |(number, name): &&(i32, &str)| {
@@ -39,8 +40,9 @@ impl fmt::Display for Signal {
     }
 }
 
-/// Signals that terminate a program or ask it to stop. The numbers are the same on all supported architectures.
-const NAMES: [(i32, &str); 17] = [
+/// The standard signals of `signal(7)`. The numbers are the same on all supported architectures. Real-time signals are
+/// left out, because their numbers depend on the C library of the program that receives them.
+const NAMES: &[(i32, &str)] = &[
     (1, "SIGHUP"),
     (2, "SIGINT"),
     (3, "SIGQUIT"),
@@ -56,8 +58,26 @@ const NAMES: [(i32, &str); 17] = [
     (13, "SIGPIPE"),
     (14, "SIGALRM"),
     (15, "SIGTERM"),
+    (16, "SIGSTKFLT"),
+    (17, "SIGCHLD"),
+    (18, "SIGCONT"),
+    (19, "SIGSTOP"),
+    (20, "SIGTSTP"),
+    (21, "SIGTTIN"),
+    (22, "SIGTTOU"),
+    (23, "SIGURG"),
+    (24, "SIGXCPU"),
+    (25, "SIGXFSZ"),
+    (26, "SIGVTALRM"),
+    (27, "SIGPROF"),
     (28, "SIGWINCH"),
+    (29, "SIGIO"),
     (30, "SIGPWR"),
+    (31, "SIGSYS"),
+    // Synonyms come last, so that they are parsed but never printed.
+    (6, "SIGIOT"),
+    (17, "SIGCLD"),
+    (29, "SIGPOLL"),
 ];
 
 #[cfg(test)]
@@ -69,7 +89,7 @@ mod tests {
         for text in ["SIGINT", "sigint", "INT", "int", " 2 "] {
             assert_eq!(Signal::parse(text), Some(Signal(2)), "{text}");
         }
-        for text in ["", "SIG", "SIGFOO", "0", "99", "-2", "SIGSTOP"] {
+        for text in ["", "SIG", "SIGFOO", "0", "99", "-2", "32", "SIGRTMIN"] {
             assert_eq!(Signal::parse(text), None, "{text}");
         }
         assert_eq!((Signal::KILL.to_string(), Signal(40).to_string()), ("SIGKILL".into(), "signal 40".into()));

@@ -91,7 +91,8 @@ impl GenericApplication {
 }
 
 pub(crate) fn parse_stop_signal(text: &str) -> Result<Option<Signal>, ConfigError> {
-    match Signal::parse(text) {
+    // SIGSTOP does not end a program, and cannot be handled by it.
+    match Signal::parse(text).filter(|signal| *signal != Signal::STOP) {
         None if !text.is_empty() => {
             Err(ConfigError::invalid(format!("StopSignal `{text}` is not a signal that stops a program")))
         }
