@@ -33,6 +33,7 @@ fn hand_overs_lose_no_client_request() {
     let Some(fixture) = start_fixture(None, Address::Resource) else { return };
     let owner = fixture.settle_with_leader(true);
     let before = hosted_pids(&fixture, &owner);
+    assert!(!before.is_empty(), "the owner runs the application");
     let from = monotonic_ns();
     for round in 1..=hand_over_count() {
         let started_at = monotonic_ns();

@@ -27,7 +27,8 @@ pub fn files_below(directory: &str, extension: &str) -> Vec<PathBuf> {
 }
 
 fn collect(directory: &Path, wanted: &str, found: &mut Vec<PathBuf>) {
-    let Ok(entries) = std::fs::read_dir(directory) else { return };
+    // A rule would hold for all files of a directory that has been renamed.
+    let entries = std::fs::read_dir(directory).unwrap_or_else(|error| panic!("{}: {error}", directory.display()));
     let mut paths: Vec<PathBuf> = entries.filter_map(|entry| Some(entry.ok()?.path())).collect();
     paths.sort();
     for path in paths {

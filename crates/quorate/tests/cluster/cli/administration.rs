@@ -235,6 +235,7 @@ fn events_are_listed_filtered_and_followed() {
     assert!(event["time"].as_str().unwrap().ends_with('Z'));
 
     let events = dev.json(&["events", "--for", "resource:R"]);
+    assert_eq!(events[0]["subject_name"], "R");
     assert!(events.as_array().unwrap().iter().all(|event| event["subject_name"] == "R"), "{events}");
     assert_eq!(dev.json(&["events", "--limit", "2"]).as_array().unwrap().len(), 2);
     assert_eq!(code(&dev.refused(&["events", "--for", "Nobody"])), 2);

@@ -36,9 +36,8 @@ fn trouble_at_the_next_start_is_shown() {
     sh.ok("quorate resource set G-app User=no-such-user");
     sh.eventually("quorate status | grep 'G-app needs a restart'");
     sh.eventually("quorate validate | grep 'n2.*without the user no-such-user'");
-    sh.ok(
-        "quorate resource set G-app User=; quorate resource restart G-app; ! quorate status | grep 'needs a restart'",
-    );
+    sh.ok("quorate resource set G-app User=; quorate resource restart G-app");
+    sh.prints_no("quorate status", "needs a restart");
     sh.prints("quorate export G | sed 's/^  G:/  Copy:/' | quorate apply - 2>&1", "G-app from G");
 }
 

@@ -25,7 +25,7 @@ fn status_shows_no_stale_state() {
     services.kill(2);
     services.kill(3);
     sh.eventually("quorate status --local | grep 'n[23] is missing'");
-    sh.eventually("! quorate status --local | grep -E '^n[23] +Up'");
+    sh.eventually("quorate status --local | awk '/^n[23] +Up/ { up++ } END { exit up || NR == 0 }'");
 }
 
 #[test]

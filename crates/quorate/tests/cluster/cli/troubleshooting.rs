@@ -63,7 +63,7 @@ fn drain_warns_about_group_with_no_other_owner() {
     let services = bootstrap(dir.path(), 2);
     let terminal = Terminal::new(dir.path(), &services);
     add_sleeper(&terminal, "Web", "web");
-    terminal.run_ok("quorate group move Web n1 || true");
+    terminal.run_ok("quorate wait Web --on n1");
     terminal.run_ok("quorate group forbid Web n2");
     let drained = terminal.run("quorate node pause n1 --drain");
     assert!(drained.status.success(), "scripts go on: {}", stderr(&drained));
@@ -116,7 +116,7 @@ fn validate_reports_risks() {
     for check in ["reachable", "votes", "owners", "clock", "disk sync"] {
         assert_eq!(problems(&services, check), "", "{check}");
     }
-    terminal.run_ok("quorate group move Web n1 || true");
+    terminal.run_ok("quorate wait Web --on n1");
     terminal.run_ok("quorate group forbid Web n2 n3");
     assert_eq!(problems(&services, "owners"), "null \"only n1 may run group Web\"");
     assert!(terminal.run_ok("quorate status").contains("only n1 may run group Web"));

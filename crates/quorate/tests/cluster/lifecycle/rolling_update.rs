@@ -17,7 +17,8 @@ fn nodes_are_updated_in_turn_until_one_fails() {
 
     sh.ok("rm broken-n3 updated; quorate cluster update --command \"sh $PWD/update\" --nodes n3,n1");
     assert_eq!(sh.ok("xargs <updated"), "n3 n1\n");
-    sh.ok("quorate wait G n1 n2 n3 --on n1; ! quorate status | grep 'The update stopped'");
+    sh.ok("quorate wait G n1 n2 n3 --on n1");
+    sh.prints_no("quorate status", "The update stopped");
 
     sh.ok("quorate group forbid G n2 n3");
     sh.fails("quorate cluster update --command true --nodes n1", "G");

@@ -26,9 +26,10 @@ fn group_follows_its_check_and_survives_a_failure_everywhere() {
     sh.ok("touch sick-n1");
     sh.eventually("quorate group list | grep 'Front *Online *n3'");
     sh.fails("quorate group move Front n2", "fails the node check \"well\"");
-    for command in ["status", "explain Front", "explain n1", "group move Front n1 --plan"] {
-        sh.prints(&format!("quorate {command} 2>&1 || true"), "well");
+    for command in ["status", "explain Front", "explain n1"] {
+        sh.prints(&format!("quorate {command}"), "well");
     }
+    sh.fails("quorate group move Front n1 --plan", "well");
 
     let epoch = sh.json("quorate group show Front")["epoch"].clone();
     sh.ok("touch sick-n3");

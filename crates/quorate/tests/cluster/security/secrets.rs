@@ -3,7 +3,8 @@
 use crate::support::bootstrap;
 use crate::support::shell::Shell;
 
-/// Runs every command that works without arguments or with the name of the group or resource, and only reads.
+/// Runs every command that works without arguments or with the name of the group or resource, and only reads. Some
+/// are refused, and their errors must not have the secret either. The commands that fail are listed in `refused`.
 const READ_EVERYTHING: &str = r#"commands() { quorate "$@" --help | sed -n '/^Commands:/,/^$/s/^  \([a-z-]*\) .*/\1/p'; }
 {
     printf '%s\n' status validate check export history 'events --limit 0' 'explain G' 'explain G-app' 'plan node-loss'
@@ -17,7 +18,7 @@ const READ_EVERYTHING: &str = r#"commands() { quorate "$@" --help | sed -n '/^Co
             esac
         done
     done
-} | while read -r line; do quorate $line || true; quorate $line -o json || true; done 2>&1"#;
+} | while read -r line; do for format in human json; do quorate $line -o $format || echo $line >>refused; done; done 2>&1"#;
 
 #[test]
 fn secret_reaches_only_the_application() {
@@ -35,6 +36,10 @@ fn secret_reaches_only_the_application() {
 
     std::fs::write(dir.path().join("outputs"), sh.ok(READ_EVERYTHING)).unwrap();
     sh.ok("grep -F '${secret:db}' outputs; grep 'CHANGED (UTC)' outputs");
+    let refused = sh.ok("cat refused");
+    for command in ["status", "export", "history", "events", "explain", "plan", "db", "group", "resource", "secret"] {
+        assert!(!refused.lines().any(|line| line.split(' ').next() == Some(command)), "{command}:\n{refused}");
+    }
     sh.ok("quorate cluster backup saved; quorate report report.tgz; tar xf report.tgz; test -s quorate-report-*/nodes/n2.log");
     sh.eventually("ls node2/state/backups/*.backup");
     assert_eq!(sh.ok("grep -rlf value . | sort"), "./received\n./value\n");

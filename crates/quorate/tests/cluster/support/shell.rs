@@ -43,6 +43,14 @@ impl Shell<'_> {
         assert!(output.contains(expected), "{lines}\n{output}");
     }
 
+    /// Asserts that the lines succeed, and print something other than `unexpected`. `! COMMAND | grep` would also pass
+    /// if the command failed.
+    #[track_caller]
+    pub fn prints_no(&self, lines: &str, unexpected: &str) {
+        let output = self.ok(lines);
+        assert!(!output.is_empty() && !output.contains(unexpected), "{lines}\n{output}");
+    }
+
     /// Asserts that a line fails, and prints `expected` on either stream.
     #[track_caller]
     pub fn fails(&self, line: &str, expected: &str) {

@@ -29,7 +29,7 @@ impl Terminal {
     fn command(&self, line: &str) -> Command {
         let mut command = Command::new("sh");
         let path = std::env::var("PATH").unwrap_or_default();
-        command.args(["-c", line]).current_dir(&self.bin).stdin(Stdio::null());
+        command.args(["-ec", line]).current_dir(&self.bin).stdin(Stdio::null());
         command.env("PATH", format!("{}:{path}", self.bin.display())).env("QUORATE_CLUSTER", &self.cluster);
         command
     }
