@@ -83,7 +83,7 @@ events! {
         "Nothing: the group starts after the timeout of `terminate`.";
     44 "A group is not started, because part of it may still be running on its old node."
         "`terminate` of a resource failed there."
-        "Switch the machine off, then run `quorate node confirm-off NODE`. A power agent does both: `quorate node power-agent NODE`.";
+        "Switch the machine off, then run `quorate node confirm-off NODE`. A power agent does both: `quorate node power-agent`.";
     45 "A group that had to wait for its old node may start."
         "The timeout of `terminate` has passed, the old node has rejoined, or its machine is off."
         "Nothing.";

@@ -53,15 +53,20 @@ impl Machines {
         let cluster = Cluster::bootstrap_with(&lab, program(), &environment).unwrap_or_else(|error| panic!("{error}"));
         let machines = Machines { cluster, environment, lab };
         // Three debug builds share the CPU with other tests.
-        machines.run_ok("quorate cluster set SameSubnetDelay=1000 QuarantineThreshold=0");
+        machines.run_ok("quorate cluster set SameSubnetDelay=1000");
         Some(machines)
     }
 
-    /// Returns a command that runs `line` in a shell on n1, in the home directory.
+    /// Returns a command that runs `line` in a shell on n1, in the home directory. Any failure in it counts, also in
+    /// a pipeline.
     fn command(&self, line: &str) -> Command {
         let home = self.lab.dir().join("shared/home");
         let mut command = self.lab.node("n1").command("env");
-        command.arg("--chdir").arg(home).args(&self.environment).args(["sh", "-c", line]);
+        command.arg("--chdir").arg(home).args(&self.environment).args(["bash", "-eo", "pipefail", "-c", line]);
+        // The examples of a cloud witness must not use the credentials of whoever runs the test.
+        for credential in ["AWS_ACCESS_KEY_ID", "AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN"] {
+            command.env_remove(credential);
+        }
         command.env_remove("QUORATE_CLUSTER").env_remove("QUORATE_LOG").env("NO_COLOR", "1").stdin(Stdio::null());
         command
     }

@@ -4,7 +4,7 @@
 mod machines;
 mod page;
 
-use crate::support::stderr;
+use crate::support::{stderr, stdout};
 use machines::Machines;
 use page::Page;
 
@@ -52,7 +52,8 @@ const SETUP: &[(&str, Before, &str)] = &[
     (
         "docs/tasks.md",
         Before::Text,
-        "echo sesame >password; touch node.key; for node in n1 n2 n3; do quorate node resume $node || true; done",
+        "echo sesame >password; touch node.key
+        quorate node list | awk '/ Paused / { print $1 }' | xargs -rn1 quorate node resume",
     ),
 ];
 
@@ -72,6 +73,9 @@ done";
 
 /// Replacements that adapt the manual's commands to these machines.
 const REPLACEMENTS: &[(&str, &str)] = &[
+    // The nodes were added in the heartbeat network.
+    ("10.0.0.2 --code", "10.78.0.2 --code"),
+    ("10.0.0.3 --code", "10.78.0.3 --code"),
     ("10.0.0.", "10.77.0."),
     ("/usr/lib/postgresql/15/bin/initdb", "initdb"),
     // A lease that short works only on idle machines.
@@ -84,6 +88,8 @@ const REPLACEMENTS: &[(&str, &str)] = &[
 /// Values for the placeholders in inline commands.
 const PLACEHOLDERS: &[(&str, &str)] = &[
     ("ACCOUNT", "nobody"),
+    ("ADDRESS", "10.78.0.3"),
+    ("CODE", "AAAA-BBBB-CCCC-DDDD"),
     ("FILE", "saved"),
     ("GROUP", "Web"),
     ("NAME", "web"),
@@ -114,12 +120,16 @@ const NOT_STARTED: &[(&str, &str, &str)] = &[
 const REFUSED: &[(&str, &str)] = &[
     ("quorate cluster rebuild saved ", "ERROR_CLUSTER_NODE_ALREADY_MEMBER"),
     ("quorate group cancel ", "has no move in progress or queued"),
+    ("quorate node add ", "ERROR_CLUSTER_NODE_ALREADY_MEMBER"),
     ("quorate node confirm-off ", "so its machine is not off"),
     ("quorate node evict ", "stop its service before you evict it"),
     ("quorate node join-code", "ERROR_CLUSTER_NODE_ALREADY_MEMBER"),
+    ("quorate node replace ", "only a node that is Down can be replaced"),
     ("quorate node reset --force", "systemctl stop quorate"),
     ("quorate node resume NODE", "is not paused"),
     ("quorate quorum force --others-are-off", "systemctl stop quorate"),
+    ("quorate quorum set --cloud az:", "AZURE_STORAGE_KEY"),
+    ("quorate quorum set --cloud s3:", "AWS_ACCESS_KEY_ID"),
     ("quorate quorum set --disk ", "No node sees a disk"),
     ("quorate resource confirm-stopped ", "has no failed stop to confirm"),
     ("quorate resource restart Mail", "is Offline, not Online"),
@@ -127,6 +137,9 @@ const REFUSED: &[(&str, &str)] = &[
     ("quorate role create virtual-machine --domain ", "Domain web cannot be taken over"),
     ("quorate serve", "the service cannot run"),
 ];
+
+/// Commands that exit with 1 when they have a finding, which they may have on these machines.
+const CHECKS: &[&str] = &["quorate check", "quorate validate"];
 
 /// Skipped here, because it runs until it is stopped; `cli/dev.rs` tests it.
 const DEV: &str = "quorate dev";
@@ -170,11 +183,11 @@ fn tested_pages() -> Vec<Page> {
 fn run_page(machines: &Machines, page: &Page) -> Vec<String> {
     let prepare = |now: Before| {
         let steps = SETUP.iter().filter(|(name, before, _)| *name == page.name && *before == now);
-        steps.for_each(|(_, _, step)| machines.run_ok(&format!("set -e\n{step}")));
+        steps.for_each(|(_, _, step)| machines.run_ok(step));
     };
     prepare(Before::Examples);
     for example in &page.examples {
-        machines.run_ok(&format!("set -e\n{}", adapt_example(page, example)));
+        machines.run_ok(&adapt_example(page, example));
     }
     prepare(Before::Text);
     let mut inline: Vec<&String> =
@@ -216,13 +229,39 @@ fn check_command(machines: &Machines, command: &str) -> Option<String> {
     let output = machines.run(&line);
     let error = stderr(&output);
     let is_as_expected = match REFUSED.iter().find(|(refused, _)| command.starts_with(refused)) {
-        Some((_, expected)) => error.contains(expected),
-        // A usage error means that the text merely mentions the command, without its required arguments.
-        None if output.status.code() == Some(2) => machines.run(&format!("{line} --help")).status.success(),
-        // `check` and similar commands report their result through the exit status.
-        None => output.status.success() || error.is_empty() && !output.stdout.is_empty(),
+        Some((_, expected)) => !output.status.success() && error.contains(expected),
+        None => match output.status.code() {
+            Some(0) => true,
+            Some(1) => CHECKS.contains(&command) && error.is_empty() && !output.stdout.is_empty(),
+            Some(2) => output.stdout.is_empty() && is_command_name(machines, &line),
+            _ => false,
+        },
     };
-    (!is_as_expected).then(|| format!("{line}: {} {error}", output.status))
+    (!is_as_expected).then(|| format!("{line}: {} {}{error}", output.status, stdout(&output)))
+}
+
+/// Returns whether the text only names a command, such as `quorate group move`. With any argument, it is an example
+/// and has to work.
+fn is_command_name(machines: &Machines, line: &str) -> bool {
+    line.strip_prefix("quorate ").is_some_and(|name| machines.run(&format!("quorate help {name}")).status.success())
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn wrong_commands_are_noticed() {
+    let Some(machines) = Machines::start() else { return };
+    machines.run_ok(SLEEPERS);
+    for command in [
+        "quorate resource signal web SIGFOO",
+        "quorate resource signal web",
+        "quorate group move --to",
+        "quorate group shift",
+        "quorate group show Nothing | cat",
+        "quorate check --nothing",
+    ] {
+        assert!(check_command(&machines, command).is_some(), "{command}");
+    }
+    assert_eq!(check_command(&machines, "quorate resource signal"), None);
 }
 
 #[test]
@@ -235,7 +274,7 @@ fn every_exception_is_needed() {
         let mut examples = pages.iter().filter(|page| page.name == *name).flat_map(|page| &page.examples);
         assert!(examples.any(|example| example.contains(part)), "{name} has no {part}");
     }
-    for command in REFUSED.iter().map(|(command, _)| *command).chain(FINAL_COMMANDS) {
+    for command in REFUSED.iter().map(|(command, _)| *command).chain(CHECKS.iter().copied()).chain(FINAL_COMMANDS) {
         let mut inline = pages.iter().flat_map(|page| &page.inline_commands);
         assert!(inline.any(|inline| inline.starts_with(command)), "no page has {command}");
     }

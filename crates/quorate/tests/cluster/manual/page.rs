@@ -38,7 +38,7 @@ fn collect(dir: &Path, pages: &mut Vec<PathBuf>) {
 }
 
 fn parse(name: String, text: &str) -> Page {
-    let (mut examples, mut inline_commands, mut example) = (Vec::new(), Vec::<String>::new(), String::new());
+    let (mut examples, mut prose, mut example) = (Vec::new(), String::new(), String::new());
     // `language` is set inside a fenced code block, which is not a shell example.
     let (mut language, mut after_blank) = (None, true);
     for line in text.lines().chain([""]) {
@@ -57,17 +57,25 @@ fn parse(name: String, text: &str) -> Page {
             if !example.is_empty() {
                 examples.push(std::mem::take(&mut example));
             }
-            let spans = line.split('`').skip(1).step_by(2);
-            // An ellipsis stands for any command.
-            let is_command = |code: &&str| code.starts_with("quorate ") || code.starts_with("curl ");
-            let commands = spans.filter(|code| is_command(code) && !code.contains("..."));
-            let new: Vec<String> =
-                commands.filter(|code| !inline_commands.iter().any(|it| it == code)).map(str::to_owned).collect();
-            inline_commands.extend(new);
+            prose += &format!("{}\n", line.trim());
         }
         after_blank = line.is_empty();
     }
     // A prompt such as `n1# ` marks an example in a multi-machine guide, which is not run here.
     examples.retain(|example| !example.split('#').next().is_some_and(|first| matches!(first, "n1" | "n2" | "n3")));
-    Page { name, examples, inline_commands }
+    Page { name, examples, inline_commands: inline_commands(&prose) }
+}
+
+fn inline_commands(prose: &str) -> Vec<String> {
+    let mut commands = Vec::new();
+    // A code span can continue on the next line, but not in the next paragraph.
+    for span in prose.split("\n\n").flat_map(|paragraph| paragraph.split('`').skip(1).step_by(2)) {
+        let code = span.replace('\n', " ");
+        // An ellipsis stands for any command.
+        let is_command = (code.starts_with("quorate ") || code.starts_with("curl ")) && !code.contains("...");
+        if is_command && !commands.contains(&code) {
+            commands.push(code);
+        }
+    }
+    commands
 }
