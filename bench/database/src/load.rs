@@ -86,6 +86,9 @@ pub async fn run(
     for task in tasks {
         latencies.extend(task.await??);
     }
+    if latencies.is_empty() {
+        return Err(format!("{} has completed no {work}", subject.name()).into());
+    }
     latencies.sort_unstable();
     let at = |share: f64| latencies.get((latencies.len() as f64 * share) as usize).map_or(0.0, |us| *us as f64 / 1e3);
     Ok(Measured { per_second: latencies.len() as f64 / duration.as_secs_f64(), median_ms: at(0.5), p99_ms: at(0.99) })

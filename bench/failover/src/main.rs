@@ -144,7 +144,10 @@ fn main() -> Result<(), Failure> {
         }
     }
     print!("{}\n{}", results.table(), results.phases());
-    Ok(())
+    match results.missing_runs {
+        0 => Ok(()),
+        count => Err(format!("{count} runs have yielded no result").into()),
+    }
 }
 
 fn measure(name: Name, arguments: &Arguments, results: &mut Results) -> Result<(), Failure> {
@@ -181,6 +184,7 @@ fn measure(name: Name, arguments: &Arguments, results: &mut Results) -> Result<(
                 drop(lab);
                 (lab, subject) = set_up(name, arguments)?;
             }
+            results.missing_runs += arguments.runs - number;
         }
     }
     Ok(())

@@ -10,6 +10,8 @@ use std::fmt::Write;
 pub struct Results {
     subjects: Vec<String>,
     runs: BTreeMap<(usize, Fault, Option<bool>), Vec<Run>>,
+    /// Runs that failed, and for which no retry was left.
+    pub missing_runs: usize,
 }
 
 impl Results {
