@@ -17,15 +17,16 @@ broken() {
 
 # within SECONDS COMMAND...: repeats the command until it succeeds. If it never does, prints its last output and fails.
 within() {
-    local deadline=$((SECONDS + $1)) output
+    local begun=$SECONDS output
     until output=$("${@:2}" 2>&1); do
         [ ! -e "$work/broken" ] || exit 3
-        if ((SECONDS >= deadline)); then
+        if ((SECONDS - begun >= $1)); then
             echo "not within $1 s: ${*:2}" >&2
             echo "$output" >&2
             return 1
         fi
-        sleep 1
+        # Back off, because polling takes CPU time from a guest that is slow already.
+        sleep $((SECONDS - begun < 10 ? 1 : 4))
     done
 }
 

@@ -58,6 +58,9 @@ is_up() { try_on 10 "$1" true; }
 # Whether the guest is up, and has booted since its snapshot.
 has_rebooted() { try_on 10 "$1" test ! -e /run/first-boot; }
 
+# Fails only if the guest itself says that it has not rebooted. One that stays silent breaks the test.
+await_reboot() { within 900 has_rebooted "$1" || on "$1" test ! -e /run/first-boot; }
+
 await_boot() {
     within 600 is_up "$1"
     # "degraded" is left for the scenario to judge: the failed unit may be the product.
@@ -66,7 +69,17 @@ await_boot() {
 
 save_journal() { try_on 30 "$1" journalctl --no-pager --output short-precise >"$logs/$1.journal" 2>&1 || true; }
 
-start_guest() { "$lab/start-guest" "$1" "$work" "$logs" "${@:2}"; }
+# start_guest NODE [QEMU-OPTION...]: guests get a higher priority, because their clocks run on while they wait for the
+# host's CPU. A starved guest spends its share on timers and heartbeats, and gets nothing else done.
+start_guest() {
+    local niceness=-5 autogroup
+    nice -n $niceness "$lab/start-guest" "$1" "$work" "$logs" -pidfile "$work/$1.pid" "${@:2}"
+    # With autogroups, only the niceness of a daemon's group counts: see sched(7).
+    autogroup=/proc/$(<"$work/$1.pid")/autogroup
+    if [ -e "$autogroup" ]; then
+        echo $niceness >"$autogroup"
+    fi
+}
 
 # save_snapshot NAME: stores memory and disks of all guests in the cache.
 save_snapshot() {

@@ -10,6 +10,8 @@ configure_watchdog() {
 
 # Arms the watchdog of n2, and lets a script there start a service that only the script or a reset can stop.
 start_external_service() {
+    # With the default of 30 s, a failover that is merely slow could look like one that has waited for the reset.
+    on n2 wdctl --settimeout 120 /dev/watchdog0
     configure_watchdog n2
     on n2 systemctl restart quorate
     eventually is_healthy n2
@@ -25,8 +27,8 @@ overlaps_or_was_reset() { seen n2 external "$1" || has_rebooted n2; }
 # assert_reset_before_failover SINCE
 assert_reset_before_failover() {
     local failover
-    eventually seen n1 external "$1" || wrong "n1 does not take the service over"
+    within 400 seen n1 external "$1" || wrong "n1 does not take the service over"
     failover=$(first_seen n1 external "$1")
-    within 600 overlaps_or_was_reset "$failover" || wrong "n2 is not reset"
+    within 600 overlaps_or_was_reset "$failover" || await_reboot n2 || wrong "n2 is not reset"
     not seen n2 external "$failover" || wrong "n1 has started the service while it still runs on n2"
 }
