@@ -60,12 +60,8 @@ impl Directories {
         if fs::read_to_string(&path).is_ok_and(|text| text == drop_in.text) {
             return Ok(false);
         }
-        // systemd ignores files that do not end in `.conf`.
-        let new = path.with_extension("new");
-        let written = fs::create_dir_all(&directory)
-            .and_then(|()| fs::write(&new, &drop_in.text))
-            .and_then(|()| fs::rename(&new, &path));
-        written.map_err(|error| io_error(&path, &error))?;
+        fs::create_dir_all(&directory).map_err(|error| io_error(&path, &error))?;
+        replace_file(&path, &drop_in.text, lifetime).map_err(|error| io_error(&path, &error))?;
         Ok(true)
     }
 
@@ -92,11 +88,25 @@ impl Directories {
     }
 }
 
+/// Replaces a drop-in atomically. A persistent one survives a power loss, because it guards its unit at the next boot.
+fn replace_file(path: &Path, text: &str, lifetime: Lifetime) -> io::Result<()> {
+    let sync = |path: &Path| match lifetime {
+        Lifetime::Boot => Ok(()),
+        Lifetime::Persistent => fs::File::open(path)?.sync_all(),
+    };
+    // systemd ignores files that do not end in `.conf`. The service and its resource host may write at the same time.
+    let new = path.with_extension(format!("new-{}", std::process::id()));
+    let replaced = fs::write(&new, text).and_then(|()| sync(&new)).and_then(|()| fs::rename(&new, path));
+    replaced.inspect_err(|_| drop(fs::remove_file(&new)))?;
+    // The unit's directory may be new too.
+    path.ancestors().skip(1).take(2).try_for_each(sync)
+}
+
 fn file_name(drop_in: &str) -> String {
     format!("{drop_in}.conf")
 }
 
-fn io_error(path: &Path, error: &io::Error) -> UnitError {
+pub(crate) fn io_error(path: &Path, error: &io::Error) -> UnitError {
     let text = format!("{}: {error}", path.display());
     match error.kind() {
         ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => UnitError::Denied(text),

@@ -2,6 +2,7 @@
 //! file before every start, including at boot. The process that creates the file may start the service; removing the
 //! file blocks all further starts without a call to systemd.
 
+use crate::drop_in::io_error;
 use crate::service::CLUSTER_SERVICE;
 use crate::{DropIn, Lifetime, Service, Systemd, UnitError};
 use std::path::{Path, PathBuf};
@@ -26,11 +27,16 @@ impl Systemd {
     /// Binds a service, which need not exist yet, for the node with this state directory: it then starts only with a
     /// permit and never restarts by itself. Returns true if anything changed, in which case [`Systemd::reload`] is
     /// needed.
-    pub fn bind(&self, service: &str, node: &Path) -> Result<bool, UnitError> {
+    pub async fn bind(&self, service: &str, node: &Path) -> Result<bool, UnitError> {
         let permit = DropIn { name: drop_in_name(node), text: permit_text(&self.permit(service)) };
         let ordering = DropIn { name: ordering_name(node), text: ordering_text() };
         let has_new_order = self.directories.write(Lifetime::Boot, service, &ordering)?;
-        Ok(self.directories.write(Lifetime::Persistent, service, &permit)? || has_new_order)
+        let directories = self.directories.clone();
+        let service = service.to_owned();
+        // This waits for the disk, which must not hold up the caller's other tasks.
+        let write = tokio::task::spawn_blocking(move || directories.write(Lifetime::Persistent, &service, &permit));
+        let has_new_permit = write.await.map_err(|error| io_error(node, &error.into()))??;
+        Ok(has_new_permit || has_new_order)
     }
 
     /// Undoes [`Systemd::bind`], even if the service no longer exists. Returns true if it was bound. Takes effect after

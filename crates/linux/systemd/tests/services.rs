@@ -105,7 +105,8 @@ fn a_bound_service_starts_only_by_permit() {
         fake.define("web.service", "sleep 1000");
         let service = systemd.service("web").await.unwrap();
         let (node, other) = (Path::new("/var/lib/quorate"), Path::new("/elsewhere"));
-        assert_eq!((systemd.bind("web.service", node), systemd.bind("web.service", node)), (Ok(true), Ok(false)));
+        assert_eq!(systemd.bind("web.service", node).await, Ok(true));
+        assert_eq!(systemd.bind("web.service", node).await, Ok(false));
         assert_eq!((systemd.bound(node), systemd.bound(other)), (vec!["web.service".into()], Vec::new()));
         systemd.reload().await.unwrap();
         assert!(matches!(service.start().await, Err(UnitError::NotStarted { .. })));

@@ -74,7 +74,7 @@ async fn bind(systemd: &Systemd, node: &Path, desired: &DesiredUnits) -> Result<
         // Bind missing units too: one that is installed later must not start either.
         let found = systemd.service(name).await;
         let name = found.as_ref().map_or(name.as_str(), Service::name).to_owned();
-        needs_reload |= systemd.bind(&name, node)?;
+        needs_reload |= systemd.bind(&name, node).await?;
         names.insert(name);
         match found {
             Ok(service) => services.push((service, *resource)),

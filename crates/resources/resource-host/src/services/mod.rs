@@ -96,7 +96,7 @@ impl HostServices {
     /// Prepares a service for starting: stops an instance that runs outside the cluster's control, and keeps others
     /// from starting it.
     async fn prepare(&self, service: &Service, request: &ServiceSpec) -> Result<HeldService, UnitError> {
-        let has_new_binding = service.systemd().bind(service.name(), &self.node.state_dir)?;
+        let has_new_binding = service.systemd().bind(service.name(), &self.node.state_dir).await?;
         let variables = request.variables.iter().map(|(name, value)| (name.as_str(), value.as_str()));
         let has_new_variables = match request.variables.is_empty() {
             true => service.remove_drop_in(Lifetime::Boot, VARIABLES_DROP_IN)?,
