@@ -1,7 +1,7 @@
 //! Builds the state of a cluster from the database in a backup. The caller then forces quorum on it.
 
 use crate::apply::Apply;
-use crate::config::{Config, Corruption};
+use crate::config::{Config, Corruption, GroupKind};
 use crate::outcome::Level;
 use crate::state::State;
 use api::keys::{self, Object};
@@ -13,7 +13,8 @@ use model::{Epoch, NodeId, Value, WallTime, message};
 const EPOCHS_PER_MS: u64 = 1 << 10;
 
 impl State {
-    /// Returns a state in which all nodes are down and all groups are offline on `node`, which has this address now.
+    /// Returns a state in which all nodes are down and all groups are offline. `node` has this address now, and owns
+    /// every group but the copies of other nodes.
     pub fn from_backup(mut hive: Hive, node: NodeId, address: &str, wall: WallTime) -> Result<State, Corruption> {
         // These describe work of the lost cluster, and may be missing.
         for key in [api::alert::DELIVERIES, api::rolling_update::KEY] {
@@ -30,7 +31,13 @@ impl State {
         let mut state = State { hive, config: config.clone(), wall, ..State::empty() };
         let mut apply = Apply::new(&mut state);
         config.nodes.keys().for_each(|id| apply.node_added(*id));
-        config.groups.keys().for_each(|id| apply.group_created(*id, node));
+        for group in config.groups.values() {
+            let owner = match group.kind {
+                GroupKind::Copy { node: own_node, .. } => own_node,
+                GroupKind::Ordinary | GroupKind::Template { .. } => node,
+            };
+            apply.group_created(group.id, owner);
+        }
         config.resources.keys().for_each(|id| apply.resource_created(*id));
         config.group_sets.keys().for_each(|id| apply.group_set_created(*id));
         apply.update_lease_lengths();

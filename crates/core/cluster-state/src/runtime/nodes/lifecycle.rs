@@ -338,6 +338,12 @@ impl Apply<'_> {
         for group in self.state.groups_owned_by(node) {
             self.leave_evicted_owner(group);
         }
+        // In a cluster that release d986f4b has rebuilt, another node owns this node's copies.
+        for template in self.state.config.templates.clone() {
+            if let Some(copy) = self.state.config.copy_on(template, node) {
+                self.delete_stopped_group(copy);
+            }
+        }
         self.forget_node(node);
         Ok(Reply::Done)
     }
