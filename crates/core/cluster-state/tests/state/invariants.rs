@@ -3,19 +3,28 @@
 use cluster_state::State;
 use cluster_state::command::{Entry, LogCommand, MemberCommand};
 use cluster_state::config::GroupConfig;
-use cluster_state::outcome::{Demand, Outcome};
+use cluster_state::outcome::{Assignment, Demand, Outcome};
 use cluster_state::runtime::{MoveCause, Provider, ProviderWait, Quarantine, Readiness, StartStage};
 use model::{GroupId, GroupState, NodeId, ResourceId, ResourceState, Version};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+
+type Assignments = BTreeMap<ResourceId, (NodeId, Assignment)>;
+
+/// Several invariants need the assignments, which are slow to compute.
+fn assignments(state: &State) -> Assignments {
+    state.config().resources.keys().filter_map(|id| Some((*id, state.assignment_for(*id)?))).collect()
+}
 
 pub(crate) fn check(before: &State, entry: &Entry, outcome: &Outcome, after: &State) {
+    let assigned_before = assignments(before);
+    let assigned_after = assignments(after);
     owners_change_only_by_r0(before, &entry.command, after);
     owner_change_increases_epoch(before, after);
-    attempts_never_change_node(before, after);
+    attempts_never_change_node(&assigned_before, &assigned_after);
     attempts_are_started_once(before, after);
     residue_matches_resource_state(after);
     failed_resources_stop_after_dependents(after);
-    only_active_owners_run_anything(after);
+    only_active_owners_run_anything(after, &assigned_after);
     enforced_anti_affinity_holds(before, after);
     parked_groups_have_no_eligible_node(after);
     dependents_run_on_providers(after);
@@ -25,8 +34,8 @@ pub(crate) fn check(before: &State, entry: &Entry, outcome: &Outcome, after: &St
     promoted_copy_has_its_role(after);
     next_due_matches_object_timers(after);
     groups_start_after_providers(before, after);
-    changed_resources_are_touched(before, outcome, after);
-    refusals_leave_resources_unchanged(before, outcome, after);
+    changed_resources_are_touched(&assigned_before, &assigned_after, outcome, after);
+    refusals_leave_resources_unchanged(&assigned_before, &assigned_after, outcome);
     events_are_in_the_catalogue(before, after);
 }
 
@@ -73,16 +82,15 @@ fn owner_change_increases_epoch(before: &State, after: &State) {
     for group in before.config().groups.keys() {
         let (Some(old), Some(new)) = (before.group_runtime(*group), after.group_runtime(*group)) else { continue };
         assert!(new.epoch >= old.epoch, "the epoch of {group:?} went back");
+        assert!(old.owner == new.owner || !after.config().is_copy(*group), "the copy {group:?} has a new owner");
         assert!(old.owner == new.owner || new.epoch > old.epoch, "{group:?} has a new owner under an old epoch");
     }
 }
 
 /// R0 for a single attempt: it stays on one node, whichever group the resource is in.
-fn attempts_never_change_node(before: &State, after: &State) {
-    for resource in before.config().resources.keys() {
-        if let (Some((was_on, old)), Some((is_on, new))) =
-            (before.assignment_for(*resource), after.assignment_for(*resource))
-        {
+fn attempts_never_change_node(before: &Assignments, after: &Assignments) {
+    for (resource, (was_on, old)) in before {
+        if let Some((is_on, new)) = after.get(resource) {
             assert!(old.attempt != new.attempt || was_on == is_on, "{resource:?} went to another node while it ran");
         }
     }
@@ -118,7 +126,9 @@ fn copies_stay_and_templates_run_nothing(after: &State) {
     for template in after.config().groups.values().filter(|group| after.config().is_template(group.id)) {
         assert!(!runs(after, template), "the template \"{}\" runs", template.name);
         for (node, copy) in after.config().copies_of(template.id) {
-            assert_eq!(after.group_runtime(copy).unwrap().owner, node);
+            // `cluster rebuild` of release d986f4b gave the copies of the lost nodes to the new one.
+            let is_lost = after.active_incarnation(node).is_none() && !runs(after, &after.config().groups[&copy]);
+            assert!(after.group_runtime(copy).unwrap().owner == node || is_lost, "{copy:?} is not on node {node}");
         }
     }
 }
@@ -183,7 +193,7 @@ fn failed_resources_stop_after_dependents(after: &State) {
     }
 }
 
-fn only_active_owners_run_anything(after: &State) {
+fn only_active_owners_run_anything(after: &State, assigned: &Assignments) {
     for node in after.config().nodes.keys() {
         let wanted = after.assignments(*node);
         assert!(
@@ -192,7 +202,7 @@ fn only_active_owners_run_anything(after: &State) {
             "node {node} is Down and runs {wanted:?}"
         );
         for wanted in wanted {
-            assert_eq!(after.assignment_for(wanted.resource), Some((*node, wanted)));
+            assert_eq!(assigned.get(&wanted.resource), Some(&(*node, wanted)));
         }
     }
     let indexed: BTreeSet<GroupId> =
@@ -272,6 +282,9 @@ fn dependents_run_on_providers(after: &State) {
         let online = resource.dependencies.satisfied(|provider| {
             after.resource_runtime(*provider).is_some_and(|provider| provider.state == ResourceState::Online)
         });
+        if online {
+            continue;
+        }
         // A resource that waits for its own dependents to stop is still Online.
         let held_up = after.config().resources.values().any(|dependent| {
             dependent.dependencies.providers().any(|provider| *provider == resource.id)
@@ -279,7 +292,7 @@ fn dependents_run_on_providers(after: &State) {
         });
         // So is a copy that waits for the groups that need it (policies 33.8).
         let held_up = held_up || after.copy_waits_for_dependents(resource.group);
-        assert!(online || held_up, "\"{}\" is {} without its providers", resource.name, runtime.state);
+        assert!(held_up, "\"{}\" is {} without its providers", resource.name, runtime.state);
     }
 }
 
@@ -353,11 +366,11 @@ pub(crate) fn check_derived(state: &State) {
 }
 
 /// Every resource whose desired state changed is reported as touched, because the agent inspects only those.
-fn changed_resources_are_touched(before: &State, outcome: &Outcome, after: &State) {
+fn changed_resources_are_touched(old: &Assignments, new: &Assignments, outcome: &Outcome, after: &State) {
     for resource in after.config().resources.keys() {
-        if before.assignment_for(*resource) != after.assignment_for(*resource) {
+        if old.get(resource) != new.get(resource) {
             assert!(outcome.touched.contains(resource), "{resource:?} changed and was not touched");
-            let to_run = after.assignment_for(*resource).is_some_and(|(_, wanted)| wanted.demand == Demand::Run);
+            let to_run = new.get(resource).is_some_and(|(_, wanted)| wanted.demand == Demand::Run);
             assert_eq!(after.start_spec(*resource).is_some(), to_run, "{resource:?} has no start or one too many");
         }
     }
@@ -372,11 +385,8 @@ fn events_are_in_the_catalogue(before: &State, after: &State) {
     }
 }
 
-fn refusals_leave_resources_unchanged(before: &State, outcome: &Outcome, after: &State) {
-    if !matches!(outcome.reply, Some(Err(_))) {
-        return;
-    }
-    for resource in before.config().resources.keys() {
-        assert_eq!(before.assignment_for(*resource), after.assignment_for(*resource), "a refusal changed what runs");
+fn refusals_leave_resources_unchanged(before: &Assignments, after: &Assignments, outcome: &Outcome) {
+    if matches!(outcome.reply, Some(Err(_))) {
+        assert_eq!(before, after, "a refusal changed what runs");
     }
 }

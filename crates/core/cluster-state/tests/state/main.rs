@@ -3,11 +3,17 @@
 mod case_error;
 mod cases;
 mod config_commands;
+mod every_command;
 mod growth;
 mod invariants;
 mod limits;
 mod networks;
 mod properties;
 mod random;
+mod rebuild;
 mod scale;
 mod world;
+
+/// The random tests spend much of their time on allocations.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

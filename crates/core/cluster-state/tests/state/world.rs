@@ -2,20 +2,22 @@
 
 use crate::case_error::CaseError;
 use crate::invariants;
-use cluster_state::State;
 use cluster_state::command::Form;
 use cluster_state::command::{Entry, LogCommand, MemberCommand, ReportAges, ReportStatus, Reports, ResourceReport};
 use cluster_state::outcome::{Assignment, Demand, Notification, Outcome};
+use cluster_state::{ForcedQuorum, State};
 use model::{
     ClusterTime, GroupId, Guid, Incarnation, NodeId, Reason, RequestId, ResourceId, ResourceState, Version,
     VersionRange, WallTime,
 };
 use state_fixture::new_node;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// 2026-01-01T00:00:00Z.
 const START_WALL_MS: u64 = 1_767_225_600_000;
 
+#[derive(Clone)]
 pub(crate) struct World {
     pub(crate) state: State,
     pub(crate) now_ms: u64,
@@ -90,6 +92,30 @@ impl World {
         Ok(())
     }
 
+    /// Loses all machines, and rebuilds the cluster from a backup on one node.
+    pub(crate) fn rebuild(&mut self, node: NodeId) {
+        let backup = self.state.hive().clone();
+        self.state = State::from_backup(backup, node, "10.77.0.99:3343", self.state.wall()).unwrap();
+        self.continue_alone(node);
+    }
+
+    /// Like `rebuild`, with the result that release d986f4b stored: the node also owns the copies of the lost nodes.
+    pub(crate) fn rebuild_with_misplaced_copies(&mut self, node: NodeId) {
+        self.rebuild(node);
+        let mut image = self.state.to_image();
+        for group in self.state.config().groups.keys() {
+            Arc::make_mut(&mut image.runtime.groups[group]).owner = node;
+        }
+        self.state = State::from_image(image).unwrap();
+    }
+
+    /// Does what `quorate quorum force` does.
+    pub(crate) fn continue_alone(&mut self, node: NodeId) {
+        let forced = ForcedQuorum { node, instance: self.new_guid(), wraps: Vec::new(), wall: self.state.wall() };
+        self.state.force_quorum(&forced).unwrap();
+        self.state = State::from_image(self.state.to_image()).unwrap();
+    }
+
     /// Returns the next id. Ids sort in creation order.
     pub(crate) fn new_guid(&mut self) -> Guid {
         self.last_id += 1;
@@ -135,9 +161,7 @@ impl World {
         ignore_persistent_state: bool,
         versions: VersionRange,
     ) -> LogCommand {
-        let count = self.incarnation_counts.entry(node).or_default();
-        *count += 1;
-        let incarnation = Incarnation(u64::from(node.0) * 1_000 + *count);
+        let incarnation = self.new_incarnation(node);
         let release_key = vec![node.0 as u8; 32].into();
         LogCommand::Member(MemberCommand::Join {
             node,
@@ -149,6 +173,11 @@ impl World {
             ignore_persistent_state,
             lost_lease: std::mem::take(&mut self.lost_lease),
         })
+    }
+
+    pub(crate) fn new_incarnation(&mut self, node: NodeId) -> Incarnation {
+        *self.incarnation_counts.entry(node).or_default() += 1;
+        self.incarnation(node, false)
     }
 
     /// Returns the node's latest incarnation, or with `earlier` the one before it.
@@ -180,8 +209,10 @@ impl World {
     pub(crate) fn next_healthy_report(&self, only_core: bool) -> Option<Reports> {
         let resources = self.state.config().resources.values();
         let pending = resources.filter(|resource| !only_core || resource.core).filter_map(|resource| {
+            let runtime =
+                self.state.resource_runtime(resource.id).filter(|found| found.state != ResourceState::Online)?;
             let (_, wanted): (_, Assignment) = self.state.assignment_for(resource.id)?;
-            let status = match (wanted.demand, self.state.resource_runtime(resource.id)?.state) {
+            let status = match (wanted.demand, runtime.state) {
                 (Demand::Run, ResourceState::OnlinePending) => ReportStatus::Online,
                 (Demand::Run | Demand::Wait, _) => return None,
                 (Demand::Stop, _) => ReportStatus::Offline,

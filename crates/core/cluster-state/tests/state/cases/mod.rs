@@ -17,7 +17,7 @@ mod node_checks;
 mod registry;
 mod replicas;
 mod rules;
-mod script;
+pub(crate) mod script;
 mod services;
 mod sets;
 mod tokenizer;

@@ -1,0 +1,62 @@
+//! No command may crash the state machine, break an invariant, or leave a state that a snapshot cannot restore. This
+//! test applies random sequences of all commands to a cluster with all kinds of objects, at every functional level.
+//!
+//! `SEEDS=100..200` chooses the sequences. A range with one seed also prints its commands and events.
+//! `./check full commands` runs a million commands.
+
+mod client_commands;
+mod cluster;
+mod generator;
+mod log_commands;
+mod sequence;
+
+use generator::Variant;
+use model::level::SUPPORTED_VERSIONS;
+use sequence::Sequence;
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+/// These need an empty cluster, which the policy cases cover. Here only their refusal is tested.
+const ALWAYS_REFUSED: [Variant; 2] = [("LogCommand", "Form"), ("ClusterCommand", "Destroy")];
+
+#[derive(Default)]
+struct Coverage {
+    offered: BTreeSet<Variant>,
+    accepted: BTreeSet<Variant>,
+}
+
+#[test]
+fn random_commands_keep_the_state_valid() {
+    match std::env::var("SEEDS") {
+        Ok(seeds) => {
+            let (start, end) = seeds.split_once("..").expect("SEEDS is a range such as 100..200");
+            run(start.parse().unwrap()..end.parse().unwrap());
+        }
+        Err(_) => assert_all_accepted(&run(0..120)),
+    }
+}
+
+fn run(seeds: Range<u64>) -> Coverage {
+    assert!(!seeds.is_empty());
+    let clusters = Vec::from_iter((1..=SUPPORTED_VERSIONS.highest.level).map(cluster::create));
+    let is_traced = seeds.end - seeds.start == 1;
+    let mut coverage = Coverage::default();
+    let mut failures = 0;
+    for seed in seeds {
+        let sequence = Sequence::new(seed, &clusters, &mut coverage, is_traced);
+        if catch_unwind(AssertUnwindSafe(|| sequence.run())).is_err() {
+            eprintln!("replay: SEEDS={seed}..{} cargo test -p cluster-state random_commands", seed + 1);
+            failures += 1;
+        }
+    }
+    assert_eq!(failures, 0, "sequences have failed");
+    coverage
+}
+
+/// A generator whose commands are all refused would test only their validation.
+fn assert_all_accepted(coverage: &Coverage) {
+    let refused = coverage.offered.difference(&coverage.accepted);
+    let refused = Vec::from_iter(refused.filter(|variant| !ALWAYS_REFUSED.contains(variant)));
+    assert!(refused.is_empty(), "never accepted: {refused:?}");
+}
