@@ -1,6 +1,8 @@
 //! [`Consensus`], one voter's Raft state machine. `node` feeds it ticks, messages and proposals, and executes each
 //! [`Ready`] that it returns.
 
+mod log_queries;
+
 use bytes::Bytes;
 use model::{VOTERS_MAX, VoterId};
 use raft::eraftpb;
@@ -387,24 +389,6 @@ impl Consensus {
             progress,
             extra: self.extra_status(),
         }
-    }
-
-    /// Returns the voters as of `index`, for a snapshot taken there, or `None` if they are no longer or not yet known.
-    pub fn voters_at(&self, index: u64) -> Option<Voters> {
-        self.term_at(index)?;
-        self.voters.iter().rfind(|(from, _)| *from <= index).map(|(_, voters)| voters.clone())
-    }
-
-    /// Returns the term of the entry at `index`, for a snapshot taken there, or `None` if it was compacted or does not
-    /// exist.
-    pub fn term_at(&self, index: u64) -> Option<u64> {
-        // The engine returns 0 for an entry that it does not have.
-        self.engine.raft.raft_log.term(index).ok().filter(|term| *term > 0)
-    }
-
-    /// Returns the size of the in-memory entries after `index`, for deciding when to take a snapshot.
-    pub fn entries_bytes_since(&self, index: u64) -> u64 {
-        self.engine.store().bytes_since(index)
     }
 }
 

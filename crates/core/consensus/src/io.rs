@@ -17,6 +17,13 @@ pub struct LogEntry {
     pub data: Bytes,
 }
 
+impl LogEntry {
+    /// Returns the encoded command, or `None` if there is nothing to apply.
+    pub fn command(&self) -> Option<&Bytes> {
+        Some(&self.data).filter(|data| self.kind == EntryKind::Command && !data.is_empty())
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum EntryKind {
     #[default]

@@ -2,6 +2,7 @@
 
 use crate::host::HostCommand;
 use crate::input::Ticket;
+use crate::internal_error::InternalError;
 use crate::leader::state_comparison::ComparisonTask;
 use cluster_state::State;
 use cluster_state::command::LogCommand;
@@ -35,6 +36,8 @@ pub struct Effects {
     pub snapshot: Option<SnapshotTask>,
     /// A state to checksum. Only the latest request matters.
     pub comparison: Option<ComparisonTask>,
+    /// Bugs that the node has survived.
+    pub internal_errors: Vec<InternalError>,
     /// Set if this incarnation has to end.
     pub ended: Option<EndCause>,
 }

@@ -1,6 +1,7 @@
 //! Inputs of the node's core.
 
 use crate::host::HostEvent;
+use crate::internal_error::InternalError;
 use cluster_state::command::LogCommand;
 use consensus::io::{Message, Snapshot, WitnessResponse};
 use model::{BootTime, Incarnation, NodeId, Released, Request, VoterId, WallTime};
@@ -81,6 +82,8 @@ pub enum Input {
     Unresponsive(Vec<NodeId>),
     /// The snapshot requested by [`crate::Effects::snapshot`] is on disk.
     SnapshotTaken(Snapshot),
+    /// That snapshot was not saved, because it could not have been loaded again.
+    SnapshotFailed(InternalError),
     /// Result of a [`crate::ComparisonTask`].
     ChecksumComputed {
         index: u64,

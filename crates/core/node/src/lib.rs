@@ -9,10 +9,12 @@
 //! Start reading at [`input`] and [`effects`], then [`Node::handle`] and [`Node::effects`].
 
 mod agent;
+mod apply;
 pub mod effects;
 pub mod host;
 mod injected_faults;
 pub mod input;
+mod internal_error;
 pub mod leader;
 mod membership_link;
 mod node;
@@ -28,6 +30,7 @@ pub use host::{FreezeCommand, HostCommand, HostEvent, released_command};
 #[cfg(feature = "fault-injection")]
 pub use injected_faults::InjectedFaults;
 pub use input::{Input, Now, Ticket};
+pub use internal_error::InternalError;
 pub use leader::state_comparison::ComparisonTask;
 pub use node::{Config, Node, NodeError};
 pub use shell::Shell;

@@ -4,13 +4,16 @@ mod freeze;
 mod proposals;
 
 use crate::agent::Agent;
+use crate::apply::{Applied, apply_entry};
 use crate::effects::{ClientResponse, Effects, EndCause, SnapshotTask};
 use crate::host::released_command;
 #[cfg(feature = "fault-injection")]
 use crate::injected_faults::InjectedFaults;
 use crate::input::{Input, Now, Ticket};
+use crate::internal_error::{InternalError, Operation};
 use crate::leader::cluster_clock::ClusterClock;
 use crate::leader::follower_lag::LagTracker;
+use crate::leader::speculation::{ProposeError, Speculation};
 use crate::leader::state_comparison::{ComparisonTask, ComparisonTimer};
 use crate::membership_link::MembershipLink;
 use crate::quorum::dynamic_quorum::{VoterPlanner, is_needed_for_quorum};
@@ -26,7 +29,7 @@ use cluster_state::command::{Digest, DownCause, Form, LogCommand, MemberCommand,
 use cluster_state::config::Corruption;
 use cluster_state::dedup::DedupLimits;
 use cluster_state::{State, UnsupportedLevel};
-use consensus::io::{EntryKind, LogEntry, Ready, Role, Snapshot, Status, Stored, Voters};
+use consensus::io::{LogEntry, Ready, Role, Snapshot, Status, Stored, Voters};
 use consensus::{Consensus, ConsensusError};
 use freeze::FreezeTracker;
 use model::{BootTime, Incarnation, NodeId, Request, ResourceId, VersionRange, VoterId};
@@ -54,7 +57,7 @@ pub struct Config {
     pub consensus: consensus::Config,
 }
 
-/// Error that keeps the node from starting or continuing: its stored data is unusable, or it cannot decode an entry.
+/// Error that keeps the node from starting or continuing: its stored data is unusable, or it cannot apply an entry.
 #[derive(Debug)]
 pub enum NodeError {
     Consensus(ConsensusError),
@@ -62,6 +65,7 @@ pub enum NodeError {
     CorruptSnapshot(Corruption),
     UnsupportedLevel(UnsupportedLevel),
     Entry(u64, DecodeError),
+    Apply(u64, InternalError),
 }
 
 impl std::fmt::Display for NodeError {
@@ -72,6 +76,7 @@ impl std::fmt::Display for NodeError {
             NodeError::CorruptSnapshot(error) => write!(f, "the snapshot cannot be used: {error}"),
             NodeError::UnsupportedLevel(error) => write!(f, "the snapshot cannot be used: {error}"),
             NodeError::Entry(index, error) => write!(f, "entry {index} of the log cannot be read: {error}"),
+            NodeError::Apply(index, error) => write!(f, "entry {index} of the log cannot be applied: {error}"),
         }
     }
 }
@@ -96,6 +101,8 @@ pub struct Node {
     faults: InjectedFaults,
     response_retention: DedupLimits,
     applied_term: u64,
+    speculation: Speculation,
+    internal_errors: Vec<InternalError>,
     pub(crate) agent: Agent,
     pub(crate) hand_overs: HandOverTracker,
     freeze: FreezeTracker,
@@ -158,6 +165,8 @@ impl Node {
             faults: InjectedFaults::default(),
             response_retention: DedupLimits::default(),
             applied_term,
+            speculation: Speculation::default(),
+            internal_errors: Vec::new(),
             agent,
             hand_overs,
             freeze: FreezeTracker::default(),
@@ -277,16 +286,13 @@ impl Node {
                         (false, false) => DownCause::LeaseExpired,
                     };
                     let down = MemberCommand::Down { node, incarnation, generation, cause, silent_ms };
-                    self.propose(now, None, down.into());
+                    self.propose_own(now, down.into());
                 }
             }
             Input::ProposeReleased(released) => self.proposals.push(released_command(released)),
             Input::Unresponsive(voters) => self.consensus.set_unresponsive(voters),
-            Input::SnapshotTaken(snapshot) => {
-                let upto = self.snapshots.finish(snapshot.index, snapshot.data.len() as u64);
-                self.consensus.offer_snapshot(snapshot);
-                self.consensus.compact(upto);
-            }
+            Input::SnapshotTaken(snapshot) => self.finish_snapshot(snapshot),
+            Input::SnapshotFailed(error) => self.abandon_snapshot(now, error),
             Input::ChecksumComputed { index, parts } => {
                 let (node, incarnation) = (self.me.node, self.incarnation);
                 let digest = Digest { version: store_proto::snapshot::digest_version(&self.version), parts };
@@ -334,8 +340,9 @@ impl Node {
         }
         self.observe_membership(now, &mut effects);
         self.advance_freeze(now.boot, &mut effects);
-        self.start_snapshot_if_due(&mut effects);
+        self.start_snapshot_if_due(now.boot, &mut effects);
         effects.responses.append(&mut self.responses);
+        effects.internal_errors.append(&mut self.internal_errors);
         if let Some(loss) = self.stale_log_guard.loss().or(self.consensus.loss()) {
             self.ended = Some(EndCause::LogLost(loss));
         }
@@ -365,12 +372,23 @@ impl Node {
         let id = request.id;
         if let Err(refused) = self.state.check_command_supported(&command) {
             self.responses.push((ticket, ClientResponse::Applied(Err(refused.into()))));
+            return;
+        }
         // An unformed cluster has no types or groups yet and would refuse every request.
-        } else if self.state.is_formed() && self.propose(now, Some(request), command) {
-            self.requests.register(id, ticket);
-        } else {
-            let leader = self.consensus.status().leader.map(|leader| leader.node);
-            self.responses.push((ticket, ClientResponse::NotLeader(leader)));
+        let proposed = match self.state.is_formed() {
+            true => self.propose(&self.new_entry(now, Some(request), command)),
+            false => Err(ProposeError::NotLeader),
+        };
+        match proposed {
+            Ok(()) => self.requests.register(id, ticket),
+            Err(ProposeError::NotLeader) => {
+                let leader = self.consensus.status().leader.map(|leader| leader.node);
+                self.responses.push((ticket, ClientResponse::NotLeader(leader)));
+            }
+            Err(ProposeError::Internal(error)) => {
+                self.responses.push((ticket, ClientResponse::Applied(Err(error.refusal()))));
+                self.report_internal_error(Operation::Request, error);
+            }
         }
     }
 
@@ -422,21 +440,15 @@ impl Node {
 
     fn apply(&mut self, entry: &LogEntry, effects: &mut Effects, touched: &mut Vec<ResourceId>) {
         self.applied_term = entry.term;
-        if entry.kind != EntryKind::Command || entry.data.is_empty() {
-            self.state.skip(entry.index);
-            return;
-        }
-        self.snapshots.record_applied_bytes(entry.data.len());
-        let decoded = store_proto::decode_entry(&entry.data).unwrap_or_else(|error| {
-            panic!("entry {} of the replicated log cannot be read by this version: {error}", entry.index)
-        });
-        let outcome = self.state.apply(entry.index, &decoded);
+        let Applied { outcome, request, starts_comparison } = self.advance_state(entry);
+        let Some(command) = entry.command() else { return };
+        self.snapshots.record_applied_bytes(command.len());
         if self.state.check_runnable(self.versions).is_err() {
             // The entry raised the functional level, so this program must not apply any later entry.
             self.ended = Some(EndCause::UnknownLevel);
         }
         // A node that is replaying its old log does not take part in past comparisons.
-        if decoded.command == LogCommand::Member(MemberCommand::Compare) && self.is_member() {
+        if starts_comparison && self.is_member() {
             effects.comparison = Some(ComparisonTask { state: self.state.clone(), index: entry.index });
         }
         // Check after each entry: a lagging node may apply its join and its removal in one batch.
@@ -444,9 +456,25 @@ impl Node {
         effects.notifications.extend(outcome.notifications);
         effects.batches.extend(outcome.batch.map(|batch| (entry.index, batch)));
         touched.extend(outcome.touched);
-        if let (Some(request), Some(reply)) = (decoded.request, outcome.reply) {
+        if let (Some(request), Some(reply)) = (request, outcome.reply) {
             self.requests.respond(request, &ClientResponse::Applied(reply), &mut self.responses);
         }
+    }
+
+    /// Applies a committed entry. If that fails, the node has to stop: another release may have applied the entry, so
+    /// skipping it could give a group two owners.
+    fn advance_state(&mut self, entry: &LogEntry) -> Applied {
+        if let Some((state, applied)) = self.speculation.commit(&self.consensus, entry) {
+            self.state = state;
+            return applied;
+        }
+        apply_entry(&mut self.state, entry.index, entry.command()).unwrap_or_else(|error| match error {
+            NodeError::Apply(..) => panic!(
+                "{error}. If another node runs, install its release here. If none does, stop all services, and skip \
+                 the entry on one node: quorate quorum force --others-are-off"
+            ),
+            _ => panic!("{error}. Install the release that the other nodes run."),
+        })
     }
 
     fn install_snapshot(&mut self, now: Now, snapshot: &Snapshot, effects: &mut Effects) {
@@ -511,9 +539,9 @@ impl Node {
         }
     }
 
-    fn start_snapshot_if_due(&mut self, effects: &mut Effects) {
+    fn start_snapshot_if_due(&mut self, now: BootTime, effects: &mut Effects) {
         let index = self.state.index();
-        if !self.snapshots.is_due(index) {
+        if !self.snapshots.is_due(index) || self.snapshots.is_backing_off(now) {
             return;
         }
         let Some(voters) = self.consensus.voters_at(index) else { return };
@@ -521,6 +549,17 @@ impl Node {
             let task = SnapshotTask { state: self.state.clone(), index, term: self.applied_term, voters };
             effects.snapshot = Some(task);
         }
+    }
+
+    fn finish_snapshot(&mut self, snapshot: Snapshot) {
+        let upto = self.snapshots.finish(snapshot.index, snapshot.data.len() as u64);
+        self.consensus.offer_snapshot(snapshot);
+        self.consensus.compact(upto);
+    }
+
+    fn abandon_snapshot(&mut self, now: Now, error: InternalError) {
+        self.snapshots.fail(now.boot);
+        self.report_internal_error(Operation::Snapshot, error);
     }
 
     fn voter_of(&self, node: NodeId) -> Option<VoterId> {

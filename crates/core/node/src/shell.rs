@@ -4,6 +4,7 @@
 use crate::effects::{ClientResponse, Effects, EndCause, SnapshotTask};
 use crate::host::HostCommand;
 use crate::input::Ticket;
+use crate::internal_error::InternalError;
 use crate::leader::state_comparison::ComparisonTask;
 use cluster_state::State;
 use cluster_state::command::LogCommand;
@@ -34,10 +35,11 @@ pub trait Shell {
         batches: Vec<(u64, CommittedBatch)>,
         missed_notifications: bool,
     );
-    /// Encodes and saves the snapshot, then responds with `Input::SnapshotTaken`.
+    /// Encodes and saves the snapshot, then responds with `Input::SnapshotTaken` or `Input::SnapshotFailed`.
     fn save_snapshot(&mut self, task: SnapshotTask);
     /// Checksums the state, then responds with `Input::ChecksumComputed`.
     fn compute_checksum(&mut self, task: ComparisonTask);
+    fn log_internal_error(&mut self, error: InternalError);
     /// Ends this incarnation and releases all of its resources.
     fn end(&mut self, cause: EndCause);
 }
@@ -67,6 +69,7 @@ impl Effects {
         if let Some(task) = self.comparison {
             shell.compute_checksum(task);
         }
+        self.internal_errors.into_iter().for_each(|error| shell.log_internal_error(error));
         if let Some(cause) = self.ended {
             shell.end(cause);
         }

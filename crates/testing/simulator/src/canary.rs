@@ -390,6 +390,7 @@ impl Canary {
             ignore_node_checks: self == Canary::IgnoreNodeChecks,
             ignore_copy_dependents: self == Canary::IgnoreCopyDependents,
             forget_epochs: self == Canary::ForgetEpochs,
+            panic_on_failure: false,
         }
     }
 

@@ -4,4 +4,5 @@
 pub(crate) mod cluster_clock;
 pub(crate) mod follower_lag;
 pub mod health;
+pub(crate) mod speculation;
 pub(crate) mod state_comparison;

@@ -4,8 +4,10 @@ use super::Node;
 use crate::effects::Effects;
 use crate::injected_faults::injected;
 use crate::input::Now;
+use crate::internal_error::{InternalError, Operation};
+use crate::leader::speculation::ProposeError;
 use crate::quorum::dynamic_quorum::VoterStep;
-use cluster_state::command::{Command, Entry, LogCommand, MemberCommand, NodeCommand, Rejoin};
+use cluster_state::command::{ClusterCommand, Command, Entry, LogCommand, MemberCommand, NodeCommand, Rejoin, Reports};
 #[cfg(feature = "fault-injection")]
 use consensus::InjectedWitnessFault;
 use model::{Request, Version};
@@ -17,8 +19,7 @@ const JOIN_RETRY_MS: u64 = 250;
 const TICK_RETRY_MS: u64 = 500;
 
 impl Node {
-    /// Appends the command to the log. Returns false if this node is not the leader.
-    pub(super) fn propose(&mut self, now: Now, request: Option<Request>, command: LogCommand) -> bool {
+    pub(super) fn new_entry(&self, now: Now, request: Option<Request>, command: LogCommand) -> Entry {
         let time = self.clock.now(self.state.time(), now.boot);
         // Programs of functional level 1 do not know the age and the requester of a request.
         let has_request_details = self.state.version() >= Version::SECOND;
@@ -27,13 +28,41 @@ impl Node {
         let requester = details.and_then(|request| request.requester.clone());
         let (request, reason) = request.map_or((None, None), |request| (Some(request.id), request.reason));
         let (wall, zone_offset_s) = (now.wall, now.zone_offset_s);
-        let entry = Entry { time, wall, zone_offset_s, request, request_age_ms, reason, requester, command };
-        self.consensus.propose(store_proto::encode_entry(&entry)).is_ok()
+        Entry { time, wall, zone_offset_s, request, request_age_ms, reason, requester, command }
+    }
+
+    /// Appends the entry to the log.
+    pub(super) fn propose(&mut self, entry: &Entry) -> Result<(), ProposeError> {
+        self.speculation.propose(&mut self.consensus, &self.state, store_proto::encode_entry(entry))
+    }
+
+    /// Proposes a command of the cluster itself. It may be dropped, because its sender repeats it until it is applied.
+    pub(super) fn propose_own(&mut self, now: Now, command: LogCommand) {
+        let entry = self.new_entry(now, None, command);
+        let Err(ProposeError::Internal(error)) = self.propose(&entry) else { return };
+        match entry.command {
+            // One resource must not hold up the reports about all others on its node.
+            LogCommand::Reports(mut first) if first.reports.len() > 1 => {
+                let second = Reports { reports: first.reports.split_off(first.reports.len() / 2), ..first };
+                self.propose_own(now, LogCommand::Reports(first));
+                self.propose_own(now, LogCommand::Reports(second));
+            }
+            // Raising a fault about this one would never end.
+            LogCommand::Client(Command::Cluster(ClusterCommand::AddHealthFault(_))) => self.internal_errors.push(error),
+            _ => self.report_internal_error(Operation::Decision, error),
+        }
+    }
+
+    pub(super) fn report_internal_error(&mut self, operation: Operation, error: InternalError) {
+        if let Some(fault) = error.health_fault(operation, &self.state) {
+            self.proposals.push(Command::Cluster(ClusterCommand::AddHealthFault(fault)).into());
+        }
+        self.internal_errors.push(error);
     }
 
     pub(super) fn propose_or_forward(&mut self, now: Now, command: LogCommand, effects: &mut Effects) {
         if self.is_leader() {
-            self.propose(now, None, command);
+            self.propose_own(now, command);
         } else {
             effects.forward.push(command);
         }

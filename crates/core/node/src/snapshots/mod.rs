@@ -1,6 +1,9 @@
 //! Decides when to take a snapshot and how much of the log to retain.
 
 pub(crate) mod decode;
+mod encode;
+
+use model::BootTime;
 
 /// Entries retained behind a snapshot, so that a follower that was briefly absent needs no snapshot.
 const TRAILING_ENTRIES: u64 = 1_000;
@@ -11,6 +14,8 @@ const INTERVAL_BYTES: u64 = 16 << 20;
 /// A snapshot is postponed until the log has grown by the size of the last one divided by this, so that a large state
 /// is not rewritten constantly.
 const MIN_GROWTH_DIVISOR: u64 = 4;
+/// Pause after a snapshot has failed. The next one can succeed only once the state has changed.
+const RETRY_MS: u64 = 10_000;
 
 pub(crate) struct SnapshotSchedule {
     interval_entries: u64,
@@ -20,6 +25,7 @@ pub(crate) struct SnapshotSchedule {
     last_index: u64,
     last_bytes: u64,
     bytes_since: u64,
+    retry_at: BootTime,
 }
 
 impl Default for SnapshotSchedule {
@@ -32,6 +38,7 @@ impl Default for SnapshotSchedule {
             last_index: 0,
             last_bytes: 0,
             bytes_since: 0,
+            retry_at: BootTime(0),
         }
     }
 }
@@ -72,6 +79,15 @@ impl SnapshotSchedule {
         self.in_progress = true;
         self.bytes_since = 0;
         true
+    }
+
+    pub(crate) fn fail(&mut self, now: BootTime) {
+        self.in_progress = false;
+        self.retry_at = now.plus_ms(RETRY_MS);
+    }
+
+    pub(crate) fn is_backing_off(&self, now: BootTime) -> bool {
+        now < self.retry_at
     }
 
     /// Records a finished snapshot. Returns the index up to which the log may be compacted.

@@ -17,7 +17,9 @@ use consensus::io::{Message, Persist, WitnessCall};
 use membership::input::{ConsensusView, MembersView};
 use model::VOTERS_MAX;
 use model::level::SUPPORTED_VERSIONS;
-use node::{ClientResponse, ComparisonTask, EndCause, HostCommand, Input, Shell, SnapshotTask, Ticket, timing};
+use node::{
+    ClientResponse, ComparisonTask, EndCause, HostCommand, Input, InternalError, Shell, SnapshotTask, Ticket, timing,
+};
 use std::time::Duration;
 
 impl Shell for EventLoop {
@@ -123,6 +125,10 @@ impl Shell for EventLoop {
 
     fn compute_checksum(&mut self, task: ComparisonTask) {
         spawn_checksum(task, self.events.clone());
+    }
+
+    fn log_internal_error(&mut self, error: InternalError) {
+        tracing::error!("the service ran into a bug, and continues without that step: {error}");
     }
 
     fn end(&mut self, cause: EndCause) {

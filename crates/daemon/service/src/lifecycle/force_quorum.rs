@@ -12,6 +12,8 @@ use crate::system::clock::wall_time;
 use crate::vault::rewrap;
 use cluster_state::State;
 use model::{Guid, NodeId, Refusal, VoterId, WallTime, Win32Code};
+use node::InternalError;
+use node::quorum::forced::{Replayed, replay, sole_voter_log};
 use raft_log::{DiskLog, LogStore, StorageError};
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 use std::fs::File;
@@ -28,6 +30,8 @@ pub struct ForcedNode {
     pub last_change: WallTime,
     /// Path at which the old log is preserved.
     pub old_log: PathBuf,
+    /// The log entries that could not be applied, by index.
+    pub skipped: Vec<(u64, InternalError)>,
 }
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
@@ -62,7 +66,7 @@ fn force(settings_file: &Path, settings: Settings) -> Result<ForcedNode, Failure
         }
         Err(error) => return Err(error.into()),
     };
-    let (mut state, term) = node::quorum::forced::replay(&stored)?;
+    let Replayed { mut state, skipped } = replay(&stored)?;
     if !state.is_formed() || !state.has_node(me.node) {
         return Err("the log of this node has no cluster yet".into());
     }
@@ -75,7 +79,7 @@ fn force(settings_file: &Path, settings: Settings) -> Result<ForcedNode, Failure
     let mut settings = settings;
     settings.cluster.instance = instance.to_string();
     settings.cluster.founding = false;
-    write_log(&new, settings_file, &settings, instance, me, &state, term)?;
+    write_log(&new, settings_file, &settings, instance, me, &state, stored.vote.term)?;
     let old_log = settings.state_dir.join(format!("log.before-{}", last_change.0));
     exchange(&log, &new)?;
     settings.save(settings_file)?;
@@ -87,6 +91,7 @@ fn force(settings_file: &Path, settings: Settings) -> Result<ForcedNode, Failure
         others: nodes.filter(|node| node.id != me.node).map(|node| node.name.clone()).collect(),
         last_change,
         old_log,
+        skipped,
     })
 }
 
@@ -105,11 +110,12 @@ pub(super) fn write_log(
     state: &State,
     term: u64,
 ) -> Result<(), Failure> {
+    let batch = sole_voter_log(me, state, term)?;
     if path.exists() {
         std::fs::remove_dir_all(path)?;
     }
     announce_new_node(settings_file, settings)?;
     let log = DiskLog::open(path, instance, me)?.with_mark(log_loss::second_mark(settings_file)?);
     let (mut writer, ..) = log.load()?;
-    Ok(writer.write(&[node::quorum::forced::sole_voter_log(me, state, term)])?)
+    Ok(writer.write(&[batch])?)
 }

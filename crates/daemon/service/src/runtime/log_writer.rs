@@ -3,7 +3,7 @@
 
 use crate::runtime::event::{Event, EventSender};
 use crate::runtime::instruments::SYNC_LATENCY;
-use consensus::io::{Persist, Snapshot};
+use consensus::io::Persist;
 use node::{Input, SnapshotTask};
 use raft_log::{LogStore, SnapshotStore};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -69,9 +69,13 @@ fn write_batches(mut log: impl LogStore, queued_batches: &mpsc::Receiver<Persist
 
 fn save_snapshots(mut store: impl SnapshotStore, tasks: &mpsc::Receiver<SnapshotTask>, events: &EventSender) {
     while let Ok(task) = tasks.recv() {
-        let data = store_proto::snapshot::encode_snapshot(&task.state.to_image());
-        let snapshot = Snapshot { index: task.index, term: task.term, voters: task.voters, data };
-        drop(task.state);
+        let snapshot = match task.encode() {
+            Ok(snapshot) => snapshot,
+            Err(error) => {
+                events.input(Input::SnapshotFailed(error));
+                continue;
+            }
+        };
         if let Err(error) = store.save_snapshot(&snapshot) {
             events.send(Event::Fatal(error.to_string()));
             return;

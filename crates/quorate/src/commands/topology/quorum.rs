@@ -89,7 +89,10 @@ pub(crate) fn force(output: &Output, others_are_off: bool, settings: &Path) -> R
     }
     let forced = service::force_quorum(settings)?;
     let time = Timestamp::from_millisecond(forced.last_change.0 as i64).unwrap_or_default();
-    let service::ForcedNode { node, cluster, others, old_log, .. } = forced;
+    let service::ForcedNode { node, cluster, others, old_log, skipped, .. } = forced;
+    for (index, error) in skipped {
+        output.warn(&format!("Entry {index} of the log was skipped, because it runs into a bug in Quorate ({error})"));
+    }
     let mut message = format!(
         "Node {node} is now the only node of cluster {cluster}, with its data as of {}; its previous log is in {}. Start it with: systemctl start quorate",
         time.strftime("%Y-%m-%d %H:%M:%S UTC"),

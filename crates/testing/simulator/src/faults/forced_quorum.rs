@@ -11,6 +11,7 @@ use crate::world::World;
 use cluster_state::{ForcedQuorum, State};
 use model::{Guid, NodeId};
 use node::Input;
+use node::quorum::forced::{Replayed, replay, sole_voter_log};
 use std::collections::BTreeSet;
 
 /// Range for the duration of the partition. Whatever the other nodes commit during it is lost.
@@ -138,10 +139,11 @@ impl World {
                 return false;
             }
         };
-        let (mut state, term) = match node::quorum::forced::replay(&stored) {
-            Ok((state, term)) if state.is_formed() && state.has_node(survivor) => (state, term),
-            _ => return false,
-        };
+        let Replayed { mut state, skipped } = replay(&stored).expect("the log can be replayed");
+        assert_eq!(skipped, []);
+        if !state.is_formed() || !state.has_node(survivor) {
+            return false;
+        }
         state.inject_faults(self.canary.policy_faults());
         let forced = ForcedQuorum { node: survivor, instance, wraps: Vec::new(), wall: state.wall() };
         if let Err(refused) = state.force_quorum(&forced) {
@@ -151,9 +153,8 @@ impl World {
         self.log(format!("quorum is forced on node {survivor}, with the state at {}", state.index()));
         let computer = self.computer(survivor);
         computer.founder = false;
-        if let Err(error) =
-            computer.disk.replace_log(instance, voter, node::quorum::forced::sole_voter_log(voter, &state, term))
-        {
+        let batch = sole_voter_log(voter, &state, stored.vote.term).expect("the state can be saved");
+        if let Err(error) = computer.disk.replace_log(instance, voter, batch) {
             self.disk_failed(survivor, &error);
             return false;
         }

@@ -29,8 +29,8 @@ impl World {
     pub(crate) fn force_other_side(&mut self, survivor: NodeId, origin: model::Guid) {
         let others = self.computers.values().filter(|computer| computer.node != survivor);
         let mut states = others.filter_map(|computer| {
-            let (state, _) =
-                node::quorum::forced::replay(&computer.disk.load_clone(origin, computer.voter()).ok()?).ok()?;
+            let state =
+                node::quorum::forced::replay(&computer.disk.load_clone(origin, computer.voter()).ok()?).ok()?.state;
             (state.is_formed() && state.has_node(computer.node)).then_some((computer.node, state))
         });
         let Some((node, mut state)) = states.next() else { return };

@@ -10,10 +10,12 @@ use cluster_state::command::LogCommand;
 use cluster_state::committed_batch::CommittedBatch;
 use cluster_state::outcome::Notification;
 use consensus::LogLoss;
-use consensus::io::{Message, Persist, Snapshot, WitnessCall};
+use consensus::io::{Message, Persist, WitnessCall};
 use membership::input::{ConsensusView, MembersView};
 use model::{NodeId, VoterId};
-use node::{ClientResponse, ComparisonTask, Effects, EndCause, HostCommand, Input, Shell, SnapshotTask, Ticket};
+use node::{
+    ClientResponse, ComparisonTask, Effects, EndCause, HostCommand, Input, InternalError, Shell, SnapshotTask, Ticket,
+};
 
 /// The shell of one node while it executes one set of effects.
 struct SimulatedShell<'a> {
@@ -90,14 +92,19 @@ impl Shell for SimulatedShell<'_> {
     fn notify_watchers(&mut self, _: Vec<Notification>, _: Vec<(u64, CommittedBatch)>, _: bool) {}
 
     fn save_snapshot(&mut self, task: SnapshotTask) {
-        let data = store_proto::snapshot::encode_snapshot(&task.state.to_image());
-        let snapshot = Snapshot { index: task.index, term: task.term, voters: task.voters, data };
-        self.complete_later(ServiceEvent::SnapshotSaved(snapshot));
+        match task.encode() {
+            Ok(snapshot) => self.complete_later(ServiceEvent::SnapshotSaved(snapshot)),
+            Err(error) => self.log_internal_error(error),
+        }
     }
 
     fn compute_checksum(&mut self, task: ComparisonTask) {
         let parts = store_proto::snapshot::digest(&task.state.to_image());
         self.complete_later(ServiceEvent::Input(Input::ChecksumComputed { index: task.index, parts }));
+    }
+
+    fn log_internal_error(&mut self, error: InternalError) {
+        self.world.fail("no_panic", error.to_string());
     }
 
     fn end(&mut self, cause: EndCause) {

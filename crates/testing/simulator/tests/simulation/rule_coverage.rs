@@ -13,7 +13,7 @@ const COVERED_BY_TESTS: &[(&str, u32, &str, &str)] = &[
         "crates/resources/resource-host/tests/host/leftovers.rs",
         "cleanup_kills_an_earlier_host_but_spares_other_nodes",
     ),
-    ("leases", 19, "crates/core/node/tests/joining.rs", "lagging_node_is_not_admitted"),
+    ("leases", 19, "crates/core/node/tests/cluster/joining.rs", "lagging_node_is_not_admitted"),
     (
         "leases",
         20,

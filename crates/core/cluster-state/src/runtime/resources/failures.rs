@@ -47,6 +47,9 @@ impl Apply<'_> {
             resource.status_code = failure.code;
             resource.status_text = text;
         });
+        if injected!(self.state.injected_faults.panic_on_failure) {
+            panic!("injected bug");
+        }
     }
 
     /// Handles the failure of an online or pending resource. Its leftovers are terminated, reconciliation stops the

@@ -1,0 +1,105 @@
+//! Three node cores with a perfect network.
+
+use bytes::Bytes;
+use cluster_state::command::{Form, NewNode};
+use consensus::io::{LogEntry, Persist, Stored};
+use model::{GroupId, Guid, Incarnation, NodeId, ResourceId, VoterId};
+use node::{ClientResponse, Config, Effects, HostEvent, Input, Node, Now, timing};
+
+fn new_node(number: u32) -> NewNode {
+    NewNode { id: NodeId(number), name: format!("n{number}"), storage: 1, address: format!("10.0.0.{number}:7400") }
+}
+
+fn node(number: u32) -> Node {
+    let me = VoterId { node: NodeId(number), storage: 1 };
+    let form = Form {
+        cluster_name: "three".into(),
+        instance: Guid([1; 16]),
+        nodes: (1..=3).map(new_node).collect(),
+        cluster_group: GroupId(Guid([2; 16])),
+        available_storage: GroupId(Guid([3; 16])),
+        cluster_name_resource: ResourceId(Guid([4; 16])),
+        version: model::level::SUPPORTED_VERSIONS.highest,
+    };
+    let config = Config {
+        me,
+        incarnation: Incarnation(u64::from(number)),
+        release_key: Bytes::from_static(b"key"),
+        version: "1".into(),
+        versions: model::level::SUPPORTED_VERSIONS,
+        pid: 1,
+        ignore_persistent_state: false,
+        lost_lease: false,
+        form: Some(form),
+        inherited: None,
+        peer_wait_ms: 0,
+        consensus: timing::consensus_config(me, u64::from(number), true),
+    };
+    Node::new(config, Stored::default()).expect("an empty disk")
+}
+
+pub(crate) struct Fixture {
+    pub(crate) now: Now,
+    /// Only the first node gets ticks, so it becomes the leader.
+    pub(crate) nodes: Vec<Node>,
+    /// Batches that the last node has not written yet.
+    unwritten: Vec<Persist>,
+    pub(crate) last_disk_works: bool,
+    pub(crate) responses: Vec<ClientResponse>,
+    /// What the leader has written.
+    pub(crate) log: Vec<LogEntry>,
+}
+
+impl Fixture {
+    pub(crate) fn new() -> Fixture {
+        let nodes = (1..=3).map(node).collect();
+        Fixture {
+            now: Now::default(),
+            nodes,
+            unwritten: Vec::new(),
+            last_disk_works: true,
+            responses: Vec::new(),
+            log: Vec::new(),
+        }
+    }
+
+    pub(crate) fn advance(&mut self, ms: u64) {
+        for step in 0..ms / 10 {
+            self.now.boot = self.now.boot.plus_ms(10);
+            if step % 5 == 0 {
+                self.nodes[0].handle(self.now, Input::Tick);
+            }
+            for at in 0..self.nodes.len() {
+                let effects = self.nodes[at].effects(self.now);
+                self.execute(at, effects);
+            }
+        }
+    }
+
+    fn execute(&mut self, at: usize, effects: Effects) {
+        let now = self.now;
+        self.responses.extend(effects.responses.into_iter().map(|(_, response)| response));
+        for message in effects.send {
+            let to = VoterId::from_u64(message.to).node.0 as usize - 1;
+            self.nodes[to].handle(now, Input::Message(message));
+        }
+        effects.forward.into_iter().for_each(|command| self.nodes[0].handle(now, Input::Proposal(command)));
+        let mut written = effects.persist;
+        if at == 0 {
+            self.log.extend(written.iter().flat_map(|batch| batch.entries.clone()));
+        }
+        if at + 1 == self.nodes.len() {
+            self.unwritten.append(&mut written);
+            written = if self.last_disk_works { std::mem::take(&mut self.unwritten) } else { Vec::new() };
+        }
+        written.iter().for_each(|batch| self.nodes[at].handle(now, Input::Persisted(batch.number)));
+    }
+
+    pub(crate) fn make_host_ready(&mut self, node: u32) {
+        self.nodes[node as usize - 1].handle(self.now, Input::Host(HostEvent::Ready));
+    }
+
+    pub(crate) fn is_up(&self, node: u32) -> bool {
+        self.nodes[0].state().active_incarnation(NodeId(node)).is_some()
+    }
+}

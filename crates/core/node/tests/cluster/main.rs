@@ -1,0 +1,5 @@
+//! Tests with several node cores.
+
+mod fixture;
+mod internal_errors;
+mod joining;
