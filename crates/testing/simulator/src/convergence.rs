@@ -1,10 +1,11 @@
-//! The end of a run. All faults are repaired, and the cluster must converge within a time limit: everything that should
-//! be online is online and stays so.
+//! The end of a run. The faults end, and the cluster must converge within a time limit: everything that should be
+//! online is online and stays so. Until then, the administrator only resumes the nodes that were paused on request.
 
 use crate::actors::administrator::counter_of;
 use crate::event::Event;
 use crate::fact::Fact;
 use crate::machine::clock::MS;
+use crate::progress::waits_for_quarantined_node;
 use crate::world::World;
 use cluster_state::State;
 use cluster_state::runtime::Recovery;
@@ -14,7 +15,7 @@ use model::{BootTime, NodeId, NodeState, ResourceId, ResourceState, Value};
 use std::collections::BTreeSet;
 
 /// Longest time from the end of the fault phase until convergence.
-const TIMEOUT_MS: u64 = 40_000;
+const TIMEOUT_MS: u64 = 60_000;
 const POLL_INTERVAL: u64 = 200 * MS;
 /// Time for which the cluster must stay converged.
 const STABLE_MS: u64 = 2_000;
@@ -23,6 +24,8 @@ const STABLE_MS: u64 = 2_000;
 pub(crate) struct Convergence {
     faults_ended_at: u64,
     converged_since: Option<u64>,
+    /// The cluster has converged by itself. Now quarantine is cleared, and those nodes have to return too.
+    has_recovered: bool,
     /// End of the grace period after a cluster shutdown, in which a node that has already restarted may lose quorum as
     /// the others stop.
     pub(crate) shutdown_grace_until: u64,
@@ -60,12 +63,18 @@ impl World {
         self.unblock_hung_processes();
         self.resume_nodes();
         let waited_ms = (self.now - self.convergence.faults_ended_at) / MS;
-        match self.unconverged_reason().or_else(|| self.pending_removal_reason(waited_ms)) {
+        let deadline = self.oracle.state().time().plus_ms(TIMEOUT_MS.saturating_sub(waited_ms));
+        let retry_reason = || self.awaits_retry(deadline).then(|| "a resource has failed".into());
+        match self.unconverged_reason().or_else(retry_reason).or_else(|| self.pending_removal_reason(waited_ms)) {
             None => {
                 let since = *self.convergence.converged_since.get_or_insert(self.now);
                 if self.now - since >= STABLE_MS * MS {
+                    if self.convergence.has_recovered {
+                        return self.finish();
+                    }
                     self.counts.rest_ms = (since - self.convergence.faults_ended_at) / MS;
-                    return self.finish();
+                    self.convergence.has_recovered = true;
+                    self.check_everything_recovered();
                 }
             }
             Some(_) if waited_ms < TIMEOUT_MS => self.convergence.converged_since = None,
@@ -84,6 +93,7 @@ impl World {
         let paused = |node: &NodeId| state.node_runtime(*node).is_some_and(|node| node.state == NodeState::Paused);
         let paused = state.config().nodes.keys().copied().find(paused);
         let quarantined = state.config().nodes.keys().copied().find(|node| state.quarantine_of(*node).is_some());
+        let quarantined = quarantined.filter(|_| self.convergence.has_recovered);
         let resume = paused.map(|node| NodeCommand::Resume { node: node.to_string(), failback: 0 });
         let command = resume.or(quarantined.map(|node| NodeCommand::ClearQuarantine { node: node.to_string() }));
         let client = self.clients.iter().position(crate::actors::client::Client::is_idle);
@@ -114,7 +124,8 @@ impl World {
         for node in state.config().nodes.keys() {
             let service = self.computers.get(node).and_then(|computer| computer.service.as_ref());
             let Some(service) = service else { return Some(format!("the service of node {node} does not run")) };
-            if state.active_incarnation(*node) != Some(service.incarnation) {
+            let may_be_down = state.quarantine_of(*node).is_some() && !self.convergence.has_recovered;
+            if state.active_incarnation(*node) != Some(service.incarnation) && !may_be_down {
                 return Some(format!("node {node} is not Up"));
             }
             if service.stopping || service.host_finished {
@@ -197,6 +208,10 @@ fn unsettled_reason(state: &State, id: ResourceId) -> Option<String> {
     }
     let persistent = config.persistent_online.unwrap_or(group_config.persistent_online);
     let should_be_online = runtime.requested_online.unwrap_or(persistent) && !group_config.deleting && !group.standby;
+    // `check_everything_recovered` reports this under its own name.
+    if waits_for_quarantined_node(state, group_config) {
+        return None;
+    }
     let waiting = state.waiting(config.group);
     if let Some(WaitReason::ForNode { .. } | WaitReason::ForTurn | WaitReason::StartDelay(_)) = waiting {
         return Some(format!("group \"{}\" waits to be started", group_config.name));

@@ -13,11 +13,13 @@
 //! - `faults` and `actors`: faults and workload. `profile` selects them for each seed.
 //! - `network` and `quorum_witness`: the infrastructure that the nodes share.
 //! - `convergence`: ends the faults and waits for the cluster to recover.
+//! - `progress`: what a cluster has to achieve without an administrator.
 
 mod actors;
 mod canary;
 mod convergence;
 mod event;
+mod expected_failures;
 mod fact;
 mod faults;
 mod invariants;
@@ -25,6 +27,7 @@ mod machine;
 mod network;
 mod oracle;
 mod profile;
+mod progress;
 mod quorum_witness;
 mod random;
 pub mod run;

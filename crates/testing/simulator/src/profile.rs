@@ -10,7 +10,7 @@ use cluster_state::dedup::DedupLimits;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Profile {
     pub nodes: u32,
-    /// Duration of the fault phase. Afterwards everything is repaired and the cluster must converge.
+    /// Duration of the fault phase. Afterwards the faults end and the cluster must converge.
     pub chaos_ms: u64,
     /// Enables faults of computers, disks and networks.
     pub faults: bool,
@@ -90,6 +90,10 @@ pub(crate) struct Profile {
     pub isolates_nodes: bool,
     /// Some groups have copies or depend on them, and node checks fail and recover.
     pub copies_and_checks: bool,
+    /// The administrator changes no limit, timeout or vote.
+    pub default_policies: bool,
+    /// The time that each write takes on every disk from the middle of the fault phase on. It is never repaired.
+    pub disk_latency_ms: u64,
 }
 
 /// Scenarios that occur only in some runs.
@@ -137,11 +141,16 @@ pub enum Rare {
     Isolation,
     /// Some groups have copies or depend on them, and node checks fail and recover.
     CopiesAndChecks,
+    /// The administrator changes no limit, timeout or vote, and everything has to recover without a command.
+    DefaultPolicies,
+    /// With default policies, all disks become slow and stay so.
+    SlowDisks,
     /// Only harmless faults occur: no lease may expire.
     Quiet,
 }
 
 const SLOWEST_WITNESS_MS: u64 = 1_000;
+const SLOW_DISK_MS: u64 = 300;
 const DEFAULT_FREEZE_TIMEOUT_S: u64 = 30;
 
 /// Probability of each scenario, in percent.
@@ -192,6 +201,11 @@ impl Profile {
         profile.cloned_node = profile.witness_failover && scenario_random.chance(30);
         profile.freeze_timeout_s = scenario_random.weighted(&[(1, 0), (1, 2), (4, DEFAULT_FREEZE_TIMEOUT_S)]);
         profile.copies_and_checks = scenario_random.chance(35) && conditions.canary == Canary::None;
+        if scenario_random.chance(30) && conditions.canary == Canary::None {
+            let has_slow_disks =
+                scenario_random.chance(10) && profile.has_random_faults() && conditions.always.is_empty();
+            profile.add(if has_slow_disks { Rare::SlowDisks } else { Rare::DefaultPolicies });
+        }
         // Scenarios that run only on request.
         for rare in conditions.always.iter().filter(|rare| RARE_PERCENT.iter().all(|(drawn, _)| drawn != *rare)) {
             profile.add(*rare);
@@ -214,6 +228,19 @@ impl Profile {
             Rare::FalseWords => self.forged_releases = true,
             Rare::CopiesAndChecks => self.copies_and_checks = true,
             Rare::Sites => self.sites = true,
+            Rare::DefaultPolicies => {
+                self.default_policies = true;
+                self.freeze_timeout_s = DEFAULT_FREEZE_TIMEOUT_S;
+                self.quarantine_after_one_crash = false;
+                self.sites = false;
+            }
+            Rare::SlowDisks => {
+                self.add(Rare::DefaultPolicies);
+                self.disk_latency_ms = SLOW_DISK_MS;
+                self.faults = true;
+                self.witness_failover = false;
+                self.hung_share = false;
+            }
             Rare::Quiet => {
                 (self.faults, self.loss_percent, self.late_percent) = (false, 0, 0);
                 (self.hung_disks, self.cut_links, self.stalled_loops) = (false, false, false);
@@ -327,6 +354,8 @@ impl Profile {
             only_pauses: false,
             isolates_nodes: false,
             copies_and_checks: false,
+            default_policies: false,
+            disk_latency_ms: 0,
         }
     }
 }

@@ -14,6 +14,7 @@ use crate::network::redundancy::{ReceivePath, RedundantNetworks};
 use crate::network::{Channel, Network};
 use crate::oracle::Oracle;
 use crate::profile::Profile;
+use crate::progress::Progress;
 use crate::quorum_witness::QuorumWitness;
 use crate::random::Random;
 use crate::run::Conditions;
@@ -58,6 +59,7 @@ pub struct Counts {
     pub rejoins: u64,
     pub answers: u64,
     pub reads: u64,
+    pub expected_failures: u64,
     /// Time from the end of the fault phase until convergence.
     pub rest_ms: u64,
 }
@@ -90,6 +92,8 @@ pub struct World {
     /// The voters, as last seen on a leader.
     pub(crate) votes: Vec<VoterId>,
     violation: Option<Violation>,
+    expected_failures: Vec<String>,
+    pub(crate) progress: Progress,
     pub(crate) finished: bool,
     pub(crate) counts: Counts,
 }
@@ -131,6 +135,8 @@ impl World {
             last_number: 0,
             votes: Vec::new(),
             violation: None,
+            expected_failures: conditions.expected_failures.clone(),
+            progress: Progress::default(),
             finished: false,
             counts: Counts::default(),
         };
@@ -233,10 +239,16 @@ impl World {
         self.computers.get_mut(&node).unwrap_or_else(|| panic!("there is no computer {node}"))
     }
 
-    /// Records the first violation. Under a canary, a violation of another invariant only ends the run.
+    /// Records the first unexpected violation. Under a canary, a violation of another invariant only ends the run.
     pub(crate) fn fail(&mut self, invariant: &str, description: String) {
+        if self.is_stalled_by_slow_disks(invariant) {
+            self.finished = true;
+            return self.fail("no-progress-with-slow-disks", description);
+        }
         self.log(format!("VIOLATION of {invariant}: {description}"));
-        if self.canary.caught_by().is_some_and(|watched| watched != invariant) {
+        if self.expected_failures.iter().any(|name| name == invariant) {
+            self.counts.expected_failures += 1;
+        } else if self.canary.caught_by().is_some_and(|watched| watched != invariant) {
             self.finished = true;
         } else if self.violation.is_none() {
             self.violation = Some(Violation { invariant: invariant.into(), description });
@@ -336,6 +348,7 @@ impl World {
             Event::LinkTimeout { from, to, cut } => self.handle_link_timeout(from, to, cut),
             Event::Drift { node } => self.drift(node),
             Event::Audit => {
+                self.check_majority_serves();
                 self.observe(&Fact::Audit);
                 self.schedule(self.now + AUDIT_INTERVAL, Event::Audit);
             }

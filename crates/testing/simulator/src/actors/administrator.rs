@@ -156,6 +156,11 @@ impl World {
             Operation::Write => self.write_counter(client),
             Operation::CreateGroup => self.create_group(client),
             Operation::AddResource => self.add_resource(client),
+            Operation::Lease | Operation::GroupProperty | Operation::ClusterProperty | Operation::Votes
+                if self.profile.default_policies =>
+            {
+                self.write_counter(client)
+            }
             // A machine that is removed permanently might then hold one of only two votes.
             Operation::Votes if self.profile.evictions || self.profile.lost_disks => self.write_counter(client),
             // A random change, such as a new dependency, could make the new witness resource unusable.
@@ -208,7 +213,7 @@ impl World {
             plan.extend(self.configure_copies_and_checks(&group));
         }
         plan.push_back(Command::Group(GroupCommand::Online { group: group.clone(), node: None, flags: 0 }));
-        if self.random.chance(50) {
+        if self.random.chance(50) && !self.profile.default_policies {
             let (scope, changes) = (PropertyScope::Common, vec![dword("ResiliencyPeriod", self.random.between(1, 6))]);
             plan.push_back(Command::Group(GroupCommand::SetProperties { group: group.clone(), scope, changes }));
         }
@@ -234,7 +239,7 @@ impl World {
         first.unwrap_or_else(|| self.write_counter(client))
     }
 
-    /// Returns the commands that create a resource with timeouts short enough for a run.
+    /// Returns the commands that create a resource, with default policies or with timeouts that expire within a run.
     fn new_resource(&mut self, group: &str, name: &str) -> VecDeque<Command> {
         let id = ResourceId(self.random.guid());
         let create = ResourceCommand::Create {
@@ -244,6 +249,9 @@ impl World {
             type_name: GENERIC.into(),
             separate_monitor: false,
         };
+        if self.profile.default_policies {
+            return VecDeque::from([Command::Resource(create)]);
+        }
         let changes = vec![
             dword("PendingTimeout", self.random.between(1_000, 4_000)),
             dword("RestartDelay", self.random.between(0, 600)),

@@ -34,8 +34,19 @@ impl World {
         if !self.lasting_kinds().is_empty() {
             // The witness needs several calls to get its vote.
             let setup_ms = if self.profile.witness_failover { 3_000 + 8 * self.profile.witness_latency_ms } else { 0 };
-            self.schedule(self.now + (2_500 + setup_ms) * MS, Event::LastingFault);
+            // Short faults come first, so that the lasting one meets the policies that they have triggered.
+            let start_ms = if self.loses_a_node() { self.profile.chaos_ms / 2 } else { 2_500 + setup_ms };
+            self.schedule(self.now + start_ms * MS, Event::LastingFault);
         }
+    }
+
+    fn loses_a_node(&self) -> bool {
+        self.profile.default_policies && self.profile.has_random_faults() && !self.profile.isolates_nodes
+    }
+
+    /// Returns the time that is added to every write.
+    pub(crate) fn disk_latency(&self) -> u64 {
+        if self.now < self.profile.chaos_ms / 2 * MS { 0 } else { self.profile.disk_latency_ms * MS }
     }
 
     fn lasting_kinds(&self) -> Vec<LastingFault> {
@@ -46,7 +57,7 @@ impl World {
             (all || self.profile.stalled_loops, LastingFault::StalledLoop),
             (all, LastingFault::CutDatagrams),
             (all, LastingFault::Frozen),
-            (all, LastingFault::PowerOff),
+            (all || self.loses_a_node(), LastingFault::PowerOff),
             (self.profile.only_pauses, LastingFault::Pause),
         ];
         kinds.into_iter().filter_map(|(on, kind)| on.then_some(kind)).collect()
@@ -62,6 +73,8 @@ impl World {
         let kinds = self.lasting_kinds();
         let (kind, node) = (self.random.pick(&kinds), self.pick_victim());
         let (shortest_ms, longest_ms) = if kind == LastingFault::Pause { (500, 20_000) } else { (6_000, 30_000) };
+        // A shorter loss would end before `progress` demands anything.
+        let shortest_ms = if self.loses_a_node() { 20_000 } else { shortest_ms };
         let length = self.random.between(shortest_ms, longest_ms) * MS;
         self.counts.faults += 1;
         self.log(format!("lasting fault: {kind:?} at node {node} for {} ms", length / MS));
@@ -76,6 +89,11 @@ impl World {
             LastingFault::CutLinks => self.cut_channel(Channel::Links, node, until),
             LastingFault::CutDatagrams => self.cut_channel(Channel::Datagrams, node, until),
             LastingFault::Frozen => self.freeze(node, until),
+            // The machine boots when the fault phase ends at the latest, because the time limit for recovery begins then.
+            LastingFault::PowerOff if self.loses_a_node() => {
+                let remaining = ((self.profile.chaos_ms + 1) * MS).saturating_sub(self.now);
+                self.lose_power_for(node, length.min(remaining));
+            }
             LastingFault::PowerOff => self.lose_power_for(node, length),
             LastingFault::Pause => self.pause_cluster(until),
             LastingFault::StalledLoop => {

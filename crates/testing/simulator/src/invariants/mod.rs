@@ -32,6 +32,8 @@ mod witness_failover;
 mod witness_replaced;
 mod witness_rests;
 
+pub(crate) use restarted_in_time::{can_elect, healthy_nodes};
+
 use crate::fact::{Fact, Scene};
 use crate::machine::computer::Computer;
 use crate::machine::resource_host::{AttemptRecord, Host};

@@ -70,15 +70,7 @@ impl RestartedInTime {
             return;
         }
         self.healthy_since = scene.now;
-        // Healthy nodes may be partitioned from each other. Drop the least connected one until the rest are fully
-        // connected.
-        let mut healthy: Vec<NodeId> = scene.state.config().nodes.keys().copied().collect();
-        healthy.retain(|node| are_healthy(scene, &[*node]));
-        while !healthy.is_empty() && !are_healthy(scene, &healthy) {
-            let reached = |node: &NodeId| healthy.iter().filter(|other| are_connected(scene, *node, **other)).count();
-            let least_connected = healthy.iter().copied().min_by_key(reached);
-            healthy.retain(|node| Some(*node) != least_connected);
-        }
+        let healthy = healthy_nodes(scene);
         self.majority = if is_healthy_majority(&healthy) { healthy } else { Vec::new() };
     }
 
@@ -101,6 +93,20 @@ impl RestartedInTime {
     }
 }
 
+/// Returns nodes that are healthy and fully connected.
+pub(crate) fn healthy_nodes(scene: &Scene<'_>) -> Vec<NodeId> {
+    // Healthy nodes may be partitioned from each other. Drop the least connected one until the rest are fully
+    // connected.
+    let mut healthy: Vec<NodeId> = scene.state.config().nodes.keys().copied().collect();
+    healthy.retain(|node| are_healthy(scene, &[*node]));
+    while !healthy.is_empty() && !are_healthy(scene, &healthy) {
+        let reached = |node: &NodeId| healthy.iter().filter(|other| are_connected(scene, *node, **other)).count();
+        let least_connected = healthy.iter().copied().min_by_key(reached);
+        healthy.retain(|node| Some(*node) != least_connected);
+    }
+    healthy
+}
+
 /// Returns true if the node owns the group or may receive it, which a paused node may not. A group is not taken from a
 /// hung node if it can run nowhere else.
 fn can_own(state: &State, node: NodeId, group: GroupId) -> bool {
@@ -109,7 +115,7 @@ fn can_own(state: &State, node: NodeId, group: GroupId) -> bool {
 }
 
 /// Returns true if the nodes hold a majority of the votes. A node that was just added has no vote yet.
-fn can_elect(scene: &Scene<'_>, nodes: &[NodeId]) -> bool {
+pub(crate) fn can_elect(scene: &Scene<'_>, nodes: &[NodeId]) -> bool {
     let services = nodes.iter().filter_map(|node| scene.computers.get(node)?.service.as_ref());
     let newest = services.map(|service| service.node.status()).max_by_key(|status| status.commit_index);
     let voters = newest.map_or(&[][..], |status| &status.voters.voters);

@@ -348,6 +348,7 @@ impl World {
         let slow = self.now < self.computers[&node].disk.slow_until;
         let duration =
             if slow { self.random.between(20 * MS, 700 * MS) } else { self.random.between(100 * US, 3 * MS) };
+        let duration = duration + self.disk_latency();
         let service_id = self.computers[&node].service_id();
         match self.computer(node).disk.start_write() {
             Ok(false) => return,

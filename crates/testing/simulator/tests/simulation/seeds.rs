@@ -105,3 +105,25 @@ fn same_seed_gives_the_same_run() {
     };
     assert_eq!(run(), run());
 }
+
+/// The runs are long enough for quarantine and restart limits to meet the loss of a node.
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn cluster_with_default_policies_recovers_by_itself() {
+    let counts = run(60, 2 * simulator::run::CHAOS_MS, &[Rare::DefaultPolicies]);
+    assert!(counts.removals > 60, "{counts:?}");
+}
+
+/// A line that excuses nothing any more would hide the return of its fault.
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn every_expected_failure_still_occurs() {
+    let usual = Conditions::new(2 * simulator::run::CHAOS_MS, Canary::None);
+    for name in &usual.expected_failures {
+        let scenario = if name.ends_with("slow-disks") { Rare::SlowDisks } else { Rare::DefaultPolicies };
+        let mut conditions = Conditions { always: vec![scenario], ..usual.clone() };
+        conditions.expected_failures.retain(|other| other != name);
+        let found = run_seeds(0, 300, &conditions, threads()).failure.map(|failure| failure.violation.invariant);
+        assert_eq!(found.as_ref(), Some(name));
+    }
+}
