@@ -17,7 +17,7 @@ pub enum DiskCondition {
     Full,
     /// Frozen for most of the time.
     Slow,
-    /// Frozen. Thaws by itself after a minute.
+    /// Frozen. Thaws by itself after three minutes.
     Hung,
 }
 

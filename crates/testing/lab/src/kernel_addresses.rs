@@ -1,8 +1,8 @@
 //! Tracks which nodes have an IP address configured in their kernel. Informational only: a configured address may be
 //! silenced by a gate, and otherwise responds for as long as its machine does.
 
+use crate::clock::monotonic_ns;
 use crate::lab::Lab;
-use crate::probe::monotonic_ns;
 use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};

@@ -14,6 +14,7 @@
 //! (nftables); disks need `mkfs.ext4` (e2fsprogs) and a loop device.
 
 pub mod browser;
+mod clock;
 mod disk;
 mod executable;
 pub mod fake_s3;
@@ -36,10 +37,13 @@ pub mod services;
 mod settings;
 mod skip;
 pub mod sql_clients;
+mod sync_latency;
+mod tail;
 mod topology;
 pub mod wait;
 
 pub use crate::lab::{Lab, Privilege};
+pub use clock::monotonic_ns;
 pub use disk::DiskCondition;
 pub use executable::{copy_program, write_script};
 pub use fault::{CLIENT, Networks};
@@ -51,9 +55,11 @@ pub use outage::{
     Outage, ProbeResponse, Stream, count_unanswered, first_response_ns, last_answered_request_ns, outage,
 };
 pub use partition::{Cut, Traffic};
-pub use probe::{Probe, monotonic_ns};
+pub use probe::Probe;
 pub use process::{Process, kill, processes_mentioning};
 pub use programs::{Skip, tool, workspace_binary};
 pub use services::{Service, Services};
 pub use skip::{or_skip, program_or_skip, root_or_skip, skip, skipped};
+pub use sync_latency::SyncLatency;
+pub use tail::Tail;
 pub use topology::{NODES, client_address, heartbeat_address};

@@ -4,9 +4,11 @@
 //! ...) has a permanent neighbour entry for one node's MAC address. So if two nodes would respond at the same time,
 //! both are seen, whichever one the network routes to.
 
+use crate::clock::monotonic_ns;
 use crate::lab::Lab;
 use crate::outage::{ProbeResponse, Stream};
 use crate::programs::{Skip, find, tool};
+use crate::tail::Tail;
 use crate::topology::{ALL_NODES, client_mac};
 use crate::wait;
 use std::collections::BTreeMap;
@@ -22,12 +24,7 @@ const INTERVAL_US: u64 = 5_000;
 /// A running probe. Dropping it stops all streams.
 pub struct Probe {
     streams: Vec<(Stream, PathBuf, Child)>,
-}
-
-/// Returns the current CLOCK_MONOTONIC time, which all records use.
-pub fn monotonic_ns() -> u64 {
-    let now = rustix::time::clock_gettime(rustix::time::ClockId::Monotonic);
-    now.tv_sec as u64 * 1_000_000_000 + now.tv_nsec as u64
+    tails: Vec<(Stream, Tail)>,
 }
 
 impl Probe {
@@ -89,7 +86,8 @@ impl Probe {
             let child = command.stdin(Stdio::piped()).spawn().map_err(|error| Skip(error.to_string()))?;
             streams.push((stream, file, child));
         }
-        Ok(Probe { streams })
+        let tails = streams.iter().map(|(stream, file, _)| (*stream, Tail::new(file.clone()))).collect();
+        Ok(Probe { streams, tails })
     }
 
     /// Returns all responses so far, ordered by time of receipt.
@@ -98,6 +96,15 @@ impl Probe {
             self.streams.iter().flat_map(|(stream, file, _)| read(*stream, file)).collect();
         responses.sort_by_key(|response| response.received_ns);
         responses
+    }
+
+    /// Returns the responses since the last call, stream by stream. For runs that are too long to keep them all.
+    pub fn new_responses(&mut self) -> std::io::Result<Vec<ProbeResponse>> {
+        let mut responses = Vec::new();
+        for (stream, tail) in &mut self.tails {
+            responses.extend(parse_lines(*stream, &tail.read()?));
+        }
+        Ok(responses)
     }
 
     /// Returns the node that sent the client's latest response for `target`, if it arrived in the last 100 ms.

@@ -18,6 +18,12 @@ impl fmt::Display for Skip {
 
 impl std::error::Error for Skip {}
 
+impl From<std::io::Error> for Skip {
+    fn from(error: std::io::Error) -> Skip {
+        Skip(error.to_string())
+    }
+}
+
 /// Directories that hold `ip` and `nft` on Debian but are not on an ordinary user's `PATH`.
 const SYSTEM_DIRS: &[&str] = &["/usr/sbin", "/sbin", "/usr/local/sbin"];
 
@@ -25,6 +31,7 @@ const SYSTEM_DIRS: &[&str] = &["/usr/sbin", "/sbin", "/usr/local/sbin"];
 const INSTALL_HINTS: &[(&str, &str)] = &[
     ("aiosmtpd", "pip install aiosmtpd"),
     ("azurite-blob", "npm install --global azurite"),
+    ("cc", "apt-get install gcc"),
     ("chromium", "apt-get install chromium"),
     ("dbus-daemon", "apt-get install dbus"),
     ("ip", "apt-get install iproute2"),

@@ -1,6 +1,6 @@
 //! Clients of a PostgreSQL database, and the check that all they have committed or read is still there.
 
-use crate::{Lab, Skip, monotonic_ns, tool, wait};
+use crate::{Lab, Skip, Tail, monotonic_ns, tool, wait};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::process::Child;
@@ -8,6 +8,8 @@ use std::time::Duration;
 
 pub struct SqlClients {
     record: PathBuf,
+    /// The record of the clients on the nodes, whose commits do not show that the database can be reached.
+    local_record: PathBuf,
     remote: Child,
 }
 
@@ -25,14 +27,14 @@ impl SqlClients {
         sql(lab, hosts[0], "CREATE TABLE ledger (id bigint PRIMARY KEY)")?;
         let record = lab.dir().join("sql-clients");
         let remote = lab.client(&tool()?.to_string_lossy()).arg("sql-client").arg(&record).args(hosts).spawn();
-        Ok(SqlClients { record, remote: remote.map_err(|error| Skip(error.to_string()))? })
+        Ok(SqlClients { local_record: record.with_extension("local"), record, remote: remote? })
     }
 
     /// Starts a client on a node, which reaches that node's server in any partition.
     pub fn start_on(&self, lab: &Lab, node: &str) -> Result<(), Skip> {
         lab.node(node).spawn(
             "sql-client",
-            &[&tool()?.to_string_lossy(), "sql-client", &self.record.to_string_lossy(), "127.0.0.1"],
+            &[&tool()?.to_string_lossy(), "sql-client", &self.local_record.to_string_lossy(), "127.0.0.1"],
         );
         Ok(())
     }
@@ -43,7 +45,13 @@ impl SqlClients {
             let (time, id) = line.strip_prefix(kind)?.strip_suffix('\n')?.trim().split_once(' ')?;
             Some((time.parse().ok()?, id.parse().ok()?))
         };
-        std::fs::read_to_string(&self.record).unwrap_or_default().split_inclusive('\n').filter_map(parse).collect()
+        let records = [&self.local_record, &self.record].map(|path| std::fs::read_to_string(path).unwrap_or_default());
+        records.iter().flat_map(|record| record.split_inclusive('\n')).filter_map(parse).collect()
+    }
+
+    /// Follows the record of the client on the client machine. Its lines are `committed|read <ns> <id>`.
+    pub fn tail(&self) -> Tail {
+        Tail::new(self.record.clone())
     }
 
     /// Waits for a commit that begins after now, and returns the longest time without one since `since_ns`.

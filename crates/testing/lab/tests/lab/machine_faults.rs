@@ -1,7 +1,7 @@
 //! Tests partitions by traffic type, full and hung disks, and boot clock offsets.
 
 use crate::{DEADLINE, PORT, echo, is_unanswered, on_client_network, on_heartbeat_network, reaches};
-use lab::{Cut, DiskCondition, Lab, Traffic, or_skip, wait};
+use lab::{Cut, DiskCondition, Lab, SyncLatency, Traffic, or_skip, wait};
 
 fn root_lab() -> Option<Lab> {
     lab::root_or_skip("mount disks and make time namespaces")?;
@@ -56,6 +56,20 @@ fn disk_can_fill_and_hang_and_survives_power_loss() {
     lab.power_off("n1");
     lab.power_on("n1");
     assert!(exists("before") && exists("late"));
+}
+
+#[test]
+fn sync_latency_applies_only_below_its_directory() {
+    let Some(lab) = Lab::new_or_skip() else { return };
+    let Some(latency) = or_skip(SyncLatency::build(&lab, "/run/lock")) else { return };
+    let sync = |seconds: u64, path: &str| {
+        let line = format!("{} timeout {seconds} sync {path}; echo $?", latency.variable());
+        lab.node("n1").run("sh", &["-c", &line]).unwrap()
+    };
+    assert_eq!(sync(DEADLINE.as_secs(), "/run/lock"), "0\n");
+    latency.set(2 * DEADLINE).unwrap();
+    assert_eq!(sync(DEADLINE.as_secs(), "/run"), "0\n");
+    assert_eq!(sync(1, "/run/lock"), "124\n", "it times out");
 }
 
 #[test]

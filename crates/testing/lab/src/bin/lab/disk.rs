@@ -11,7 +11,7 @@ use std::time::Duration;
 /// Size of the image. The file is sparse, so only written data takes up space.
 const IMAGE_BYTES: u64 = 256 * 1024 * 1024;
 /// Maximum time that a disk hangs, even if the caller forgets to thaw it.
-const HANG_MAX: Duration = Duration::from_secs(60);
+const HANG_MAX: Duration = Duration::from_secs(180);
 const SLOW_CYCLE: [(Freeze, Duration); 2] =
     [(Freeze::Freeze, Duration::from_millis(300)), (Freeze::Thaw, Duration::from_millis(50))];
 

@@ -5,6 +5,7 @@
 
 use crate::wait_for_stdin_eof;
 use crate::wire::ProbeSocket;
+use lab::monotonic_ns;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use std::fs::File;
 use std::io::{self, BufWriter, Write};
@@ -38,15 +39,15 @@ struct Probe {
 
 impl Probe {
     fn run(mut self, interval_ns: u64) -> io::Result<()> {
-        let mut next = now_ns();
+        let mut next = monotonic_ns();
         loop {
-            let now = now_ns();
+            let now = monotonic_ns();
             if now >= next {
                 self.send_requests(now);
                 // Skip missed ticks instead of catching up.
-                next = (next + interval_ns).max(now_ns());
+                next = (next + interval_ns).max(monotonic_ns());
             }
-            let wait = next.saturating_sub(now_ns());
+            let wait = next.saturating_sub(monotonic_ns());
             let timeout = Timespec { tv_sec: (wait / 1_000_000_000) as i64, tv_nsec: (wait % 1_000_000_000) as i64 };
             let mut ready = [0, 1].map(|socket: usize| PollFd::new(&self.sockets[socket], PollFlags::IN));
             // Read the sockets even if `poll` was interrupted.
@@ -69,16 +70,11 @@ impl Probe {
                 // Ignore responses that do not come from a target's own address.
                 if self.targets.contains(&from) {
                     let suffix = if self.as_ping { " ? 0" } else { "" };
-                    writeln!(self.record, "{} {response}{suffix}", now_ns())?;
+                    writeln!(self.record, "{} {response}{suffix}", monotonic_ns())?;
                     recorded = true;
                 }
             }
         }
         if recorded { self.record.flush() } else { Ok(()) }
     }
-}
-
-fn now_ns() -> u64 {
-    let now = rustix::time::clock_gettime(rustix::time::ClockId::Monotonic);
-    now.tv_sec as u64 * 1_000_000_000 + now.tv_nsec as u64
 }
