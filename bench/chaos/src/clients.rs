@@ -1,6 +1,6 @@
 //! The database workload: clients that continuously read, write and compare-and-swap, and record the history.
 
-use crate::linearizability::{Operation, Record, Records, Value};
+use crate::judge::linearizability::{Operation, Record, Records, Value};
 use client::{BatchStep, Client, Endpoint, Refusal, Value as Stored, Win32Code};
 use std::cell::{Cell, RefCell};
 use std::path::PathBuf;
@@ -11,11 +11,11 @@ use std::time::{Duration, Instant};
 use tokio::task::{JoinSet, LocalSet};
 use tokio::time::sleep;
 
-/// The database key that holds all values.
-pub const KEY: &str = "Chaos";
+/// The database key that holds all values. It belongs to a node, because a restore rolls all other keys back.
+pub const KEY: &str = r"Nodes\1\Chaos";
 /// Timeout for one request, after which its outcome counts as unknown.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
-const PAUSE_MS: std::ops::Range<u64> = 5..100;
+const PAUSE_MS: std::ops::Range<u64> = 5..300;
 /// Number of value names in use at one time.
 const NAMES: usize = 3;
 /// Time after which the clients switch to new value names, because the checker needs short histories.
@@ -36,8 +36,17 @@ impl Recorder {
     }
 }
 
-/// Runs all clients until `stop` is set, and returns their history.
-pub fn run(sockets: &[PathBuf], seed: u64, stop: &Arc<AtomicBool>) -> Records {
+/// Runs all clients until `meanwhile` returns, and returns their history with its result.
+pub fn run_during<T>(sockets: Vec<PathBuf>, seed: u64, meanwhile: impl FnOnce() -> T) -> (Records, T) {
+    let stop = Arc::new(AtomicBool::new(false));
+    let stopped = Arc::clone(&stop);
+    let clients = std::thread::spawn(move || run(&sockets, seed, &stopped));
+    let result = meanwhile();
+    stop.store(true, Ordering::Relaxed);
+    (clients.join().expect("the clients do not panic"), result)
+}
+
+fn run(sockets: &[PathBuf], seed: u64, stop: &Arc<AtomicBool>) -> Records {
     let recorder = Rc::new(Recorder { started_at: Instant::now(), clock: Cell::new(1), records: RefCell::default() });
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime can be made");
     let fixed = sockets.iter().map(Endpoint::unix);

@@ -1,149 +1,149 @@
-//! The cluster under test: sets up its groups and witness, and checks whether it is healthy.
+//! The cluster under test: its machines, their daemons, and the ways to talk to them.
 
-use crate::witness::{Witness, WitnessKind};
+use crate::judge::status::Status;
+use crate::options::Options;
+use crate::witness::Witness;
+use crate::workload::Workload;
 use client::{Client, Endpoint, Refusal};
 use lab::quorate::Cluster;
-use lab::{Lab, Node, Skip, wait};
-use std::future::Future;
-use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use lab::sql_clients::SqlClients;
+use lab::{Lab, Node, Skip, SyncLatency, wait};
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+use std::time::Duration;
 use tokio::runtime::Runtime;
 
-pub const GROUPS: [&str; 3] = ["Ledger1", "Ledger2", "Ledger3"];
 /// The services' state directory, which is on a private disk on each node.
 const STATE_DIR: &str = "/var/lib/quorate";
-const START_TIMEOUT: Duration = Duration::from_secs(60);
-/// Timeout for one request to a node.
-const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
-pub const VOTE_TIMEOUT: Duration = Duration::from_secs(30);
-const POLL_INTERVAL: Duration = Duration::from_millis(200);
-/// Maximum age of a ledger's last line. An online group writes more often than this.
-const SILENCE_MAX: Duration = Duration::from_millis(1_000);
+/// Timeout for one request to a node. A change on slow disks waits for several syncs.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// The time that the cluster gets for anything that is demanded of it.
+pub const DEADLINE: Duration = Duration::from_secs(60);
 
-/// The lab and the cluster that runs in it.
 pub struct TestCluster {
     runtime: Runtime,
-    pub witness: Witness,
-    pub cluster: Cluster,
+    binary: PathBuf,
+    pub lease: Duration,
+    pub workloads: Vec<Workload>,
+    pub sql_clients: Option<SqlClients>,
+    pub witness: Option<Witness>,
+    pub sync_latency: SyncLatency,
+    pub daemons: Cluster,
     pub lab: Lab,
 }
 
-/// The cluster as one node reports it.
-pub struct NodeReport {
-    pub leader: Option<String>,
-    pub owner: Option<String>,
-    /// The nodes that are not up and the groups that are not online.
-    problems: Vec<String>,
-}
-
 impl TestCluster {
-    pub fn start(binary: &Path, nodes: usize, witness: WitnessKind) -> Result<TestCluster, Skip> {
-        let lab = Lab::with_nodes(nodes)?;
+    /// Starts a cluster that has no configuration yet.
+    pub fn bootstrap(options: &Options) -> Result<TestCluster, Skip> {
+        let lab = Lab::with_nodes(options.nodes.into())?;
         lab.nodes().iter().try_for_each(|node| node.add_disk(STATE_DIR))?;
-        let witness = Witness::start(witness, &lab)?;
-        let cluster = Cluster::bootstrap(&lab, binary)?;
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let target = TestCluster { runtime: runtime.map_err(|error| Skip(error.to_string()))?, witness, cluster, lab };
-        target.set_witness(&target.lab.nodes()[0])?;
-        target.make_groups()?;
-        Ok(target)
+        let sync_latency = SyncLatency::build(&lab, STATE_DIR)?;
+        Ok(TestCluster {
+            daemons: Cluster::bootstrap_with(&lab, &options.quorate, &[sync_latency.variable()])?,
+            runtime: tokio::runtime::Builder::new_current_thread().enable_all().build()?,
+            binary: options.quorate.canonicalize()?,
+            lease: options.lease(),
+            workloads: options.workloads(),
+            sql_clients: None,
+            witness: Witness::start(options.witness(), &lab)?,
+            sync_latency,
+            lab,
+        })
     }
 
-    pub fn set_witness(&self, via: &Node) -> Result<(), Skip> {
-        let mut refusal = String::new();
-        let result = wait::within(VOTE_TIMEOUT, || {
-            let set = self.request(via, |client| self.witness.set(client, VOTE_TIMEOUT));
-            set.map_err(|refused| refusal = refused.message).ok()
-        });
-        result.ok_or_else(|| Skip(format!("the cluster gets no witness: {refusal}")))
+    pub fn nodes(&self) -> Vec<&'static str> {
+        self.lab.nodes().iter().map(Node::name).collect()
     }
 
-    fn make_groups(&self) -> Result<(), Skip> {
-        let run = |node: &str, arguments: &[&str]| self.cluster.json(&self.lab, node, arguments).map(drop);
-        // This test kills nodes and applications repeatedly on purpose.
-        run("n1", &["cluster", "set", "QuarantineThreshold=0"])?;
-        run("n1", &["db", "set", crate::clients::KEY])?;
-        let program = std::env::current_exe().map_err(|error| Skip(error.to_string()))?;
-        for (group, node) in GROUPS.iter().zip(self.lab.nodes().iter().cycle()) {
-            // A new group is owned by the node that received the request.
-            run(node.name(), &["group", "create", group])?;
-            run("n1", &["group", "set", group, "FailoverThreshold=1000000"])?;
-            run("n1", &["resource", "create", group, "--group", group, "--type", "Generic Application"])?;
-            let line = format!("CommandLine={} write {}", program.display(), self.ledger(group).display());
-            run("n1", &["resource", "set", group, "--private", &line, "CurrentDirectory=/"])?;
-            run("n1", &["resource", "set", group, "RestartThreshold=1000000"])?;
-            run("n1", &["group", "online", group])?;
-        }
-        // A fault lasts up to 6 s, so this group's owner sometimes returns in time, and sometimes does not.
-        run("n1", &["group", "set", GROUPS[0], "ResiliencyPeriod=3"])?;
-        self.wait_until_healthy(START_TIMEOUT).map(drop).map_err(Skip)
+    /// Returns the path of a file that all nodes share.
+    pub fn file(&self, name: &str) -> String {
+        self.lab.dir().join(name).display().to_string()
     }
 
-    /// Returns the path of the file that a group's application writes.
-    pub fn ledger(&self, group: &str) -> PathBuf {
-        self.lab.dir().join(group)
-    }
-
-    pub fn sockets(&self) -> Vec<PathBuf> {
-        self.lab.nodes().iter().map(|node| self.cluster.socket(node)).collect()
+    pub fn socket(&self, node: &str) -> PathBuf {
+        self.daemons.socket(self.lab.node(node))
     }
 
     /// Connects to a node's service and runs `call` with the client.
-    pub fn request<T, F>(&self, node: &Node, call: impl FnOnce(Client) -> F) -> Result<T, Refusal>
-    where
-        F: Future<Output = Result<T, Refusal>>,
-    {
+    pub fn request<T>(&self, node: &str, call: impl AsyncFnOnce(Client) -> Result<T, Refusal>) -> Result<T, Refusal> {
         self.runtime.block_on(async {
-            let client = Client::connect(&Endpoint::unix(self.cluster.socket(node))).await?;
+            let client = Client::connect(&Endpoint::unix(self.socket(node))).await?;
             call(client.with_request_timeout(REQUEST_TIMEOUT)).await
         })
     }
 
-    pub fn report_from(&self, node: &Node) -> Result<NodeReport, Refusal> {
-        let (nodes, groups) =
-            self.request(node, |client| async move { Ok((client.nodes().await?, client.groups().await?)) })?;
-        let ours = || groups.iter().filter(|group| GROUPS.contains(&group.name.as_str()));
-        let down =
-            nodes.iter().filter(|node| node.state != "Up").map(|node| format!("{} is {}", node.name, node.state));
-        let offline = ours().filter(|group| group.state != "Online");
-        Ok(NodeReport {
-            leader: nodes.iter().find(|node| node.is_leader).map(|node| node.name.clone()),
-            owner: ours().find(|group| group.name == GROUPS[0]).map(|group| group.owner.clone()),
-            problems: down.chain(offline.map(|group| format!("{} is {}", group.name, group.state))).collect(),
+    /// Returns a `quorate` command for a node's service. It runs outside of the node, where no fault stops it.
+    pub fn command(&self, node: &str, arguments: &[&str]) -> Command {
+        let mut command = Command::new("timeout");
+        command.arg(DEADLINE.as_secs().to_string()).arg(&self.binary);
+        command.arg("--cluster").arg(self.socket(node)).args(["-o", "json"]).args(arguments);
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        command
+    }
+
+    /// Runs `quorate` for a node's service, and returns its output.
+    pub fn run_on(&self, node: &str, arguments: &[&str]) -> Result<String, Skip> {
+        let output = self.command(node, arguments).output()?;
+        if !output.status.success() {
+            let error = String::from_utf8_lossy(&output.stderr);
+            return Err(Skip(format!("quorate {}: {}: {}", arguments.join(" "), output.status, error.trim())));
+        }
+        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    }
+
+    pub fn status(&self, node: &str) -> Result<Status, Skip> {
+        serde_json::from_str(&self.run_on(node, &["status"])?).map_err(|error| Skip(format!("quorate status: {error}")))
+    }
+
+    /// Runs `quorate` on any member.
+    pub fn run(&self, arguments: &[&str]) -> Result<(), Skip> {
+        self.run_on(self.member(), arguments).map(drop)
+    }
+
+    /// Returns a member, or else the first node, whose refusal will say what is wrong.
+    pub fn member(&self) -> &'static str {
+        let is_member =
+            |node: &&str| self.request(node, async |client| client.status().await).is_ok_and(|status| status.member);
+        self.nodes().into_iter().find(is_member).unwrap_or("n1")
+    }
+
+    /// Repeats an idempotent action until it succeeds. Call it only while no fault is in effect.
+    pub fn retry<T>(&self, mut action: impl FnMut() -> Result<T, Skip>) -> Result<T, Skip> {
+        let succeeded = wait::within(DEADLINE, || {
+            self.start_services(&self.nodes());
+            action().ok()
+        });
+        succeeded.map_or_else(action, Ok)
+    }
+
+    pub fn set_witness(&self) -> Result<(), Skip> {
+        let Some(witness) = &self.witness else { return Ok(()) };
+        self.retry(|| {
+            let set = self.request(self.member(), async |client| witness.set(client, DEADLINE / 2).await);
+            set.map_err(|refusal| Skip(format!("the cluster gets no witness: {}", refusal.message)))
         })
     }
 
-    /// Waits until every node reports all nodes up and all groups online, and all applications are writing. Returns the
-    /// elapsed time.
-    pub fn wait_until_healthy(&self, deadline: Duration) -> Result<Duration, String> {
-        let started_at = Instant::now();
-        let mut problems = Vec::new();
-        let healthy = wait::within(deadline, || {
-            problems = self.problems();
-            if !problems.is_empty() {
-                // Also restart services that have exited on their own.
-                self.start_services();
-                std::thread::sleep(POLL_INTERVAL);
-            }
-            problems.is_empty().then(|| started_at.elapsed())
-        });
-        healthy.ok_or_else(|| format!("not whole within {} s: {}", deadline.as_secs(), problems.join("; ")))
-    }
-
-    fn problems(&self) -> Vec<String> {
-        for node in self.lab.nodes() {
-            let problems = match self.report_from(node) {
-                Ok(report) => report.problems,
-                Err(refusal) => vec![refusal.message],
-            };
-            if !problems.is_empty() {
-                return problems.into_iter().map(|problem| format!("{} says: {problem}", node.name())).collect();
+    /// Starts each of these nodes' services that is not running, as a service manager would.
+    pub fn start_services(&self, nodes: &[&str]) {
+        for node in nodes {
+            if !self.lab.node(node).processes().iter().any(|process| self.daemons.is_supervisor(process)) {
+                self.daemons.start(&self.lab, node);
             }
         }
-        let is_silent = |group: &&&str| {
-            let written = std::fs::metadata(self.ledger(group)).and_then(|file| file.modified());
-            written.is_ok_and(|at| at.elapsed().is_ok_and(|silent| silent > SILENCE_MAX))
-        };
-        GROUPS.iter().filter(is_silent).map(|group| format!("the application of {group} does not write")).collect()
+    }
+
+    /// Starts the daemon that the script controls.
+    pub fn start_engine(&self, node: &str) -> Result<(), Skip> {
+        let ledger = self.file(&Workload::Script.group());
+        self.lab.node(node).spawn("engine", &[&std::env::current_exe()?.to_string_lossy(), "engine", &ledger]);
+        Ok(())
+    }
+
+    /// Boots a machine, and starts everything on it but the service.
+    pub fn power_on(&self, node: &str) -> Result<(), Skip> {
+        self.lab.power_on(node);
+        self.start_engine(node)?;
+        self.sql_clients.iter().try_for_each(|clients| clients.start_on(&self.lab, node))
     }
 }

@@ -4,7 +4,7 @@ use clap::ValueEnum;
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Fault {
-    /// Send SIGKILL to the application
+    /// Send SIGKILL to the applications
     ApplicationKilled,
     /// Send SIGKILL to the service
     ServiceKilled,
@@ -26,15 +26,25 @@ pub enum Fault {
     ServiceFrozen,
     /// Send SIGSTOP to the service and resource host, but not to the guard
     HostFrozen,
+    /// Send SIGSTOP to every process of the node
+    MachineFrozen,
     /// Send SIGSTOP to the services of all nodes
     AllServicesFrozen,
     /// Send SIGSTOP to every process of all nodes
     AllMachinesFrozen,
     /// Let the switches forward nothing
     NetworkPause,
+    /// Pause the network twice in quick succession
+    NetworkFlaps,
+    /// Take the links of all nodes down, as a switch does when it restarts
+    AllLinksDown,
+    /// Take the node's link to the clients down
+    ClientLinkDown,
+    /// Let the switches forward nothing for the node
+    Isolated,
     /// Take both of the node's links down
     LinkDown,
-    /// Isolate the node from all other nodes
+    /// Cut the node off from the other nodes, but not from the clients
     CutOff,
     /// Partition the nodes into two halves
     Halves,
@@ -48,6 +58,8 @@ pub enum Fault {
     Deaf,
     /// Block TCP between the node and other nodes, but let UDP pass
     TcpCut,
+    /// Block TCP from the node to one other node
+    TcpLinkCut,
     /// Drop 30 % of all packets
     Loss,
     /// Fill the node's state disk
@@ -56,16 +68,12 @@ pub enum Fault {
     DiskSlow,
     /// Freeze the node's state disk
     DiskHangs,
+    /// Delay every sync on the state disks of all nodes
+    AllDisksSlow,
     /// Stop the service gracefully
     ServiceStopped,
-    /// Hand the service over to a new program, as an upgrade does
-    HandOver,
     /// Hand the service over, and kill the successor immediately
     HandOverKilled,
-    /// Move all groups to the node
-    Moves,
-    /// Make the node the leader
-    LeaderTransfer,
     /// Make the witness unreachable for all nodes
     WitnessLost,
     /// Delete the witness's data, and set the witness up again later
@@ -74,12 +82,55 @@ pub enum Fault {
     WitnessRemoved,
     /// Remove the node's vote
     VoteTaken,
+    /// Send SIGKILL to the PostgreSQL server
+    PostgresKilled,
+    /// Send SIGKILL to the supervisor of the PostgreSQL server
+    PostgresSupervisorKilled,
+    /// Send SIGSTOP to the PostgreSQL server
+    PostgresFrozen,
+    /// Send SIGSTOP to all but the PostgreSQL server, which keeps serving its local client after it is deposed
+    PostgresUnsupervised,
+    /// Reboot the node with an old copy of its PostgreSQL data
+    PostgresRestored,
+}
+
+/// A fault that was injected, and its target.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Injection {
+    pub fault: Fault,
+    pub node: &'static str,
 }
 
 impl Fault {
-    /// Returns the fault's name on the command line.
-    pub fn name(self) -> String {
-        self.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
+    /// Returns how often the fault occurs relative to others. Those that let leases expire are more frequent, because
+    /// their outcome depends most on their duration and on what else happens.
+    pub fn weight(self) -> usize {
+        match self {
+            Fault::NetworkPause | Fault::AllDisksSlow => 4,
+            Fault::CutOff | Fault::Isolated | Fault::PowerLost | Fault::AllLinksDown => 3,
+            _ => 1,
+        }
+    }
+
+    /// Returns whether all nodes fall silent together, so that none can take over.
+    pub fn is_pause(self) -> bool {
+        self.is_network_pause() || matches!(self, Fault::AllServicesFrozen | Fault::AllMachinesFrozen)
+    }
+
+    pub fn is_network_pause(self) -> bool {
+        matches!(self, Fault::NetworkPause | Fault::NetworkFlaps | Fault::AllLinksDown)
+    }
+
+    pub fn needs_witness(self) -> bool {
+        matches!(self, Fault::WitnessLost | Fault::WitnessEmptied | Fault::WitnessRemoved)
+    }
+
+    pub fn needs_postgres(self) -> bool {
+        use Fault::*;
+        matches!(
+            self,
+            PostgresKilled | PostgresSupervisorKilled | PostgresFrozen | PostgresUnsupervised | PostgresRestored
+        )
     }
 
     /// Returns the minimum cluster size for this fault. With three nodes, a ring is fully connected and `Halves` is the
@@ -88,7 +139,19 @@ impl Fault {
         match self {
             Fault::Ring | Fault::Halves => 4,
             Fault::Bridge => 3,
+            // The primary of two replicas may commit alone, so a restore could destroy the only copy.
+            Fault::PostgresRestored => 3,
             _ => 2,
+        }
+    }
+}
+
+impl Injection {
+    /// Returns whether the applications of `node` stand still, together with the daemons that would stop them.
+    pub fn suspends(self, node: &str) -> bool {
+        match self.fault {
+            Fault::MachineFrozen | Fault::PostgresUnsupervised => self.node == node,
+            fault => fault == Fault::AllMachinesFrozen,
         }
     }
 }

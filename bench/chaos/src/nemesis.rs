@@ -1,146 +1,161 @@
-//! Injects the scheduled faults and heals them.
+//! Injects the faults of one round, and repairs them.
 
-use crate::cluster::{GROUPS, TestCluster, VOTE_TIMEOUT};
-use crate::fault::Fault;
-use crate::partition;
-use crate::schedule::{FaultTarget, Injection};
-use client::{Object, PropertyChange, PropertyScope, Refusal, Value};
-use lab::{DiskCondition, Networks, Node, Process, Skip, wait};
+use crate::cluster::TestCluster;
+use crate::fault::{Fault, Injection};
+use crate::programs::has_subcommand;
+use crate::witness::Witness;
+use crate::{partition, postgres};
+use lab::{Cut, DiskCondition, Networks, Process, Skip};
 use rustix::process::Signal;
+use std::thread::sleep;
+use std::time::Duration;
 
 const LOSS_PERCENT: u8 = 30;
+const SYNC_LATENCY: Duration = Duration::from_millis(700);
 /// The clock fault moves the boot clock ahead by a whole number of days.
-const CLOCK_STEP_S: i64 = 86_400;
-const CLOCK_STEPS: i64 = 30;
+const DAY_S: i64 = 86_400;
 
-impl TestCluster {
-    /// Returns all nodes in cyclic order, starting with the fault's target.
-    pub fn nodes_from(&self, target: FaultTarget) -> Vec<&Node> {
-        let nodes = self.lab.nodes();
-        let named = |pick: fn(crate::cluster::NodeReport) -> Option<String>| {
-            let name = nodes.iter().find_map(|node| pick(self.report_from(node).ok()?))?;
-            nodes.iter().position(|node| node.name() == name)
-        };
-        let first = match target {
-            FaultTarget::Owner => named(|report| report.owner),
-            FaultTarget::Leader => named(|report| report.leader),
-            FaultTarget::Node(index) => Some(index),
-        };
-        nodes.iter().cycle().skip(first.unwrap_or(0)).take(nodes.len()).collect()
+pub struct Nemesis<'a> {
+    cluster: &'a TestCluster,
+    round: usize,
+    cuts: Vec<Cut<'static>>,
+    pub injections: Vec<Injection>,
+}
+
+impl<'a> Nemesis<'a> {
+    pub fn new(cluster: &'a TestCluster, round: usize) -> Nemesis<'a> {
+        Nemesis { cluster, round, cuts: Vec::new(), injections: Vec::new() }
     }
 
-    /// Injects a fault, targeting the first of `nodes`. Returns the refusal if the fault is a request that the cluster
-    /// refused.
-    pub fn inject(&self, injection: &Injection, nodes: &[&Node]) -> Result<Option<Refusal>, Skip> {
-        let (target, name) = (nodes[0], nodes[0].name());
-        let names: Vec<&str> = nodes.iter().map(|node| node.name()).collect();
-        if let Some(cuts) = partition::cuts(injection.fault, &names) {
-            return self.lab.cut(&cuts).map(|()| None);
-        }
-        let is_service = |process: &Process| self.cluster.is_service(process);
-        let is_host = |process: &Process| self.cluster.is_resource_host(process);
-        let mut result = Ok(());
-        match injection.fault {
-            Fault::ApplicationKilled => target.kill_at_once(is_application),
-            Fault::ServiceKilled => target.kill_at_once(is_service),
-            Fault::HostKilled => target.kill_at_once(is_host),
-            Fault::GuardKilled => target.kill_at_once(is_guard),
-            Fault::DaemonsKilled => target.kill_at_once(|process| self.cluster.is_daemon(process)),
-            Fault::AllServicesKilled => nodes.iter().for_each(|node| node.kill_at_once(is_service)),
-            Fault::PowerLost => self.lab.power_off(name),
-            Fault::AllPowerLost => names.iter().for_each(|name| self.lab.power_off(name)),
+    /// Adds a fault to those that are in effect.
+    pub fn inject(&mut self, injection: Injection) -> Result<(), Skip> {
+        self.injections.push(injection);
+        let nodes = partition::starting_with(injection.node, &self.cluster.nodes());
+        let Some(cuts) = partition::cuts(injection.fault, &nodes) else { return self.apply(injection) };
+        self.cuts.extend(cuts);
+        self.cluster.lab.cut(&self.cuts)
+    }
+
+    fn apply(&self, Injection { fault, node: name }: Injection) -> Result<(), Skip> {
+        let TestCluster { lab, daemons, .. } = self.cluster;
+        let node = lab.node(name);
+        // The switch ports of a machine without power may be gone.
+        let powered = lab.nodes().iter().filter(|node| node.is_on()).map(|node| node.name());
+        let is_service = |process: &Process| daemons.is_service(process);
+        let is_host = |process: &Process| daemons.is_resource_host(process);
+        let is_postgres_or_client =
+            |process: &Process| postgres::is_server(process) || has_subcommand(process, "sql-client");
+        match fault {
+            Fault::ApplicationKilled => node.kill_at_once(|process| has_subcommand(process, "application")),
+            Fault::ServiceKilled => node.kill_at_once(is_service),
+            Fault::HostKilled => node.kill_at_once(is_host),
+            Fault::GuardKilled => node.kill_at_once(|process| has_subcommand(process, "resource-guard")),
+            Fault::DaemonsKilled => node.kill_at_once(|process| daemons.is_daemon(process)),
+            Fault::AllServicesKilled => lab.nodes().iter().for_each(|node| node.kill_at_once(is_service)),
+            Fault::PowerLost | Fault::PostgresRestored => self.power_off(name)?,
+            Fault::AllPowerLost => lab.nodes().iter().try_for_each(|node| self.power_off(node.name()))?,
             Fault::ClockStep => {
-                self.lab.power_off(name);
-                target.set_clock_ahead(CLOCK_STEP_S * (1 + injection.duration.as_millis() as i64 % CLOCK_STEPS));
+                self.power_off(name)?;
+                node.set_clock_ahead(DAY_S * (1 + self.round as i64 % 30));
             }
-            Fault::ServiceFrozen => drop(self.lab.freeze(name, is_service)),
-            Fault::HostFrozen => drop(self.lab.freeze(name, |process| is_service(process) || is_host(process))),
-            Fault::AllServicesFrozen => names.iter().for_each(|name| drop(self.lab.freeze(name, is_service))),
-            Fault::AllMachinesFrozen => names.iter().for_each(|name| drop(self.lab.freeze(name, |_| true))),
-            Fault::NetworkPause => names.iter().for_each(|name| self.lab.isolate(name, Networks::Both)),
-            Fault::LinkDown => self.lab.link_down(name, Networks::Both),
-            Fault::Loss => self.lab.set_packet_loss(LOSS_PERCENT)?,
-            Fault::DiskFull => target.set_disk(DiskCondition::Full)?,
-            Fault::DiskSlow => target.set_disk(DiskCondition::Slow)?,
-            Fault::DiskHangs => target.set_disk(DiskCondition::Hung)?,
-            Fault::ServiceStopped => drop(target.signal(Signal::TERM, is_service)),
-            Fault::HandOver => {
-                result = self.request(target, |client| async move { client.hand_over().await.map(drop) })
-            }
+            Fault::ServiceFrozen => drop(lab.freeze(name, is_service)),
+            Fault::HostFrozen => drop(lab.freeze(name, |process| is_service(process) || is_host(process))),
+            Fault::MachineFrozen => drop(lab.freeze(name, |_| true)),
+            Fault::AllServicesFrozen => powered.for_each(|name| drop(lab.freeze(name, is_service))),
+            Fault::AllMachinesFrozen => powered.for_each(|name| drop(lab.freeze(name, |_| true))),
+            Fault::NetworkPause => powered.for_each(|name| lab.isolate(name, Networks::Both)),
+            Fault::NetworkFlaps => self.flap()?,
+            Fault::AllLinksDown => powered.for_each(|name| lab.link_down(name, Networks::Both)),
+            Fault::ClientLinkDown | Fault::LinkDown | Fault::Isolated if !node.is_on() => {}
+            Fault::ClientLinkDown => lab.link_down(name, Networks::Client),
+            Fault::LinkDown => lab.link_down(name, Networks::Both),
+            Fault::Isolated => lab.isolate(name, Networks::Both),
+            Fault::Loss => lab.set_packet_loss(LOSS_PERCENT)?,
+            Fault::DiskFull => node.set_disk(DiskCondition::Full)?,
+            Fault::DiskSlow => node.set_disk(DiskCondition::Slow)?,
+            Fault::DiskHangs => node.set_disk(DiskCondition::Hung)?,
+            Fault::AllDisksSlow => self.cluster.sync_latency.set(SYNC_LATENCY)?,
+            Fault::ServiceStopped => drop(node.signal(Signal::TERM, is_service)),
             Fault::HandOverKilled => {
-                result = self.request(target, |client| async move { client.hand_over().await.map(drop) });
-                target.kill_at_once(is_service);
+                self.attempt(name, &["--no-wait", "node", "hand-over"]);
+                node.kill_at_once(is_service);
             }
-            Fault::Moves => {
-                result = self.request(target, |client| async move {
-                    for group in GROUPS {
-                        client.move_group(group, Some(name)).await?;
-                    }
-                    Ok(())
-                });
+            Fault::WitnessLost => self.witness().set_reachable(false)?,
+            Fault::WitnessEmptied => self.witness().wipe()?,
+            Fault::WitnessRemoved => self.attempt(name, &["quorum", "set", "--none"]),
+            Fault::VoteTaken => self.attempt(name, &["node", "set", name, "NodeWeight=0"]),
+            Fault::PostgresKilled => node.kill_at_once(postgres::is_server),
+            Fault::PostgresSupervisorKilled => {
+                node.kill_at_once(|process| has_subcommand(process, "resource-postgresql"))
             }
-            Fault::LeaderTransfer => {
-                result = self.request(target, |client| async move { client.transfer_leader(name).await });
-            }
-            Fault::WitnessLost => self.witness.set_reachable(false)?,
-            Fault::WitnessEmptied => self.witness.wipe()?,
-            Fault::WitnessRemoved => {
-                result = self.request(target, |client| async move { client.remove_witness(VOTE_TIMEOUT).await });
-            }
-            Fault::VoteTaken => result = self.set_weight(target, name, 0),
+            Fault::PostgresFrozen => drop(lab.freeze(name, postgres::is_server)),
+            Fault::PostgresUnsupervised => drop(lab.freeze(name, |process| !is_postgres_or_client(process))),
             partition => unreachable!("{partition:?} has cuts"),
         }
-        Ok(result.err())
-    }
-
-    fn set_weight(&self, via: &Node, node: &str, weight: u32) -> Result<(), Refusal> {
-        let changes = vec![PropertyChange { name: "NodeWeight".into(), value: Some(Value::Dword(weight)) }];
-        self.request(via, |client| async move {
-            client.set_properties(Object::Node(node), PropertyScope::Common, changes).await.map(drop)
-        })
-    }
-
-    /// Heals all faults, and restarts nodes and services that are down.
-    pub fn heal(&self, injection: &Injection, nodes: &[&Node]) -> Result<(), Skip> {
-        match injection.fault {
-            Fault::WitnessLost => self.witness.set_reachable(true)?,
-            Fault::WitnessEmptied | Fault::WitnessRemoved => self.set_witness(nodes[1])?,
-            Fault::VoteTaken => {
-                let name = nodes[0].name();
-                let restored = wait::within(VOTE_TIMEOUT, || self.set_weight(nodes[1], name, 1).ok());
-                restored.ok_or_else(|| Skip(format!("{name} gets no vote back")))?;
-            }
-            _ => {}
-        }
-        self.lab.cut(&[])?;
-        self.lab.set_packet_loss(0)?;
-        for node in self.lab.nodes() {
-            // Restore the disk first: a process that is blocked on it can be neither killed nor thawed.
-            node.set_disk(DiskCondition::Healthy)?;
-            if node.is_on() {
-                self.lab.thaw(node.name());
-                self.lab.heal(node.name(), Networks::Both);
-            } else {
-                self.lab.power_on(node.name());
-            }
-        }
-        self.start_services();
         Ok(())
     }
 
-    /// Starts every service that is not running, as a service manager would.
-    pub fn start_services(&self) {
-        let is_running = |node: &&Node| node.processes().iter().any(|process| self.cluster.is_supervisor(process));
-        for node in self.lab.nodes().iter().filter(|node| !is_running(node)) {
-            self.cluster.start(&self.lab, node.name());
+    fn witness(&self) -> &Witness {
+        self.cluster.witness.as_ref().expect("its faults are selected only if there is a witness")
+    }
+
+    /// Runs a command that the other fault of the round may keep from succeeding.
+    fn attempt(&self, node: &str, arguments: &[&str]) {
+        if let Err(error) = self.cluster.run_on(node, &[&["--timeout", "5s"], arguments].concat()) {
+            println!("    {error}");
         }
     }
-}
 
-fn is_application(process: &Process) -> bool {
-    process.arguments.get(1).is_some_and(|argument| argument == "write")
-}
+    fn power_off(&self, name: &str) -> Result<(), Skip> {
+        let node = self.cluster.lab.node(name);
+        if node.is_on() {
+            // A process that waits for a frozen disk cannot be killed.
+            node.set_disk(DiskCondition::Healthy)?;
+            self.cluster.lab.power_off(name);
+        }
+        Ok(())
+    }
 
-fn is_guard(process: &Process) -> bool {
-    process.arguments.get(1).is_some_and(|argument| argument == "resource-guard")
+    /// Lets all leases expire, gives the nodes just enough time to renew them, and begins the second pause.
+    fn flap(&self) -> Result<(), Skip> {
+        self.cluster.lab.set_packet_loss(100)?;
+        sleep(self.cluster.lease + Duration::from_secs(1));
+        self.cluster.lab.set_packet_loss(0)?;
+        sleep(Duration::from_millis(2_500));
+        self.cluster.lab.set_packet_loss(100)
+    }
+
+    /// Repairs machines, networks and disks. Sends no request to the cluster.
+    pub fn repair(&self) -> Result<(), Skip> {
+        let lab = &self.cluster.lab;
+        self.cluster.sync_latency.set(Duration::ZERO)?;
+        lab.nodes().iter().try_for_each(|node| node.set_disk(DiskCondition::Healthy))?;
+        lab.cut(&[])?;
+        lab.set_packet_loss(0)?;
+        for node in lab.nodes().iter().filter(|node| node.is_on()) {
+            lab.thaw(node.name());
+            lab.heal(node.name(), Networks::Both);
+        }
+        for node in lab.nodes().iter().filter(|node| !node.is_on()) {
+            self.cluster.power_on(node.name())?;
+        }
+        for Injection { fault, node } in &self.injections {
+            match fault {
+                Fault::WitnessLost => self.witness().set_reachable(true)?,
+                Fault::PostgresRestored => postgres::restore_data(lab.node(node))?,
+                _ => {}
+            }
+        }
+        self.cluster.start_services(&self.cluster.nodes());
+        Ok(())
+    }
+
+    /// Gives the witness and the nodes their votes back, which only an administrator can do.
+    pub fn restore_votes(&self) -> Result<(), Skip> {
+        self.injections.iter().try_for_each(|Injection { fault, node }| match fault {
+            Fault::WitnessEmptied | Fault::WitnessRemoved => self.cluster.set_witness(),
+            Fault::VoteTaken => self.cluster.retry(|| self.cluster.run(&["node", "set", node, "NodeWeight=1"])),
+            _ => Ok(()),
+        })
+    }
 }

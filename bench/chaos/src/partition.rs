@@ -3,11 +3,18 @@
 use crate::fault::Fault;
 use lab::{Cut, Traffic};
 
+/// Returns the nodes in cyclic order, starting with `first`.
+pub fn starting_with<'a>(first: &str, nodes: &[&'a str]) -> Vec<&'a str> {
+    nodes.iter().copied().cycle().skip_while(|node| *node != first).take(nodes.len()).collect()
+}
+
 /// Returns the cuts for a fault that targets the first of `nodes`, or `None` if the fault is not a partition.
 pub fn cuts<'a>(fault: Fault, nodes: &[&'a str]) -> Option<Vec<Cut<'a>>> {
-    let (count, half) = (nodes.len(), nodes.len() / 2);
+    let count = nodes.len();
+    let half = count / 2;
     let is_blocked: &dyn Fn(usize, usize) -> bool = match fault {
         Fault::CutOff | Fault::TcpCut => &|from, to| from == 0 || to == 0,
+        Fault::TcpLinkCut => &|from, to| from == 0 && to == 1,
         Fault::Halves => &|from, to| (from < half) != (to < half),
         // The middle node reaches both halves.
         Fault::Bridge => &|from, to| from != half && to != half && (from < half) != (to < half),
@@ -16,7 +23,7 @@ pub fn cuts<'a>(fault: Fault, nodes: &[&'a str]) -> Option<Vec<Cut<'a>>> {
         Fault::Deaf => &|_, to| to == 0,
         _ => return None,
     };
-    let traffic = if fault == Fault::TcpCut { Traffic::Tcp } else { Traffic::All };
+    let traffic = if matches!(fault, Fault::TcpCut | Fault::TcpLinkCut) { Traffic::Tcp } else { Traffic::All };
     let pairs = (0..count).flat_map(|from| (0..count).map(move |to| (from, to)));
     let cut = pairs.filter(|(from, to)| from != to && is_blocked(*from, *to));
     Some(cut.map(|(from, to)| Cut { from: nodes[from], to: nodes[to], traffic }).collect())

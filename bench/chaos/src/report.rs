@@ -1,89 +1,127 @@
-//! Collects and prints the results of a run, and saves the evidence of a failed one.
+//! Prints the progress of a run, and sums it up.
 
-use crate::cluster::{GROUPS, TestCluster};
-use crate::fault::Fault;
-use crate::ledger;
-use crate::linearizability::Records;
-use std::collections::BTreeMap;
+use crate::fault::{Fault, Injection};
+use crate::finding::{Finding, Kind};
+use crate::options::name;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 #[derive(Default)]
 pub struct Report {
-    /// Number of injections and longest recovery time for each fault.
-    faults: BTreeMap<Fault, (usize, Duration)>,
-    operations: usize,
-    unknown: usize,
-    incarnations: usize,
-    longest_gap: Duration,
-    /// The violations found; empty for a clean run.
-    pub violations: Vec<String>,
+    pub rounds: usize,
+    expected: BTreeSet<Kind>,
+    /// The rounds in which each kind was found.
+    findings: BTreeMap<Kind, BTreeSet<usize>>,
+    recoveries: Recoveries,
+    recoveries_by_fault: BTreeMap<Fault, Recoveries>,
+    /// How much was judged, which tells a clean run from an idle one.
+    counters: BTreeMap<&'static str, usize>,
 }
 
+/// Times from the repair to service; `None` where the service did not return by itself.
+#[derive(Default)]
+struct Recoveries(Vec<Option<Duration>>);
+
 impl Report {
-    pub fn add_fault(&mut self, fault: Fault, recovery_time: Option<Duration>) {
-        let (count, longest) = self.faults.entry(fault).or_default();
-        *count += 1;
-        *longest = recovery_time.unwrap_or_default().max(*longest);
+    pub fn new(expected: BTreeSet<Kind>) -> Report {
+        Report { expected, ..Report::default() }
     }
 
-    pub fn add_records(&mut self, records: &Records) {
-        (self.operations, self.unknown) = (records.count(), records.unknown());
-        self.violations.extend(records.check().err());
+    pub fn begin_round(&mut self) {
+        self.rounds += 1;
+        println!("round {}", self.rounds);
     }
 
-    /// Checks what the groups have written so far. Returns whether the run is still clean.
-    pub fn add_ledgers(&mut self, target: &TestCluster) -> bool {
-        self.incarnations = 0;
-        for group in GROUPS {
-            let text = std::fs::read_to_string(target.ledger(group)).unwrap_or_default();
-            match ledger::check(&text) {
-                Ok(incarnations) => {
-                    self.incarnations += incarnations.len();
-                    self.longest_gap = self.longest_gap.max(ledger::longest_gap(&incarnations));
-                }
-                Err(violation) => {
-                    let violation = format!("{group}: {violation}");
-                    if !self.violations.contains(&violation) {
-                        self.violations.push(violation);
-                    }
-                }
-            }
+    /// Prints a line with the time in UTC, which the cluster's events and logs use too.
+    pub fn log(&self, text: &str) {
+        let now = UNIX_EPOCH.elapsed().unwrap_or_default();
+        let seconds = now.as_secs();
+        println!(
+            "  {:02}:{:02}:{:02}.{:03} {text}",
+            seconds / 3600 % 24,
+            seconds / 60 % 60,
+            seconds % 60,
+            now.subsec_millis()
+        );
+    }
+
+    pub fn count(&mut self, counter: &'static str, amount: usize) {
+        *self.counters.entry(counter).or_default() += amount;
+    }
+
+    pub fn add(&mut self, findings: impl IntoIterator<Item = Finding>) {
+        for Finding { kind, detail } in findings {
+            self.log(&format!("{}: {detail}", self.label(kind)));
+            self.findings.entry(kind).or_default().insert(self.rounds);
         }
-        self.violations.is_empty()
+    }
+
+    pub fn add_recovery(&mut self, injections: &[Injection], recovery: Option<Duration>) {
+        if let Some(time) = recovery {
+            self.log(&format!("in service after {:.1} s", time.as_secs_f64()));
+        }
+        self.recoveries.0.push(recovery);
+        for injection in injections {
+            self.recoveries_by_fault.entry(injection.fault).or_default().0.push(recovery);
+        }
+    }
+
+    pub fn is_expected(&self, kind: Kind) -> bool {
+        self.expected.contains(&kind)
+    }
+
+    /// Returns the number of findings that fail the run. Each kind counts once in a round.
+    pub fn unexpected(&self) -> usize {
+        self.findings.iter().filter(|(kind, _)| !self.is_expected(**kind)).map(|(_, rounds)| rounds.len()).sum()
+    }
+
+    fn label(&self, kind: Kind) -> String {
+        format!("{} chaos/{}", if self.is_expected(kind) { "expected failure" } else { "FOUND" }, name(&kind))
+    }
+}
+
+impl fmt::Display for Recoveries {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut times: Vec<Duration> = self.0.iter().flatten().copied().collect();
+        times.sort_unstable();
+        write!(f, "{} of {} recovered", times.len(), self.0.len())?;
+        let Some(longest) = times.last() else { return Ok(()) };
+        let median = (times[(times.len() - 1) / 2] + times[times.len() / 2]) / 2;
+        write!(f, ", median {:.1} s, longest {:.1} s", median.as_secs_f64(), longest.as_secs_f64())
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{:<20} {:>5}  whole again after at most", "fault", "times")?;
-        for (fault, (count, longest)) in &self.faults {
-            writeln!(f, "{:<20} {count:>5}  {:.1} s", fault.name(), longest.as_secs_f64())?;
+        writeln!(f, "\nfrom repair to service: {}", self.recoveries)?;
+        for (fault, recoveries) in &self.recoveries_by_fault {
+            writeln!(f, "  {:<27} {recoveries}", name(fault))?;
         }
-        writeln!(f, "{} operations, {} of them with an unknown outcome", self.operations, self.unknown)?;
-        let gap = self.longest_gap.as_secs_f64();
-        writeln!(
-            f,
-            "{} owners of {} groups, one after the other; at most {gap:.2} s without one",
-            self.incarnations,
-            GROUPS.len()
-        )?;
-        for violation in &self.violations {
-            writeln!(f, "WRONG: {violation}")?;
+        writeln!(f, "rounds: {}", self.rounds)?;
+        for (counter, count) in &self.counters {
+            writeln!(f, "{counter}: {count}")?;
         }
-        writeln!(f, "{}", if self.violations.is_empty() { "clean" } else { "not clean" })
+        self.findings.iter().try_for_each(|(kind, rounds)| writeln!(f, "{} in rounds {rounds:?}", self.label(*kind)))
     }
 }
 
-/// Copies the logs and ledgers out of the lab before it deletes them.
-pub fn save_evidence(target: &TestCluster, dir: &Path) {
-    let logs = target.lab.nodes().iter().map(|node| (node.log("service"), format!("{}.log", node.name())));
-    let ledgers = GROUPS.iter().map(|group| (target.ledger(group), format!("{group}.txt")));
-    let saved = std::fs::create_dir_all(dir)
-        .and_then(|()| logs.chain(ledgers).try_for_each(|(from, name)| std::fs::copy(from, dir.join(name)).map(drop)));
-    match saved {
-        Ok(()) => eprintln!("logs and ledgers are in {}", dir.display()),
-        Err(error) => eprintln!("{}: {error}", dir.display()),
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn expected_cause_does_not_excuse_its_symptom() {
+        let mut report = Report::new([Kind::TerminateBeginsAgain].into());
+        report.add([Finding::new(Kind::TerminateBeginsAgain, "")]);
+        assert_eq!(report.unexpected(), 0);
+        report.add([Finding::new(Kind::RunsTwice, "")]);
+        assert_eq!(report.unexpected(), 1);
+    }
+
+    #[test]
+    fn summary_has_median_longest_and_failures() {
+        let times = [Some(9), None, Some(1), Some(3), Some(2)].map(|seconds| seconds.map(Duration::from_secs));
+        assert_eq!(Recoveries(times.to_vec()).to_string(), "4 of 5 recovered, median 2.5 s, longest 9.0 s");
     }
 }

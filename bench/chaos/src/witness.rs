@@ -17,6 +17,8 @@ const BUCKET_ADDRESS: &str = "10.77.0.250:9000";
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WitnessKind {
+    /// No witness
+    None,
     /// A directory that all nodes share
     Share,
     /// An S3 bucket that takes 50 to 400 ms per request and fails 2 % of them
@@ -34,15 +36,16 @@ pub struct BucketServer {
 }
 
 impl Witness {
-    pub fn start(kind: WitnessKind, lab: &Lab) -> Result<Witness, Skip> {
+    pub fn start(kind: WitnessKind, lab: &Lab) -> Result<Option<Witness>, Skip> {
         let started = match kind {
+            WitnessKind::None => return Ok(None),
             WitnessKind::Share => {
                 let share = lab.dir().join("witness");
                 std::fs::create_dir(&share).map(|()| Witness::Share(share))
             }
             WitnessKind::Bucket => BucketServer::start(lab).map(|server| Witness::Bucket(Box::new(server.into()))),
         };
-        started.map_err(skip)
+        started.map(Some).map_err(skip)
     }
 
     /// Configures the cluster to use this witness.

@@ -1,91 +1,86 @@
-//! The application that every group runs, and the checker of its output. It appends its epoch, node and time to a
-//! ledger every 10 ms. All incarnations on all nodes share one file, which shows whether two ever ran at once.
+//! A ledger is a file to which every process of a workload, on whichever node, appends a line every 10 ms. It shows
+//! when each of them really ran: a frozen process writes nothing.
 
-use rustix::time::{ClockId, clock_gettime};
-use std::fs::OpenOptions;
+use lab::{Tail, monotonic_ns};
+use std::fs::File;
 use std::io::{self, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+pub const NODE: &str = "QUORATE_NODE";
+pub const EPOCH: &str = "QUORATE_GROUP_EPOCH";
 const INTERVAL: Duration = Duration::from_millis(10);
 
-/// Returns the host's boot clock, which is common to all nodes. `ahead_ns` is this node's offset from it.
-fn now_ns(ahead_ns: i64) -> u64 {
-    let now = clock_gettime(ClockId::Boottime);
-    (now.tv_sec * 1_000_000_000 + now.tv_nsec - ahead_ns) as u64
+pub fn variable(name: &str) -> io::Result<String> {
+    std::env::var(name).map_err(|error| io::Error::other(format!("{name}: {error}")))
 }
 
-/// Returns the boot clock offset of this process's time namespace (`time_namespaces(7)`).
-fn ahead_ns() -> io::Result<i64> {
-    let offsets = std::fs::read_to_string("/proc/self/timens_offsets")?;
-    let fields = offsets.lines().find_map(|line| line.strip_prefix("boottime")).unwrap_or_default().split_whitespace();
-    let numbers: Vec<i64> = fields.filter_map(|field| field.parse().ok()).collect();
-    let [seconds, ns] = numbers[..] else { return Err(io::Error::other(format!("not understood: {offsets}"))) };
-    Ok(seconds * 1_000_000_000 + ns)
-}
-
-/// Runs the application until it is killed.
-pub fn write(file: &Path) -> io::Result<()> {
-    let ahead_ns = ahead_ns()?;
-    let started_at = now_ns(ahead_ns);
-    let variable = |name: &str| std::env::var(name).map_err(|_| io::Error::other(format!("{name} is not set")));
-    let (epoch, node) = (variable("QUORATE_GROUP_EPOCH")?, variable("QUORATE_NODE")?);
-    let mut file = OpenOptions::new().create(true).append(true).open(file)?;
-    loop {
-        // Use a single write, so that lines are complete and in the order in which they were written.
-        file.write_all(format!("{epoch} {node} {started_at} {}\n", now_ns(ahead_ns)).as_bytes())?;
+pub fn write_until(path: &Path, is_done: impl Fn() -> bool) -> io::Result<()> {
+    let identity = format!("{} {} {} {}", variable(EPOCH)?, variable(NODE)?, std::process::id(), monotonic_ns());
+    let mut file = File::options().create(true).append(true).open(path)?;
+    while !is_done() {
+        // A single write keeps the lines of different processes apart. The leading newline ends a line that SIGKILL
+        // has cut at a page boundary, and the full stop marks a complete one.
+        file.write_all(format!("\n{identity} {}.\n", monotonic_ns()).as_bytes())?;
         std::thread::sleep(INTERVAL);
     }
+    Ok(())
 }
 
-/// One run of the application, from its start to its last line.
+/// One process, from its start to its last line.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct AppIncarnation {
+pub struct Instance {
     pub epoch: u64,
     pub node: String,
+    pub pid: u32,
     pub started_ns: u64,
     pub last_ns: u64,
 }
 
-impl AppIncarnation {
-    fn parse(line: &str) -> Option<AppIncarnation> {
+impl Instance {
+    pub fn parse(line: &str) -> Option<Instance> {
         let fields: Vec<&str> = line.split(' ').collect();
-        let [epoch, node, started_at, last] = fields[..] else { return None };
-        Some(AppIncarnation {
+        let [epoch, node, pid, started, last] = fields[..] else { return None };
+        Some(Instance {
             epoch: epoch.parse().ok()?,
             node: node.to_owned(),
-            started_ns: started_at.parse().ok()?,
+            pid: pid.parse().ok()?,
+            started_ns: started.parse().ok()?,
             last_ns: last.parse().ok()?,
         })
     }
 }
 
-/// Returns the incarnations in order of their first lines, or an error if two overlap or a line is malformed.
-pub fn check(text: &str) -> Result<Vec<AppIncarnation>, String> {
-    let mut incarnations: Vec<AppIncarnation> = Vec::new();
-    for (line, number) in text.lines().zip(1..) {
-        let current = AppIncarnation::parse(line).ok_or_else(|| format!("line {number} is not whole: {line:?}"))?;
-        match incarnations.last_mut() {
-            Some(last) if last.started_ns == current.started_ns && last.node == current.node => {
-                last.last_ns = current.last_ns
-            }
-            Some(last) if current.started_ns <= last.last_ns || current.epoch < last.epoch => {
-                let overlap_ms = last.last_ns.saturating_sub(current.started_ns) / 1_000_000;
-                return Err(format!("two owners for {overlap_ms} ms, line {number}: {last:?} and {current:?}"));
-            }
-            Some(last) if current.epoch == last.epoch && current.node != last.node => {
-                return Err(format!("two owners in one epoch, line {number}: {last:?} and {current:?}"));
-            }
-            _ => incarnations.push(current),
-        }
-    }
-    Ok(incarnations)
+pub struct Ledger {
+    tail: Tail,
+    pub instances: Vec<Instance>,
 }
 
-/// Returns the longest time during which no owner was running.
-pub fn longest_gap(incarnations: &[AppIncarnation]) -> Duration {
-    let gaps = incarnations.windows(2).map(|pair| pair[1].started_ns - pair[0].last_ns);
-    Duration::from_nanos(gaps.max().unwrap_or(0))
+impl Ledger {
+    pub fn new(path: PathBuf) -> Ledger {
+        Ledger { tail: Tail::new(path), instances: Vec::new() }
+    }
+
+    pub fn update(&mut self) -> io::Result<()> {
+        let lines = self.tail.read()?;
+        self.add(&lines)
+    }
+
+    fn add(&mut self, lines: &str) -> io::Result<()> {
+        for line in lines.lines().filter_map(|line| line.strip_suffix('.')) {
+            let seen =
+                Instance::parse(line).ok_or_else(|| io::Error::other(format!("bad line in a ledger: {line}")))?;
+            match self
+                .instances
+                .iter_mut()
+                .rfind(|known| known.started_ns == seen.started_ns && known.node == seen.node)
+            {
+                Some(known) => known.last_ns = seen.last_ns,
+                None => self.instances.push(seen),
+            }
+        }
+        Ok(())
+    }
 }
 
 #[cfg(test)]
@@ -93,34 +88,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn consecutive_owners_pass() {
-        let incarnations = check("3 n1 10 11\n3 n1 10 21\n3 n1 40 41\n4 n2 60 61\n4 n2 60 71\n").unwrap();
-        assert_eq!(
-            incarnations.iter().map(|incarnation| incarnation.node.as_str()).collect::<Vec<_>>(),
-            ["n1", "n1", "n2"]
-        );
-        assert_eq!(longest_gap(&incarnations), Duration::from_nanos(19));
-    }
-
-    #[test]
-    fn any_overlap_of_owners_is_detected() {
-        for ledger in [
-            // The old one writes once more.
-            "3 n1 10 11\n4 n2 60 61\n3 n1 10 62\n",
-            // The new one started before the old one stopped.
-            "3 n1 10 70\n4 n2 60 71\n",
-            // An earlier epoch reappears.
-            "4 n1 10 11\n3 n2 60 61\n",
-            "4 n1 10 11\n4 n2 60 61\n",
-            // Two copies on one node.
-            "3 n1 10 11\n3 n1 12 13\n3 n1 10 21\n",
-        ] {
-            assert!(check(ledger).unwrap_err().starts_with("two owners"), "{ledger}");
-        }
-    }
-
-    #[test]
-    fn truncated_line_is_an_error() {
-        assert!(check("3 n1 10 11\n3 n1 10").unwrap_err().contains("not whole"));
+    fn complete_lines_extend_their_instance() {
+        let mut ledger = Ledger::new(PathBuf::new());
+        ledger.add("3 n1 7 10 11.\n4 n2 7 60 61.\n3 n1 7 10 62.\n3 n1 7 10 7\n").unwrap();
+        assert_eq!(ledger.instances, ["3 n1 7 10 62", "4 n2 7 60 61"].map(|line| Instance::parse(line).unwrap()));
+        assert!(ledger.add("3 n1 10.\n").is_err());
     }
 }
