@@ -85,11 +85,12 @@ impl Lab {
         assert!(percent <= 100, "{percent} % is more than all");
         // `add` before `delete`, because the table may not exist.
         let mut rules = String::from("add table bridge lab; delete table bridge lab;");
-        if percent > 0 {
+        // nft refuses a comparison with 100, which the generator cannot produce.
+        if let Some(highest) = percent.checked_sub(1) {
             let _ = write!(
                 rules,
                 "add table bridge lab; add chain bridge lab loss {{ type filter hook forward priority 0; }}; \
-                 add rule bridge lab loss numgen random mod 100 < {percent} drop"
+                 add rule bridge lab loss numgen random mod 100 <= {highest} drop"
             );
         }
         self.switch.run("nft", &[&rules]).map(|_| ())
