@@ -154,17 +154,13 @@ impl<'a> Administrator<'a> {
 }
 
 /// Does what an administrator would try on a cluster that has let its clients down.
-pub fn force_recovery(cluster: &TestCluster, snapshot: &Snapshot) -> Result<(), Skip> {
-    // Also a node that is not quarantined in the snapshot, which may be older than its last failure.
+pub fn force_recovery(cluster: &TestCluster, snapshot: &Snapshot) {
+    let member = cluster.member();
     for node in cluster.nodes() {
-        cluster.run(&["node", "clear-quarantine", node])?;
+        cluster.attempt(member, &["node", "clear-quarantine", node]);
     }
     let groups = snapshot.newest_view().into_iter().flat_map(|view| &view.groups);
-    for group in groups.filter(|group| !group.core && group.state != "Online") {
-        // The recovery that follows shows whether a refusal matters.
-        if let Err(error) = cluster.run(&["--no-wait", "group", "online", &group.name]) {
-            println!("    {error}");
-        }
+    for group in groups.filter(|group| !group.core && group.state == "Failed") {
+        cluster.attempt(member, &["--no-wait", "group", "online", &group.name]);
     }
-    Ok(())
 }

@@ -33,13 +33,13 @@ pub struct TestCluster {
 }
 
 impl TestCluster {
-    /// Starts a cluster that has no configuration yet.
+    /// Starts the services of a new cluster, without waiting for them.
     pub fn bootstrap(options: &Options) -> Result<TestCluster, Skip> {
         let lab = Lab::with_nodes(options.nodes.into())?;
         lab.nodes().iter().try_for_each(|node| node.add_disk(STATE_DIR))?;
         let sync_latency = SyncLatency::build(&lab, STATE_DIR)?;
         Ok(TestCluster {
-            daemons: Cluster::bootstrap_with(&lab, &options.quorate, &[sync_latency.variable()])?,
+            daemons: Cluster::launch(&lab, &options.quorate, &[sync_latency.variable()])?,
             runtime: tokio::runtime::Builder::new_current_thread().enable_all().build()?,
             binary: options.quorate.canonicalize()?,
             lease: options.lease(),
@@ -89,6 +89,13 @@ impl TestCluster {
             return Err(Skip(format!("quorate {}: {}: {}", arguments.join(" "), output.status, error.trim())));
         }
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    }
+
+    /// Runs a command that a damaged cluster may refuse, and prints the refusal.
+    pub fn attempt(&self, node: &str, arguments: &[&str]) {
+        if let Err(error) = self.run_on(node, &[&["--timeout", "5s"], arguments].concat()) {
+            println!("    {error}");
+        }
     }
 
     pub fn status(&self, node: &str) -> Result<Status, Skip> {

@@ -23,7 +23,7 @@ pub fn save(cluster: &TestCluster, observer: &Observer, directory: &Path, round:
     fs::write(directory.join(format!("round-{round}-processes.txt")), processes)?;
     if cluster.sql_clients.is_some() {
         let log = cluster.run_on(cluster.member(), &["resource", "log", REPLICA_GROUP, "--lines", "5000"]);
-        fs::write(directory.join(format!("round-{round}-postgres.json")), log.unwrap_or_else(|error| error.0))?;
+        fs::write(directory.join(format!("round-{round}-postgres.jsonl")), log.unwrap_or_else(|error| error.0))?;
     }
     println!("    the evidence is in {}", directory.display());
     Ok(())

@@ -77,13 +77,13 @@ impl<'a> Nemesis<'a> {
             Fault::AllDisksSlow => self.cluster.sync_latency.set(SYNC_LATENCY)?,
             Fault::ServiceStopped => drop(node.signal(Signal::TERM, is_service)),
             Fault::HandOverKilled => {
-                self.attempt(name, &["--no-wait", "node", "hand-over"]);
+                self.cluster.attempt(name, &["node", "hand-over"]);
                 node.kill_at_once(is_service);
             }
             Fault::WitnessLost => self.witness().set_reachable(false)?,
             Fault::WitnessEmptied => self.witness().wipe()?,
-            Fault::WitnessRemoved => self.attempt(name, &["quorum", "set", "--none"]),
-            Fault::VoteTaken => self.attempt(name, &["node", "set", name, "NodeWeight=0"]),
+            Fault::WitnessRemoved => self.cluster.attempt(name, &["quorum", "set", "--none"]),
+            Fault::VoteTaken => self.cluster.attempt(name, &["node", "set", name, "NodeWeight=0"]),
             Fault::PostgresKilled => node.kill_at_once(postgres::is_server),
             Fault::PostgresSupervisorKilled => {
                 node.kill_at_once(|process| has_subcommand(process, "resource-postgresql"))
@@ -97,13 +97,6 @@ impl<'a> Nemesis<'a> {
 
     fn witness(&self) -> &Witness {
         self.cluster.witness.as_ref().expect("its faults are selected only if there is a witness")
-    }
-
-    /// Runs a command that the other fault of the round may keep from succeeding.
-    fn attempt(&self, node: &str, arguments: &[&str]) {
-        if let Err(error) = self.cluster.run_on(node, &[&["--timeout", "5s"], arguments].concat()) {
-            println!("    {error}");
-        }
     }
 
     fn power_off(&self, name: &str) -> Result<(), Skip> {

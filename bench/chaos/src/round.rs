@@ -153,7 +153,9 @@ impl<'a> Driver<'a> {
         let demand = Demand::repaired(&self.scenario);
         let recovery = self.judge_service(&demand)?.then(|| repaired_at.elapsed());
         if !demand.workloads.is_empty() {
-            self.report.add_recovery(&self.scenario.injections, recovery); } Ok(recovery.is_some())
+            self.report.add_recovery(&self.scenario.injections, recovery);
+        }
+        Ok(recovery.is_some())
     }
 
     fn judge_service(&mut self, demand: &Demand) -> Result<bool, Skip> {
@@ -170,7 +172,7 @@ impl<'a> Driver<'a> {
                 Ok(status) => judge::status::judge(&driver.scenario, demand, &driver.latest, &status),
                 Err(Skip(error)) => vec![Finding::new(Kind::StatusIsFalse, format!("{node}: {error}"))],
             };
-            demand.nodes.iter().flat_map(judge_node).collect()
+            judge::status::speakers(&driver.scenario, demand).iter().flat_map(judge_node).collect()
         })?;
         self.report.add(findings);
         Ok(())
@@ -193,7 +195,12 @@ impl<'a> Driver<'a> {
     }
 
     /// Returns whether the cluster has settled, by itself or by force.
-    fn judge_settled(&mut self, has_recovered: bool) -> Result<bool, Skip> { if has_recovered { let findings = self.settle()?; self.had_outage |= !findings.is_empty(); self.report.add(findings); }
+    fn judge_settled(&mut self, has_recovered: bool) -> Result<bool, Skip> {
+        if has_recovered {
+            let findings = self.settle()?;
+            self.had_outage |= !findings.is_empty();
+            self.report.add(findings);
+        }
         if let Some(findings) =
             judge::pause::judge(&self.scenario, &self.latest, &self.observer.terminate_calls.instances)
         {
@@ -207,7 +214,11 @@ impl<'a> Driver<'a> {
             return Ok(true);
         }
         self.report.log("forcing the recovery");
-        Ok(force_recovery(self.cluster, &settled).is_ok() && self.settle()?.is_empty())
+        force_recovery(self.cluster, &settled);
+        let remaining = self.settle()?;
+        let has_settled = remaining.is_empty();
+        self.report.add(remaining);
+        Ok(has_settled)
     }
 
     fn judge_history(&mut self, repaired_ns: u64) -> Result<(), Skip> {
@@ -222,10 +233,7 @@ impl<'a> Driver<'a> {
         for (address, history) in &self.observer.addresses {
             self.report.add(exclusion::judge_address(address, &history.ownerships));
         }
-        // A service that has crashed is restarted, so nothing else may show it.
-        let log = self.observer.new_log_lines()?;
-        self.report
-            .add(log.lines().filter(|line| line.contains("panicked at")).map(|line| Finding::new(Kind::Panic, line)));
+        self.report.add(judge::panic::judge(&self.observer.new_log_lines()?));
         Ok(())
     }
 
@@ -245,7 +253,7 @@ impl<'a> Driver<'a> {
         self.poll(&demand, |driver| {
             let mut findings = judge::service::judge(&driver.scenario, &demand, &driver.latest);
             let services = driver.observer.ledgers.iter().filter(|(workload, _)| **workload != Workload::Task);
-let instances = services.flat_map(|(_, ledger)| &ledger.instances);
+            let instances = services.flat_map(|(_, ledger)| &ledger.instances);
             newest_start_ns = instances.map(|instance| instance.started_ns).fold(newest_start_ns, u64::max);
             if findings.is_empty() && Duration::from_nanos(monotonic_ns() - newest_start_ns) < QUIET_TIME {
                 findings.push(Finding::new(Kind::NoRecovery, "processes keep starting"));
@@ -265,7 +273,8 @@ let instances = services.flat_map(|(_, ledger)| &ledger.instances);
             self.latest = self.observer.snapshot(&demand.nodes)?;
             let findings = judge(self);
             let is_expected = findings.iter().all(|finding| self.report.is_expected(finding.kind));
-            let is_known_fault = is_expected && expected_since.get_or_insert_with(Instant::now).elapsed() >= EXPECTED_FAILURE_WAIT;
+            let is_known_fault =
+                is_expected && expected_since.get_or_insert_with(Instant::now).elapsed() >= EXPECTED_FAILURE_WAIT;
             if findings.is_empty() || is_known_fault || started_at.elapsed() >= DEADLINE {
                 return Ok(findings);
             }

@@ -122,7 +122,7 @@ impl Iterator for Schedule {
         // A restore is rightly refused if the witness resource was replaced since the backup.
         let fits = |command| command != Command::Restore || !faults.iter().any(|fault| fault.needs_witness());
         let command = if self.rng.u8(0..5) > 0 { self.commands.draw(&mut self.rng, fits) } else { None };
-        let mut actions: Vec<Action> = faults.into_iter().map(Action::Fault).collect();
+        let mut actions: Vec<Action> = faults.iter().copied().map(Action::Fault).collect();
         if let Some(command) = command {
             // Nobody stops an application by hand before maintenance mode is confirmed.
             let position = if command.is_maintenance() { 0 } else { self.rng.usize(0..=actions.len()) };
@@ -131,7 +131,9 @@ impl Iterator for Schedule {
         let mut steps: Vec<Step> = actions.into_iter().map(|action| self.step(action)).collect();
         steps[0].delay = Duration::ZERO;
         let duration = (self.lease + BEYOND_LEASE).mul_f64(self.rng.f64());
-        Some(Plan { steps, duration, awaits_failover: self.rng.bool() })
+        // Slow disks do no harm that outlasts the repair.
+        let awaits_failover = self.rng.bool() || faults.contains(&Fault::AllDisksSlow);
+        Some(Plan { steps, duration, awaits_failover })
     }
 }
 

@@ -17,6 +17,10 @@ pub fn create_cluster(options: &Options) -> Result<TestCluster, Skip> {
     let mut cluster = TestCluster::bootstrap(options)?;
     let lease = format!("SameSubnetThreshold={}", cluster.lease.as_millis() / HEARTBEAT_MS);
     cluster.retry(|| cluster.run(&["cluster", "set", &lease]))?;
+    // On a busy machine, the default lease may have expired often enough by now to quarantine a node.
+    for node in cluster.nodes() {
+        cluster.retry(|| cluster.run(&["node", "clear-quarantine", node]))?;
+    }
     cluster.daemons.wait_for_members(&cluster.lab)?;
     cluster.set_witness()?;
     cluster.run(&["db", "set", clients::KEY])?;

@@ -5,6 +5,7 @@ pub mod demand;
 pub mod exclusion;
 pub mod linearizability;
 pub mod maintenance;
+pub mod panic;
 pub mod pause;
 pub mod service;
 pub mod status;

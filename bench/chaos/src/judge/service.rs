@@ -120,5 +120,6 @@ fn quarantine_cause(scenario: &Scenario, demand: &Demand, workload: Workload, no
     let is_only_host = demand.nodes.iter().all(|node| node == quarantined || Some(*node) == demand.drained);
     let has_lost_replica = demand.nodes.len() < scenario.nodes.len()
         || scenario.has(|fault| matches!(fault, Fault::PostgresFrozen | Fault::PostgresRestored));
-    (is_only_host || workload == Workload::Postgres && has_lost_replica).then_some(Kind::QuarantineBlocksFailover)
+    (is_only_host || workload == Workload::Postgres && has_lost_replica && !now.commits)
+        .then_some(Kind::QuarantineBlocksFailover)
 }

@@ -22,6 +22,18 @@ pub struct Problem {
     pub name: String,
 }
 
+/// Returns the nodes to ask: the healthy ones, and one that is merely cut off, which has to admit that it has no quorum.
+pub fn speakers(scenario: &Scenario, demand: &Demand) -> Vec<&'static str> {
+    let mut nodes = demand.nodes.clone();
+    if let [only] = scenario.injections[..]
+        && matches!(only.fault, Fault::CutOff | Fault::Isolated)
+        && !nodes.contains(&only.node)
+    {
+        nodes.push(only.node);
+    }
+    nodes
+}
+
 /// Returns the false statements of one node at this moment. They become findings if they last until the deadline.
 pub fn judge(scenario: &Scenario, demand: &Demand, now: &Snapshot, status: &Status) -> Vec<Finding> {
     let speaker = status.node_name.as_str();

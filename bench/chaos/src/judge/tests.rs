@@ -272,3 +272,8 @@ fn refused_or_ineffective_restore_is_found() {
 fn lost_row_is_found() {
     assert_eq!(kinds([[0, 0], [1, 0], [0, 1]].into_iter().filter_map(data::commits)), [Kind::CommitLost; 2]);
 }
+
+#[test]
+fn panic_is_found() {
+    assert_eq!(kinds(panic::judge("started\nthread 'main' panicked at src/apply.rs:1:1:\n")), [Kind::Panic]);
+}

@@ -89,11 +89,16 @@ impl<'a> Observer<'a> {
         }
         snapshot.events = self.events[self.first_event_of_round..].to_vec();
         for _ in 0..SAMPLES_MAX {
-std::thread::sleep(SAMPLE_TIME); self.sample_ledgers(since_ns, &mut snapshot)?; self.sample_packets(since_ns, &mut snapshot)?;
-if !self.cluster.workloads.iter().any(|workload| snapshot.is_online_but_silent(*workload)) { break; }
-}
-self.sample_machines(&mut snapshot)?;
-Ok(snapshot) }
+            std::thread::sleep(SAMPLE_TIME);
+            self.sample_ledgers(since_ns, &mut snapshot)?;
+            self.sample_packets(since_ns, &mut snapshot)?;
+            if !self.cluster.workloads.iter().any(|workload| snapshot.is_online_but_silent(*workload)) {
+                break;
+            }
+        }
+        self.sample_machines(&mut snapshot)?;
+        Ok(snapshot)
+    }
 
     /// Reads locally, because the state of a cluster without quorum often explains why it has none.
     fn view(&mut self, node: &str) -> Result<View, Refusal> {
@@ -123,9 +128,10 @@ Ok(snapshot) }
                 .processes
                 .insert(*workload, running.map(|instance| (instance.node.clone(), instance.pid)).collect());
         }
-Ok(()) }
+        Ok(())
+    }
 
-fn sample_machines(&self, snapshot: &mut Snapshot) -> io::Result<()> {
+    fn sample_machines(&self, snapshot: &mut Snapshot) -> io::Result<()> {
         for node in self.cluster.lab.nodes() {
             let Some(init) = node.pid() else { continue };
             if std::fs::exists(format!("/proc/{init}/root{HOOK_FILE}"))? {

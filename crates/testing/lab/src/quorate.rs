@@ -63,6 +63,13 @@ impl Cluster {
 
     /// Like [`Cluster::bootstrap`], with extra environment variables (`NAME=value`) for the services.
     pub fn bootstrap_with(lab: &Lab, binary: &Path, environment: &[String]) -> Result<Cluster, Skip> {
+        let cluster = Cluster::launch(lab, binary, environment)?;
+        cluster.wait_for_members(lab)?;
+        Ok(cluster)
+    }
+
+    /// Like [`Cluster::bootstrap_with`], but returns as soon as the services are started.
+    pub fn launch(lab: &Lab, binary: &Path, environment: &[String]) -> Result<Cluster, Skip> {
         let binary = binary.canonicalize().map_err(|error| Skip(format!("{}: {error}", binary.display())))?;
         let cluster = Cluster { binary, environment: environment.to_vec() };
         let address = |node: &Node| SocketAddr::from((heartbeat_address(node.number()), PEER_PORT));
@@ -74,7 +81,6 @@ impl Cluster {
             node.run("mkdir", &["-p", STATE_DIR])?;
             cluster.start(lab, node.name());
         }
-        cluster.wait_for_members(lab)?;
         Ok(cluster)
     }
 
