@@ -82,3 +82,17 @@ fn pgsqlms_switches_over_recovers_a_standby_and_fails_over() {
     it.db.lab.power_off("n2");
     assert_eq!(it.eventually("n1", "sql 'create table u (); table t'"), "7");
 }
+
+/// The agent refuses `stop` while it is promoted, and its state file outlives the node's processes.
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn node_rejoins_after_it_was_lost_with_a_promoted_copy() {
+    let Some(it) = Fixture::start(3) else { return };
+    let state = "/var/lib/postgresql/stateful";
+    create_role(&it, "ocf:heartbeat:Stateful", &format!("state={state}"));
+    let is_promoted = |node: &&str| it.sh(node, &format!("cat {state}")) == "master";
+    let primary = lab::NODES.into_iter().find(is_promoted).unwrap();
+    it.db.lab.power_off(primary);
+    it.ok(it.db.boot(primary, ""));
+    it.eventually(primary, &format!("grep slave {state}"));
+}

@@ -257,6 +257,10 @@ impl OcfAgent {
     /// answers "not running".
     async fn ensure_stopped(&self, context: &Context) -> Result<(), Failure> {
         let Err(failure) = self.stop(context).await else { return Ok(()) };
+        // Some agents refuse to stop a promoted copy, and without a lease nobody else demotes it.
+        if self.demote_if_promoted(context).await {
+            return self.stop(context).await;
+        }
         if self.start_failed && self.call(context, Action::Probe).await?.status() == Some(exit_status::NOT_RUNNING) {
             context.log(Stream::Host, &format!("it has not started and is not running, although {failure}"));
             return Ok(());

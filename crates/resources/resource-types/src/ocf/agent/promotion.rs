@@ -12,6 +12,10 @@ use resource_schema::ocf::{PRIMITIVE_ID, exit_status};
 const PROMOTED: [i32; 2] = [8, 191];
 const FAILED_PROMOTED: i32 = 9;
 
+fn has_promoted_role(status: i32) -> bool {
+    PROMOTED.contains(&status) || status == FAILED_PROMOTED
+}
+
 pub(super) fn is_promotable(context: &Context) -> bool {
     !context.start.text(PRIMITIVE_ID).is_empty()
 }
@@ -56,8 +60,7 @@ impl OcfAgent {
     /// a crashed server only after a notification from which they see that it will be started again.
     pub(super) async fn prepare_recovery(&self, context: &Context, probe_status: Option<i32>) {
         let node = context.node.id.0;
-        let promoted =
-            probe_status.filter(|status| PROMOTED.contains(status) || *status == FAILED_PROMOTED).map(|_| node);
+        let promoted = probe_status.filter(|status| has_promoted_role(*status)).map(|_| node);
         let lists = NotifyLists {
             active: [node].into(),
             promoted,
@@ -69,13 +72,29 @@ impl OcfAgent {
         for (operation, phase) in
             promoted.map(|_| (Operation::Demote, Phase::Action)).into_iter().chain([(Operation::Stop, Phase::Pre)])
         {
-            let step = Step { id: 0, operation, phase, lists: lists.clone() };
-            if let Err(failure) = self
-                .run_step(context, &AgentCall { step, node_names: [(node, context.node.name.clone())].into() })
-                .await
-            {
-                context.log(Stream::Host, &failure.message);
-            }
+            self.run_local_step(context, Step { id: 0, operation, phase, lists: lists.clone() }).await;
+        }
+    }
+
+    /// Calls `demote` if a probe finds the copy promoted, and returns whether it did.
+    pub(super) async fn demote_if_promoted(&self, context: &Context) -> bool {
+        let needs_demotion = is_promotable(context)
+            && self.call(context, Action::Probe).await.is_ok_and(|probe| probe.status_matches(has_promoted_role));
+        if needs_demotion {
+            let node = Some(context.node.id.0);
+            let active = [context.node.id.0].into();
+            let lists = NotifyLists { active, promoted: node, demote: node, stop: node, ..NotifyLists::default() };
+            self.run_local_step(context, Step { id: 0, operation: Operation::Demote, phase: Phase::Action, lists })
+                .await;
+        }
+        needs_demotion
+    }
+
+    /// Runs a step that the state machine has not asked for. A failure is only logged: the `stop` that follows decides.
+    async fn run_local_step(&self, context: &Context, step: Step) {
+        let node_names = [(context.node.id.0, context.node.name.clone())].into();
+        if let Err(failure) = self.run_step(context, &AgentCall { step, node_names }).await {
+            context.log(Stream::Host, &failure.message);
         }
     }
 }
