@@ -46,4 +46,5 @@ pub use snapshot::StateImage;
 pub use state::State;
 pub use view::causes::GroupCauses;
 pub use view::network_names::KnownName;
+pub use view::power_agents::FENCING_DELAY_MS;
 pub use view::queries::AttemptsLeft;

@@ -6,6 +6,7 @@ use crate::command::{DownCause, LogCommand, MemberCommand, ReportAges, ReportSta
 use crate::outcome::{Demand, Reply};
 use crate::runtime::Timer;
 use crate::state::State;
+use crate::view::power_agents::FENCING_DELAY_MS;
 use imbl::OrdSet;
 use model::{Attempt, ClusterTime, Epoch, GroupId, NodeId, Refusal, ReleaseCause, ResourceId, ResourceState};
 use std::collections::{BTreeMap, BTreeSet};
@@ -132,6 +133,23 @@ impl Simulation {
             if let Some(incarnation) = self.state.active_incarnation(*node) {
                 let generation = self.state.generation(*node);
                 self.apply(MemberCommand::Down { node: *node, incarnation, generation, cause, silent_ms });
+            }
+        }
+        self.fence(nodes, self.now.plus_ms(FENCING_DELAY_MS.saturating_sub(noticed_ms)));
+    }
+
+    /// Simulates the power agents of the failed nodes for which groups wait.
+    fn fence(&mut self, nodes: &[NodeId], silent_at: ClusterTime) {
+        for &node in nodes {
+            if self.state.power_agent_of(node).is_none() {
+                continue;
+            }
+            if self.state.isolated_incarnation(node).is_some() {
+                self.advance(silent_at);
+            }
+            let incarnation = self.state.live_incarnation(node);
+            if incarnation.is_some() || self.state.waits_for_leftovers_on(node, FENCING_DELAY_MS) {
+                self.apply(MemberCommand::PoweredOff { node, incarnation });
             }
         }
     }

@@ -5,6 +5,7 @@ pub(crate) mod causes;
 pub(crate) mod file_share;
 pub(crate) mod network_names;
 pub(crate) mod nodes;
+pub(crate) mod power_agents;
 pub mod properties;
 pub(crate) mod queries;
 pub mod quorum_votes;

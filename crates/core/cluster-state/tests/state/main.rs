@@ -8,6 +8,7 @@ mod growth;
 mod invariants;
 mod limits;
 mod networks;
+mod node_loss;
 mod properties;
 mod random;
 mod rebuild;

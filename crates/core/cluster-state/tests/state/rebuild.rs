@@ -1,21 +1,14 @@
 //! A cluster with copies is rebuilt from its backup, and a lost node is replaced.
 
-use crate::cases::script::run_step;
+use crate::cases::script::set_up;
 use crate::invariants;
 use crate::world::World;
 use model::{GroupState, NodeId};
 
-fn run(world: &mut World, steps: &[&str]) {
-    for step in steps {
-        let response = run_step(world, step).unwrap();
-        assert!(response.iter().all(|line| !line.starts_with("refused")), "{step}: {response:?}");
-    }
-}
-
 fn cluster_with_copies() -> World {
     let mut world = World::new();
-    run(&mut world, &["nodes n1 n2", "up n1 n2", "group Cache", "resource cache in Cache"]);
-    run(&mut world, &["set group Cache Copies 4294967295", "online group Cache", "settle"]);
+    set_up(&mut world, &["nodes n1 n2", "up n1 n2", "group Cache", "resource cache in Cache"]);
+    set_up(&mut world, &["set group Cache Copies 4294967295", "online group Cache", "settle"]);
     world
 }
 
@@ -25,10 +18,10 @@ fn owner_and_state(world: &World, group: &str) -> (NodeId, GroupState) {
 }
 
 fn assert_lost_node_can_be_replaced(mut world: World) {
-    run(&mut world, &["up n1", "settle", "node n2 evict"]);
+    set_up(&mut world, &["up n1", "settle", "node n2 evict"]);
     assert!(world.group("Cache@n2").is_err());
     invariants::check_derived(&world.state);
-    run(&mut world, &["wait 60s", "node n2 add id 2", "up n2", "settle"]);
+    set_up(&mut world, &["wait 60s", "node n2 add id 2", "up n2", "settle"]);
     assert_eq!(owner_and_state(&world, "Cache@n1"), (NodeId(1), GroupState::Online));
     assert_eq!(owner_and_state(&world, "Cache@n2"), (NodeId(2), GroupState::Online));
 }

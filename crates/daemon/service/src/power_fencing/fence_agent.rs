@@ -4,8 +4,8 @@ use super::error::FenceError;
 use crate::system::subprocess::Program;
 use crate::vault::Vault;
 use cluster_state::State;
-use model::{NodeId, ResourceId, fold};
-use resource_schema::{POWER_AGENT, check_power_agent};
+use model::NodeId;
+use resource_schema::check_power_agent;
 
 /// Exit status of the `status` action for a machine that is off.
 const EXIT_STATUS_OFF: i32 = 2;
@@ -26,10 +26,7 @@ pub(super) enum PowerState {
 impl FenceAgent {
     /// Returns the node's agent, or `None` if it has none configured.
     pub(super) fn for_node(vault: &Vault, state: &State, node: NodeId) -> Option<Result<FenceAgent, FenceError>> {
-        let name = &state.config().nodes.get(&node)?.name;
-        let of_type = state.config().resources.values().filter(|resource| resource.type_name == POWER_AGENT);
-        let is_for = |id: ResourceId| state.private_sz(id, "Node").is_some_and(|target| fold::equals(&target, name));
-        let resource = of_type.map(|resource| resource.id).find(|id| is_for(*id))?;
+        let resource = state.power_agent_of(node)?;
         let text = |name: &str| state.private_sz(resource, name).unwrap_or_default();
         let opened = vault.decrypt_text(state, resource, &text("Options"));
         let options = opened.map_err(FenceError::Options);

@@ -12,15 +12,15 @@ use crate::finding::finding;
 use crate::peers::new_request_id;
 use crate::runtime::display::node_name;
 use crate::system::clock::boot_time;
-use cluster_state::State;
 use cluster_state::command::{ClusterCommand, Command, MemberCommand};
+use cluster_state::{FENCING_DELAY_MS, State};
 use error::FenceError;
 use fence_agent::{FenceAgent, PowerState};
 use model::health::HealthFault;
 use model::{BootTime, Incarnation, NodeId, Version};
 use node::Input;
 use proto::client::{Finding, Severity};
-use silence::{SILENCE_MS, SilenceTimer};
+use silence::SilenceTimer;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::task::{JoinHandle, JoinSet};
@@ -66,7 +66,7 @@ pub async fn watch(api: ClientApi) {
 /// Returns whether groups face a long wait until what the node ran is known to have stopped.
 fn needs_fencing(api: &ClientApi, state: &State, node: NodeId, timer: &SilenceTimer) -> bool {
     if state.live_incarnation(node).is_none() {
-        return state.waits_for_leftovers_on(node, SILENCE_MS);
+        return state.waits_for_leftovers_on(node, FENCING_DELAY_MS);
     }
     let is_silent = api.contacts.last_seen(node).is_some_and(|seen_at| timer.is_silent_since(seen_at));
     // A node is expected to be silent during a hand-over.

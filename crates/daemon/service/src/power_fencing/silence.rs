@@ -1,11 +1,9 @@
 //! Decides when a node counts as silent. Only time in which the leader could have received its heartbeats counts, which
 //! excludes the leader's own stalls and time without a majority.
 
+use cluster_state::FENCING_DELAY_MS;
 use model::BootTime;
 
-/// Silence after which a node is fenced. An agent needs a few seconds itself, and the lease of a nearby node has
-/// expired by then.
-pub(super) const SILENCE_MS: u64 = 3_000;
 /// A longer gap between two observations means that this process stalled.
 const STALL_THRESHOLD_MS: u64 = 1_500;
 
@@ -34,11 +32,11 @@ impl SilenceTimer {
 
     /// Returns whether the other nodes have had time to send heartbeats since the last stall.
     pub(super) fn is_awake(&self) -> bool {
-        self.now > self.awake_since.plus_ms(SILENCE_MS)
+        self.now > self.awake_since.plus_ms(FENCING_DELAY_MS)
     }
 
     pub(super) fn is_silent_since(&self, last_seen: BootTime) -> bool {
-        self.now > last_seen.max(self.awake_since).max(self.connected_since).plus_ms(SILENCE_MS)
+        self.now > last_seen.max(self.awake_since).max(self.connected_since).plus_ms(FENCING_DELAY_MS)
     }
 }
 

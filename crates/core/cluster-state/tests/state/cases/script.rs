@@ -43,6 +43,14 @@ pub(crate) fn run(text: &str) -> Result<String, CaseError> {
     Ok(output.join("\n") + "\n")
 }
 
+/// Runs steps that must be accepted.
+pub(crate) fn set_up(world: &mut World, steps: &[&str]) {
+    for step in steps {
+        let response = run_step(world, step).unwrap();
+        assert!(response.iter().all(|line| !line.starts_with("refused")), "{step}: {response:?}");
+    }
+}
+
 pub(crate) fn run_step(world: &mut World, step: &str) -> Result<Vec<String>, CaseError> {
     let mut tokens = Tokens::new(split(step)?);
     if let Some(time) = tokens.value_after("at")? {

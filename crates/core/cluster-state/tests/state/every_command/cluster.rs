@@ -1,6 +1,6 @@
 //! The cluster on which each sequence starts, and the objects in a state.
 
-use crate::cases::script::run_step;
+use crate::cases::script::{run_step, set_up};
 use crate::world::World;
 use api::keys::Object;
 use cluster_state::State;
@@ -20,7 +20,7 @@ pub(super) fn create(level: u16) -> World {
         assert!(is_accepted || level < SUPPORTED_VERSIONS.highest.level, "{step}: {response:?}");
     }
     let script = world.resource("script").unwrap();
-    run_step(&mut world, &format!(r"reg create Resources\{script}\FileSync\{CHECKPOINT}")).unwrap();
+    set_up(&mut world, &[&format!(r"reg create Resources\{script}\FileSync\{CHECKPOINT}")]);
     world
 }
 

@@ -149,7 +149,12 @@ impl Generator<'_> {
 
     fn reports(&mut self) -> Reports {
         let node = self.node_id();
-        Reports { node, incarnation: self.incarnation(node), reports: self.some(|this| this.report(node)) }
+        let incarnation = self.incarnation(node);
+        let mut reports = self.some(|this| this.report(node));
+        // A role runs without an assignment, so no host knows of it.
+        let is_role = |id| self.state.may_be_running(id) && self.state.assignment_for(id).is_none();
+        reports.retain(|report| !is_role(report.resource));
+        Reports { node, incarnation, reports }
     }
 
     fn report(&mut self, node: NodeId) -> ResourceReport {
