@@ -21,7 +21,10 @@ fn healthy() -> Snapshot {
     let mut view = View { is_member: true, ..View::default() };
     for (name, role) in NODES.into_iter().zip(["Primary", "Standby", "Standby"]) {
         view.nodes.push(NodeView { name: name.into(), state: "Up".into(), is_voter: true, ..NodeView::default() });
-        view.replicas.push(ReplicaView { node: name.into(), role: role.into(), ..ReplicaView::default() });
+        let mut replica = ReplicaView::default();
+        replica.node = name.into();
+        replica.role = role.into();
+        view.replicas.push(replica);
     }
     for workload in Workload::value_variants() {
         view.groups.push(GroupView {
