@@ -122,8 +122,9 @@ impl Drop for BucketServer {
     }
 }
 
-/// Runs the fake S3 server until it is killed.
+/// Runs the fake S3 server until it or the test is killed.
 pub fn serve_bucket() -> io::Result<()> {
+    rustix::process::set_parent_process_death_signal(Some(Signal::KILL))?;
     let bucket = FakeBucket::default();
     bucket.behavior().latency_ms = Some(50..=400);
     bucket.behavior().failure_percent = 2;

@@ -16,7 +16,8 @@ const INTERVAL: Duration = Duration::from_millis(20);
 
 pub fn run(file: &str, hosts: &[&str]) -> io::Result<()> {
     let record = File::options().create(true).append(true).open(file)?;
-    for host in hosts.iter().cycle() {
+    // The record goes away with the lab, even if the test is killed and cannot stop this client.
+    for host in hosts.iter().cycle().take_while(|_| std::path::Path::new(file).exists()) {
         // An error is what the faults are meant to cause.
         let _ = use_server(
             (host.parse::<std::net::IpAddr>().map_err(io::Error::other)?, 5432).into(),
