@@ -17,6 +17,8 @@ use tokio::runtime::Runtime;
 const STATE_DIR: &str = "/var/lib/quorate";
 /// Timeout for one request to a node. A change on slow disks waits for several syncs.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// Ends a command that hangs. Creating the database takes more than a minute on a busy machine.
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(180);
 /// The time that the cluster gets for anything that is demanded of it.
 pub const DEADLINE: Duration = Duration::from_secs(60);
 
@@ -75,7 +77,7 @@ impl TestCluster {
     /// Returns a `quorate` command for a node's service. It runs outside of the node, where no fault stops it.
     pub fn command(&self, node: &str, arguments: &[&str]) -> Command {
         let mut command = Command::new("timeout");
-        command.arg(DEADLINE.as_secs().to_string()).arg(&self.binary);
+        command.arg(COMMAND_TIMEOUT.as_secs().to_string()).arg(&self.binary);
         command.arg("--cluster").arg(self.socket(node)).args(["-o", "json"]).args(arguments);
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
         command

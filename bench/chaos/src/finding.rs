@@ -27,9 +27,11 @@ pub enum Kind {
     // Causes of `MajorityDoesNotServe` and `NoRecovery`.
     QuarantineCostsMajority,
     QuarantineBlocksFailover,
+    StartWaitsForQuarantinedNode,
     SlowDisksElectNoLeader,
     HeldLockLeavesGroupFailed,
     CarrierLossLeavesGroupFailed,
+    AbandonedDrainLeavesGroupOffline,
 
     // Causes of `PauseRestartsProcess`.
     CarrierLossRestartsApplication,

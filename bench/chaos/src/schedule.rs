@@ -152,6 +152,19 @@ mod tests {
         assert_ne!(plans(7), plans(8));
     }
 
+    /// If a change of the schedule breaks this, choose another seed here, in the README and in CI.
+    #[test]
+    fn short_run_reaches_every_judgement() {
+        let plans: Vec<Plan> = Schedule::new(2972, &Options::parse_from(["chaos"])).take(2).collect();
+        let actions = |plan: &Plan| plan.steps.iter().map(|step| step.action).collect::<Vec<_>>();
+        assert_eq!(
+            actions(&plans[0]),
+            [Action::Command(Command::GroupMaintenance), Action::Fault(Fault::NetworkPause)]
+        );
+        assert_eq!(actions(&plans[1]), [Action::Command(Command::Restore), Action::Fault(Fault::PowerLost)]);
+        assert!(plans[1].awaits_failover);
+    }
+
     #[test]
     fn all_faults_and_commands_occur_and_overlap() {
         let plans = plans(3);

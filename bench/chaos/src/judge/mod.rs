@@ -19,6 +19,7 @@ use crate::workload::Workload;
 
 /// Numbers of the cluster's events, which unlike their texts never change (docs/events.md).
 mod event {
+    pub const MOVE_WAS_ABANDONED: u32 = 102;
     pub const RESOURCE_STAYS_FAILED: u32 = 197;
     pub const NODE_IS_ISOLATED: u32 = 864;
     pub const RESOURCE_WAS_ABORTED: u32 = 868;

@@ -24,8 +24,9 @@ pub fn judge(scenario: &Scenario, demand: &Demand, now: &Snapshot) -> Vec<Findin
     let mut findings = Vec::new();
     for workload in demand.workloads.iter().copied().filter(|workload| *workload != Workload::Registry) {
         if let Err(problem) = check_workload(workload, demand.stage, &hosts, now) {
-            let cause =
-                failure_cause(scenario, workload, now).or_else(|| quarantine_cause(scenario, demand, workload, now));
+            let cause = failure_cause(scenario, workload, now)
+                .or_else(|| drain_cause(demand, workload, now))
+                .or_else(|| quarantine_cause(scenario, demand, workload, now));
             findings.push(finding(cause, format!("{workload:?} {problem}{}", explanation(workload, now))));
         }
     }
@@ -114,9 +115,20 @@ fn failure_cause(scenario: &Scenario, workload: Workload, now: &Snapshot) -> Opt
     (has_lost_carrier && failure.contains("carrier")).then_some(Kind::CarrierLossLeavesGroupFailed)
 }
 
+/// Recognizes a group that has stopped for a drain, and was left behind because its target had gone.
+fn drain_cause(demand: &Demand, workload: Workload, now: &Snapshot) -> Option<Kind> {
+    let group = now.group(&workload.group())?;
+    let is_left_behind = group.state == "Offline" && group.owner == demand.drained?;
+    let was_abandoned = now.events_of(workload).any(|event| event.number == event::MOVE_WAS_ABANDONED);
+    (is_left_behind && was_abandoned).then_some(Kind::AbandonedDrainLeavesGroupOffline)
+}
+
 /// Recognizes a workload that cannot do without a healthy node which quarantine keeps out.
 fn quarantine_cause(scenario: &Scenario, demand: &Demand, workload: Workload, now: &Snapshot) -> Option<Kind> {
     let quarantined = demand.nodes.iter().find(|node| now.is_quarantined(node))?;
+    if explanation(workload, now).contains(&format!("it prefers {quarantined}, which is down")) {
+        return Some(Kind::StartWaitsForQuarantinedNode);
+    }
     let is_only_host = demand.nodes.iter().all(|node| node == quarantined || Some(*node) == demand.drained);
     let has_lost_replica = demand.nodes.len() < scenario.nodes.len()
         || scenario.has(|fault| matches!(fault, Fault::PostgresFrozen | Fault::PostgresRestored));

@@ -207,6 +207,29 @@ fn failed_group_is_classified_by_its_last_failure() {
 }
 
 #[test]
+fn group_that_a_drain_leaves_behind_is_found() {
+    let scenario = Scenario { command: Some((Command::Drain, "n1")), ..scenario(&[(Fault::CutOff, "n2")]) };
+    let judge = |now: &Snapshot| kinds(service::judge(&scenario, &Demand::repaired(&scenario), now));
+    let mut now = healthy();
+    now.views.values_mut().for_each(|view| view.groups[Workload::Slow as usize].state = "Offline".into());
+    assert_eq!(judge(&now), [Kind::NoRecovery]);
+    add_event(&mut now, Workload::Slow, event::MOVE_WAS_ABANDONED, "");
+    assert_eq!(judge(&now), [Kind::AbandonedDrainLeavesGroupOffline]);
+}
+
+#[test]
+fn wait_for_a_node_is_blamed_on_quarantine_only_if_that_node_is_quarantined() {
+    let mut now = healthy();
+    for view in now.views.values_mut() {
+        view.groups[0].state = "Offline".into();
+        view.groups[0].waiting = "it prefers n1, which is down".into();
+    }
+    assert_eq!(recovery(&now), [Kind::NoRecovery]);
+    change_n1(&mut now, |node| node.status_information = QUARANTINED);
+    assert_eq!(recovery(&now), [Kind::StartWaitsForQuarantinedNode]);
+}
+
+#[test]
 fn new_process_after_a_pause_is_found() {
     let judge = |fault, now: &Snapshot| pause::judge(&scenario(&[(fault, "n1")]), now, &[]).map(kinds);
     let mut now = healthy();
