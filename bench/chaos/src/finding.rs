@@ -4,7 +4,7 @@ use clap::ValueEnum;
 
 /// The stable names of findings, which the list of expected failures uses in kebab case.
 ///
-/// Each judgement has a general kind. A finding gets a specific kind only if its cause was observed, so that an expected
+/// Each judgement has a general kind. A finding gets a specific one only if its cause was observed, so that an expected
 /// failure hides no other fault with the same symptom.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Kind {

@@ -1,4 +1,4 @@
-//! Configures a new cluster with the commands of the manual. Apart from the lease, it sets only what defines a workload.
+//! Configures a new cluster as the manual does. Apart from the lease, it sets only what defines a workload.
 
 use crate::cluster::TestCluster;
 use crate::fault::Fault;

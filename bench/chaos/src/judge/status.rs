@@ -22,7 +22,7 @@ pub struct Problem {
     pub name: String,
 }
 
-/// Returns the nodes to ask: the healthy ones, and one that is merely cut off, which has to admit that it has no quorum.
+/// Returns the nodes to ask: the healthy ones, and one that is merely cut off, which must not claim quorum.
 pub fn speakers(scenario: &Scenario, demand: &Demand) -> Vec<&'static str> {
     let mut nodes = demand.nodes.clone();
     if let [only] = scenario.injections[..]
