@@ -152,17 +152,18 @@ mod tests {
         assert_ne!(plans(7), plans(8));
     }
 
-    /// If a change of the schedule breaks this, choose another seed here, in the README and in CI.
+    /// If a change of the schedule breaks this, use the seed that it prints here and in `tests/short_run.rs`.
     #[test]
-    fn short_run_reaches_every_judgement() {
-        let plans: Vec<Plan> = Schedule::new(2972, &Options::parse_from(["chaos"])).take(2).collect();
+    fn short_run_has_a_pause_in_maintenance_and_a_restore_during_a_failover() {
+        let options = Options::parse_from(["chaos", "--without", "postgres"]);
         let actions = |plan: &Plan| plan.steps.iter().map(|step| step.action).collect::<Vec<_>>();
-        assert_eq!(
-            actions(&plans[0]),
-            [Action::Command(Command::GroupMaintenance), Action::Fault(Fault::NetworkPause)]
-        );
-        assert_eq!(actions(&plans[1]), [Action::Command(Command::Restore), Action::Fault(Fault::PowerLost)]);
-        assert!(plans[1].awaits_failover);
+        let is_suitable = |seed: &u64| {
+            let plans: Vec<Plan> = Schedule::new(*seed, &options).take(2).collect();
+            actions(&plans[0]) == [Action::Command(Command::GroupMaintenance), Action::Fault(Fault::NetworkPause)]
+                && actions(&plans[1]) == [Action::Command(Command::Restore), Action::Fault(Fault::PowerLost)]
+                && plans[1].awaits_failover
+        };
+        assert!(is_suitable(&53814), "use the seed {:?}", (0..1_000_000).find(is_suitable));
     }
 
     #[test]
