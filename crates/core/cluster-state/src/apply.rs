@@ -38,6 +38,8 @@ pub struct Apply<'a> {
     /// Number of events that may still be recorded, and number of events dropped over that limit.
     pub(crate) events_left: usize,
     pub(crate) events_dropped: usize,
+    /// How often a role without replicas has failed in this entry.
+    pub(crate) role_failures: usize,
 }
 
 impl State {
@@ -100,6 +102,7 @@ impl<'a> Apply<'a> {
             to_restart: BTreeSet::new(),
             events_left: usize::MAX,
             events_dropped: 0,
+            role_failures: 0,
         }
     }
 

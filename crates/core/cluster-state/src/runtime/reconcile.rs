@@ -19,6 +19,8 @@ use std::collections::BTreeSet;
 
 /// Far more than any entry needs. Without a limit, groups that keep waking each other would hang all nodes at once.
 const PASSES_PER_GROUP_MAX: usize = 10_000;
+/// Turns an endless loop within one group into a panic, which keeps the entry out of the log (decision 0027).
+const STEPS_MAX: usize = 200_000;
 
 impl Apply<'_> {
     /// Reconciles the dirty groups, and the groups that may start as a result.
@@ -77,7 +79,8 @@ impl Apply<'_> {
     }
 
     pub(super) fn reconcile_in_steps(&mut self, group: GroupId) {
-        loop {
+        for step in 0.. {
+            assert!(step < STEPS_MAX, "the reconciliation of group {group} does not end");
             let progressed = self.advance_replication(group)
                 || self.cancel_resiliency_wait(group)
                 || self.end_holds(group)

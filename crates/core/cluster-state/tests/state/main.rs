@@ -3,6 +3,7 @@
 mod case_error;
 mod cases;
 mod config_commands;
+mod endless_recovery;
 mod every_command;
 mod growth;
 mod invariants;

@@ -3,12 +3,17 @@
 use super::RoleKind;
 use crate::apply::Apply;
 use crate::outcome::Demand;
+use crate::runtime::Recovery;
 use crate::runtime::placement::{HealthProblem, Severity};
 use crate::runtime::resources::failures::ObservedFailure;
 use crate::state::State;
 use model::{GroupId, Message, NodeId, ResourceId, ResourceState, Win32Code, message};
 use replication::streaming::{Action, Election, Primary};
 use replication::{Candidacy, Obstacle, Record};
+
+/// A role without replicas fails in the entry that starts it, so recovery without a delay or a limit would never end.
+/// The bound is high, because below it all releases have to decide alike.
+const ROLE_FAILURES_MAX: usize = 10_000;
 
 impl Apply<'_> {
     /// Does for a role what the reports of a host do for other resources. Returns whether its state has changed.
@@ -19,10 +24,7 @@ impl Apply<'_> {
         let is_promoted = kind == RoleKind::Primary && record.as_ref().is_some_and(|it| it.promoted() == Some(owner.0));
         match (runtime.demand(), record) {
             _ if !runtime.may_be_running => return false,
-            (Demand::Run, None) => {
-                let code = Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR.number();
-                self.resource_failed(role, ObservedFailure { gone: true, code, message: message!(RoleHasNoReplicas) });
-            }
+            (Demand::Run, None) => self.fail_role_without_replicas(role),
             (Demand::Wait, _) => return false,
             (Demand::Run, _) if state == ResourceState::Online => return false,
             (Demand::Run, Some(record)) if kind == RoleKind::Primary && record.serving() != Some(owner.0) => {
@@ -45,6 +47,17 @@ impl Apply<'_> {
             }),
         }
         true
+    }
+
+    fn fail_role_without_replicas(&mut self, role: ResourceId) {
+        let code = Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR.number();
+        let failure = ObservedFailure { gone: true, code, message: message!(RoleHasNoReplicas) };
+        self.role_failures += 1;
+        if self.role_failures <= ROLE_FAILURES_MAX {
+            return self.resource_failed(role, failure);
+        }
+        self.mark_failed(role, &failure);
+        self.change_resource(role, |resource| resource.recovery = Recovery::StayFailed);
     }
 
     pub(super) fn fail_replica(&mut self, replica: ResourceId, message: Message) {
