@@ -8,6 +8,7 @@
 use super::Course;
 use super::add_node::{AddWait, NewNode};
 use crate::{Client, NodeView, Object};
+use api::copies::COPY_OF;
 use api::keys;
 use model::NodeState;
 use model::hive::join;
@@ -104,7 +105,12 @@ impl Client {
         }
         for resource in self.resources().await? {
             let owners = resource.possible_owners;
-            if owners.contains(&old.name) && !owners.contains(&new.name) {
+            if !owners.contains(&old.name) || owners.contains(&new.name) {
+                continue;
+            }
+            // A copy belongs to its node. The new node gets its own from the template.
+            let is_copy = self.value(&join(keys::RESOURCES, &resource.id), COPY_OF).await.is_ok();
+            if !is_copy {
                 self.add_possible_owner(&resource.name, &new.name).await?;
             }
         }

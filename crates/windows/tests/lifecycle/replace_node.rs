@@ -12,6 +12,12 @@ fn output(machines: &Machines, arguments: &[&str]) -> String {
     machines.services.text(1, &all)
 }
 
+fn create_copies(machines: &Machines) {
+    machines.services.text(1, &["group", "create", "Cache"]);
+    machines.services.text(1, &["group", "set", "Cache", "Copies=all"]);
+    machines.services.text(1, &["resource", "create", "cache", "--type", "Generic Application", "--group", "Cache"]);
+}
+
 /// The new machine inherits the old node's vote, properties and positions in owner lists.
 #[test]
 fn machine_replaces_a_down_node() {
@@ -35,6 +41,7 @@ fn machine_replaces_a_down_node() {
     machines.services.text(1, &["group", "owners", "Front", "place3", "place1"]);
     machines.services.text(1, &["resource", "owners", "Runner", "--remove", "place2"]);
     machines.services.text(1, &["node", "set", "place3", "Description=third"]);
+    create_copies(&machines);
 
     let (current, new) = (w!("place3"), w!("place4"));
     assert_eq!(replace(cluster, current, new), ERROR_CLUSTER_NODE_UP);
@@ -62,6 +69,7 @@ fn machine_replaces_a_down_node() {
     // SAFETY: the name is NUL-terminated.
     assert_eq!(unsafe { GetClusterNodeState(OpenClusterNode(cluster, new)) }, ClusterNodeUp);
     assert!(output(&machines, &["node", "properties", "place4"]).contains("third"));
+    assert!(output(&machines, &["group", "show", "Cache@place4"]).contains("cache@place4"));
     let in_order = |text: &str, names: [&str; 2]| {
         let positions = names.map(|name| text.find(&format!("\"{name}\"")));
         positions[0].is_some() && positions[0] < positions[1]

@@ -67,8 +67,11 @@ fn force(settings_file: &Path, settings: Settings) -> Result<ForcedNode, Failure
         Err(error) => return Err(error.into()),
     };
     let Replayed { mut state, skipped } = replay(&stored)?;
-    if !state.is_formed() || !state.has_node(me.node) {
+    if !state.is_formed() {
         return Err("the log of this node has no cluster yet".into());
+    }
+    if !state.has_node(me.node) {
+        return Err("this node is not part of the cluster in its log; use a node that has not been evicted".into());
     }
     let last_change = state.wall();
     let instance = Guid(uuid::Uuid::new_v4().into_bytes());
