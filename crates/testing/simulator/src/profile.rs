@@ -228,14 +228,9 @@ impl Profile {
             Rare::FalseWords => self.forged_releases = true,
             Rare::CopiesAndChecks => self.copies_and_checks = true,
             Rare::Sites => self.sites = true,
-            Rare::DefaultPolicies => {
-                self.default_policies = true;
-                self.freeze_timeout_s = DEFAULT_FREEZE_TIMEOUT_S;
-                self.quarantine_after_one_crash = false;
-                self.sites = false;
-            }
+            Rare::DefaultPolicies => self.use_default_policies(),
             Rare::SlowDisks => {
-                self.add(Rare::DefaultPolicies);
+                self.use_default_policies();
                 self.disk_latency_ms = SLOW_DISK_MS;
                 self.faults = true;
                 self.witness_failover = false;
@@ -285,6 +280,13 @@ impl Profile {
                 self.nodes = if self.nodes > 3 { 4 } else { 2 };
             }
         }
+    }
+
+    fn use_default_policies(&mut self) {
+        self.default_policies = true;
+        self.freeze_timeout_s = DEFAULT_FREEZE_TIMEOUT_S;
+        self.quarantine_after_one_crash = false;
+        self.sites = false;
     }
 
     /// Configures two nodes and a witness, without faults.
