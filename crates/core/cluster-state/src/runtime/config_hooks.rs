@@ -98,6 +98,7 @@ impl Apply<'_> {
             self.disown(runtime.owner, group);
             self.move_provider_wait(group, runtime.provider_wait, None);
             self.index_starting(group, runtime.starting, None);
+            self.move_timer(Timer::LeftoverWait(group), runtime.leftover_wait.and_then(|wait| wait.until), None);
         }
         self.state.runtime.window_waits.remove(&group);
         self.state.runtime.parked.remove(&group);
