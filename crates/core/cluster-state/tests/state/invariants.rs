@@ -2,7 +2,7 @@
 
 use cluster_state::State;
 use cluster_state::command::{Entry, LogCommand, MemberCommand};
-use cluster_state::config::GroupConfig;
+use cluster_state::config::{GroupConfig, GroupKind};
 use cluster_state::outcome::{Assignment, Demand, Outcome};
 use cluster_state::runtime::{MoveCause, Provider, ProviderWait, Quarantine, Readiness, StartStage};
 use model::{GroupId, GroupState, NodeId, ResourceId, ResourceState, Version};
@@ -81,6 +81,12 @@ fn owners_change_only_by_r0(before: &State, command: &LogCommand, after: &State)
 fn owner_change_increases_epoch(before: &State, after: &State) {
     for group in before.config().groups.keys() {
         let (Some(old), Some(new)) = (before.group_runtime(*group), after.group_runtime(*group)) else { continue };
+        // A copy that release d986f4b has misplaced goes with its evicted owner. Its replacement may get the same id,
+        // because a rebuilt cluster counts its entries from the start.
+        let was_misplaced = matches!(before.config().kind(*group), GroupKind::Copy { node, .. } if node != old.owner);
+        if was_misplaced && !after.has_node(old.owner) {
+            continue;
+        }
         assert!(new.epoch >= old.epoch, "the epoch of {group:?} went back");
         assert!(old.owner == new.owner || !after.config().is_copy(*group), "the copy {group:?} has a new owner");
         assert!(old.owner == new.owner || new.epoch > old.epoch, "{group:?} has a new owner under an old epoch");
