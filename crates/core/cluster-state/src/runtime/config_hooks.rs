@@ -76,7 +76,7 @@ impl ResourceRuntime {
             status_text: None,
             stop_failure: None,
             needs_restart: false,
-            started_as_harmless: false,
+            awaited_terminate_ms: 0,
             rolling_restart: None,
             replication: None,
             durations: Durations::default(),

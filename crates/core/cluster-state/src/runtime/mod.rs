@@ -369,8 +369,9 @@ pub struct ResourceRuntime {
     pub stop_failure: Option<String>,
     /// The current attempt was started with properties that have changed since.
     pub needs_restart: bool,
-    /// The attempt was started as one that no other node waits for, so its host keeps feeding the watchdog (leases 37).
-    pub started_as_harmless: bool,
+    /// The time that the attempt's host allows for a `terminate` that other nodes wait for. With 0, the host may take the
+    /// attempt for harmless, and keep feeding the watchdog (leases 37).
+    pub awaited_terminate_ms: u32,
     /// The part of a copy in the restart of all copies (policies 33.9).
     pub rolling_restart: Option<RestartStage>,
     /// The record of a replicated resource in a template.

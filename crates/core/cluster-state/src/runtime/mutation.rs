@@ -22,7 +22,7 @@ impl Apply<'_> {
         let inputs_before = allocation_inputs(resource);
         change(resource);
         if !resource.may_be_running {
-            (resource.stop_failure, resource.needs_restart) = (None, false);
+            (resource.stop_failure, resource.needs_restart, resource.awaited_terminate_ms) = (None, false, 0);
         }
         let state_changed = resource.state != state;
         if state_changed {

@@ -173,10 +173,11 @@ impl Apply<'_> {
         if !self.state.group(group).started {
             self.change_group(group, |group| group.started = true);
         }
-        let is_harmless = self.state.supports(model::Feature::WatchdogFencing) && !self.state.blocks_failover(id);
+        let is_stored = self.state.supports(model::Feature::WatchdogFencing);
+        let awaited_terminate_ms = if is_stored { self.state.awaited_terminate_ms(id) } else { 0 };
         self.change_resource(id, |resource| {
             resource.state = ResourceState::OnlinePending;
-            resource.started_as_harmless = is_harmless;
+            resource.awaited_terminate_ms = awaited_terminate_ms;
             resource.attempt = Attempt(resource.attempt.0 + 1);
             resource.epoch = epoch;
             resource.may_be_running = true;

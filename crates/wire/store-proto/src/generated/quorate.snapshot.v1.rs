@@ -523,9 +523,9 @@ pub struct Resource {
     /// From functional level 3 on: its properties have changed since its start.
     #[prost(bool, tag = "871")]
     pub needs_restart: bool,
-    /// From functional level 4 on: no other node had to wait for it when it was started.
-    #[prost(bool, tag = "1000")]
-    pub started_as_harmless: bool,
+    /// From functional level 4 on: the time that its host allows for a `terminate` that other nodes wait for.
+    #[prost(uint32, tag = "1001")]
+    pub awaited_terminate_ms: u32,
     /// Set while a copy takes part in a rolling restart: whether it is its turn.
     #[prost(bool, optional, tag = "900")]
     pub restart_in_progress: ::core::option::Option<bool>,

@@ -226,7 +226,7 @@ pub(super) fn resource_to_wire(id: ResourceId, resource: &ResourceRuntime) -> wi
         status_text,
         stop_failure: resource.stop_failure.clone(),
         needs_restart: resource.needs_restart,
-        started_as_harmless: resource.started_as_harmless,
+        awaited_terminate_ms: resource.awaited_terminate_ms,
         replication: resource.replication.as_deref().map(replica::record_to_wire),
         restart_in_progress: resource.rolling_restart.map(|stage| stage == RestartStage::InProgress),
         status_said,
@@ -259,7 +259,7 @@ pub(super) fn resource_from_wire(resource: wire::Resource) -> Result<(ResourceId
         status_code: resource.status_code,
         stop_failure: resource.stop_failure,
         needs_restart: resource.needs_restart,
-        started_as_harmless: resource.started_as_harmless,
+        awaited_terminate_ms: resource.awaited_terminate_ms,
         status_text: Some(status_text).filter(|text| !text.is_empty()),
         rolling_restart: resource
             .restart_in_progress

@@ -45,7 +45,7 @@ fn resource(state: ResourceState, recovery: Recovery, hold: Option<Hold>) -> Arc
         status_text: Some(Message::from_text("exit status 5")),
         stop_failure: Some("it is busy".into()),
         needs_restart: true,
-        started_as_harmless: true,
+        awaited_terminate_ms: 10_000,
         durations: Durations { pending_since: ClusterTime(70), start_ms: Some(0), stop_ms: None },
     })
 }

@@ -103,6 +103,9 @@ impl Apply<'_> {
             write_security_level(draft, version)?;
             write_built_in_types(draft, &(old.level + 1..=version.level))
         });
+        if version.level == model::Feature::WatchdogFencing.since().level {
+            self.store_terminate_limits();
+        }
         self.announce_upgrade(upgrade_flag::NODE_COMMIT);
         self.record_phase(4, "InstallingNewComponents", message!(DatabaseHasNewForm));
         self.announce_upgrade(upgrade_flag::NODE_POSTCOMMIT);

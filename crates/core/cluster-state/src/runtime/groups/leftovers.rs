@@ -133,7 +133,7 @@ impl State {
     ) -> Option<LeftoverWait> {
         let wait = self.wait_without_watchdog(group, released)?;
         // The host goes by the properties with which it has started a resource.
-        let is_unwatched = |id| self.resource(id).started_as_harmless && self.blocks_failover(id);
+        let is_unwatched = |id| self.resource(id).awaited_terminate_ms == 0 && self.blocks_failover(id);
         if self.running_parts(group).any(is_unwatched) {
             return Some(wait);
         }
@@ -201,7 +201,12 @@ impl State {
 
     /// Returns whether the next owner has to wait for the resource's `terminate` (leases 20).
     pub(crate) fn blocks_failover(&self, resource: ResourceId) -> bool {
-        self.leftover(resource) != Leftover::Fenced && self.terminate_limit_ms(resource) > 0
+        self.awaited_terminate_ms(resource) > 0
+    }
+
+    /// Returns the time allowed for a `terminate` that the next owner waits for, or 0.
+    pub(crate) fn awaited_terminate_ms(&self, resource: ResourceId) -> u32 {
+        if self.leftover(resource) == Leftover::Fenced { 0 } else { self.terminate_limit_ms(resource) }
     }
 
     fn leftover(&self, resource: ResourceId) -> Leftover {

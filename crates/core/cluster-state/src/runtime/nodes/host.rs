@@ -7,7 +7,7 @@ use crate::runtime::events::{duration, name_of_node};
 use crate::state::State;
 use model::release::TERMINATE_TIMEOUT_MS;
 use model::watchdog::{WatchdogStatus, WatchdogTimes};
-use model::{Feature, GroupId, NodeId, Refused, message};
+use model::{Feature, GroupId, NodeId, Refused, ResourceId, message};
 
 impl Apply<'_> {
     pub(crate) fn apply_host_report(&mut self, report: &HostReport) -> Result<Reply, Refused> {
@@ -21,6 +21,16 @@ impl Apply<'_> {
             });
         }
         Ok(Reply::Done)
+    }
+
+    /// Stores the time to stop of the attempts that were started at a lower functional level. It is unknown for those
+    /// whose properties have changed since.
+    pub(crate) fn store_terminate_limits(&mut self) {
+        let unchanged = self.state.runtime.resources.iter().filter(|(_, it)| it.may_be_running && !it.needs_restart);
+        let limits = unchanged.map(|(id, _)| (*id, self.state.awaited_terminate_ms(*id)));
+        for (id, limit_ms) in Vec::from_iter(limits.filter(|(_, limit_ms)| *limit_ms > 0)) {
+            self.change_resource(id, |resource| resource.awaited_terminate_ms = limit_ms);
+        }
     }
 
     fn record_watchdog_change(&mut self, id: NodeId, status: &WatchdogStatus) {
@@ -60,15 +70,9 @@ impl State {
 
     /// Returns the times with which the node should arm its watchdog: its slowest group has to be able to stop.
     pub fn desired_watchdog(&self, node: NodeId) -> WatchdogTimes {
-        let stop_ms = |group: GroupId| -> u64 {
-            let resources = || self.resources_of(group).iter().copied();
-            let awaited = resources().filter(|id| self.blocks_failover(*id));
-            let configured_ms: u64 = awaited.map(|id| u64::from(self.terminate_limit_ms(id))).sum();
-            // Until its restart, a resource keeps the timeout with which it was started.
-            let is_outdated = |id| self.resource(id).needs_restart && !self.resource(id).started_as_harmless;
-            let earlier = self.armed_watchdog(node).filter(|_| resources().any(is_outdated));
-            configured_ms.max(earlier.map_or(0, |times| times.stop_ms))
-        };
+        // Until its restart, a resource keeps the timeout with which it was started.
+        let limit_ms = |id: &ResourceId| self.awaited_terminate_ms(*id).max(self.resource(*id).awaited_terminate_ms);
+        let stop_ms = |group: GroupId| self.resources_of(group).iter().map(limit_ms).map(u64::from).sum();
         let longest_ms =
             self.groups_owned_by(node).into_iter().map(stop_ms).fold(TERMINATE_TIMEOUT_MS.into(), u64::max);
         WatchdogTimes::new(self.config.cluster.watchdog_timeout_s, longest_ms)

@@ -128,7 +128,6 @@ impl Apply<'_> {
             runtime.version = version.into();
             runtime.pid = pid;
             runtime.removed = None;
-            runtime.unterminated.clear();
         });
         self.forget_comparison(node);
         self.clear_leftovers_on(node, message!(NodeHasJoinedAgain { node: name_of_node(self.state, node) }));
