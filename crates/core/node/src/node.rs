@@ -275,6 +275,7 @@ impl Node {
             Input::PeersContacted => self.stale_log_guard.has_contacted_peers = true,
             Input::Message(message) => {
                 self.lag.handle_message(now.boot, message.from);
+                self.note_contact(now.boot, VoterId::from_u64(message.from).node);
                 self.consensus.step(message);
             }
             Input::Persisted(number) => self.consensus.persisted(number),

@@ -36,6 +36,13 @@ impl Node {
         // A machine that wakes up may have just answered ARP requests, and only those who asked have seen that.
         self.lost.must_announce |= !self.is_recent(now, before);
         if !is_probe {
+            self.note_contact(now, node);
+        }
+    }
+
+    /// Messages of the log count too, because a firewall may drop only the heartbeats.
+    pub(super) fn note_contact(&mut self, now: BootTime, node: NodeId) {
+        if self.state.node_runtime(node).is_some_and(|runtime| runtime.incarnation.is_none()) {
             self.lost.reached_at.insert(node, now);
         }
     }
