@@ -46,17 +46,23 @@ impl Device {
         let _ = self.file.write_all(b"\0");
     }
 
-    /// Stops the watchdog. Returns the device if that is not possible, so that it can still be fed.
-    pub(super) fn stop(mut self) -> Option<Device> {
-        (self.has_no_way_out() || self.file.write_all(MAGIC_CLOSE).is_err()).then_some(self)
+    /// Feeds the device such that closing it stops the watchdog, if the driver allows that.
+    pub(super) fn allow_close(&mut self) -> io::Result<()> {
+        self.file.write_all(MAGIC_CLOSE)
     }
 
-    /// A kernel without these attributes counts as having the default, with which a watchdog can be stopped.
-    fn has_no_way_out(&self) -> bool {
+    /// Stops the watchdog. Returns the device if that may not be possible, so that it can still be fed.
+    pub(super) fn stop(mut self) -> Option<Device> {
         let path = fs::canonicalize(&self.path).unwrap_or_default();
         let name = path.file_name().filter(|name| *name != "watchdog").unwrap_or("watchdog0".as_ref());
-        fs::read(Path::new("/sys/class/watchdog").join(name).join("nowayout")).is_ok_and(|flag| flag.starts_with(b"1"))
+        let attributes = Path::new("/sys/class/watchdog").join(name);
+        (self.allow_close().is_err() || may_have_no_way_out(&attributes)).then_some(self)
     }
+}
+
+/// Without CONFIG_WATCHDOG_SYSFS, a device's directory lacks the attribute that tells.
+fn may_have_no_way_out(attributes: &Path) -> bool {
+    fs::read(attributes.join("nowayout")).map_or_else(|_| attributes.exists(), |flag| !flag.starts_with(b"0"))
 }
 
 fn describe(error: &io::Error) -> String {
@@ -65,5 +71,20 @@ fn describe(error: &io::Error) -> String {
         Some(Errno::BUSY) => "belongs to another program, such as systemd with RuntimeWatchdogSec".into(),
         Some(Errno::NOTTY) => "is not a watchdog".into(),
         _ => format!("cannot be used: {error}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn device_is_closed_only_if_the_kernel_says_that_it_stops() {
+        let attributes = tempfile::tempdir().unwrap();
+        assert!(may_have_no_way_out(attributes.path()));
+        for (flag, expected) in [("1\n", true), ("0\n", false)] {
+            fs::write(attributes.path().join("nowayout"), flag).unwrap();
+            assert_eq!(may_have_no_way_out(attributes.path()), expected);
+        }
     }
 }

@@ -121,7 +121,10 @@ impl Feeder {
                 self.disarm();
             }
         })?;
-        Ok(*self.times.insert(WatchdogTimes::new(timeout_s, wanted.stop_ms)))
+        let times = *self.times.insert(WatchdogTimes::new(timeout_s, wanted.stop_ms));
+        // This revokes the permission to close a device that was kept open.
+        self.feed();
+        Ok(times)
     }
 
     fn disarm(&mut self) {
@@ -130,10 +133,12 @@ impl Feeder {
     }
 
     fn feed(&mut self) {
-        if let Some(device) = &mut self.device
-            && self.times.is_none_or(|times| boot_now() < times.feed_until(self.safe_until))
-        {
-            device.feed();
+        let Some(device) = &mut self.device else { return };
+        match self.times {
+            Some(times) if boot_now() >= times.feed_until(self.safe_until) => {}
+            Some(_) => device.feed(),
+            // The next tick retries.
+            None => drop(device.allow_close()),
         }
     }
 }
