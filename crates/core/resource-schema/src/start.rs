@@ -1,6 +1,6 @@
 //! The parameters that a host receives to start an attempt.
 
-use crate::leftover::{Leftover, ResourceSettings};
+use crate::leftover::{LEFTOVER, Leftover, ResourceSettings};
 use crate::network_names::NetworkNames;
 use model::checkpoint::Checkpoint;
 use model::property::Property;
@@ -79,6 +79,13 @@ impl Start {
     /// Returns true if the next owner has to wait for this attempt's `terminate` (leases 20).
     pub fn blocks_failover(&self) -> bool {
         self.may_outlive_host() && !self.is_fenced()
+    }
+
+    /// Replaces the declaration that the resource leaves nothing, once that has proved wrong.
+    pub fn declare_service(&mut self) {
+        let declarations = [LEFTOVER, TERMINATE_TIMEOUT];
+        self.properties.retain(|(name, _)| !declarations.iter().any(|it| it.eq_ignore_ascii_case(name)));
+        self.properties.push((LEFTOVER.into(), Value::Sz("service".into())));
     }
 
     pub fn leftover(&self) -> Leftover {

@@ -39,7 +39,7 @@ impl Monitor {
     /// Calls `terminate`, and returns once nothing is left outside the host's process tree.
     pub(super) async fn terminate(&mut self, resource_type: &mut dyn ResourceType) {
         let Err(failure) = self.try_terminate(resource_type).await else { return };
-        if !self.terminations.is_recorded(self.context.start.resource) {
+        if !self.terminations.is_recorded(self.context.start.resource) && !self.runs_outside_host().await {
             return self.reporter.log(Stream::Host, &format!("`terminate` failed: {failure}"));
         }
         let retry = Rc::clone(&self.stop_retry);
@@ -51,6 +51,15 @@ impl Monitor {
             }
         }
         retry.is_retrying.set(false);
+    }
+
+    /// Returns whether a resource that is declared to leave nothing outlives its processes, as after a restart by hand.
+    async fn runs_outside_host(&self) -> bool {
+        if !self.processes.may_have_escaped() {
+            return false;
+        }
+        self.clean_up().await;
+        self.terminations.record_if_alive(self.start_sequence, self.context.start.clone()).await
     }
 
     async fn try_terminate(&self, resource_type: &mut dyn ResourceType) -> Result<(), Failure> {

@@ -21,6 +21,7 @@ use model::release::TERMINATE_TIMEOUT_MS;
 use model::{GroupId, ResourceId};
 use os::write_queue;
 use resource_schema::Start;
+use resource_types::{Call, Context, Failure, ResourceType};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -34,6 +35,19 @@ use tokio::task::{JoinSet, spawn_blocking, spawn_local};
 /// Initial delay before retrying a failed `terminate`.
 pub(crate) const RETRY_DELAY_MIN: Duration = Duration::from_secs(1);
 pub(crate) const RETRY_DELAY_MAX: Duration = Duration::from_secs(30);
+
+/// Timeout of the calls for a resource that has none of its own, because it is declared to leave nothing.
+const ESCAPED_TIMEOUT: Duration = Duration::from_millis(TERMINATE_TIMEOUT_MS as u64);
+
+type EntryPoint = for<'a> fn(&'a mut dyn ResourceType, &'a Context) -> Call<'a, Result<(), Failure>>;
+
+#[derive(Debug, thiserror::Error)]
+enum CallError {
+    #[error("{0}")]
+    Failed(String),
+    #[error("it did not return within {} ms", .0.as_millis())]
+    TimedOut(Duration),
+}
 
 /// Whether a call of `terminate` has succeeded; `None` while it runs.
 type CallResult = watch::Receiver<Option<bool>>;
@@ -85,11 +99,29 @@ impl Terminations {
         Ok(())
     }
 
-    /// Adds a resource that is declared to leave nothing, but may have been started by hand. It gets one `terminate`, on
-    /// which no other node relies.
+    /// Adds a resource that is declared to leave nothing, but may have been started by hand. No other node waits
+    /// for its first `terminate`.
     pub(crate) fn add_escaped(&self, start_sequence: u64, start: &Start) {
         let record = TerminationRecord { start_sequence, start: start.clone() };
         self.records.borrow_mut().entry(start.resource).or_insert(record);
+    }
+
+    /// Checks such a resource after its processes were killed and its `terminate` has failed. A failed check agrees with
+    /// the declaration: many scripts cannot stop a daemon that has crashed. Otherwise the resource is recorded as a
+    /// service that others wait for, and the result is true.
+    pub(super) async fn record_if_alive(&self, start_sequence: u64, mut start: Start) -> bool {
+        let check = self.call(start.clone(), ESCAPED_TIMEOUT, |it, context| it.is_alive(context)).await;
+        if let Err(CallError::Failed(_)) = check {
+            return false;
+        }
+        start.declare_service();
+        let record = TerminationRecord { start_sequence, start };
+        self.records.borrow_mut().insert(record.start.resource, record.clone());
+        let state_dir = self.context_factory.spawner.node.state_dir.clone();
+        if let Err(error) = write_queue::run(move || record.write(&state_dir)).await {
+            self.outbox.log_host(&format!("a service that runs outside the cluster cannot be recorded: {error}"));
+        }
+        true
     }
 
     /// Lets the next round call `terminate` again where it has failed.
@@ -176,22 +208,20 @@ impl Terminations {
     /// Calls `terminate` for one resource if it has a record, or joins the call that is running. Returns false if part of
     /// the resource may be left.
     pub(crate) async fn terminate(self: &Rc<Self>, resource: ResourceId, limit: fn(&Start) -> Duration) -> bool {
-        let Some(TerminationRecord { start, .. }) = self.records.borrow().get(&resource).cloned() else { return true };
+        let Some(record) = self.records.borrow().get(&resource).cloned() else { return true };
         let mut result =
-            self.calls.borrow_mut().entry(resource).or_insert_with(|| self.spawn_call(start, limit)).clone();
+            self.calls.borrow_mut().entry(resource).or_insert_with(|| self.spawn_call(record, limit)).clone();
         result.wait_for(Option::is_some).await.is_ok_and(|result| *result == Some(true))
     }
 
-    fn spawn_call(self: &Rc<Self>, start: Start, limit: fn(&Start) -> Duration) -> CallResult {
+    fn spawn_call(self: &Rc<Self>, record: TerminationRecord, limit: fn(&Start) -> Duration) -> CallResult {
         let (sender, result) = watch::channel(None);
         let this = Rc::clone(self);
         spawn_local(async move {
-            let resource = start.resource;
-            let is_escaped = !start.may_outlive_host();
-            let limit = if is_escaped { Duration::from_millis(TERMINATE_TIMEOUT_MS.into()) } else { limit(&start) };
+            let resource = record.start.resource;
             // A process that hangs in `mount` may complete it after this call, so another call has to follow.
             let is_final = !this.context_factory.spawner.children.has_processes(resource);
-            let has_succeeded = this.call(start, limit).await || is_escaped;
+            let has_succeeded = this.call_terminate(record, limit).await;
             if has_succeeded {
                 this.calls.borrow_mut().remove(&resource);
                 if is_final {
@@ -203,33 +233,38 @@ impl Terminations {
         result
     }
 
-    /// Runs `terminate`. Returns whether it succeeded.
-    async fn call(&self, mut start: Start, limit: Duration) -> bool {
+    /// Runs `terminate`. Returns whether the resource is stopped.
+    async fn call_terminate(&self, record: TerminationRecord, limit: fn(&Start) -> Duration) -> bool {
+        let TerminationRecord { start_sequence, start } = record;
+        let is_escaped = !start.may_outlive_host();
+        let limit = if is_escaped { ESCAPED_TIMEOUT } else { limit(&start) };
+        let Err(error) = self.call(start.clone(), limit, |it, context| it.terminate(context)).await else {
+            return true;
+        };
+        self.outbox.log_host(&format!(
+            "`terminate` of resource `{}` failed, so part of it may still be running: {error}",
+            start.resource_name
+        ));
+        is_escaped && !self.record_if_alive(start_sequence, start).await
+    }
+
+    /// Calls an entry point outside any attempt, and without a lease.
+    async fn call(&self, mut start: Start, limit: Duration, entry: EntryPoint) -> Result<(), CallError> {
         // An OCF agent receives this timeout, and uses it to decide when to switch from a graceful stop to killing.
         if let Ok(ms) = u32::try_from(limit.as_millis()) {
             start.deadlock_timeout_ms = ms;
         }
-        let (resource, name) = (start.resource, start.resource_name.clone());
         let Some(mut resource_type) = resource_types::constructor(&start.type_name).map(|create| create()) else {
-            self.outbox
-                .log_host(&format!("resource `{name}` cannot be terminated: there is no type `{}`", start.type_name));
-            return false;
+            return Err(CallError::Failed(format!("there is no type `{}`", start.type_name)));
         };
-        let owner = Owner::terminating(resource);
+        let owner = Owner::terminating(start.resource);
         let processes =
             Rc::new(AttemptProcesses::new(Rc::clone(&self.context_factory.spawner), owner, SpawnPolicy::Always));
         let reporter = Rc::new(AttemptReporter::new(Rc::clone(&self.outbox), &start));
         let context = self.context_factory.build(start, Rc::clone(&processes), &reporter, Rc::default()).context;
-        let outcome = tokio::time::timeout(limit, resource_type.terminate(&context)).await;
+        let outcome = tokio::time::timeout(limit, entry(resource_type.as_mut(), &context)).await;
         processes.kill_all().await;
-        let reason = match outcome {
-            Ok(Ok(())) => return true,
-            Ok(Err(failure)) => reporter.redact(&failure.message),
-            Err(_) => format!("it did not return within {} ms", limit.as_millis()),
-        };
-        self.outbox.log_host(&format!(
-            "`terminate` of resource `{name}` failed, so part of it may still be running: {reason}"
-        ));
-        false
+        let result = outcome.map_err(|_| CallError::TimedOut(limit))?;
+        result.map_err(|failure| CallError::Failed(reporter.redact(&failure.message)))
     }
 }

@@ -238,10 +238,11 @@ async fn release_lets_a_running_terminate_finish() {
     assert_eq!(calls(&node).iter().filter(|call| *call == "terminate").count(), 1);
 }
 
-#[tokio::test(flavor = "current_thread")]
-async fn daemon_that_may_have_been_restarted_by_hand_is_terminated() {
-    let Some((node, mut host, _)) = writer().await else { return };
-    let daemon = script(&node, 2, 1, "[ $1 != online ] || { sleep 1000 >/dev/null 2>&1 & echo $! >$D/daemon; }");
+/// Starts a script that is declared to leave nothing, and kills its daemon. `rest` decides the results of its calls.
+async fn replaced_daemon(rest: &str) -> Option<(Node, Host)> {
+    let (node, mut host, _) = writer().await?;
+    let online = "[ $1 != online ] || { sleep 1000 >/dev/null 2>&1 & echo $! >$D/daemon; }";
+    let daemon = script(&node, 2, 1, &format!("{online}\n{rest}"));
     let daemon = with_property(daemon, "TerminateTimeout", model::Value::Dword(0));
     host.bring_online(Start { group: group_bytes(2), looks_alive_ms: 20, ..daemon }).await;
     let wait_for_checks = || {
@@ -251,6 +252,28 @@ async fn daemon_that_may_have_been_restarted_by_hand_is_terminated() {
     wait_for_checks();
     signal(node.number("daemon"), Signal::KILL);
     wait_for_checks();
+    Some((node, host))
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn replaced_daemon_that_survives_terminate_is_not_released() {
+    let Some((_node, mut host)) = replaced_daemon("test $1 != terminate").await else { return };
+    host.cut_lease(boot_now()).await;
+    assert_eq!(host.release_message().await.released.groups[1].1, NOT_RELEASED);
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn crashed_daemon_is_released_although_terminate_fails() {
+    let fails = "[ $1 != terminate ] || touch $D/stopped; test ! -e $D/stopped";
+    let Some((node, mut host)) = replaced_daemon(fails).await else { return };
+    host.cut_lease(boot_now()).await;
+    assert_ne!(host.release_message().await.released.groups[1].1, NOT_RELEASED);
+    assert!(node.file("stopped").exists());
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn daemon_that_may_have_been_restarted_by_hand_is_terminated() {
+    let Some((node, mut host)) = replaced_daemon("").await else { return };
     host.expire().await;
     eventually("it is terminated", || calls(&node).contains(&"terminate".to_owned()));
 }
