@@ -147,7 +147,8 @@ pub(crate) async fn group(
         return check_owner(&before, now, goal);
     }
     let view = GroupView::from(now);
-    let reason = view.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
+    let reason =
+        view.waiting.as_deref().or(view.reason.as_deref()).map_or(String::new(), |reason| format!(": {reason}"));
     let message = format!("Group {} did not {}; {}{reason}", view.name, goal.verb(), group_state(&view));
     Err(unexpected_state(&view.state, message).next(shell::quorate(&["group", "show", &view.name])))
 }
@@ -353,7 +354,13 @@ fn resource_state(view: &ResourceView) -> String {
 }
 
 fn state_on(state: &str, owner: Option<&str>) -> String {
-    format!("it is {} on {}", state.to_lowercase(), owner.unwrap_or("no node"))
+    let state = match state {
+        "OnlinePending" => "starting".into(),
+        "OfflinePending" => "stopping".into(),
+        "PartialOnline" => "partly online".into(),
+        other => other.to_lowercase(),
+    };
+    format!("it is {state} on {}", owner.unwrap_or("no node"))
 }
 
 fn unexpected_state(state: &str, message: String) -> Failure {

@@ -10,7 +10,7 @@ use model::{Refusal, Win32Code};
 use std::time::Duration;
 
 /// Timeout for the validation findings, so that a hung machine does not block the rest of the status.
-const VALIDATION_TIMEOUT: Duration = Duration::from_secs(2);
+pub(crate) const VALIDATION_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Prints the connected service's local status.
 pub(crate) async fn node_status(session: &Session<'_>) -> Result<(), Failure> {

@@ -47,12 +47,16 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Restore { file, force } => {
             let bytes = std::fs::read(&file).map_err(|error| Failure::io("Cannot read the backup", &error))?;
+            let was_fenced = super::watchdog::is_on(session).await?;
             let restored = session.client.restore(&bytes, force).await.map_err(|mut refusal| {
                 refusal.next = refusal.next.replace("FILE", &shell::shell_word(&file.display().to_string()));
                 refusal
             });
             let view = RestoredView::from(restored?);
             session.output.print_result(&view, |_| view.summary());
+            if was_fenced && matches!(super::watchdog::is_on(session).await, Ok(false)) {
+                session.output.warn("Watchdog fencing is off now, as in the backup; run `quorate cluster watchdog on`");
+            }
         }
         Arguments::Rebuild { file, key, address, others_are_off } => {
             rebuild(session, [&file, &key], address, others_are_off).await?

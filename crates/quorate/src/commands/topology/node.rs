@@ -80,6 +80,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             Ok(())
         }
         Arguments::ConfirmOff { node } => {
+            warn_if_unterminated(session, &node).await;
             let sentence = format!("Node {node} is confirmed off");
             session.apply_change(client.confirm_node_off(&node), sentence).await
         }
@@ -91,6 +92,15 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             properties::apply_changes(session, Object::Node(&node), parts, sentence).await
         }
         Arguments::Properties { node, which } => properties::list(session, Object::Node(&node), which).await,
+    }
+}
+
+/// Names what the node has last reported as running. This is only advice, so a failed query does not hold up the command.
+async fn warn_if_unterminated(session: &Session<'_>, node: &str) {
+    let queries = async { tokio::try_join!(session.client.node(node), session.client.validate()) };
+    let Ok(Ok((node, findings))) = tokio::time::timeout(status::VALIDATION_TIMEOUT, queries).await else { return };
+    for finding in findings.iter().filter(|it| it.check == "terminate" && it.node == node.name) {
+        session.output.warn(&format!("{}: {}; it runs twice unless you have stopped it", node.name, finding.text));
     }
 }
 

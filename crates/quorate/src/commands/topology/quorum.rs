@@ -70,7 +70,13 @@ async fn report_witness(session: &Session<'_>, location: &str) {
 pub(crate) async fn print_validation_warnings(session: &Session<'_>, check: &str) {
     let deadline = Instant::now() + SECRET_TIMEOUT;
     loop {
-        let mut findings = session.client.validate().await.unwrap_or_default();
+        let mut findings = match session.client.validate().await {
+            Ok(findings) => findings,
+            Err(refusal) => {
+                let why = refusal.message.trim_end_matches('.');
+                return session.output.warn(&format!("The {check} was not checked: {why}; run `quorate validate`"));
+            }
+        };
         findings.retain(|it| it.check == check && it.severity() != Severity::Passed);
         if findings.is_empty() || Instant::now() >= deadline {
             for found in findings {

@@ -36,6 +36,11 @@ pub(super) async fn turn_off(session: &Session<'_>) -> Result<(), Failure> {
     Ok(())
 }
 
+pub(super) async fn is_on(session: &Session<'_>) -> Result<bool, Refusal> {
+    let properties = session.client.properties(Object::Cluster, PropertyScope::Common).await?;
+    Ok(properties.iter().any(|it| it.name == TIMEOUT_PROPERTY && it.value != it.default_value))
+}
+
 async fn set_timeout(session: &Session<'_>, seconds: u32) -> Result<Reply, Failure> {
     let level = Feature::WatchdogFencing.since().level.into();
     if session.client.cluster().await?.functional_level < level {
@@ -51,8 +56,10 @@ async fn wait_until_armed(session: &Session<'_>) -> Result<Vec<Finding>, Refusal
     loop {
         let (nodes, findings) = tokio::try_join!(session.client.nodes(), session.client.validate())?;
         let reports = || findings.iter().filter(|it| it.check == CHECK);
-        if let Some(Finding { node, text, next, .. }) = reports().find(|it| it.severity() == Severity::Error) {
-            let message = format!("Watchdog fencing is on, but on {node} {text}");
+        let failed = Vec::from_iter(reports().filter(|it| it.severity() == Severity::Error));
+        if let Some(Finding { next, .. }) = failed.first() {
+            let reasons = Vec::from_iter(failed.iter().map(|it| format!("on {} {}", it.node, it.text)));
+            let message = format!("Watchdog fencing is on, but {}", reasons.join(", and "));
             return Err(Refusal::new(Win32Code::ERROR_NOT_READY, message).next(next));
         }
         let mut running = nodes.iter().filter(|node| node.state() != NodeState::Down);
