@@ -145,7 +145,7 @@ impl Consensus {
         self.ticks += 1;
         self.extra.presence.tick();
         self.engine.tick();
-        self.election_timer.tick();
+        self.election_timer.tick(self.outbox.is_writing_vote());
         let timed_out = self.engine.raft.election_elapsed >= self.election_timer.timeout_ticks();
         let may_campaign = || self.engine.raft.promotable() && self.may_campaign() && self.may_request_extra_vote();
         if timed_out && !self.is_leader() && may_campaign() && !self.awaits_witness() {
@@ -306,7 +306,10 @@ impl Consensus {
     pub fn persisted(&mut self, number: u64) {
         let Some(persisted) = self.outbox.persisted(number) else { return };
         self.engine.on_persist_ready(persisted.engine_number);
-        self.term_persisted = persisted.term.unwrap_or(self.term_persisted);
+        if let Some(term) = persisted.term {
+            self.term_persisted = term;
+            self.election_timer.vote_written();
+        }
         if let Some(snapshot) = persisted.snapshot {
             // The caller installs the snapshot before it does anything else.
             self.applied(snapshot.index);
@@ -460,7 +463,7 @@ impl Consensus {
         let before = std::mem::replace(&mut self.role_state, now);
         if now != before {
             if now.term != before.term || now.leader != 0 && now.leader != before.leader {
-                self.election_timer.reset();
+                self.election_timer.reset(now.leader != 0);
             }
             if now.term != before.term || now.leader != before.leader {
                 self.reads.fail_all();

@@ -6,6 +6,11 @@
 /// Election timeout range for the engine: a single value that the tick count never reaches.
 pub(crate) const NEVER: std::ops::Range<usize> = usize::MAX - 1..usize::MAX;
 
+/// Limit of the time that an election gets for writing votes: ten seconds with the default lease.
+const WRITE_ALLOWANCE_TICKS_MAX: usize = 200;
+/// A single split vote is common, and says nothing about the disks.
+const QUICK_ELECTIONS: u32 = 2;
+
 /// SplitMix64 (Steele, Lea, Flood 2014): good enough to spread timeouts, and identical on every machine.
 struct Random(u64);
 
@@ -28,6 +33,10 @@ pub(crate) struct ElectionTimer {
     timeout_ticks: usize,
     /// Remaining ticks during which the connection to the leader is considered broken.
     hastened_ticks: usize,
+    /// Number of terms since a leader was last known.
+    leaderless_terms: u32,
+    /// Ticks for which this node has been writing its term and vote.
+    write_ticks: usize,
 }
 
 impl ElectionTimer {
@@ -40,6 +49,8 @@ impl ElectionTimer {
             retry_ticks,
             timeout_ticks: 0,
             hastened_ticks: 0,
+            leaderless_terms: 0,
+            write_ticks: 0,
         };
         timer.randomize_timeout();
         timer
@@ -49,14 +60,29 @@ impl ElectionTimer {
         self.timeout_ticks
     }
 
-    pub(crate) fn tick(&mut self) {
+    pub(crate) fn tick(&mut self, is_writing_vote: bool) {
+        self.write_ticks += usize::from(is_writing_vote);
         self.hastened_ticks = self.hastened_ticks.saturating_sub(1);
     }
 
     /// Returns to normal timeouts, because a leader is known or a new term has started.
-    pub(crate) fn reset(&mut self) {
+    pub(crate) fn reset(&mut self, has_leader: bool) {
         self.hastened_ticks = 0;
+        self.leaderless_terms = if has_leader { 0 } else { self.leaderless_terms.saturating_add(1) };
         self.randomize_timeout();
+    }
+
+    /// Gives the other voters time to write their votes, now that this node's is on disk. Its own disk tells how long that
+    /// takes. Theirs may be slower, so the time also doubles with each election that has no winner.
+    pub(crate) fn vote_written(&mut self) {
+        let write_ticks = std::mem::take(&mut self.write_ticks);
+        // A write of any length can span one tick, and a voter may have to finish another write first.
+        let measured = 2 * write_ticks.saturating_sub(1);
+        let doublings = self.leaderless_terms.saturating_sub(QUICK_ELECTIONS).min(u8::BITS);
+        let allowance = measured.max(self.min_ticks * ((1 << doublings) - 1)).min(WRITE_ALLOWANCE_TICKS_MAX);
+        if self.leaderless_terms > 0 && allowance > 0 {
+            self.timeout_ticks += write_ticks + allowance + self.random.below(allowance);
+        }
     }
 
     /// Picks a random timeout for the next campaign.

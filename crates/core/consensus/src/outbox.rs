@@ -46,6 +46,10 @@ impl Outbox {
         self.in_flight.is_empty()
     }
 
+    pub(crate) fn is_writing_vote(&self) -> bool {
+        self.in_flight.iter().any(|batch| batch.vote_term.is_some())
+    }
+
     /// Registers a new batch and returns its number.
     pub(crate) fn start(&mut self, engine_number: u64, vote_term: Option<u64>, snapshot: Option<Snapshot>) -> u64 {
         self.last_number += 1;
@@ -65,7 +69,7 @@ impl Outbox {
     pub(crate) fn send(&mut self, message: Message, wait: Wait) {
         let waits = match wait {
             Wait::ForAll => !self.in_flight.is_empty(),
-            Wait::ForVote => self.in_flight.iter().any(|batch| batch.vote_term.is_some()),
+            Wait::ForVote => self.is_writing_vote(),
         };
         match self.in_flight.back_mut().filter(|_| waits) {
             Some(last) => last.messages.push(message),

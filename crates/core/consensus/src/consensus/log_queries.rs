@@ -3,7 +3,7 @@
 use super::Consensus;
 use crate::convert;
 use crate::error::NotLeader;
-use crate::io::{LogEntry, Voters};
+use crate::io::{EntryKind, LogEntry, VoterChange, Voters};
 use raft::GetEntriesContext;
 
 impl Consensus {
@@ -23,6 +23,25 @@ impl Consensus {
         // With a size limit of 0, the engine returns one entry.
         let entries = self.engine.raft.raft_log.entries(index, 0, GetEntriesContext::empty(false)).ok()?;
         entries.into_iter().next().map(convert::entry_from_engine)
+    }
+
+    /// Returns whether a follower has written an entry that this leader's own disk still lacks.
+    pub fn is_behind_a_follower(&self) -> bool {
+        let raft = &self.engine.raft;
+        raft.prs().iter().any(|(_, progress)| progress.matched > raft.raft_log.persisted)
+    }
+
+    /// Returns whether the log has a change that takes this node's vote, and has not been applied yet.
+    pub(crate) fn is_being_demoted(&self) -> bool {
+        let raft = &self.engine.raft;
+        let last = if self.is_leader() { raft.pending_conf_index } else { raft.raft_log.last_index() };
+        let unapplied = (raft.raft_log.applied + 1..=last).filter_map(|index| self.entry_at(index));
+        let changes = unapplied.filter(|it| it.kind == EntryKind::Voters).map(|it| convert::decode_change(&it.data));
+        changes.fold(false, |is_demoted, change| match change {
+            Some(VoterChange::Remove(id) | VoterChange::AddLearner(id)) => is_demoted || id == self.me,
+            Some(VoterChange::AddVoter(id)) => is_demoted && id != self.me,
+            _ => is_demoted,
+        })
     }
 
     /// Returns the voters as of `index`, for a snapshot taken there, or `None` if they are no longer or not yet known.

@@ -9,7 +9,7 @@ mod proxy;
 pub mod record;
 
 use model::{NodeId, VoterId};
-use raft::eraftpb;
+use raft::{StateRole, eraftpb};
 
 use crate::consensus::Consensus;
 use crate::convert;
@@ -219,6 +219,7 @@ impl Consensus {
         let committed = (self.term_at(commit_index).unwrap_or_default(), commit_index);
         let counts_stalled = injected!(self.extra.fault == InjectedWitnessFault::StalledVotersCount);
         let counts_unresponsive = injected!(self.extra.fault == InjectedWitnessFault::UnresponsiveVotersCount);
+        let is_being_demoted = self.engine.raft.state != StateRole::Follower && self.is_being_demoted();
         let ExtraVoterState { presence, unresponsive, .. } = &mut self.extra;
         let progress = self.engine.raft.prs();
         let matched = |voter: &VoterId| progress.get(voter.as_u64()).map_or(0, |progress| progress.matched);
@@ -240,7 +241,7 @@ impl Consensus {
             caught_up.retain(responds);
         }
         RaftView {
-            may_change_voters: self.engine.raft.has_pending_conf(),
+            is_being_demoted,
             tick: presence.now(),
             term: self.engine.raft.term,
             role: self.engine.raft.state,

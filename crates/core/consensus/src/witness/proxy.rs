@@ -52,8 +52,8 @@ pub(crate) struct RaftView {
     pub caught_up: usize,
     /// On a follower that votes, the ticks since the last message from the leader.
     pub leader_silent_ticks: usize,
-    /// Set while the leader's log may have a change of the voters that it has not applied.
-    pub may_change_voters: bool,
+    /// Set while this candidate or leader has an unapplied change in its log that takes its own vote.
+    pub is_being_demoted: bool,
 }
 
 /// A vote or pre-vote request from the engine.
@@ -259,6 +259,12 @@ impl ExtraVoterProxy {
     pub(crate) fn poll(&mut self, view: &RaftView) -> (Vec<eraftpb::Message>, Option<WitnessCall>) {
         let mut responses = Vec::new();
         let desired = match view.role {
+            // This node would step down with the witness's vote, which no other could then get (witness 3).
+            _ if view.is_being_demoted && self.voter.second_of().is_none() => {
+                self.heartbeats.clear();
+                self.vote_request = None;
+                None
+            }
             StateRole::Leader => self.poll_as_leader(view, &mut responses),
             role => {
                 self.heartbeats.clear();
@@ -381,10 +387,6 @@ impl ExtraVoterProxy {
         // it later and find its holder gone.
         if !lacks_quorum && let Vote::Free(end) = record.vote {
             return self.poll_idle(view, end);
-        }
-        // That change may remove this leader, which would then step down with the vote and never return it.
-        if !lacks_quorum && view.may_change_voters {
-            return None;
         }
         let ignores_term = injected!(self.fault == InjectedWitnessFault::StaleLeaderGetsVote);
         let seen = if ignores_term { Record { term: 0, ..record } } else { record };

@@ -4,13 +4,14 @@
 //! cannot send or receive UDP grants no leases, so all leases expire (leases, "The time this takes"). A leader whose
 //! disk hangs commits through the disks of the others, but applies nothing and responds to nobody.
 
+use crate::node::Node;
 use cluster_state::State;
 use consensus::io::Status;
 use model::{BootTime, NodeId};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// A write that takes longer than this counts as hung.
+/// A write that takes this much longer than on another node counts as hung. If all disks are slow, no leader is better.
 const DISK_TIMEOUT_MS: u64 = 2_000;
 
 /// Observations that the shell collects at each tick.
@@ -23,6 +24,7 @@ pub struct HealthSample {
     pub quorum_confirmed: BootTime,
     /// Submission time of the oldest batch that is not on disk yet.
     pub unwritten_since: Option<BootTime>,
+    pub is_behind_a_follower: bool,
     /// The lease length L. `delay_ms` is SameSubnetDelay.
     pub lease_ms: u64,
     pub delay_ms: u64,
@@ -40,6 +42,8 @@ pub struct LeaderHealth {
     since: Option<BootTime>,
     /// Like `since`, but for lease rounds, which the node only starts once it is a member.
     rounds_since: Option<BootTime>,
+    /// The submission time of the oldest unwritten batch, and when a follower was first seen ahead of it.
+    overtaken: Option<(BootTime, BootTime)>,
     /// Nodes that were already asked to take over. Cleared once all have been tried.
     tried: BTreeSet<NodeId>,
 }
@@ -59,9 +63,11 @@ impl LeaderHealth {
         let silence_timeout_ms = (sample.lease_ms / 2).max(2 * sample.delay_ms);
         let silent_ms =
             self.rounds_since.map_or(0, |rounds_start| waited_ms(sample.quorum_confirmed.max(rounds_start)));
-        let hanging = sample.unwritten_since.filter(|from| waited_ms(since.max(*from)) > DISK_TIMEOUT_MS);
+        let batch = sample.unwritten_since.filter(|_| sample.is_behind_a_follower);
+        self.overtaken = self.overtaken.filter(|(known, _)| Some(*known) == batch).or(batch.map(|it| (it, sample.now)));
+        let hanging = self.overtaken.filter(|(_, at)| waited_ms(since.max(*at)) > DISK_TIMEOUT_MS);
         let fault = match hanging {
-            Some(from) => Some(LeaderFault::DiskHangs { waited_ms: waited_ms(from) }),
+            Some((from, _)) => Some(LeaderFault::DiskHangs { waited_ms: waited_ms(from) }),
             None if silent_ms > silence_timeout_ms => Some(LeaderFault::NoQuorumResponse { silent_ms }),
             None => None,
         };
@@ -91,6 +97,12 @@ impl LeaderHealth {
     }
 }
 
+impl Node {
+    pub fn is_behind_a_follower(&self) -> bool {
+        self.consensus.is_behind_a_follower()
+    }
+}
+
 /// Returns the other voters that are up, or all of them if none is known to be up. A node whose disk has hung since the
 /// cluster started has applied nothing and knows no members.
 fn transfer_candidates(me: NodeId, status: &Status, state: &State) -> Vec<NodeId> {
@@ -114,6 +126,7 @@ mod tests {
             is_member: true,
             quorum_confirmed: at(confirmed_ms),
             unwritten_since: unwritten_ms.map(at),
+            is_behind_a_follower: true,
             lease_ms: 1_000,
             delay_ms: 250,
         }
@@ -145,6 +158,15 @@ mod tests {
         assert_eq!(health.check(&infrequent(10_000)), None);
         assert_eq!(health.check(&infrequent(14_000)), None);
         assert_eq!(health.check(&infrequent(14_001)), Some(LeaderFault::NoQuorumResponse { silent_ms: 4_001 }));
+    }
+
+    #[test]
+    fn leader_stays_while_all_disks_are_slow() {
+        let mut health = LeaderHealth::default();
+        for now in (10_000..16_000).step_by(50) {
+            let sample = HealthSample { is_behind_a_follower: now > 14_000, ..sample(now, now, Some(10_000)) };
+            assert_eq!(health.check(&sample), None);
+        }
     }
 
     #[test]

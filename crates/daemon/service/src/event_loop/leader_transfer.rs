@@ -13,6 +13,7 @@ impl EventLoop {
             is_member: self.node.is_member(),
             quorum_confirmed: self.heartbeats.contacts().quorum_confirmed(),
             unwritten_since: health.unwritten.front().map(|(_, since)| *since),
+            is_behind_a_follower: self.node.is_behind_a_follower(),
             lease_ms: health.lease_ms,
             delay_ms: health.delay_ms,
         };

@@ -18,6 +18,7 @@ impl World {
             is_member: service.node.is_member(),
             quorum_confirmed: service.lease_machine.quorum_confirmed().unwrap_or(BootTime(0)),
             unwritten_since,
+            is_behind_a_follower: service.node.is_behind_a_follower(),
             lease_ms: members.lease_ms,
             delay_ms: members.delay_ms,
         };

@@ -19,7 +19,7 @@ fn follower(tick: u64, leader_silent_ticks: usize) -> RaftView {
         present: 1,
         caught_up: 1,
         leader_silent_ticks,
-        may_change_voters: false,
+        is_being_demoted: false,
     }
 }
 
@@ -184,7 +184,9 @@ fn leader_that_may_lose_its_own_vote_does_not_take_over_the_record() {
     fixture.poll(2);
     let record = Record { term: TERM - 1, vote: Vote::Held(VoterId { node: NodeId(2), storage: 1 }) };
     fixture.respond(WitnessResponse::Found { version: 1, record });
-    let view = RaftView { role: StateRole::Leader, present: 2, may_change_voters: true, ..follower(2, 0) };
-    assert!(fixture.proxy.poll(&view).1.is_none());
+    for present in [1, 2] {
+        let view = RaftView { role: StateRole::Leader, present, is_being_demoted: true, ..follower(2, 0) };
+        assert!(fixture.proxy.poll(&view).1.is_none());
+    }
     assert!(matches!(fixture.poll(2).1, Some(WitnessRequest::Replace { .. })));
 }
