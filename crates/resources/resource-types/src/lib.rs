@@ -19,6 +19,7 @@ mod mount_properties;
 pub mod ocf;
 pub mod placeholder;
 mod race;
+mod stopwatch;
 pub mod types;
 mod validation;
 
@@ -37,6 +38,7 @@ pub use context::status_update::StatusUpdate;
 pub use context::system_service::{HeldCgroup, RunningService, ServiceSpec, SystemServices};
 pub use context::{Capabilities, Context, NodeIdentity, Reporter, resource_directory};
 pub use exec::command_line::{CommandLineError, split_command_line};
+pub use stopwatch::Stopwatch;
 pub use types::{Constructor, DrbdReplicas, MACHINE_MEMORY, MACHINE_MIGRATION, constructor};
 pub use validation::{Requirement, check_property, requirements};
 

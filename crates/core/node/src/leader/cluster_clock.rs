@@ -1,9 +1,9 @@
-//! Cluster time on the leader: the applied time when it was elected, plus the time elapsed on its boot clock.
+//! Cluster time on the leader: the applied time when it was elected, plus the time for which it has run since.
 
 use model::{BootTime, ClusterTime};
 
-/// Longest time for which timers may stand still while the clock is behind the log.
-const LAG_MS_MAX: u64 = 1_000;
+/// A leader that has not run for longer has been paused, probably with the resources whose timeouts it counts.
+const GAP_MS_MAX: u64 = 1_000;
 
 #[derive(Clone, Copy, Default)]
 pub(crate) struct ClusterClock {
@@ -16,11 +16,12 @@ impl ClusterClock {
         self.base = Some((applied, now));
     }
 
-    /// Skips ahead to an entry of the previous leader that was applied after the election. That entry can be ahead by
-    /// the length of a pause.
-    pub(crate) fn catch_up(&mut self, applied: ClusterTime, now: BootTime) {
-        if self.base.is_some() && applied > self.now(ClusterTime(0), now).plus_ms(LAG_MS_MAX) {
-            self.start(applied, now);
+    /// Notes that the leader is running. Also skips ahead to an entry of the previous leader that was applied after the
+    /// election.
+    pub(crate) fn advance(&mut self, applied: ClusterTime, now: BootTime) {
+        if let Some((_, since)) = self.base {
+            // Whole milliseconds only, so that no fraction is lost.
+            self.start(self.now(applied, now), since.plus_ms(now.since_ns(since) / 1_000_000));
         }
     }
 
@@ -31,7 +32,7 @@ impl ClusterClock {
     /// Returns the current cluster time, or the applied time if this node is not the leader.
     pub(crate) fn now(&self, applied: ClusterTime, now: BootTime) -> ClusterTime {
         match self.base {
-            Some((time, since)) => applied.max(time.plus_ms(now.since_ns(since) / 1_000_000)),
+            Some((time, since)) => applied.max(time.plus_ms(GAP_MS_MAX.min(now.since_ns(since) / 1_000_000))),
             None => applied,
         }
     }
@@ -42,10 +43,18 @@ mod tests {
     use super::*;
 
     #[test]
+    fn pause_of_the_leader_is_not_counted() {
+        let mut clock = ClusterClock::default();
+        clock.start(ClusterTime(0), BootTime(0));
+        clock.advance(ClusterTime(0), BootTime(0).plus_ms(20_000));
+        assert_eq!(clock.now(ClusterTime(0), BootTime(0).plus_ms(20_500)), ClusterTime(GAP_MS_MAX + 500));
+    }
+
+    #[test]
     fn time_continues_from_a_late_entry_of_the_previous_leader() {
         let mut clock = ClusterClock::default();
         clock.start(ClusterTime(6_000), BootTime(0));
-        clock.catch_up(ClusterTime(21_000), BootTime(0));
+        clock.advance(ClusterTime(21_000), BootTime(0));
         assert_eq!(clock.now(ClusterTime(21_000), BootTime(0).plus_ms(500)), ClusterTime(21_500));
     }
 }

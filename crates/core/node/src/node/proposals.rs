@@ -76,8 +76,9 @@ impl Node {
         self.drive_hand_over(now);
         self.report_pause(now.boot);
         let active = self.state.active_incarnation(self.me.node);
-        // A quarantined node waits until the state lifts the quarantine (policies 13).
-        let is_blocked = self.state.quarantine_of(self.me.node).is_some() || self.is_catching_up();
+        let is_kept_out = self.state.is_kept_out_by_quarantine(self.me.node)
+            || injected!(self.faults.keep_quarantine) && self.state.quarantine_of(self.me.node).is_some();
+        let is_blocked = is_kept_out || self.is_catching_up();
         let may_join =
             self.state.is_formed() && active.is_none() && !is_blocked && !self.was_member && self.ended.is_none();
         if !may_join || !self.agent.host_ready() {
@@ -108,7 +109,7 @@ impl Node {
             }
             return;
         }
-        self.clock.catch_up(self.state.time(), now.boot);
+        self.clock.advance(self.state.time(), now.boot);
         let time = self.clock.now(self.state.time(), now.boot);
         if self.state.next_due().is_some_and(|due| due <= time) && now.boot >= self.tick_retry_at {
             self.tick_retry_at = now.boot.plus_ms(TICK_RETRY_MS);

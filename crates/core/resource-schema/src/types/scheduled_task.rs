@@ -1,6 +1,8 @@
 //! `Scheduled Task`: a command that runs at set times, on the owner of its group.
 
-use super::generic_application::{CPU_LIMIT, ENVIRONMENT, GROUP, LIMITS, MEMORY_LIMIT, SHELL, USER};
+use super::generic_application::{
+    CPU_LIMIT, ENVIRONMENT, GROUP, LIMITS, MEMORY_LIMIT, SHELL, STOP_SIGNAL, TERMINATE_DELAY, TERMINATE_DELAY_MS, USER,
+};
 use crate::built_in::BuiltInType;
 use crate::leftover::{Leftover, LeftoverRule};
 use model::Version;
@@ -22,6 +24,16 @@ pub const TYPE: BuiltInType = BuiltInType {
         text(SCHEDULE, "when it runs, as in a crontab, in the time zone of its node: 30 2 * * *, @hourly").required(),
         SHELL,
         USER,
+    ],
+    optional: &[
+        text(STOP_SIGNAL, "the signal that asks a run to stop when its group moves; if empty, SIGTERM"),
+        dword(
+            TERMINATE_DELAY,
+            TERMINATE_DELAY_MS as u64,
+            Range::Any,
+            "how long a run may take to exit after StopSignal",
+        )
+        .unit("ms"),
     ],
     controls: &[crate::control_codes::RUN_TASK],
     can_be_copied: true,

@@ -1,6 +1,7 @@
 //! Runs the node checks on this node, and reports each change of a result to the cluster (policies 32.2).
 //!
-//! Every check has its own task, so that a probe which hangs delays no other. Checks need no lease: they start nothing.
+//! Every check has its own task, so that a probe which hangs delays no other. No check runs while the node is
+//! frozen, because it would take the frozen programs for failed ones.
 
 mod hysteresis;
 mod probe;
@@ -47,13 +48,20 @@ pub async fn watch(api: ClientApi) {
         let published = latest.get();
         // Before the node has joined, its state may have checks that were deleted long ago.
         let is_member = published.state.active_incarnation(api.me()) == Some(api.incarnation);
-        if is_member && definitions.has_changed(&published.state) {
+        if published.is_frozen {
+            running.clear();
+            definitions = KeyWatcher::new([NODE_CHECKS]);
+        } else if is_member && definitions.has_changed(&published.state) {
             restart_changed(&api, &published.state, &mut running, &changed);
         }
         let results = if is_member { unreported(&api, &published.state, &running) } else { Vec::new() };
         drop(published);
         if !results.is_empty() {
-            report(&api, results).await;
+            let mut frozen = latest.clone();
+            tokio::select! {
+                () = report(&api, results) => {}
+                () = async { while !frozen.get().is_frozen && frozen.changed().await {} } => sleep(REPORT_INTERVAL).await,
+            }
             continue;
         }
         tokio::select! {
@@ -68,7 +76,7 @@ fn restart_changed(api: &ClientApi, state: &State, running: &mut Vec<RunningChec
     running.retain(|old| checks.contains(&old.check));
     checks.retain(|check| running.iter().all(|old| old.check != *check));
     for check in checks {
-        // After an edit or a hand-over, the stored result stands until rise or fall overturns it.
+        // After an edit, a pause or a hand-over, the stored result stands until rise or fall overturns it.
         let passing = state.check_result(api.me(), &check.name).map(|result| result.failure.is_none());
         let (sender, verdict) = watch::channel(None);
         let task = tokio::spawn(run(check.clone(), api.settings.node_name.clone(), passing, sender, changed.clone()));

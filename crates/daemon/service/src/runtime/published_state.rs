@@ -20,6 +20,8 @@ pub struct PublishedState {
     pub is_stopping: bool,
     /// False while the service replays its log. Such a state can be shown, but nothing may act on it.
     pub is_current: bool,
+    /// The node's lease has expired, and its resources are frozen.
+    pub is_frozen: bool,
     /// This node's resource host, which the state knows only from functional level 4 on.
     pub host: Option<HostInfo>,
 }
@@ -29,13 +31,22 @@ impl PublishedState {
         PublishedState {
             handing_over: node.is_handing_over(),
             is_current: node.is_current(),
+            is_frozen: node.is_frozen(),
             host: node.host_info(),
             ..PublishedState::new(node.state().clone(), node.status().clone())
         }
     }
 
     pub fn new(state: State, status: Status) -> PublishedState {
-        PublishedState { state, status, handing_over: false, is_stopping: false, is_current: true, host: None }
+        PublishedState {
+            state,
+            status,
+            handing_over: false,
+            is_stopping: false,
+            is_current: true,
+            is_frozen: false,
+            host: None,
+        }
     }
 
     /// Returns true if the remaining voters have a majority when all nodes in `lost` fail at once.
@@ -80,6 +91,7 @@ impl Publisher {
         leadership(&last.status) == leadership(node.status())
             && last.handing_over == node.is_handing_over()
             && last.is_current == node.is_current()
+            && last.is_frozen == node.is_frozen()
             && last.host == node.host_info()
     }
 

@@ -9,10 +9,12 @@ use crate::monitor::context_factory::ContextFactory;
 use host_proto::host::from_host;
 use model::{Attempt, BootTime, GroupId, ResourceId};
 use proto::log::Nothing;
+use resource_types::Stopwatch;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::os::fd::OwnedFd;
 use std::rc::Rc;
+use std::time::Duration;
 use tokio::io::unix::AsyncFd;
 use tokio::task::JoinSet;
 
@@ -144,6 +146,7 @@ impl Host {
         // The kernel may have removed the addresses, and applications must find them in place. After an error the gates
         // stay closed until the next renewal.
         let _ = addresses.keeper().sync_lease().await;
+        Stopwatch::exclude(Duration::from_nanos(boot_now().since_ns(since)));
         spawner.lease.resume();
         if !spawner.lease.has_expired() {
             spawner.children.thaw()?;

@@ -6,6 +6,7 @@ pub(crate) mod clock;
 pub mod guard;
 pub(crate) mod guard_link;
 pub(crate) mod keeper;
+pub(crate) mod timeout;
 
 use crate::async_fd::watch;
 use clock::{boot_now, create_boot_timer, set_boot_timer};

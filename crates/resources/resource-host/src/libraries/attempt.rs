@@ -2,6 +2,7 @@
 
 use super::link::{Channel, into_result};
 use super::{LibraryHost, LibraryHosts, open_request};
+use crate::lease::timeout::timeout;
 use bytes::Bytes;
 use host_proto::host::StopCause;
 use host_proto::library::{Control, Entry, SignalledFailure, Status, from_library, to_library};
@@ -13,7 +14,6 @@ use resource_types::{Call, Context, Failure, ResourceType};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
-use tokio::time::timeout;
 
 /// Time allowed for `Cancel` to return, and for a dedicated process to finish an interrupted call and close the
 /// resource.

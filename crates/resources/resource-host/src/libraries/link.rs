@@ -4,8 +4,8 @@ use crate::wire::{FrameReader, write_message};
 use host_proto::library::{Entry, FromLibrary, Log, Returned, ToLibrary, from_library, to_library};
 use model::Win32Code;
 use resource_abi::level;
-use resource_types::Failure;
 use resource_types::context::process::{LineReceiver, Process, Signal, Stream};
+use resource_types::{Failure, Stopwatch};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::future::pending;
@@ -15,7 +15,7 @@ use tokio::net::UnixStream;
 use tokio::sync::Notify;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::task::{JoinHandle, spawn_local};
-use tokio::time::{Instant, timeout};
+use tokio::time::timeout;
 
 /// Time limit for reading the remaining messages of a process that has exited.
 const DRAIN_TIMEOUT: Duration = Duration::from_millis(200);
@@ -43,7 +43,7 @@ pub(crate) struct Channel {
     log: LineReceiver,
     last_call: Cell<u64>,
     /// Start time of each call that has not returned.
-    in_flight: RefCell<BTreeMap<u64, Instant>>,
+    in_flight: RefCell<BTreeMap<u64, Stopwatch>>,
     returned: RefCell<BTreeMap<u64, Returned>>,
     notifications: RefCell<VecDeque<from_library::Message>>,
     closed: Cell<bool>,
@@ -194,7 +194,7 @@ impl Channel {
     pub(crate) async fn call(&self, message: to_library::Message) -> Result<Returned, Failure> {
         let call = self.last_call.get() + 1;
         self.last_call.set(call);
-        self.in_flight.borrow_mut().insert(call, Instant::now());
+        self.in_flight.borrow_mut().insert(call, Stopwatch::start());
         // Sending fails if the process has exited, which the loop below reports.
         let _ = self.requests.send(ToLibrary { resource: self.number, call, message: Some(message) });
         loop {

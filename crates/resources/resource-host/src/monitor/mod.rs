@@ -14,6 +14,7 @@ pub(crate) mod termination_record;
 pub(crate) mod terminations;
 
 use crate::host::migration::IncomingMigration;
+use crate::lease::timeout::{Deadline, timeout};
 use crate::libraries::{AttemptLibrary, LibraryResource};
 use crate::network::addresses::AttemptAddresses;
 use crate::process::attempt::AttemptProcesses;
@@ -38,7 +39,7 @@ use stop_retry::StopRetry;
 use terminations::Terminations;
 use tokio::sync::{Notify, mpsc};
 use tokio::task::yield_now;
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{Instant, sleep_until};
 
 /// If the cleanup after a failure finishes within this time, the failure and the cleanup are sent as one report instead
 /// of two.
@@ -254,7 +255,7 @@ impl Monitor {
             Outcome::Terminated => report_gone(self.finish(resource_type, true), &disks, &reporter).await,
             Outcome::Failed(failure) => {
                 let mut finishing = pin!(self.finish(resource_type, true));
-                if timeout(ONE_REPORT_GRACE, &mut finishing).await.is_ok() {
+                if timeout(ONE_REPORT_GRACE, &mut finishing).await.is_some() {
                     reporter.report_failed(&failure, true);
                 } else {
                     reporter.report_failed(&failure, false);
@@ -447,15 +448,15 @@ impl Monitor {
     async fn call(&mut self, resource_type: &mut dyn ResourceType, entry: EntryPoint<'_>) -> Result<(), CallError> {
         let start = &self.context.start;
         let progress_timeout = if entry.is_pending() { duration(start.pending_timeout_ms) } else { None };
-        let deadlock_deadline = deadline(duration(start.deadlock_timeout_ms));
+        let deadlock_deadline = Deadline::after(duration(start.deadlock_timeout_ms));
         let interval = progress_interval(progress_timeout);
-        let mut progress_deadline = deadline(progress_timeout);
+        let mut progress_deadline = Deadline::after(progress_timeout);
         // The cluster enforces PendingTimeout too, counting from before `open`, but does not know the cause. A call
         // with a known cause of delay therefore times out slightly earlier.
         let is_counted = entry.is_pending() || entry == EntryPoint::Open;
         let early_timeout =
             duration(start.pending_timeout_ms).filter(|_| is_counted).map(|all| all - REPORT_MARGIN.min(all / 5));
-        let mut early_deadline = deadline(early_timeout);
+        let mut early_deadline = Deadline::after(early_timeout);
         let mut reported_at: Option<Instant> = None;
         // A progress report that the rate limit is holding back.
         let mut report_due: Option<(Instant, u32)> = None;
@@ -472,7 +473,7 @@ impl Monitor {
                 }
                 checkpoint = self.reporter.progressed(), if entry.is_pending() => {
                     let now = Instant::now();
-                    (progress_deadline, early_deadline) = (deadline(progress_timeout), deadline(early_timeout));
+                    (progress_deadline, early_deadline) = (Deadline::after(progress_timeout), Deadline::after(early_timeout));
                     report_due = Some((reported_at.map_or(now, |last| last + interval), checkpoint));
                 }
                 () = sleep_until_or_never(report_due.map(|(due, _)| due)) => {
@@ -481,14 +482,14 @@ impl Monitor {
                         reported_at = Some(Instant::now());
                     }
                 }
-                () = sleep_until_or_never(early_deadline) => {
-                    early_deadline = None;
+                () = early_deadline.passed() => {
+                    early_deadline = Deadline::after(None);
                     if self.context.wait_reason().is_some() {
-                        progress_deadline = Some(Instant::now());
+                        progress_deadline = Deadline::after(Some(Duration::ZERO));
                     }
                 }
-                () = sleep_until_or_never(progress_deadline) => return Err(timed_out(pending_timeout_failure(entry, start.pending_timeout_ms), &self.context)),
-                () = sleep_until_or_never(deadlock_deadline) => return Err(timed_out(deadlock_timeout_failure(entry, start.deadlock_timeout_ms), &self.context)),
+                () = progress_deadline.passed() => return Err(timed_out(pending_timeout_failure(entry, start.pending_timeout_ms), &self.context)),
+                () = deadlock_deadline.passed() => return Err(timed_out(deadlock_timeout_failure(entry, start.deadlock_timeout_ms), &self.context)),
             }
         }
     }
@@ -504,7 +505,7 @@ impl Monitor {
         flush_shared_volumes(&self.context).await;
         self.checkpoints.save_final(&self.reporter).await;
         self.terminations.delete_record(self.context.start.resource);
-        if timeout(limit, resource_type.close(&self.context)).await.is_err() {
+        if timeout(limit, resource_type.close(&self.context)).await.is_none() {
             self.reporter.log(Stream::Host, "`close` did not return in time and was aborted");
         }
         self.clean_up().await;
@@ -555,10 +556,6 @@ async fn next_command(commands: &mut mpsc::UnboundedReceiver<StopCommand>) -> St
 
 fn duration(ms: u32) -> Option<Duration> {
     model::limit::from_number(ms).map(|ms| Duration::from_millis(ms.into()))
-}
-
-fn deadline(after: Option<Duration>) -> Option<Instant> {
-    after.map(|after| Instant::now() + after)
 }
 
 async fn sleep_until_or_never(instant: Option<Instant>) {

@@ -4,6 +4,7 @@
 
 use super::Monitor;
 use super::terminations::{RETRY_DELAY_MAX, RETRY_DELAY_MIN};
+use crate::lease::timeout::timeout;
 use model::Win32Code;
 use model::release::STOP_FAILED;
 use resource_schema::Leftover;
@@ -11,7 +12,6 @@ use resource_types::{Failure, Reporter, ResourceType, StatusUpdate, Stream};
 use std::cell::Cell;
 use std::rc::Rc;
 use tokio::sync::Notify;
-use tokio::time::timeout;
 
 #[derive(Default)]
 pub(crate) struct StopRetry {
@@ -65,7 +65,7 @@ impl Monitor {
     async fn try_terminate(&self, resource_type: &mut dyn ResourceType) -> Result<(), Failure> {
         let called = timeout(self.context.start.call_timeout(), resource_type.terminate(&self.context)).await;
         let message = "it did not return in time and was aborted";
-        called.unwrap_or_else(|_| Err(Failure::new(Win32Code::ERROR_RESOURCE_CALL_TIMED_OUT, message)))
+        called.unwrap_or_else(|| Err(Failure::new(Win32Code::ERROR_RESOURCE_CALL_TIMED_OUT, message)))
     }
 
     async fn retry_terminate(&mut self, resource_type: &mut dyn ResourceType, mut failure: Failure) {
@@ -79,7 +79,7 @@ impl Monitor {
             self.reporter.log(Stream::Host, &text);
             self.reporter.update_status(&StatusUpdate::problem(STOP_FAILED, failure.message));
             self.clean_up().await;
-            if let Ok(properties) = timeout(delay, self.property_updates.next()).await {
+            if let Some(properties) = timeout(delay, self.property_updates.next()).await {
                 corrected = Some(properties).filter(|properties| *properties != self.context.start.properties);
             }
             delay = (delay * 2).min(RETRY_DELAY_MAX);

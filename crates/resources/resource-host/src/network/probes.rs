@@ -2,6 +2,7 @@
 //!
 //! Only the given address is contacted. Redirects are not followed, and proxy environment variables are ignored.
 
+use crate::lease::timeout::timeout;
 use crate::network::probe_port::ProbePort;
 use crate::qmp::QmpConnection;
 use resource_types::{Call, ProbeError, ProbeResponder, ProbeTarget, Probes, QmpError};
@@ -11,7 +12,6 @@ use std::time::Duration;
 use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::sync::watch;
-use tokio::time::timeout;
 
 /// Maximum length of an HTTP status line.
 const STATUS_LINE_BYTES_MAX: u64 = 1024;

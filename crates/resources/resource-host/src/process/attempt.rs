@@ -3,6 +3,7 @@
 
 use super::quota::QuotaCgroups;
 use crate::lease::Lease;
+use crate::lease::timeout::{self, Deadline};
 use crate::monitor::check_schedule::{InFlightCounter, ReadDelay};
 use crate::process::cgroup::Cgroup;
 use crate::process::children::{Children, Owner};
@@ -196,7 +197,7 @@ impl Processes for AttemptProcesses {
             let exit = process.exited().await;
             Ok((process, exit))
         };
-        Box::pin(async move { tokio::time::timeout(limit, running).await.ok() })
+        Box::pin(timeout::timeout(limit, running))
     }
 
     fn set_quota(&self, quota: Quota) {
@@ -210,7 +211,7 @@ impl Processes for AttemptProcesses {
     }
 
     fn sleep(&self, time: Duration) -> Call<'static, ()> {
-        Box::pin(tokio::time::sleep(time))
+        Box::pin(Deadline::after(Some(time)).passed())
     }
 
     fn share(&self, request: SharedProgramSpec) -> Call<'_, Result<Box<dyn SharedProgram>, Failure>> {
@@ -269,19 +270,12 @@ struct HostedProcess {
     run: Rc<ProgramRun>,
     /// If set, the process group keeps running when this is dropped.
     detached: bool,
-    had_leftovers: Cell<bool>,
     kept: KeptRuns,
 }
 
 impl HostedProcess {
     fn new(owner: Owner, subreaper: Rc<Subreaper>, kept: KeptRuns) -> HostedProcess {
-        HostedProcess {
-            run: subreaper.assign_to(owner),
-            subreaper,
-            detached: false,
-            had_leftovers: Cell::default(),
-            kept,
-        }
+        HostedProcess { run: subreaper.assign_to(owner), subreaper, detached: false, kept }
     }
 
     /// Spawns a task that receives the program's output and events until it is gone. The task outlives `self`.
@@ -313,7 +307,7 @@ impl Process for HostedProcess {
     }
 
     fn exited_within(&mut self, timeout: Duration) -> Call<'_, Option<Exit>> {
-        Box::pin(async move { tokio::time::timeout(timeout, self.run.exited()).await.ok() })
+        Box::pin(timeout::timeout(timeout, self.run.exited()))
     }
 
     fn leftover_count(&self) -> Call<'_, usize> {
@@ -324,7 +318,6 @@ impl Process for HostedProcess {
                 let is_gone = self.run.is_gone();
                 let count = if is_gone { 0 } else { live_child_count(self.subreaper.pid.as_raw_pid()) };
                 if count == 0 || started_at.elapsed() > DESCENDANT_EXIT_GRACE {
-                    self.had_leftovers.set(count > 0);
                     return count;
                 }
                 self.run.wait_with_backoff(&mut delay).await;
@@ -349,7 +342,7 @@ impl Process for HostedProcess {
     }
 
     fn wait_for_group(&mut self, timeout: Duration) -> Call<'_, bool> {
-        Box::pin(async move { tokio::time::timeout(timeout, self.group_gone()).await.is_ok() })
+        Box::pin(async move { timeout::timeout(timeout, self.group_gone()).await.is_some() })
     }
 
     fn output_received(&mut self) -> Call<'_, ()> {
@@ -360,19 +353,13 @@ impl Process for HostedProcess {
         })
     }
 
-    fn keep(mut self: Box<Self>) {
+    fn keep(mut self: Box<Self>, must_stay_ours: bool) -> Call<'static, ()> {
         self.detached = true;
-        if self.run.is_gone() {
-            return;
-        }
-        self.kept.borrow_mut().push(Rc::clone(&self.run));
-        if !self.had_leftovers.get() {
-            spawn_local(async move {
-                if self.leftover_count().await == 0 {
-                    self.kept.borrow_mut().retain(|run| !Rc::ptr_eq(run, &self.run));
-                }
-            });
-        }
+        Box::pin(async move {
+            if must_stay_ours && self.leftover_count().await > 0 {
+                self.kept.borrow_mut().push(Rc::clone(&self.run));
+            }
+        })
     }
 }
 

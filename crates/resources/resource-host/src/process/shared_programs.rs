@@ -4,6 +4,7 @@
 //! The processes are owned by the group rather than by an attempt, so that no resource stops the program for the
 //! others.
 
+use crate::lease::timeout::timeout;
 use crate::process::attempt::{AttemptProcesses, SpawnPolicy, Spawner};
 use crate::process::children::Owner;
 use model::{Attempt, GroupId, ResourceId, Win32Code, fold};
@@ -17,7 +18,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
 use tokio::sync::Mutex;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 /// Interval for checking whether the program is still running.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
@@ -204,7 +205,7 @@ impl SharedProgram for MembershipHandle {
     }
 
     fn exited_within(&self, limit: Duration) -> Call<'_, Option<Exit>> {
-        Box::pin(async move { timeout(limit, self.exited()).await.ok() })
+        Box::pin(timeout(limit, self.exited()))
     }
 
     fn leave(&self, grace_period: Duration) -> Call<'_, bool> {

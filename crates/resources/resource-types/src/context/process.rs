@@ -107,7 +107,8 @@ pub trait Process {
     fn output_received(&mut self) -> Call<'_, ()>;
 
     /// Lets the rest of the group keep running as part of the attempt. The host kills it when the attempt ends.
-    fn keep(self: Box<Self>);
+    /// With `must_stay_ours`, first finds out whether there is such a rest, for [`Processes::detect_escape`].
+    fn keep(self: Box<Self>, must_stay_ours: bool) -> Call<'static, ()>;
 }
 
 /// The exit status of a process, or the signal that killed it.

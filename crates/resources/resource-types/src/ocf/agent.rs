@@ -194,11 +194,7 @@ impl OcfAgent {
         process.output_received().await;
         if exit.success() && !matches!(action, Action::ValidateAll | Action::Probe | Action::Monitor(_) | Action::Stop)
         {
-            if !context.start.may_outlive_host() {
-                // Know the service's processes before it is online, when somebody may replace them.
-                process.leftover_count().await;
-            }
-            process.keep();
+            process.keep(!context.start.may_outlive_host()).await;
         } else {
             process.signal_group(Signal::KILL);
             process.wait_for_group(KILL_TIMEOUT).await;

@@ -58,23 +58,6 @@ impl GenericApplication {
         }
     }
 
-    /// Sends the stop signal to the process group and waits up to TerminateDelay. The host kills whatever remains.
-    async fn stop(&mut self, context: &Context) {
-        let Some(process) = &mut self.process else { return };
-        let signal = self.stop_signal.unwrap_or(Signal::TERMINATE);
-        process.signal_group(signal);
-        let delay_ms = context.start.dword(TERMINATE_DELAY, TERMINATE_DELAY_MS);
-        let poll_group = async |timeout| process.wait_for_group(timeout).await.then_some(());
-        if context.wait_for_exit(Duration::from_millis(delay_ms.into()), poll_group).await.is_none() {
-            return context
-                .report_forced_stop(&format!("it was still running {delay_ms} ms after {signal} ({TERMINATE_DELAY})"));
-        }
-        match process.leftover_count().await {
-            0 => {}
-            count => context.report_forced_stop(&format!("it left {count} of its processes running when it exited")),
-        }
-    }
-
     async fn check(&mut self, context: &Context) -> Result<(), Failure> {
         let Some(process) = &mut self.process else {
             return Err(Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the application was not started"));
@@ -87,6 +70,22 @@ impl GenericApplication {
             .run_check(context, checker)
             .await
             .map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("its health check failed: {why}")))
+    }
+}
+
+/// Sends the stop signal to the process group and waits up to TerminateDelay. The host kills whatever remains.
+pub(super) async fn stop_process(context: &Context, process: &mut dyn Process, signal: Option<Signal>) {
+    let signal = signal.unwrap_or(Signal::TERMINATE);
+    process.signal_group(signal);
+    let delay_ms = context.start.dword(TERMINATE_DELAY, TERMINATE_DELAY_MS);
+    let poll_group = async |timeout| process.wait_for_group(timeout).await.then_some(());
+    if context.wait_for_exit(Duration::from_millis(delay_ms.into()), poll_group).await.is_none() {
+        return context
+            .report_forced_stop(&format!("it was still running {delay_ms} ms after {signal} ({TERMINATE_DELAY})"));
+    }
+    match process.leftover_count().await {
+        0 => {}
+        count => context.report_forced_stop(&format!("it left {count} of its processes running when it exited")),
     }
 }
 
@@ -140,7 +139,9 @@ impl ResourceType for GenericApplication {
 
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            self.stop(context).await;
+            if let Some(process) = &mut self.process {
+                stop_process(context, process.as_mut(), self.stop_signal).await;
+            }
             Ok(())
         })
     }

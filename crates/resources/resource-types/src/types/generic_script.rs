@@ -65,7 +65,7 @@ impl GenericScript {
             context.lock(locked);
         }
         if exit.success() && background == Background::Keep {
-            process.keep();
+            process.keep(!context.start.may_outlive_host()).await;
         } else {
             process.signal_group(Signal::KILL);
             process.wait_for_group(KILL_TIMEOUT).await;

@@ -13,7 +13,7 @@ use crate::context::process::Stream;
 use crate::context::system_service::HeldCgroup;
 use crate::exec::health_check::Health;
 use crate::exec::path_lookup::find_program;
-use crate::{Call, Context, Failure, ResourceType};
+use crate::{Call, Context, Failure, ResourceType, Stopwatch};
 use attempt_programs::{COMMAND_TIMEOUT, virsh};
 use libvirt::migration::{Stage, StageFile};
 use libvirt::{Definition, Partition, VIRSH};
@@ -22,7 +22,7 @@ use monitoring::Observer;
 use resource_schema::types::libvirt_domain::DOMAIN_XML;
 use resource_schema::types::virtual_machine::TERMINATE_DELAY;
 use std::rc::Rc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// Interval at which the cgroup is checked for its end.
 const WATCH_INTERVAL: Duration = Duration::from_millis(200);
@@ -177,7 +177,7 @@ impl LibvirtDomain {
     async fn stop(&self, context: &Context) {
         let (virsh, uuid) = (virsh(context, COMMAND_TIMEOUT), self.definition().uuid());
         let delay_ms = context.start.dword(TERMINATE_DELAY, 180_000);
-        let (started_at, mut refusal) = (Instant::now(), None);
+        let (started_at, mut refusal) = (Stopwatch::start(), None);
         let remaining = || Duration::from_millis(delay_ms.into()).saturating_sub(started_at.elapsed());
         while self.is_populated() {
             // A paused guest would not notice the button, and one that is still booting misses the first press.
@@ -213,7 +213,7 @@ fn stage_file(context: &Context) -> StageFile {
 
 /// Returns false if `condition` does not hold within `limit`.
 async fn wait_until(context: &Context, limit: Duration, interval: Duration, condition: impl Fn() -> bool) -> bool {
-    let started_at = Instant::now();
+    let started_at = Stopwatch::start();
     while !condition() {
         if started_at.elapsed() >= limit {
             return false;

@@ -1,15 +1,17 @@
 //! `Scheduled Task`: runs a command at set times while the resource is online. Like every resource it is online on at
 //! most one node, so runs never overlap. A time that passes during a run or a failover is skipped.
 
+use super::generic_application::{parse_stop_signal, stop_process};
 use crate::config_error::ConfigError;
-use crate::context::process::Signal;
+use crate::context::process::{Process, Signal};
 use crate::exec::output_tail::OutputTail;
 use crate::exec::process_settings::ProcessSettings;
-use crate::{Call, Context, Failure, ResourceType, StatusUpdate};
+use crate::{Call, Context, Failure, ResourceType, StatusUpdate, Stopwatch};
 use chrono::{DateTime, Local, SecondsFormat, SubsecRound};
 use croner::Cron;
 use model::name::truncate;
 use model::{Value, Win32Code};
+use resource_schema::types::generic_application::STOP_SIGNAL;
 use resource_schema::types::scheduled_task::{LAST_RESULTS, RUN_TIMEOUT, RUNNING, SCHEDULE, SUCCEEDED};
 use std::time::Duration;
 
@@ -29,8 +31,43 @@ struct ScheduledTask {
     schedule: Option<Cron>,
     due: Option<DateTime<Local>>,
     /// The current run. It is kept here, because the host may drop the future of `watch_failure` at any time.
-    run: Option<Call<'static, Result<(), String>>>,
+    run: Option<Run>,
     results: Vec<String>,
+}
+
+struct Run {
+    stage: Stage,
+    tail: OutputTail,
+    stopwatch: Stopwatch,
+}
+
+enum Stage {
+    Starting(Call<'static, Result<Box<dyn Process>, Failure>>),
+    Running(Box<dyn Process>),
+}
+
+impl Run {
+    /// Waits for the result. Cancel-safe.
+    async fn finish(&mut self, timeout_s: u32) -> Result<(), String> {
+        let process = loop {
+            match &mut self.stage {
+                Stage::Starting(start) => {
+                    self.stage = Stage::Running(start.await.map_err(|failure| format!("did not start: {failure}"))?);
+                }
+                Stage::Running(process) => break process,
+            }
+        };
+        let timeout = if timeout_s == 0 { Duration::MAX } else { Duration::from_secs(timeout_s.into()) };
+        let exit = process.exited_within(timeout.saturating_sub(self.stopwatch.elapsed())).await;
+        let exit = exit.ok_or_else(|| format!("was killed after {timeout_s} s"))?;
+        process.signal_group(Signal::KILL);
+        process.output_received().await;
+        if exit.success() {
+            Ok(())
+        } else {
+            Err(format!("{exit}: {}", self.tail.cause()).trim_end_matches(": ").into())
+        }
+    }
 }
 
 pub(crate) fn parse_schedule(text: &str) -> Result<Cron, ConfigError> {
@@ -53,15 +90,9 @@ impl ScheduledTask {
     fn start_run(&mut self, context: &Context) {
         let tail = OutputTail::default();
         let command = self.settings.command(&self.argv, tail.record(context.log_lines()));
-        let (processes, seconds) = (context.processes(), context.start.dword(RUN_TIMEOUT, 0));
-        let timeout = if seconds == 0 { Duration::MAX } else { Duration::from_secs(seconds.into()) };
-        self.run = Some(Box::pin(async move {
-            let ended = processes.run(command, timeout).await.ok_or_else(|| format!("was killed after {seconds} s"))?;
-            let (mut process, exit) = ended.map_err(|failure| format!("did not start: {failure}"))?;
-            process.signal_group(Signal::KILL);
-            process.output_received().await;
-            if exit.success() { Ok(()) } else { Err(format!("{exit}: {}", tail.cause()).trim_end_matches(": ").into()) }
-        }));
+        let processes = context.processes();
+        let stage = Stage::Starting(Box::pin(async move { processes.start(command).await }));
+        self.run = Some(Run { stage, tail, stopwatch: Stopwatch::start() });
         self.results.push(format!(
             "{} {} {RUNNING}",
             Local::now().to_rfc3339_opts(SecondsFormat::Millis, true),
@@ -105,7 +136,7 @@ impl ScheduledTask {
     async fn follow_schedule(&mut self, context: &Context) -> Failure {
         loop {
             if let Some(run) = &mut self.run {
-                let result = run.await;
+                let result = run.finish(context.start.dword(RUN_TIMEOUT, 0)).await;
                 self.end_run(context, result.err().as_deref().unwrap_or(SUCCEEDED));
             }
             match self.due.map_or(Ok(Duration::MAX), |due| (due - Local::now()).to_std()) {
@@ -133,7 +164,14 @@ impl ResourceType for ScheduledTask {
     }
 
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        self.terminate(context)
+        Box::pin(async {
+            if let Some(Run { stage: Stage::Running(mut process), .. }) = self.run.take() {
+                // Earlier releases accepted any value here, so one that names no signal means the default.
+                let signal = parse_stop_signal(context.start.text(STOP_SIGNAL)).unwrap_or_default();
+                stop_process(context, process.as_mut(), signal).await;
+            }
+            Ok(())
+        })
     }
 
     /// Dropping the run kills its processes.
