@@ -126,6 +126,17 @@ all_paths() {
     more_is_committed
 }
 
+array_pause() {
+    begin "no node reaches the array for 45 s"
+    remember
+    for number in $NODES; do pull 1 "$number" && pull 2 "$number"; done
+    sleep 45
+    for number in $NODES; do plug 1 "$number" && plug 2 "$number"; done
+    for number in $NODES; do await 60 "n$number uses both paths" has_paths "$number" 2; done
+    more_is_committed
+    [ "$(owner Stock) $(postmaster) $(failures)" = "$before" ] || fail "the database was restarted, or a resource has failed"
+}
+
 # freeze_owner [CONTROLLER]: with a controller, the owner's cable to it is pulled until it has been replaced.
 freeze_owner() {
     first=$(owner Stock) number=$(owner Stock | tr -d n)
@@ -183,4 +194,4 @@ is_active_on_n1() { [ "$(active_volumes)" = san-data@n1 ]; }
 await 60 "the volume is active only on n1" is_active_on_n1
 sg_persist -n -i -r /dev/sda | grep "Write Exclusive, registrants only" || fail "the reservation has another type"
 start_load /srv/stock/data
-run_steps one_path transition new_path all_paths failed_in_map frozen frozen_with_path_down end_load
+run_steps one_path transition array_pause new_path all_paths failed_in_map frozen frozen_with_path_down end_load

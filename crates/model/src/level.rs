@@ -41,6 +41,16 @@ pub enum Feature {
     HostReports,
     /// Other nodes rely on a node's watchdog (leases 35 to 37).
     WatchdogFencing,
+    /// A resource waits for its interface, disk, volume or predecessor instead of failing (policies 36).
+    Preconditions,
+    /// Failed resources are retried with growing pauses, and on untried nodes first (policies 5.14, 6.16).
+    RetryBackoff,
+    /// A quarantined node is a member that placement avoids (policies 13.14).
+    SoftQuarantine,
+    /// A pause does not start what was stopped in maintenance mode (policies 13.15).
+    PausesInMaintenance,
+    /// The state machine stops the groups of stopping nodes, and says what a drain interrupts (policies 12.42 to 12.45).
+    OrderedShutdown,
 }
 
 impl Feature {
@@ -48,7 +58,14 @@ impl Feature {
         match self {
             Feature::HostControls => Version::SECOND,
             Feature::Freezing | Feature::Secrets => Version::THIRD,
-            Feature::StopConfirmation | Feature::HostReports | Feature::WatchdogFencing => Version::FOURTH,
+            Feature::StopConfirmation
+            | Feature::HostReports
+            | Feature::WatchdogFencing
+            | Feature::Preconditions
+            | Feature::RetryBackoff
+            | Feature::SoftQuarantine
+            | Feature::PausesInMaintenance
+            | Feature::OrderedShutdown => Version::FOURTH,
         }
     }
 }

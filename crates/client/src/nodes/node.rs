@@ -40,7 +40,7 @@ impl Client {
         self.execute(&Command::Node(NodeCommand::Resume { node: node.into(), failback: failback as u32 })).await
     }
 
-    /// Allows a quarantined node to join again.
+    /// Ends the quarantine of a node.
     pub async fn clear_quarantine(&self, node: &str) -> Result<(), Refusal> {
         self.execute_done(Command::Node(NodeCommand::ClearQuarantine { node: node.into() })).await
     }

@@ -130,6 +130,7 @@ properties! {
         RESILIENCY_DEFAULT_PERIOD: u32 = "ResiliencyDefaultPeriod";
         RESILIENCY_LEVEL: u32 = "ResiliencyLevel";
         RESOURCE_DLL_DEADLOCK_PERIOD: u32 = "ResourceDllDeadlockPeriod";
+        RETRY_BACKOFF: u32 = "RetryBackoff";
         ROOT_MEMORY_RESERVED: u32 = "RootMemoryReserved";
         ROUTE_HISTORY_LENGTH: u32 = "RouteHistoryLength";
         SAME_SUBNET_DELAY: u32 = "SameSubnetDelay";

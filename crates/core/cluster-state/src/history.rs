@@ -11,7 +11,8 @@ use api::keys;
 use api::record::{self, RecordKind, changed_records};
 use imbl::Vector;
 use model::message;
-use model::{GroupId, Hive, Refused, ResourceId, Version};
+use model::{Feature, GroupId, Hive, Refused, ResourceId, Version};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Maximum number of retained changes.
@@ -113,8 +114,33 @@ impl Apply<'_> {
             }
             changed.extend(records);
         }
+        self.reconsider_failures(&changed);
         self.push_history(changed);
         Ok(reply)
+    }
+
+    /// A change of a group or its resources concerns that group and its copies. Any other change may concern all.
+    fn reconsider_failures(&mut self, changed: &[ChangedObject]) {
+        let config = &self.state.config;
+        let mut groups = BTreeSet::new();
+        for object in changed.iter().filter(|it| it.fate != Fate::Deleted && self.state.supports(Feature::RetryBackoff))
+        {
+            let group = match keys::classify_path(&object.path) {
+                keys::PathKind::Object { class: keys::GROUPS, key } => key.parse().ok(),
+                keys::PathKind::Object { class: keys::RESOURCES, key } => {
+                    key.parse::<ResourceId>().ok().and_then(|id| Some(config.resources.get(&id)?.group))
+                }
+                _ => return self.hasten_retries(),
+            };
+            let Some(group) = group.filter(|id| config.groups.contains_key(id)) else { continue };
+            groups.extend(config.copies_of(group).map(|(_, copy)| copy).chain([group]));
+        }
+        for group in groups {
+            self.watch_carrier(group);
+            for resource in self.state.resources_of(group).to_vec() {
+                self.hasten_retry(resource);
+            }
+        }
     }
 
     fn announce_record(&mut self, record: &ChangedObject) {

@@ -72,10 +72,10 @@ events! {
     36 "A node is not quarantined, although its service failed repeatedly."
         "Too many nodes are already quarantined, or there is no other node to run its groups."
         "Find out why its service fails: `journalctl -u quorate` on that machine.";
-    38 "A node is quarantined: it may not join for a while."
+    38 "A node is quarantined: it gets only groups that no other node can run. Below functional level 4, it may not join."
         "Its service ended unexpectedly several times within an hour (QuarantineThreshold)."
-        "Find out why, then let it join at once with `quorate node clear-quarantine NODE`.";
-    39 "A node may join again."
+        "Find out why, then end the quarantine with `quorate node clear-quarantine NODE`.";
+    39 "A node is no longer quarantined."
         "Its quarantine has ended, or was cleared."
         "Nothing.";
     43 "A group waits before it starts on its new node."
@@ -489,6 +489,30 @@ events! {
     1008 "A node cannot arm its watchdog, so exclusive resources do not fail over from it by themselves."
         "The device is missing or belongs to another program, or the resource host is from an earlier release."
         "`quorate validate` shows the next step.";
+    1020 "A retry has failed on every node that it could try."
+        "The cause of the failure is still there."
+        "`quorate resource log RESOURCE` shows why it fails. `quorate resource offline RESOURCE` ends the retries.";
+    1021 "A resource has failed, which counts towards no limit."
+        "Its disk or interface is missing, or its frozen predecessor may hold a lock."
+        "Nothing, if it comes online. Otherwise `quorate explain RESOURCE`.";
+    1026 "A group moves to a node that has its shared volume."
+        "A resource has failed on a node where the volume is unavailable."
+        "`quorate volume list` shows why.";
+    1027 "A resource waits for its shared volume."
+        "The volume is not online, or no node that can run the group has it."
+        "`quorate volume list` shows why.";
+    1028 "A resource that has waited for a shared volume is restarted."
+        "The volume is back."
+        "Nothing.";
+    1030 "A drain moves a group to a node that is unfit for it."
+        "A node check fails, or a copy is missing, on all other nodes."
+        "Repair that node, or undo the drain with `quorate node resume NODE --failback immediate`.";
+    1031 "The run of a scheduled task is interrupted."
+        "Its group moves or goes offline."
+        "`quorate task run TASK` repeats it.";
+    1032 "A group goes offline with its node."
+        "The cluster is shut down, or a service is stopped and the group cannot move."
+        "Nothing: the group starts again with the service.";
 }
 
 #[cfg(test)]

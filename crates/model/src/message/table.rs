@@ -47,8 +47,8 @@ message_table! {
     35 ServiceEndedOften { times } "its service ended unexpectedly {times} within an hour";
     36 NodeIsNotQuarantined { node often obstacle } "{node} is not quarantined although {often}: {obstacle}.";
     37 ForTime { time } "for {time}";
-    38 NodeIsQuarantined { node how_long often } "{node} is quarantined and may not join {how_long}, because {often}.";
-    39 QuarantineEnds { node why } "{node} is no longer quarantined and may join: {why}.";
+    38 NodeIsQuarantined { node how_long often } "{node} is quarantined {how_long}, because {often}.";
+    39 QuarantineEnds { node why } "{node} is no longer quarantined: {why}.";
     40 ForAnotherSeconds { seconds } "for another {seconds} s";
     41 NodeMayNotJoinYet { node how_long } "{node} is quarantined {how_long}, because its service failed repeatedly";
     42 TooManyQuarantined { quarantined nodes } "the limit of quarantined nodes is reached ({quarantined} of {nodes})";
@@ -718,4 +718,21 @@ message_table! {
     1006 WatchdogIsArmed { node timeout } "The watchdog of {node} is armed with a timeout of {timeout}.";
     1007 WatchdogIsOff { node } "The cluster no longer relies on the watchdog of {node}.";
     1008 WatchdogHasFailed { node why } "The watchdog of {node} is not armed: {why}.";
+    // Retries, preconditions and shutdowns.
+    1020 RetryHasFailed { what retry } "{what}. It still does not run; {retry}.";
+    1021 FailureIsNotCounted { what why } "{what}. It is started again without using a restart, because {why}.";
+    1022 DiskIsUnreachable {} "its disk cannot be reached";
+    1023 PredecessorMayBeFrozen { node } "it may still be frozen on {node}, and hold locks";
+    1024 GroupHasFailedThere {} "has already failed to run the group";
+    1025 LacksVolume { volume } "cannot use volume \"{volume}\"";
+    1026 GroupGoesToVolume { what volume group target } "{what}. Volume \"{volume}\" is unavailable there, so group \"{group}\" moves to {target}.";
+    1027 GroupWaitsForVolume { what volume } "{what}. Volume \"{volume}\" is unavailable, and the resource is restarted as soon as it is back.";
+    1028 VolumeIsBack { resource node } "The volumes of resource \"{resource}\" are back on {node}: the resource is restarted.";
+    1029 IsQuarantined {} "is quarantined";
+    1030 DrainedToUnfitNode { group why } "Group \"{group}\" has no better node to go to, although {why}.";
+    1031 TaskIsInterrupted { resource how } "Task \"{resource}\" is running: {how}, and the run is not repeated.";
+    1032 GroupStopsWithNode { group node } "Group \"{group}\" goes offline, because the service on {node} is stopping.";
+    1033 InterfaceIsMissing {} "the node has no working interface for it";
+    1034 TaskGetsStopSignal {} "it gets its stop signal";
+    1035 OldHostKillsTask {} "it is killed, because its resource host is from an earlier release";
 }

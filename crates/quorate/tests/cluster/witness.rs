@@ -190,7 +190,7 @@ fn failed_witness_change_keeps_old_witness() {
 }
 
 #[test]
-fn quarantine_ends_when_no_other_node_is_up() {
+fn quarantined_node_takes_over_when_no_other_node_is_up() {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let mut services = bootstrap_with_short_lease(dir.path(), 2);
     set_up_witness(share.path(), &services);

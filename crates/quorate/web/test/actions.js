@@ -119,13 +119,12 @@ const TASKS = [
         [
             {
                 button: 'quorate node clear-quarantine n3',
-                first: () => writeFileSync(MAY_BE_ENDED, ''),
                 plan: /No group/,
-                done: now => now.state === 'Up',
+                done: now => now.status_information === 0,
             },
             {
                 button: 'Evict',
-                first: () => process.kill(quorate('node', 'show', 'n3').pid, 'SIGKILL'),
+                after: () => writeFileSync(MAY_BE_ENDED, ''),
                 plan: /would change|No group/,
                 done: now => !now,
             },

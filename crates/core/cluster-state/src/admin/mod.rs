@@ -10,7 +10,7 @@ pub(crate) mod cluster;
 pub(crate) mod database;
 pub(crate) mod draft;
 pub(crate) mod groups;
-mod network;
+pub(crate) mod network;
 mod network_report;
 mod node_checks;
 pub(crate) mod placement;

@@ -123,6 +123,12 @@ impl State {
         networks.find(|network| self.is_in_network(resource.id, **network, &self.subnets_of(**network))).copied()
     }
 
+    /// Returns the interface or subnet that an address names in place of a network of the cluster.
+    pub(crate) fn interface_of_address(&self, resource: &ResourceConfig) -> Option<&str> {
+        let name = is_address(resource).then(|| self.own_private_text(resource.id, NETWORK_PROPERTY))??;
+        (!name.is_empty() && self.resolve_network(name).is_err()).then_some(name)
+    }
+
     pub(crate) fn configured_address(&self, resource: ResourceId) -> Option<IpAddr> {
         if self.version() >= model::Version::THIRD {
             return self.effective_address(resource).parse().ok();
@@ -231,7 +237,7 @@ impl Draft {
     }
 }
 
-fn is_address(resource: &ResourceConfig) -> bool {
+pub(crate) fn is_address(resource: &ResourceConfig) -> bool {
     ADDRESS_TYPES.iter().any(|of_type| fold::equals(of_type, &resource.type_name))
 }
 

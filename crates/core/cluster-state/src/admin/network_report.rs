@@ -44,7 +44,7 @@ impl Apply<'_> {
             return Ok(Reply::Done);
         }
         let before = self.state.link_states();
-        let missed = self.state.addresses_without_network(node);
+        let missed = self.state.waiting_for_preconditions(node);
         let chosen = self.state.chosen_adapters(node, &adapters);
         self.set_adapters(node, adapters.clone());
         let mut draft = Draft::new(self.state);
@@ -53,8 +53,9 @@ impl Apply<'_> {
             .unwrap_or_else(|refusal| panic!("cannot write the networks of an adapter report to the hive: {refusal}"));
         self.commit_network_changes(draft, &changes);
         self.report_link_changes(&before);
-        self.recover_addresses(node, &missed);
+        self.resume_waiting(node, &missed);
         self.move_cut_off_addresses();
+        self.watch_carriers();
         Ok(Reply::Done)
     }
 

@@ -148,6 +148,8 @@ impl Config {
             witness_latency_ms,
             freeze_timeout_ms: if version >= Version::THIRD { u64::from(freeze_timeout_s) * 1_000 } else { 0 },
             watchdog_timeout_s: reader.dword_with(Feature::WatchdogFencing, version, TIMEOUT_PROPERTY),
+            retry_backoff: version.supports(Feature::RetryBackoff)
+                && !matches!(reader.dword("RetryBackoff"), Ok(Some(0))),
             resiliency_default_period_s: reader.number(table, "ResiliencyDefaultPeriod")?,
             forced_quorum: reader.flag(table, keys::FIX_QUORUM)?,
             in_maintenance: version >= Version::THIRD

@@ -130,6 +130,8 @@ pub struct ClusterConfig {
     pub freeze_timeout_ms: u64,
     /// WatchdogTimeout; 0 if watchdog fencing is off.
     pub watchdog_timeout_s: u32,
+    /// RetryBackoff; false below functional level 4.
+    pub retry_backoff: bool,
     pub resiliency_default_period_s: u32,
     /// FixQuorum: the cluster runs without a majority of its votes.
     pub forced_quorum: bool,

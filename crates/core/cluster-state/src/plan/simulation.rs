@@ -286,6 +286,7 @@ fn may_start_something(timer: Timer) -> bool {
         | Timer::StartLevel
         | Timer::StartDelay(_)
         | Timer::Resiliency(_)
+        | Timer::LeaveOwner(_)
         | Timer::LeftoverWait(_) => true,
         Timer::Pending(_) | Timer::LeaseLength | Timer::HandOverLease(_) | Timer::Quarantine(_) | Timer::LocalHour => {
             false

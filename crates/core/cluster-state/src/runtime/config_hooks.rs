@@ -30,6 +30,10 @@ impl GroupRuntime {
             preemption: None,
             phase_times: Vec::new(),
             failovers: Vector::new(),
+            failed_on: Vec::new(),
+            frozen_on: None,
+            leave_at: None,
+            shutting_down: false,
             state: GroupState::Offline,
             state_sequence: 0,
             state_changed: now,
@@ -68,6 +72,8 @@ impl ResourceRuntime {
             pending_until: None,
             restarts: Vector::new(),
             recovery: Recovery::Free,
+            retries: None,
+            is_unhealthy: false,
             hold: None,
             requested_online: None,
             locked: false,
@@ -99,6 +105,7 @@ impl Apply<'_> {
             self.disown(runtime.owner, group);
             self.move_provider_wait(group, runtime.provider_wait, None);
             self.index_starting(group, runtime.starting, None);
+            self.move_timer(Timer::LeaveOwner(group), runtime.leave_at, None);
             self.move_timer(Timer::LeftoverWait(group), runtime.leftover_wait.and_then(|wait| wait.until), None);
         }
         self.state.runtime.window_waits.remove(&group);

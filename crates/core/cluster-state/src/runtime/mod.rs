@@ -136,6 +136,8 @@ pub enum Timer {
     LeftoverWait(GroupId),
     /// The ResiliencyPeriod of a group on this isolated node expires (policies 13.4).
     Resiliency(NodeId),
+    /// See [`GroupRuntime::leave_at`].
+    LeaveOwner(GroupId),
 }
 
 /// The longest current lease length L, and the previous one while such a lease may still be valid (0002 leases, words).
@@ -190,7 +192,7 @@ pub struct NodeRuntime {
     pub missing_volumes: BTreeMap<ResourceId, String>,
     /// The results of the node checks, by name. A check that the incarnation has not reported has no entry.
     pub check_results: OrdMap<Folded, CheckResult>,
-    /// Set while the node may not join (policies 13).
+    /// Set while the node is quarantined (policies 13).
     pub quarantine: Option<Quarantine>,
     /// The incarnation that was removed for its silence, until it is known to be gone or the node joins (leases 28, 32).
     pub removed: Option<RemovedIncarnation>,
@@ -249,6 +251,15 @@ pub struct GroupRuntime {
     pub preemption: Option<Preemption>,
     /// Times of the failovers caused by resource failures, oldest first (policies 6).
     pub failovers: Vector<ClusterTime>,
+    /// The nodes that the group has left after a failure, in this incident or round, oldest first (policies 6.16).
+    pub failed_on: Vec<NodeId>,
+    /// The lost node on which the group may be frozen, and until when (policies 36.5).
+    pub frozen_on: Option<(NodeId, ClusterTime)>,
+    /// When the group leaves an owner that has no carrier or is stopping, unless the other nodes turn out to be no better
+    /// off by then (policies 12.47, 36.2).
+    pub leave_at: Option<ClusterTime>,
+    /// The owner is stopping, and it is this group's turn to go offline (policies 12.42).
+    pub shutting_down: bool,
     /// Phase timings of the current failover or move, until the group is Online.
     pub phase_times: PhaseTimes,
     /// The last computed state, used to detect changes.
@@ -352,6 +363,10 @@ pub struct ResourceRuntime {
     pub restarts: Vector<ClusterTime>,
     /// What the resource waits for after a failure.
     pub recovery: Recovery,
+    /// While the resource is being retried, the number of pauses so far (policies 5.14).
+    pub retries: Option<u32>,
+    /// The attempt has failed its latest check in maintenance mode (policies 13.15).
+    pub is_unhealthy: bool,
     /// Reason why the resource is kept offline although its persistent state is online.
     pub hold: Option<Hold>,
     /// The state last requested without updating the persistent state, if it differs from that. Applies while the group
@@ -387,7 +402,7 @@ pub enum Recovery {
     Free,
     /// The resource failed and is restarted in place after RestartDelay (policies 5.2).
     RestartAt(ClusterTime),
-    /// Recovery was exhausted. After RetryPeriodOnFailure the resource is retried with a fresh budget (policies 5.4).
+    /// Recovery was exhausted. The resource is retried after a pause, or after RetryPeriodOnFailure (policies 5.4, 5.14).
     RetryAt(ClusterTime),
     /// Recovery was exhausted. Only a request starts the resource again.
     StayFailed,
@@ -437,6 +452,7 @@ impl Runtime {
             if let Some(at) = group.leftover_wait.and_then(|leftover_wait| leftover_wait.until) {
                 self.timers.insert((at, Timer::LeftoverWait(id)));
             }
+            self.timers.extend(group.leave_at.map(|at| (at, Timer::LeaveOwner(id))));
             if group.queued.is_some() {
                 self.queued.insert(id);
             }

@@ -7,7 +7,7 @@ use crate::apply::Apply;
 use crate::runtime::nodes::checks::CheckResult;
 use crate::state::State;
 use imbl::OrdSet;
-use model::{ClusterTime, GroupId, NodeId, ResourceId, Version};
+use model::{ClusterTime, GroupId, NodeId, ResourceId, ResourceState, Version};
 use std::sync::Arc;
 
 impl Apply<'_> {
@@ -23,11 +23,15 @@ impl Apply<'_> {
         change(resource);
         if !resource.may_be_running {
             (resource.stop_failure, resource.needs_restart, resource.awaited_terminate_ms) = (None, false, 0);
+            resource.is_unhealthy = false;
         }
         let state_changed = resource.state != state;
         if state_changed {
             resource.state_sequence += 1;
             resource.state_changed = now;
+            if state == ResourceState::Online {
+                resource.end_retries_if_stable(self.state.time);
+            }
             if records_duration {
                 resource.durations.record_transition(state, resource.state, self.state.time);
             }
@@ -57,8 +61,9 @@ impl Apply<'_> {
         let (owner, state, starting) = (group.owner, group.state, group.starting);
         let (was_parked, was_queued, wait) = (group.parked, group.queued.is_some(), group.provider_wait);
         let leftover_deadline = |group: &GroupRuntime| group.leftover_wait.and_then(|leftovers| leftovers.until);
-        let deadline_before = leftover_deadline(group);
+        let (deadline_before, leave_at) = (leftover_deadline(group), group.leave_at);
         change(group);
+        let leave_at_now = group.leave_at;
         let state_changed = group.state != state;
         if state_changed {
             group.state_sequence += 1;
@@ -78,6 +83,7 @@ impl Apply<'_> {
         index(&mut self.state.runtime.parked, was_parked, parked);
         index(&mut self.state.runtime.queued, was_queued, queued);
         self.move_timer(Timer::LeftoverWait(id), deadline_before, deadline_now);
+        self.move_timer(Timer::LeaveOwner(id), leave_at, leave_at_now);
         if wait_now != wait {
             self.move_provider_wait(id, wait, wait_now);
         }

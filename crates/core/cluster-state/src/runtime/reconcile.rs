@@ -27,7 +27,7 @@ impl Apply<'_> {
     pub(crate) fn reconcile_dirty(&mut self) {
         self.downgrade_dirty_providers();
         self.reconcile_marked();
-        while self.advance_start() {
+        while self.advance_start() || self.advance_shutdown() {
             self.reconcile_marked();
         }
     }
@@ -195,6 +195,7 @@ impl Apply<'_> {
 
     /// Stops an online resource gracefully. One that is still starting cannot be stopped that way and is terminated.
     fn stop(&mut self, id: ResourceId) {
+        self.record_interrupted_task(id);
         let pending_until = self.state.pending_deadline(id);
         self.change_resource(id, |resource| {
             resource.terminating = resource.state == ResourceState::OnlinePending || resource.force_stop;
@@ -217,7 +218,9 @@ impl Apply<'_> {
             GroupState::Failed => match self.state.permanently_failed(group) {
                 Some(id) => {
                     let resource = name_of_resource(self.state, id);
-                    (Level::Error, message!(GroupIsFailed { group: name, owner, resource }))
+                    let is_repeated = self.state.resource(id).retry_count() > 1;
+                    let level = if is_repeated { Level::Information } else { Level::Error };
+                    (level, message!(GroupIsFailed { group: name, owner, resource }))
                 }
                 None => return,
             },
@@ -234,7 +237,7 @@ impl State {
     fn plan_group(&self, group: GroupId) -> Steps {
         let (config, runtime) = (self.config.group(group), self.group(group));
         let may_start = self.start_obstacle_of(group, runtime).is_none();
-        let stays = runtime.moving.is_none() || self.is_being_copied(group);
+        let stays = !runtime.shutting_down && (runtime.moving.is_none() || self.is_being_copied(group));
         let may_run =
             stays && runtime.preempted_by.is_none() && !config.deleting && self.must_stop_for_health(group).is_none();
         let nothing = Expression::default();

@@ -1,12 +1,10 @@
 //! Fires the timers that are due. A timer is in the index exactly as long as its object's field is set, so there are no
 //! stale timers.
 
-use super::events::{duration, name_of_resource};
+use super::events::duration;
 use super::resources::failures::ObservedFailure;
 use super::{Recovery, Timer};
 use crate::apply::Apply;
-use crate::outcome::Level;
-use imbl::Vector;
 use model::{ResourceId, ResourceState, message};
 
 impl Apply<'_> {
@@ -31,6 +29,7 @@ impl Apply<'_> {
                 Timer::StartLevel => self.level_wait_expired(),
                 Timer::StartDelay(group) => self.start_delay_expired(group),
                 Timer::Resiliency(node) => self.resiliency_period_expired(node),
+                Timer::LeaveOwner(group) => self.carrier_grace_expired(group),
                 Timer::LocalHour => self.handle_full_hour(),
                 Timer::LeftoverWait(group) => self.leftover_wait_expired(group),
             }
@@ -53,18 +52,9 @@ impl Apply<'_> {
     }
 
     fn recovery_due(&mut self, id: ResourceId) {
-        let retry = matches!(self.state.resource(id).recovery, Recovery::RetryAt(_));
-        self.change_resource(id, |resource| {
-            resource.recovery = Recovery::Free;
-            if retry {
-                resource.restarts = Vector::new();
-            }
-        });
-        if retry {
-            let period = duration(self.state.config.resource(id).retry_period_ms.unwrap_or_default().into());
-            let name = name_of_resource(self.state, id);
-            let text = message!(ResourceIsTriedAgain { resource: name, period });
-            self.record_resource(Level::Information, id, "policies 5.4", text, Vec::new());
+        match self.state.resource(id).recovery {
+            Recovery::RetryAt(_) => self.retry_due(id),
+            _ => self.change_resource(id, |resource| resource.recovery = Recovery::Free),
         }
     }
 }

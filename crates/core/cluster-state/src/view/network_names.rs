@@ -39,7 +39,7 @@ impl State {
     }
 
     /// Returns the resource and its transitive providers, breadth first.
-    fn providers_breadth_first(&self, resource: ResourceId) -> Vec<ResourceId> {
+    pub(crate) fn providers_breadth_first(&self, resource: ResourceId) -> Vec<ResourceId> {
         let mut near = vec![resource];
         let mut next = 0;
         while let Some(dependent) = near.get(next).copied() {

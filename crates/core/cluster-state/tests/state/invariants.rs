@@ -321,7 +321,11 @@ fn next_due_matches_object_timers(after: &State) {
     let nodes = after.config().nodes.keys().filter_map(|node| after.quarantine_of(*node));
     let quarantine = nodes.filter_map(Quarantine::due);
     let leftover_timers = groups().filter_map(|group| group.leftover_wait.and_then(|leftovers| leftovers.until));
-    let group_timers = start_timers.chain(wait_timers).chain(leftover_timers).chain(sets);
+    let group_timers = start_timers
+        .chain(wait_timers)
+        .chain(leftover_timers)
+        .chain(sets)
+        .chain(groups().filter_map(|group| group.leave_at));
     let due = resource_timers
         .chain(node_timers)
         .chain(quarantine)

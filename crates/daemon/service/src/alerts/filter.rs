@@ -13,8 +13,8 @@ pub fn topics_of(event: &Event) -> &'static [Topic] {
     match event.text.id() {
         MessageKind::GroupMoved { .. } if is_serious => &[Topic::Failover],
         MessageKind::GroupWentAndWaits { .. } if is_serious => &[Topic::Failover, Topic::GroupFailed],
-        MessageKind::GroupIsFailed { .. }
-        | MessageKind::GroupStaysOffline { .. }
+        MessageKind::GroupIsFailed { .. } if is_serious => &[Topic::GroupFailed],
+        MessageKind::GroupStaysOffline { .. }
         | MessageKind::GroupWaitsForMount { .. }
         | MessageKind::GroupWaitsForConfirmation { .. }
         | MessageKind::GroupNotStartedAfterTerminateFailed { .. } => &[Topic::GroupFailed],
@@ -32,6 +32,9 @@ pub fn topics_of(event: &Event) -> &'static [Topic] {
         | MessageKind::FailedInMaintenance { .. }
         | MessageKind::GroupGoesToNetwork { .. }
         | MessageKind::GroupWaitsForNetwork { .. }
+        | MessageKind::GroupGoesToVolume { .. }
+        | MessageKind::GroupWaitsForVolume { .. }
+        | MessageKind::FailureIsNotCounted { .. }
         | MessageKind::ResourceDidNotStopCleanly { .. } => &[Topic::ResourceFailed],
         MessageKind::QuorumWasForced { .. } => &[Topic::Quorum],
         MessageKind::HealthFaultReported { .. }

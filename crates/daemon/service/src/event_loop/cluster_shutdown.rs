@@ -26,7 +26,7 @@ impl EventLoop {
                 let text = "destroyed: the resources on this node are stopped, and its settings and state are removed";
                 (ExitReason::Destroyed, text)
             }
-            _ if shut_down => (
+            None if shut_down => (
                 ExitReason::ShutDown,
                 "shut down: the resources on this node are taken offline, and this service stops",
             ),
@@ -34,8 +34,7 @@ impl EventLoop {
         };
         tracing::warn!("the cluster was {text}");
         self.loop_state.health.cluster_exit = Some(reason);
-        self.loop_state.health.drain = None;
-        self.start_shutdown(now);
+        if destroyed { self.start_shutdown(now) } else { self.start_drain(now) }
     }
 
     /// Exits once the other nodes are done, or on timeout. `finished`: the resource host has stopped everything.

@@ -1,16 +1,21 @@
 //! Drain on shutdown (DrainOnShutdown): before the service stops, the cluster moves this node's groups away. They are
-//! then offline no longer than for a move, and groups that cannot run elsewhere keep running until the end.
+//! then offline no longer than for a move, and groups that cannot run elsewhere keep running until the end. From
+//! functional level 4 on the cluster also stops those, so that `shutdown` finds nothing left.
 
 use crate::event_loop::EventLoop;
 use crate::runtime::signals::StopRequest;
+use cluster_state::State;
 use cluster_state::command::MemberCommand;
-use model::BootTime;
-use node::{Input, Now};
+use cluster_state::runtime::cluster::stop_order::SIMULTANEOUS_MS;
+use model::{BootTime, Feature, NodeId};
+use node::{Input, Node, Now};
 
 /// Interval at which `Stopping` is proposed again until the state reflects it; the log may have dropped it.
 const RESEND_INTERVAL_MS: u64 = 200;
 /// If the state does not reflect `Stopping` by then, there is no majority that could move the groups.
-const ANNOUNCE_TIMEOUT_MS: u64 = 2_000;
+const ANNOUNCE_TIMEOUT_MS: u64 = 10_000;
+/// Time for dynamic quorum to take the vote of a node that has just stopped.
+const VOTE_CHANGE_TIMEOUT_MS: u64 = 7_000;
 /// How long to wait without a leader, in whose absence nothing is moved.
 const LEADERLESS_TIMEOUT_MS: u64 = 1_000;
 const MS_PER_MINUTE: u64 = 60_000;
@@ -30,16 +35,23 @@ impl EventLoop {
     pub(crate) fn handle_stop_request(&mut self, now: Now, request: StopRequest) {
         let me = self.host.node();
         self.abort_hand_over(now);
-        let first = !self.is_stopping() && self.loop_state.health.drain.is_none();
-        let should_drain = self.node.is_member() && self.node.state().drains_before_stop(me);
+        // After `cluster shutdown`, the signal of a machine that is powering off is still the first request.
+        let first = !std::mem::replace(&mut self.loop_state.health.was_asked_to_stop, true) && !self.is_stopping();
+        let state = self.node.state();
+        let should_drain =
+            self.node.is_member() && (state.supports(Feature::OrderedShutdown) || state.drains_before_stop(me));
         if request == StopRequest::Immediate || !first || !should_drain {
             return self.start_shutdown(now);
         }
         tracing::info!(
-            "asked to stop: the groups of this node are moved to other nodes first; ask again to stop at once"
+            "asked to stop: the groups of this node are moved or taken offline first; ask again to stop at once"
         );
-        self.loop_state.health.drain =
-            Some(ShutdownDrain { started_at: now.boot, sent_at: None, leader_seen_at: now.boot, extended_at: None });
+        self.start_drain(now);
+    }
+
+    pub(super) fn start_drain(&mut self, now: Now) {
+        let drain = ShutdownDrain { started_at: now.boot, sent_at: None, leader_seen_at: now.boot, extended_at: None };
+        self.loop_state.health.drain.get_or_insert(drain);
         self.advance_drain(now);
     }
 
@@ -59,18 +71,21 @@ impl EventLoop {
         let (waited_ms, leaderless_ms) = (since_ms(drain.started_at), since_ms(drain.leader_seen_at));
         let is_announced = state.is_about_to_stop(me);
         let limit_ms = u64::from(state.config().cluster.shutdown_timeout_min) * MS_PER_MINUTE;
-        let drained = is_announced && state.draining(me).is_none();
+        let drained = state.is_ready_to_stop(me) && (waited_ms > SIMULTANEOUS_MS || !leaves_busy_minority(state));
+        // This may be a pause. If it is not, the incarnation ends after FreezeTimeout.
+        let sits_out_pause = || (is_announced || self.node.is_frozen()) && has_stops_to_finish(state, me);
+        let has_no_quorum = leaderless_ms > LEADERLESS_TIMEOUT_MS && !sits_out_pause();
         let timed_out = waited_ms > limit_ms || (!is_announced && waited_ms > ANNOUNCE_TIMEOUT_MS);
-        if drained || timed_out || leaderless_ms > LEADERLESS_TIMEOUT_MS || !self.node.is_member() {
+        if drained || timed_out || has_no_quorum || !self.node.is_member() || self.host.has_finished() {
             if timed_out {
-                tracing::warn!("not every group could be moved away in {waited_ms} ms; the service stops now");
+                tracing::warn!("not every group could be moved or stopped in {waited_ms} ms; the service stops now");
             }
-            self.loop_state.health.drain = None;
             return self.start_shutdown(now);
         }
         let is_due = drain.sent_at.is_none_or(|sent_at| now.boot >= sent_at.plus_ms(RESEND_INTERVAL_MS));
         if !is_announced
             && is_due
+            && (waited_ms > VOTE_CHANGE_TIMEOUT_MS || !awaits_vote_change(&self.node))
             && let Some(incarnation) = state.active_incarnation(me)
         {
             drain.sent_at = Some(now.boot);
@@ -78,4 +93,27 @@ impl EventLoop {
             self.node.handle(now, Input::Proposal(stopping.into()));
         }
     }
+}
+
+/// Returns whether the nodes that stay have work but no majority. They may be about to announce their own stops.
+fn leaves_busy_minority(state: &State) -> bool {
+    2 * state.staying_nodes().count() < state.config().nodes.len()
+        && state.staying_nodes().any(|node| state.needs_time_to_stop(node))
+}
+
+fn has_stops_to_finish(state: &State, me: NodeId) -> bool {
+    let mut stopping = state.config().nodes.keys().copied().filter(|node| *node == me || state.is_about_to_stop(*node));
+    stopping.any(|node| state.needs_time_to_stop(node))
+}
+
+/// Returns whether this stop would cost the quorum only because nodes that are down still have their votes, as when the
+/// nodes are stopped one after the other.
+fn awaits_vote_change(node: &Node) -> bool {
+    let (state, voters) = (node.state(), &node.status().voters);
+    let (all, up) =
+        (voters.nodes().count(), voters.nodes().filter(|it| state.active_incarnation(it.node).is_some()).count());
+    (2..all).contains(&up)
+        && 2 * (up - 1) <= all
+        && state.electorate().is_dynamic
+        && state.staying_nodes().any(|node| state.needs_time_to_stop(node))
 }

@@ -126,6 +126,10 @@ impl Shell for EventLoop {
         if self.loop_state.exit_reason.is_none() && !self.is_stopping() {
             self.loop_state.exit_reason = Some(match self.node.state().check_runnable(SUPPORTED_VERSIONS) {
                 Err(reason) => ExitReason::Fatal(reason.to_string()),
+                // A service that was asked to stop must not start again.
+                Ok(()) if self.is_stop_requested() => {
+                    self.loop_state.health.cluster_exit.clone().unwrap_or(ExitReason::Stopped)
+                }
                 Ok(()) => ExitReason::IncarnationEnded(cause),
             });
         }

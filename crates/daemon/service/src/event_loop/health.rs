@@ -15,6 +15,7 @@ use std::collections::VecDeque;
 #[derive(Default)]
 pub struct HealthState {
     pub(crate) stopping_since: Option<BootTime>,
+    pub(crate) was_asked_to_stop: bool,
     pub(crate) drain: Option<ShutdownDrain>,
     /// Set if the service is stopping because the whole cluster is.
     pub(crate) cluster_exit: Option<ExitReason>,

@@ -7,7 +7,7 @@ use crate::event_loop::EventLoop;
 use crate::runtime::event::{Event, EventSender};
 use cluster_state::State;
 use cluster_state::command::{ADAPTERS_MAX, ADDRESSES_MAX, Adapter, MemberCommand};
-use ip_address::watch::Watch;
+use ip_address::watch::{Change, Watch};
 use ip_address::{Interface, Interfaces, Subnet};
 use model::{BootTime, NodeId};
 use node::{Input, Now};
@@ -25,7 +25,7 @@ const DEBOUNCE: Duration = Duration::from_millis(250);
 /// Poll interval when the kernel's notifications are unavailable.
 const POLL_INTERVAL: Duration = Duration::from_secs(10);
 /// Interval at which a report is repeated until the state reflects it; the log may have dropped it.
-const RESEND_INTERVAL_MS: u64 = 500;
+const RESEND_INTERVAL_MS: u64 = 200;
 
 /// The last observed interfaces and the report derived from them.
 #[derive(Default)]
@@ -51,6 +51,10 @@ pub async fn watch(events: EventSender) {
         Ok((source, readable)) => loop {
             poll();
             let Ok(mut ready) = readable.readable().await else { return };
+            // A lost carrier starts a failover, so it does not wait.
+            if source.read().iter().flatten().any(|change| matches!(change, Change::Interface { ready: false, .. })) {
+                poll();
+            }
             sleep(DEBOUNCE).await;
             // The content is irrelevant: all adapters are read again.
             drop(source.read());
@@ -123,10 +127,10 @@ fn own_adapters(observed: &Interfaces, state: &State, me: NodeId, peer_address: 
             addresses,
         }
     });
-    adapters
-        .filter(|adapter| !adapter.addresses.is_empty() || known.contains(adapter.name.as_str()))
-        .take(ADAPTERS_MAX)
-        .collect()
+    let (in_networks, bare): (Vec<Adapter>, _) =
+        adapters.partition(|adapter| !adapter.addresses.is_empty() || known.contains(adapter.name.as_str()));
+    // A client address may name an interface that has no address of its own (policies 36.1).
+    in_networks.into_iter().chain(bare.into_iter().filter(|adapter| !adapter.ready)).take(ADAPTERS_MAX).collect()
 }
 
 /// Returns whether other nodes could be reached through this address: it is not link-local and is not alone in its
@@ -191,6 +195,11 @@ mod tests {
         check(&all, "0.0.0.0", &lan);
         check(&all, "127.0.0.1", &[&["lo 127.0.0.1/8"], &lan[..]].concat());
         check(&all, "192.0.2.1", &[lan[0], lan[1], "eth4 192.0.2.1/32", lan[2]]);
+    }
+
+    #[test]
+    fn adapter_without_an_address_is_reported_while_it_has_no_carrier() {
+        check(&[interface(1, &[]), Interface { ready: false, ..interface(2, &[]) }], "0.0.0.0", &["eth2 "]);
     }
 
     #[test]

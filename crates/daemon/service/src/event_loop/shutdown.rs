@@ -19,6 +19,7 @@ impl EventLoop {
     }
 
     pub(crate) fn start_shutdown(&mut self, now: Now) {
+        self.loop_state.health.drain = None;
         if !self.is_stopping() {
             tracing::info!("stopping: taking the resources on this node offline");
             crate::system::systemd_notify::stopping();

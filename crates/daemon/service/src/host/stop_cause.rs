@@ -10,12 +10,14 @@ const UNKNOWN: u32 = 0;
 const MOVE: u32 = 1;
 const FAILOVER: u32 = 2;
 const FAILED_MOVE: u32 = 3;
+const SHUTDOWN: u32 = 4;
 
 pub(super) fn of(state: &State, resource: ResourceId) -> StopCause {
     let Some(group) = state.config().resources.get(&resource).map(|resource| resource.group) else {
         return StopCause::default();
     };
     let reason = match state.group_runtime(group).and_then(|group| group.moving).map(|moving| moving.why) {
+        None if state.group_runtime(group).is_some_and(|group| group.shutting_down) => SHUTDOWN,
         None => UNKNOWN,
         Some(MoveCause::ResourceFailed(_) | MoveCause::CutOff(_)) => FAILOVER,
         Some(MoveCause::Returning(_)) => FAILED_MOVE,

@@ -18,6 +18,11 @@ pub fn of_cluster(state: &State) -> Vec<Finding> {
         if let Some(host) = runtime.incarnation.and(runtime.host.as_ref()) {
             found.extend(of_host(state, node, host));
         }
+        if runtime.incarnation.is_some() && runtime.quarantine.is_some() {
+            let text = "it is quarantined, and gets only groups that no other node can run";
+            let next = format!("quorate node clear-quarantine {}", shell_word(&node.name));
+            found.push(finding(Warning, &node.name, "quarantine", text, &next));
+        }
         for resource in runtime.unterminated.iter().filter_map(|id| state.config().resources.get(id)) {
             let text = format!("resource {} may still be running there, because its `terminate` fails", resource.name);
             found.push(finding(

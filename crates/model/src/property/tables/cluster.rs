@@ -190,6 +190,13 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "has no effect: ResiliencyPeriod decides whether a node is isolated",
     ),
     dword("ResourceDllDeadlockPeriod", 1800, Within(180, ALL_BITS), "period of deadlock detection; obsolete").unit("s"),
+    dword(
+        "RetryBackoff",
+        1,
+        SWITCH,
+        "retry failed resources with growing pauses; 0 waits for RetryPeriodOnFailure, as WSFC does",
+    )
+    .since(4),
     dword("RootMemoryReserved", ALL_BITS, Within(64, ALL_BITS), "memory reserved for the host; not supported")
         .unit("MB"),
     dword("RouteHistoryLength", 10, Within(0, 40), "heartbeats retained for diagnosing routes"),

@@ -59,7 +59,7 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
         "RetryPeriodOnFailure",
         3_600_000,
         Any,
-        "delay before a failed resource is retried; at least RestartPeriod; 0xFFFFFFFF for never",
+        "delay before a failed resource is retried; 0xFFFFFFFF for never; if it is not set, RetryBackoff applies",
     )
     .unit("ms"),
     dword("SeparateMonitor", 0, SWITCH, "run in a resource host of its own"),

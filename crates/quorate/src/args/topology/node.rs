@@ -124,9 +124,9 @@ pub(crate) enum NodeCommand {
         #[arg(long, value_enum, default_value_t = Failback::None, value_name = "KIND")]
         failback: Failback,
     },
-    /// Allow a quarantined node to join again
+    /// End the quarantine of a node
     ///
-    /// A node whose service exits unexpectedly several times within an hour is not allowed to join for a while (see
+    /// A node whose service exits unexpectedly several times within an hour is avoided for a while (see
     /// QuarantineThreshold and QuarantineDuration).
     ClearQuarantine {
         /// Name or ID

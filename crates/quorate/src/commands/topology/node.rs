@@ -12,11 +12,9 @@ use crate::render;
 use crate::shell;
 use crate::view::{DoneView, JoinCodeView, NodeView};
 use crate::wait;
-use client::Command;
 use client::{Object, Reply};
-use model::flags::{DrainFlags, MoveFlags, ResumeFailback};
+use model::flags::{DrainFlags, ResumeFailback};
 use model::{GroupState, Win32Code};
-use proto::command::types::GroupCommand;
 use std::path::Path;
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
@@ -215,23 +213,13 @@ async fn show(session: &Session<'_>, node: &str) -> Result<(), Failure> {
 
 /// Drains a node and, unless `--no-wait` is given, waits for the drain to finish.
 async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Result<(), Failure> {
-    let stopped = if options.remain_on_error { Vec::new() } else { stopped_by_drain(session, &node).await? };
-    if !stopped.is_empty() && !options.force {
-        let groups = stopped.join(", ");
-        let warning = format!("{groups} cannot run on any other node and will be offline until {node} is resumed");
-        if !session.output.is_interactive() {
-            session.output.warn(&warning);
-        } else if !session.output.confirm(&warning) {
-            let next = shell::quorate(&["node", "drain", &node, "--remain-on-error"]);
-            return Err(Failure::refused(Win32Code::ERROR_CANCELLED, "Nothing was changed").next(next));
-        }
-    }
     let flags = [
         (options.remain_on_error, DrainFlags::REMAIN_ON_PAUSED_NODE_ON_MOVE_ERROR),
         (options.avoid_placement, DrainFlags::AVOID_PLACEMENT),
         (options.retry, DrainFlags::RETRY_DRAIN_ON_FAILURE),
     ];
     let flags = flags.into_iter().filter(|(given, _)| *given).fold(DrainFlags::NONE, |all, (_, flag)| all | flag);
+    let stopped = announce_drain(session, &node, &options, flags).await?;
     let id = session.client.node(&node).await?.id;
     let leaving = running_groups(session, |group| group.owner_id == id && !stopped.contains(&group.name)).await?;
     let reply = session.client.drain_node(&node, options.target.as_deref(), flags).await?;
@@ -245,22 +233,39 @@ async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Re
     Ok(())
 }
 
-/// Returns the groups that run on the node and cannot run anywhere else.
-async fn stopped_by_drain(session: &Session<'_>, node: &str) -> Result<Vec<String>, Failure> {
-    let client = &session.client;
-    let mut stopped = Vec::new();
-    for name in client.node(node).await?.groups {
-        let group = client.group(&name).await?;
-        if matches!(group.state(), GroupState::Offline | GroupState::Failed) || group.core {
-            continue;
-        }
-        // LockedFromMoving does not keep a group from being drained.
-        let flags = MoveFlags::IGNORE_RESOURCE_STATUS.bits();
-        let moving = GroupCommand::Move { group: group.id, node: None, flags, parameters: Vec::new() };
-        if let Err(refusal) = client.check(&Command::Group(moving)).await
-            && refusal.code == Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE
-        {
-            stopped.push(name);
+/// Warns of what the drain will interrupt, according to a dry run of it. Returns the groups that will stay offline.
+async fn announce_drain(
+    session: &Session<'_>,
+    node: &str,
+    options: &DrainOptions,
+    flags: DrainFlags,
+) -> Result<Vec<String>, Failure> {
+    /// The events about an unfit target and an interrupted task.
+    const SIDE_EFFECTS: [u32; 2] = [1030, 1031];
+    let trial = session.client.clone().planning();
+    // The drain itself reports a refusal, and the first release has no dry runs.
+    let plan = async {
+        trial.drain_node(node, options.target.as_deref(), flags).await?;
+        trial.plan().await
+    };
+    let Ok(plan) = plan.await else { return Ok(Vec::new()) };
+    // A copy stops on its own node, as it should.
+    let stopped = plan.groups.into_iter().filter(|group| group.effect == "stops" && group.from != group.to);
+    let stopped = Vec::from_iter(stopped.map(|group| group.name));
+    let events = plan.events.iter().filter(|event| SIDE_EFFECTS.contains(&event.number));
+    let mut warnings = Vec::from_iter(events.map(|event| event.text.trim_end_matches('.').to_owned()));
+    if !stopped.is_empty() {
+        warnings.push(format!(
+            "{} cannot run on any other node and will be offline until {node} is resumed",
+            stopped.join(", ")
+        ));
+    }
+    for warning in warnings.iter().filter(|_| !options.force) {
+        if !session.output.is_interactive() {
+            session.output.warn(warning);
+        } else if !session.output.confirm(warning) {
+            let next = shell::quorate(&["node", "drain", node, "--remain-on-error"]);
+            return Err(Failure::refused(Win32Code::ERROR_CANCELLED, "Nothing was changed").next(next));
         }
     }
     Ok(stopped)

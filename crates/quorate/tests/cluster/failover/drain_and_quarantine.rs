@@ -53,7 +53,7 @@ fn stopping_service_drains_node_first() {
 }
 
 #[test]
-fn quarantined_node_stays_down_until_cleared() {
+fn quarantined_node_keeps_its_vote() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = bootstrap(dir.path(), 3);
     services.json(1, &["cluster", "set", "QuarantineThreshold=1"]);
@@ -63,9 +63,43 @@ fn quarantined_node_stays_down_until_cleared() {
         node(&services).filter(|node| node["state"] == "Down" && node["status_information"] == 2)
     });
     services.node(3).start();
-    // The service is running and has applied the state that quarantines it.
-    wait_until("its service answers", DEADLINE, || services.try_json(3, &["--local", "node", "list"]));
-    assert_eq!(node(&services).unwrap()["state"], "Down");
+    wait_until("it is Up", DEADLINE, || {
+        node(&services).filter(|node| node["state"] == "Up" && node["is_voter"] == true)
+    });
+    assert_eq!(node(&services).unwrap()["status_information"], 2);
+    services.node(2).kill();
     services.json(1, &["node", "clear-quarantine", "n3"]);
-    wait_until("it is Up", DEADLINE, || node(&services).filter(|node| node["state"] == "Up"));
+    assert_eq!(node(&services).unwrap()["status_information"], 0);
+}
+
+#[test]
+fn last_of_the_nodes_that_stop_in_turn_waits_for_its_application() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    let (ready, clean) = (dir.path().join("ready"), dir.path().join("clean"));
+    // The stop takes longer than the 10 s that a service leaves its host.
+    let command = r#"CommandLine=sh -c 'trap "sleep 11; touch clean; exit" TERM; touch ready; sleep 1000 & wait'"#;
+    let directory = format!("CurrentDirectory={}", dir.path().display());
+    services.json(1, &["group", "create", "Db"]);
+    services.json(
+        1,
+        &[
+            "resource",
+            "create",
+            "db",
+            "--group",
+            "Db",
+            "--type",
+            "Generic Application",
+            command,
+            &directory,
+            "TerminateDelay=60000",
+        ],
+    );
+    services.json(1, &["group", "online", "Db", "--node", "n3"]);
+    wait_until("it handles signals", DEADLINE, || ready.exists().then_some(()));
+    for node in 1..=3 {
+        assert!(services.node(node).stop().success());
+    }
+    assert!(clean.exists());
 }

@@ -23,3 +23,15 @@ fn task_runs_once_for_each_time_and_keeps_its_results() {
     sh.prints("quorate task show T", "no tape");
     sh.eventually("quorate status | grep 'its last run was killed'");
 }
+
+#[test]
+fn drain_announces_a_running_task_and_signals_it() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let sh = Shell(&services);
+    let command = r#"trap "touch ended; exit 1" TERM; touch began; sleep 1000 & wait"#;
+    sh.ok(&format!("quorate task create T --schedule '0 0 29 2 *' --command '{command}' CurrentDirectory=$PWD"));
+    sh.ok("quorate task run T --no-wait");
+    sh.eventually("test -e began && quorate node drain n1 --plan 2>&1 | grep 'gets its stop signal'");
+    sh.ok("quorate node drain n1 && test -e ended");
+}

@@ -5,8 +5,8 @@ use crate::network::addresses::{HostAddresses, add_failure, check_not_in_use, ke
 use crate::network::announcements::{Conflict, format_mac};
 use ip_address::watch::Change;
 use ip_address::{ClientAddress, Interface, Interfaces};
-use model::{BootTime, Win32Code};
-use resource_types::{Call, Context, Failure, ServedAddress, Stream};
+use model::{BootTime, Feature, Win32Code};
+use resource_types::{Call, Context, Failure, ServedAddress, StatusUpdate, Stream};
 use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
@@ -35,6 +35,8 @@ pub(crate) struct ActiveAddress {
     /// Set if the address was found missing and must be restored.
     missing: Cell<bool>,
     restored_at: Vec<Instant>,
+    /// The cluster moves the group if that helps, so a lost carrier is no failure (policies 36.2).
+    waits_for_carrier: bool,
     lease_expiry: watch::Receiver<bool>,
 }
 
@@ -59,31 +61,56 @@ impl ActiveAddress {
             host,
             missing: Cell::new(false),
             restored_at: Vec::new(),
+            waits_for_carrier: false,
         }
     }
 
     /// Handles an interface change. Fails if the address can no longer be served here.
-    fn handle_change(&mut self, change: &Change) -> Result<(), Failure> {
+    fn handle_change(&mut self, change: &Change, context: &Context) -> Result<(), Failure> {
         match change {
-            Change::Interface { index, ready: false, .. } if *index == self.address.interface => Err(self.no_carrier()),
-            Change::Interface { index, mac, .. } if *index == self.address.interface => self.update_mac(*mac),
+            Change::Interface { index, ready, mac, .. } if *index == self.address.interface => {
+                if *ready && self.interface.ready { self.update_mac(*mac) } else { self.refresh(context) }
+            }
             Change::AddressGone { interface, address }
                 if *interface == self.address.interface && *address == self.address.ip() =>
             {
-                self.check()
+                self.refresh(context)
             }
-            Change::Overflow => self.update_mac(self.check_interface()?),
+            Change::Overflow => self.refresh(context),
             _ => Ok(()),
         }
     }
 
-    /// Returns the interface's present MAC address.
-    fn check_interface(&self) -> Result<Option<[u8; 6]>, Failure> {
+    fn refresh(&mut self, context: &Context) -> Result<(), Failure> {
+        let Interface { ready, mac, .. } = self.check_interface()?;
+        self.update_mac(mac)?;
+        match (std::mem::replace(&mut self.interface.ready, ready), ready) {
+            (true, false) => {
+                let Failure { code, message } = self.no_carrier();
+                context.update_status(&StatusUpdate::problem(code, message));
+            }
+            (false, true) => {
+                // The kernel removes IPv6 addresses from an interface that goes down, which is no fight.
+                self.restored_at.clear();
+                context.update_status(&StatusUpdate::healthy(self.description()));
+                self.announce()?;
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Returns the interface as it is now.
+    fn check_interface(&self) -> Result<Interface, Failure> {
         let interfaces = Interfaces::read().map_err(|error| kernel_failure("the interfaces cannot be read", &error))?;
-        let interface = interfaces.0.get(&self.address.interface).filter(|interface| interface.ready);
+        let ip = self.address.ip();
+        // The cluster would see nothing wrong with a node that has another interface in the subnet, or only a local one.
+        let has_spare = || interfaces.by_subnet(ip, &self.host.held()).is_some_and(|(other, _)| other.ready);
+        let can_wait = |interface: &Interface| self.waits_for_carrier && !interface.host_only && !has_spare();
+        let interface = interfaces.0.get(&self.address.interface).filter(|it| it.ready || can_wait(it));
         let interface = interface.ok_or_else(|| self.no_carrier())?;
-        self.missing.set(!interface.subnets.iter().any(|own| own.address == self.address.ip()));
-        Ok(interface.mac)
+        self.missing.set(interface.ready && !interface.subnets.iter().any(|own| own.address == ip));
+        Ok(interface.clone())
     }
 
     fn no_carrier(&self) -> Failure {
@@ -166,7 +193,7 @@ impl ActiveAddress {
             self.restore(context).await?;
         }
         tokio::select! {
-            change = next_change(&mut self.changes) => self.handle_change(&change),
+            change = next_change(&mut self.changes) => self.handle_change(&change, context),
             // This is not polled while the lease is expired, so the node has just thawed.
             Ok(()) = self.lease_expiry.changed() => self.announce(),
             Some(conflict) = self.conflicts.recv() => match conflict {
@@ -188,6 +215,7 @@ async fn next_change(changes: &mut broadcast::Receiver<Change>) -> Change {
 
 impl ServedAddress for ActiveAddress {
     fn lost<'a>(&'a mut self, context: &'a Context) -> Call<'a, Failure> {
+        self.waits_for_carrier = context.start.level >= Feature::Preconditions.since().level.into();
         Box::pin(async {
             loop {
                 if let Err(failure) = self.handle_next(context).await {

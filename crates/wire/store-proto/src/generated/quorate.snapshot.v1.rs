@@ -300,6 +300,17 @@ pub struct Group {
     pub standby: bool,
     #[prost(uint32, tag = "901")]
     pub tolerated_weight: u32,
+    /// From functional level 4 on.
+    #[prost(uint32, repeated, tag = "1020")]
+    pub failed_on: ::prost::alloc::vec::Vec<u32>,
+    #[prost(uint32, tag = "1021")]
+    pub frozen_on: u32,
+    #[prost(uint64, optional, tag = "1022")]
+    pub frozen_until_ms: ::core::option::Option<u64>,
+    #[prost(uint64, optional, tag = "1023")]
+    pub leave_at_ms: ::core::option::Option<u64>,
+    #[prost(bool, tag = "1024")]
+    pub shutting_down: bool,
 }
 /// Leftovers that may still run on a node that the group has left.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -526,6 +537,11 @@ pub struct Resource {
     /// From functional level 4 on: the time that its host allows for a `terminate` that other nodes wait for.
     #[prost(uint32, tag = "1001")]
     pub awaited_terminate_ms: u32,
+    /// From functional level 4 on.
+    #[prost(uint32, optional, tag = "1020")]
+    pub retries: ::core::option::Option<u32>,
+    #[prost(bool, tag = "1021")]
+    pub is_unhealthy: bool,
     /// Set while a copy takes part in a rolling restart: whether it is its turn.
     #[prost(bool, optional, tag = "900")]
     pub restart_in_progress: ::core::option::Option<bool>,

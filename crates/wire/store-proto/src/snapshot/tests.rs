@@ -46,6 +46,8 @@ fn resource(state: ResourceState, recovery: Recovery, hold: Option<Hold>) -> Arc
         stop_failure: Some("it is busy".into()),
         needs_restart: true,
         awaited_terminate_ms: 10_000,
+        retries: Some(0),
+        is_unhealthy: true,
         durations: Durations { pending_since: ClusterTime(70), start_ms: Some(0), stop_ms: None },
     })
 }
@@ -196,6 +198,10 @@ fn add_groups(runtime: &mut Runtime) {
     let group = GroupRuntime {
         standby: true,
         tolerated_weight: 10,
+        failed_on: [NodeId(2)].into(),
+        frozen_on: Some((NodeId(2), ClusterTime(7))),
+        leave_at: Some(ClusterTime(8)),
+        shutting_down: true,
         owner: NodeId(1),
         epoch: Epoch(8),
         moving: Some(Moving {

@@ -106,6 +106,7 @@ impl Apply<'_> {
         if version.level == model::Feature::WatchdogFencing.since().level {
             self.store_terminate_limits();
         }
+        self.hasten_retries();
         self.announce_upgrade(upgrade_flag::NODE_COMMIT);
         self.record_phase(4, "InstallingNewComponents", message!(DatabaseHasNewForm));
         self.announce_upgrade(upgrade_flag::NODE_POSTCOMMIT);

@@ -3,3 +3,4 @@
 pub mod comparison;
 pub(crate) mod shutdown;
 pub(crate) mod startup;
+pub mod stop_order;

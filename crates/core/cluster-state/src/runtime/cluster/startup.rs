@@ -475,7 +475,10 @@ impl State {
             true => default.into_iter().collect(),
             false => config.preferred_owners.clone(),
         };
-        nodes.into_iter().filter(|node| self.not_possible_owner(group, *node).is_none()).collect()
+        nodes
+            .into_iter()
+            .filter(|node| self.not_possible_owner(group, *node).is_none() && !self.is_avoided_for_quarantine(*node))
+            .collect()
     }
 
     /// Returns why the group prefers a node at startup, as a relative clause, and the rule.

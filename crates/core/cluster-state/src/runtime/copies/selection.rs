@@ -77,7 +77,7 @@ impl State {
             let lacks_provider =
                 required.iter().any(|id| self.config.copy_on(*id, *node).is_none_or(|it| self.is_on_standby(it)));
             let preference = config.preferred_owners.iter().position(|preferred| preferred == node);
-            let is_active = !self.group(*copy).standby && self.group(*copy).started && !self.is_being_retried(*copy);
+            let is_active = !self.group(*copy).standby && self.group(*copy).started && !self.has_fresh_budget(*copy);
             let spread = StableHash::new(&copy.0.0).finish();
             (
                 lacks_provider,
@@ -96,6 +96,8 @@ impl State {
             _ if self.config.group(copy).deleting || self.config.group(template).deleting => false,
             true => runtime.state == NodeState::Up && !runtime.stopping && runtime.drain.is_none(),
             false if runtime.state == NodeState::Down => self.waits_for_owner_until(copy).is_some(),
+            // A primary on another stopping node may still need this standby, so the shutdown sets the order.
+            false if self.is_going_offline(node) => true,
             // A drain may fail to move a group, which then still needs the copy.
             false if runtime.drain.is_some() || runtime.stopping => self.has_running_dependents(template, node),
             false => true,
@@ -109,7 +111,7 @@ impl State {
     }
 
     /// Returns whether the copy had failed for good, and has just got a fresh budget of restarts.
-    fn is_being_retried(&self, copy: GroupId) -> bool {
+    fn has_fresh_budget(&self, copy: GroupId) -> bool {
         let mut resources = self.resources_of(copy).iter().map(|id| self.resource(*id));
         resources.any(|it| it.state == ResourceState::Failed && it.recovery == Recovery::Free && it.restarts.is_empty())
     }

@@ -199,6 +199,10 @@ fn is_failure(sentence: &MessageKind) -> bool {
             | MessageKind::ResourceStaysFailed { .. }
             | MessageKind::GroupGoesToNetwork { .. }
             | MessageKind::GroupWaitsForNetwork { .. }
+            | MessageKind::GroupGoesToVolume { .. }
+            | MessageKind::GroupWaitsForVolume { .. }
+            | MessageKind::FailureIsNotCounted { .. }
+            | MessageKind::RetryHasFailed { .. }
             | MessageKind::FailedInMaintenance { .. }
             | MessageKind::MoveFailedAndGoesBack { .. }
     )
@@ -246,7 +250,9 @@ fn causes(event: &Event) -> Vec<Cause> {
         MessageKind::GroupMayStart { .. } => own(|sentence| node_with_leftovers(sentence).is_some()),
         MessageKind::DrainCompleted { .. } | MessageKind::DrainFailed { .. } => own(is_drain),
         MessageKind::NodeIsQuarantined { .. } | MessageKind::NodeIsNotQuarantined { .. } => own(is_node_down),
-        MessageKind::ResourceIsTriedAgain { .. } | MessageKind::NetworkIsBack { .. } => own(is_failure),
+        MessageKind::ResourceIsTriedAgain { .. }
+        | MessageKind::NetworkIsBack { .. }
+        | MessageKind::VolumeIsBack { .. } => own(is_failure),
         MessageKind::ResourceFailsOver { why, .. } | MessageKind::ResourceStaysFailed { why, .. } => {
             causes_of_failure(why)
         }

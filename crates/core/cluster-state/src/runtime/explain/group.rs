@@ -126,6 +126,10 @@ impl State {
             let text = "It is being deleted, so none of its resources will start.";
             found.push(Statement::new(text).next(group_command("show", &config.name)));
         }
+        // A node that is alive has a way out that needs no power-off.
+        if let Some(WaitReason::Leftovers(wait)) = waiting {
+            found.extend(self.unterminated_on(wait.node));
+        }
         found.extend(waiting.map(|waiting| self.wait_statement(id, waiting)));
         if self.group_desired_online(id) {
             found.extend(self.resources_of(id).iter().filter_map(|resource| self.resource_obstacle(*resource)));

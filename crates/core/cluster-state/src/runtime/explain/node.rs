@@ -37,7 +37,10 @@ impl State {
         let Some(runtime) = self.runtime.nodes.get(&id) else { return Vec::new() };
         let mut found = Vec::new();
         if runtime.quarantine.is_some() {
-            let text = "It is quarantined and may not join, because its service failed repeatedly.";
+            let text = match self.is_kept_out_by_quarantine(id) {
+                true => "It is quarantined and may not join, because its service failed repeatedly.",
+                false => "It is quarantined after repeated failures, and gets only groups that no other node can run.",
+            };
             found.push(Statement::new(text).with_rule("policies 13.5").next(node_command("clear-quarantine", &name)));
         }
         if runtime.isolated().is_some() {
@@ -80,7 +83,7 @@ impl State {
     }
 
     /// Names the resources that the node cannot stop.
-    fn unterminated_on(&self, id: NodeId) -> Vec<Statement> {
+    pub(super) fn unterminated_on(&self, id: NodeId) -> Vec<Statement> {
         let unterminated = self.runtime.nodes.get(&id).into_iter().flat_map(|runtime| &runtime.unterminated);
         let statement = |name: &str| {
             let text = format!(
@@ -108,10 +111,11 @@ impl State {
     fn node_upcoming(&self, id: NodeId) -> Vec<Statement> {
         let Some(runtime) = self.runtime.nodes.get(&id) else { return Vec::new() };
         let quarantine = runtime.quarantine.and_then(Quarantine::due).map(|until| {
-            Statement::new("It may join again.").with_rule("policies 13.6").due_in(until.since_ms(self.time))
+            Statement::new("Its quarantine ends.").with_rule("policies 13.6").due_in(until.since_ms(self.time))
         });
         let drained = self.runtime.groups.values().filter(|group| group.drained_from == Some(id)).count();
-        let may_join = runtime.incarnation.is_none() && runtime.quarantine.is_none() && runtime.unterminated.is_empty();
+        let may_join =
+            runtime.incarnation.is_none() && !self.is_kept_out_by_quarantine(id) && runtime.unterminated.is_empty();
         let joins = may_join.then(|| {
             Statement::new(
                 "It joins automatically once its service is running: run `systemctl start quorate` there; `journalctl -u quorate` shows why it stopped.",

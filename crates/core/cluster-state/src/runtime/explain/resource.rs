@@ -118,8 +118,10 @@ impl State {
                 None => self.suggest_resource_online(id),
             },
         };
-        let is_failure = |event: &Event| {
-            event.level >= Level::Warning && !matches!(event.text.id(), MessageKind::ResourceCannotBeStopped { .. })
+        let is_failure = |event: &Event| match event.text.id() {
+            MessageKind::RetryHasFailed { .. } => true,
+            MessageKind::ResourceCannotBeStopped { .. } => false,
+            _ => event.level >= Level::Warning,
         };
         let bad = self.latest_about(ObjectKind::Resource, &id.to_string(), is_failure);
         let statement = bad.map(Statement::from_event).unwrap_or_else(|| {
@@ -150,6 +152,10 @@ impl State {
             Recovery::RestartAt(at) => {
                 let text = format!("Resource \"{name}\" is started again.");
                 upcoming.push(Statement::new(text).with_rule("policies 5.2").due_in(at.since_ms(self.time)));
+            }
+            Recovery::RetryAt(at) if runtime.retries.is_some() => {
+                let text = format!("Resource \"{name}\" is retried.");
+                upcoming.push(Statement::new(text).with_rule("policies 5.14").due_in(at.since_ms(self.time)));
             }
             Recovery::RetryAt(at) => {
                 let text = format!("Resource \"{name}\" is retried with a fresh restart budget.");

@@ -161,7 +161,7 @@ impl ProviderIndex {
 
 impl Config {
     /// Returns whether the group or its set may have dependents.
-    fn is_provider(&self, group: GroupId) -> bool {
+    pub(crate) fn is_provider(&self, group: GroupId) -> bool {
         self.group_dependencies.group_dependents.contains_key(&group)
             || self.group_dependencies.set_of.contains_key(&group)
     }
@@ -374,24 +374,27 @@ impl State {
     /// Returns the group's first provider that is not ready. The order is: the groups it depends on, the set it depends
     /// on, the sets that its own set depends on, and the global sets (policies 11.1, 11.11).
     pub(crate) fn unready_provider(&self, id: GroupId) -> Option<Provider> {
-        let order = &self.config.group_dependencies;
-        if order.is_empty() || injected!(self.injected_faults.ignore_start_order) {
+        if self.config.group_dependencies.is_empty() || injected!(self.injected_faults.ignore_start_order) {
             return None;
         }
-        let group = self.config.group(id);
-        if group.core {
-            return None;
-        }
-        let online = |id: &&GroupId| self.runtime.providers.by_group.get(*id) == Some(&ProviderStatus::Online);
-        if let Some(provider) = group.depends_on.iter().find(|id| !online(id) && !self.config.is_template(**id)) {
-            return Some(Provider::Group(*provider));
-        }
+        self.providers_of(id).find(|provider| match provider {
+            Provider::Group(id) => {
+                self.runtime.providers.by_group.get(id) != Some(&ProviderStatus::Online)
+                    && !self.config.is_template(*id)
+            }
+            Provider::Set(set) => self.group_set_runtime(*set).readiness != Readiness::Yes,
+        })
+    }
+
+    /// Returns the groups and sets that the group starts after.
+    pub(crate) fn providers_of(&self, id: GroupId) -> impl Iterator<Item = Provider> + '_ {
+        let (order, group) = (&self.config.group_dependencies, self.config.group(id));
         let set = order.set_of.get(&id).copied();
         let of_set = set.into_iter().flat_map(|set| &self.config.group_set(set).depends_on);
         let is_global = set.is_some_and(|set| order.global.contains(&set));
-        let global = order.global.iter().filter(|_| !is_global);
-        let mut sets = group.depends_on_set.iter().chain(of_set).chain(global).copied();
-        sets.find(|set| self.group_set_runtime(*set).readiness != Readiness::Yes).map(Provider::Set)
+        let global = order.global.iter().filter(move |_| !is_global);
+        let sets = group.depends_on_set.iter().chain(of_set).chain(global).copied().map(Provider::Set);
+        group.depends_on.iter().copied().map(Provider::Group).chain(sets).filter(|_| !group.core)
     }
 
     fn provider_status(&self, group: GroupId) -> Option<ProviderStatus> {

@@ -209,7 +209,7 @@ impl State {
         if self.leftover(resource) == Leftover::Fenced { 0 } else { self.terminate_limit_ms(resource) }
     }
 
-    fn leftover(&self, resource: ResourceId) -> Leftover {
+    pub(crate) fn leftover(&self, resource: ResourceId) -> Leftover {
         self.leftover_at(resource, self.version())
     }
 

@@ -12,7 +12,7 @@ use crate::runtime::placement::{Placement, PlacementTrigger, Unsuitable};
 use crate::state::State;
 use imbl::Vector;
 use model::flags::MoveFlags;
-use model::{Attempt, Epoch, GroupId, Message, NodeId, NodeState, ResourceId, ResourceState, message};
+use model::{Attempt, Epoch, Feature, GroupId, Message, NodeId, NodeState, ResourceId, ResourceState, message};
 
 /// Rejected candidate nodes, each with the reason.
 type RejectedNodes = Vec<(NodeId, Message)>;
@@ -72,6 +72,8 @@ impl Apply<'_> {
                 _ => None,
             };
             group.settled = !parked;
+            group.leave_at = None;
+            group.shutting_down = false;
             group.started = false;
         });
         self.owner_changed(group, from, moving.map(|moving| moving.why));
@@ -146,7 +148,10 @@ impl Apply<'_> {
         let moving = Moving { to, ..moving };
         let Some(obstacle) = self.state.target_obstacle(group, moving) else {
             let reason = self.move_reason(moving.why, Vec::new());
-            self.change_owner(group, to, false, Some(reason));
+            // A retry records only its result.
+            let is_retried = |id| self.state.resource_runtime(id).is_some_and(|it| it.retry_count() > 0);
+            let is_retry = matches!(moving.why, MoveCause::ResourceFailed(id) if is_retried(id));
+            self.change_owner(group, to, false, (!is_retry).then_some(reason));
             return true;
         };
         let refused = vec![(moving.to, message!(CandidateRefused { why: obstacle.describe() }))];
@@ -270,6 +275,7 @@ impl Apply<'_> {
             group.moving = None;
             group.arrival = None;
             group.drain_error = None;
+            group.shutting_down = false;
             group.started = false;
         });
         let choice = match target {
@@ -331,6 +337,7 @@ impl Apply<'_> {
                 self.unpark(group);
                 return true;
             }
+            Some(Unsuitable::Paused) if !parked && self.state.is_stranded_by_pause(group) => {}
             Some(Unsuitable::Paused | Unsuitable::Stopping) if !parked => return false,
             Some(_) if self.state.group_may_be_running(group) => return false,
             Some(_) => {}
@@ -405,6 +412,21 @@ impl State {
             MoveCause::Drained | MoveCause::Parked => self.obstacle(group, moving.to, false),
             _ => self.unsuitable(group, moving.to),
         }
+    }
+
+    /// Returns whether only the pause of its owner keeps a group down that another node can run (policies 12.46).
+    fn is_stranded_by_pause(&self, group: GroupId) -> bool {
+        let may_leave = |id: &ResourceId| {
+            let resource = self.resource(*id);
+            let is_free = resource.recovery == Recovery::Free && !self.ignores_failures(*id);
+            is_free && (resource.state != ResourceState::Failed || self.may_move_for(self.config.resource(*id)))
+        };
+        self.supports(Feature::RetryBackoff)
+            && !self.group_may_be_running(group)
+            && self.group_desired_online(group)
+            && self.check_group_may_move(group).and_then(|()| self.check_may_be_moved(group)).is_ok()
+            && self.resources_of(group).iter().all(may_leave)
+            && self.plan_placement(group, PlacementTrigger::Failure).node.is_some()
     }
 
     /// Returns what makes the owner unsuitable. Conflicts with other groups count only until the group has started

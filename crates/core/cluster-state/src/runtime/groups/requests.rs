@@ -115,6 +115,7 @@ impl Apply<'_> {
     pub(crate) fn reset_failover_budget(&mut self, group: GroupId) {
         self.change_group(group, |group| {
             group.failovers = Vector::new();
+            group.failed_on.clear();
             group.arrival = None;
         });
     }
@@ -126,6 +127,7 @@ impl Apply<'_> {
             resource.hold = None;
             resource.requested_online = None;
             resource.recovery = Recovery::Free;
+            resource.retries = None;
             if resource.state == ResourceState::Failed {
                 resource.restarts = Vector::new();
             }
@@ -138,6 +140,7 @@ impl Apply<'_> {
             resource.hold = None;
             resource.requested_online = None;
             resource.recovery = Recovery::Free;
+            resource.retries = None;
         });
         self.end_failure(resource);
     }
@@ -175,7 +178,7 @@ impl State {
             return Err(Refused::new(Win32Code::ERROR_CLUSTER_GROUP_MOVING, message).next(group_command("show", &name)));
         }
         let pending = self.resources_of(group).iter().copied().find(|id| self.resource(*id).state.is_pending());
-        match pending {
+        match pending.filter(|_| !self.is_being_retried(group)) {
             None => Ok(()),
             Some(id) => {
                 let name = name_of_group(self, group);

@@ -48,6 +48,8 @@ pub enum WaitReason {
     OwnerPaused(NodeId),
     /// Nothing goes online in a cluster that is shut down (policies 12.35).
     ShutDown,
+    /// Nor on a node that is taking its last groups offline (policies 12.42).
+    OwnerStopping(NodeId),
     /// The group was preempted by this group of higher priority (policies 8.15).
     Preempted(GroupId),
     /// Parked: no node that can run the group is Up (policies 9.16).
@@ -81,6 +83,7 @@ impl WaitReason {
             WaitReason::OwnerDown(_)
             | WaitReason::OwnerPaused(_)
             | WaitReason::ShutDown
+            | WaitReason::OwnerStopping(_)
             | WaitReason::Parked
             | WaitReason::Held(_) => 0,
             WaitReason::OwnerIsolated { .. } => status::UNMONITORED,
@@ -100,6 +103,7 @@ impl WaitReason {
             WaitReason::OwnerIsolated { .. } => "policies 13.4",
             WaitReason::OwnerPaused(_) => "policies 12.3",
             WaitReason::ShutDown => "policies 12.35",
+            WaitReason::OwnerStopping(_) => "policies 12.42",
             WaitReason::Preempted(_) => "policies 8.15",
             WaitReason::Parked => "policies 9.16",
             WaitReason::Provider(_) => "policies 11.1",
@@ -162,6 +166,7 @@ impl State {
     fn owner_obstacle(&self, group: &GroupRuntime) -> Option<WaitReason> {
         match self.node_state(group.owner) {
             _ if self.is_shut_down(group.owner) => Some(WaitReason::ShutDown),
+            _ if self.is_going_offline(group.owner) => Some(WaitReason::OwnerStopping(group.owner)),
             NodeState::Up if group.parked => Some(WaitReason::Parked),
             NodeState::Up => None,
             NodeState::Paused if group.parked => Some(WaitReason::Parked),
@@ -229,6 +234,7 @@ impl State {
             }
             WaitReason::OwnerPaused(node) => message!(ItsOwnerIsPaused { node: name_of_node(self, *node) }),
             WaitReason::ShutDown => message!(TheClusterIsShutDown),
+            WaitReason::OwnerStopping(node) => self.unsuitable_sentence(*node, &Unsuitable::Stopping),
             WaitReason::Preempted(by) => message!(MadeRoomForGroup { group: name_of_group(self, *by) }),
             WaitReason::Parked => message!(NoNodeIsUpForIt),
             WaitReason::Provider(provider) => self.describe_provider_wait(*provider),

@@ -1,5 +1,5 @@
 //! The states of networks and interfaces, and the failover of client addresses whose network is down.
 
-pub(crate) mod address_recovery;
+mod carrier;
 pub(crate) mod link_states;
 pub(crate) mod reachability;

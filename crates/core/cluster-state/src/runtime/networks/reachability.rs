@@ -6,6 +6,7 @@ use crate::apply::Apply;
 use crate::config::NetInterfaceConfig;
 use crate::outcome::{Level, Reply};
 use crate::runtime::events::{name_of_group, name_of_node};
+use crate::runtime::placement::Placement;
 use crate::state::State;
 use model::flags::MoveFlags;
 use model::{
@@ -36,24 +37,29 @@ impl Apply<'_> {
     /// Moves each group with a cut-off address to a node where clients can reach it, if there is one.
     pub(crate) fn move_cut_off_addresses(&mut self) {
         for (id, network) in self.state.cut_off_addresses() {
-            let config = self.state.config.resource(id).clone();
-            let in_maintenance = |id: &ResourceId| self.state.ignores_failures(*id);
-            let stays = self.state.resources_of(config.group).iter().any(in_maintenance)
-                || !self.state.may_fail_over_for_network(&config)
-                || !self.state.is_recoverable(id);
-            let choice = self.state.plan_placement_with_networks(config.group);
-            let Some(to) = choice.node.filter(|_| !stays) else { continue };
-            let network = self.state.config.networks[&network].name.clone();
-            let owner = name_of_node(self.state, self.state.group(config.group).owner);
-            let (name, target) = (name_of_group(self.state, config.group), name_of_node(self.state, to));
-            let text = message!(GroupLeavesCutOff { network, node: owner, resource: config.name, group: name, target });
-            self.record_resource(Level::Warning, id, "policies 16.25", text, choice.refused);
-            self.start_move(config.group, to, MoveCause::CutOff(id), MoveFlags::NONE);
+            self.move_cut_off_address(id, &self.state.config.networks[&network].name.clone(), "policies 16.25");
         }
+    }
+
+    pub(super) fn move_cut_off_address(&mut self, id: ResourceId, network: &str, rule: &str) {
+        let config = self.state.config.resource(id).clone();
+        let choice = self.state.plan_for_cut_off(id);
+        let Some(to) = choice.node else { return };
+        let owner = name_of_node(self.state, self.state.group(config.group).owner);
+        let (name, target) = (name_of_group(self.state, config.group), name_of_node(self.state, to));
+        let text = message!(GroupLeavesCutOff { network, node: owner, resource: config.name, group: name, target });
+        self.record_resource(Level::Warning, id, rule, text, choice.refused);
+        self.start_move(config.group, to, MoveCause::CutOff(id), MoveFlags::NONE);
     }
 }
 
 impl State {
+    pub(super) fn plan_for_cut_off(&self, id: ResourceId) -> Placement {
+        let config = self.config.resource(id);
+        let in_maintenance = self.resources_of(config.group).iter().any(|id| self.ignores_failures(*id));
+        if in_maintenance || !self.is_recoverable(id) { Placement::default() } else { self.plan_move_for(config) }
+    }
+
     /// Returns the interfaces that the node's active incarnation cannot reach.
     pub fn unreachable_from(&self, node: NodeId) -> Option<&BTreeSet<NetInterfaceId>> {
         self.runtime.nodes.get(&node).map(|node| &node.unreachable_interfaces)

@@ -1,6 +1,6 @@
 //! Finds the nodes that can be removed without waiting for the release time (leases 6).
 
-use crate::config::GroupKind;
+use crate::config::{GroupKind, ResourceConfig};
 use crate::state::State;
 use model::{NodeId, Version, fold};
 use resource_schema::{ADDRESS_TYPES, CLOUD_WITNESS, FILE_SHARE_WITNESS, NETWORK_NAME, POWER_AGENT};
@@ -37,5 +37,12 @@ impl State {
         }
         // A node mounts shared volumes, and receives migrating virtual machines, without owning them.
         serves_address && self.runtime.migrations.is_empty() && self.shared_volumes().is_empty()
+    }
+}
+
+impl ResourceConfig {
+    /// Returns whether the resource has neither processes nor data.
+    pub(crate) fn is_stateless(&self) -> bool {
+        ADDRESS_TYPES.iter().chain(&PASSIVE_TYPES).any(|name| fold::equals(name, &self.type_name))
     }
 }

@@ -12,7 +12,7 @@ use crate::runtime::placement::{PlacementTrigger, Unsuitable};
 use crate::state::State;
 use model::flags::{DrainFlags, MoveFlags};
 use model::message::CountUnit;
-use model::{GroupId, Incarnation, Message, NodeId, NodeState, Refused, Win32Code, message};
+use model::{Feature, GroupId, Incarnation, Message, NodeId, NodeState, Refused, Win32Code, message};
 use std::cmp::Reverse;
 
 /// A node's drain, in progress or finished.
@@ -69,6 +69,10 @@ impl Apply<'_> {
         }
         let already = self.state.runtime.nodes.get(&node).is_some_and(|node| node.stopping);
         let drain = self.state.config.cluster.drain_on_shutdown && self.state.another_accepts_groups(node);
+        if self.state.supports(Feature::OrderedShutdown) && !self.state.drains_before_stop(node) {
+            self.change_node(node, |runtime| runtime.stopping = true);
+            return Ok(if self.state.is_ready_to_stop(node) { Reply::Done } else { Reply::Pending });
+        }
         if already || !drain {
             return Ok(if already && drain { Reply::Pending } else { Reply::Done });
         }
@@ -76,6 +80,7 @@ impl Apply<'_> {
         let name = name_of_node(self.state, node);
         let text = message!(NodeIsAboutToStop { node: name });
         self.record_node(Level::Information, node, "policies 12.19", text, Vec::new());
+        self.delay_providers_of(node);
         // Groups that cannot run elsewhere keep running until the service stops.
         let flags = DrainFlags::REMAIN_ON_PAUSED_NODE_ON_MOVE_ERROR;
         self.start_drain(node, Drain { status: DrainStatus::InProgress, target: None, flags, error: None });
@@ -101,6 +106,7 @@ impl Apply<'_> {
         let Some(drain) = self.state.draining(owner) else { return false };
         if self.state.config.is_copy(group)
             || runtime.drain_error.is_some()
+            || runtime.leave_at.is_some()
             || self.state.check_group_may_move(group).is_err()
         {
             return false;
@@ -129,6 +135,7 @@ impl Apply<'_> {
                     let text = message!(LockedGroupIsDrained { group: name, because: refusal.message });
                     self.record_group(Level::Warning, group, "policies 12.10", text, Vec::new());
                 }
+                self.record_unfit_target(group, to);
                 self.start_move(group, to, MoveCause::Drained, MoveFlags::NONE);
             }
             (_, None) if stays_on_error => {
@@ -148,6 +155,15 @@ impl Apply<'_> {
             },
         }
         true
+    }
+
+    fn record_unfit_target(&mut self, group: GroupId, to: NodeId) {
+        let matters = self.state.supports(Feature::OrderedShutdown) && self.state.group_may_be_running(group);
+        if let Some(obstacle) = self.state.unfit_for(group, to).filter(|_| matters) {
+            let why = self.state.unsuitable_sentence(to, &obstacle);
+            let text = message!(DrainedToUnfitNode { group: name_of_group(self.state, group), why });
+            self.record_group(Level::Warning, group, "policies 12.45", text, Vec::new());
+        }
     }
 
     /// Records that the drain cannot move the group, which stays on its owner.
@@ -310,7 +326,7 @@ impl State {
         self.runtime.nodes.get(&node).is_some_and(|node| node.state == NodeState::Up && !node.stopping)
     }
 
-    fn another_accepts_groups(&self, except: NodeId) -> bool {
+    pub(crate) fn another_accepts_groups(&self, except: NodeId) -> bool {
         self.runtime.nodes.keys().any(|node| *node != except && self.accepts_groups(*node))
     }
 

@@ -49,7 +49,7 @@ impl NodeRuntime {
     /// Resets the per-incarnation state and keeps what belongs to the node itself.
     fn reset_incarnation(&mut self) {
         *self = NodeRuntime {
-            drain: self.drain.take().filter(|_| !self.stopping),
+            drain: self.drain,
             avoid_placement: self.avoid_placement,
             unclean_exits: std::mem::take(&mut self.unclean_exits),
             quarantine: self.quarantine,
@@ -139,6 +139,13 @@ impl Apply<'_> {
     pub(crate) fn node_available(&mut self, node: NodeId) {
         self.obstacles_changed = true;
         self.retry_drains();
+        if self.state.supports(Feature::RetryBackoff) {
+            self.forget_failures_on(node);
+            self.hasten_retries();
+            self.watch_carriers();
+            let paused = self.state.roster.iter().filter(|entry| entry.state == NodeState::Paused);
+            self.dirty.extend(paused.flat_map(|entry| self.state.groups_owned_by(entry.node)));
+        }
         self.dirty.extend(self.state.runtime.parked.iter().copied());
         if let Some(groups) = self.state.runtime.owned.get(&node) {
             self.dirty.extend(groups.iter().copied());
@@ -256,7 +263,11 @@ impl Apply<'_> {
         self.set_hand_over_lease(node, None);
         let links = self.state.link_states();
         let index = if self.state.supports(Feature::StopConfirmation) { self.state.index } else { 0 };
+        // Where every stop is announced, the drain of a paused node may be its administrator's.
+        let keeps_drain =
+            self.state.supports(Feature::OrderedShutdown) && self.state.node_state(node) == NodeState::Paused;
         self.change_node(node, |runtime| {
+            runtime.drain.take_if(|_| runtime.stopping && !keeps_drain);
             runtime.reset_incarnation();
             runtime.removed_at_index = index;
         });
@@ -285,6 +296,9 @@ impl Apply<'_> {
             let leftovers = self.state.leftover_wait_for(group, released);
             if !self.state.config.is_copy(group) {
                 self.start_failover_timing(group, silent_ms);
+            }
+            if released.is_none() {
+                self.note_frozen_predecessor(group);
             }
             self.leave_dead_owner(group, end);
             if let Some(leftovers) = leftovers {

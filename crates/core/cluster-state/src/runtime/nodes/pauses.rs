@@ -26,7 +26,9 @@ impl Apply<'_> {
     pub(crate) fn restart_aborted(&mut self, id: ResourceId) {
         let group = self.state.group(self.state.config.resource(id).group);
         let can_start = self.state.node_state(group.owner) == NodeState::Up && group.moving.is_none();
-        if can_start && is_active(self.state.resource(id).state) {
+        // The administrator may have stopped it on purpose (policies 13.15).
+        let was_stopped = self.state.resource(id).is_unhealthy && self.state.ignores_failures(id);
+        if can_start && !was_stopped && is_active(self.state.resource(id).state) {
             let (resource, node) = (name_of_resource(self.state, id), name_of_node(self.state, group.owner));
             self.change_resource(id, |resource| resource.state = ResourceState::Offline);
             let text = message!(ResourceWasAborted { resource, node });

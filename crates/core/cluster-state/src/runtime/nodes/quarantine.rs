@@ -1,4 +1,5 @@
-//! Quarantine: a node whose service fails repeatedly may not rejoin for a while (policies 13).
+//! Quarantine: for a while, a node whose service fails repeatedly gets only the groups that no other node can run. Below
+//! functional level 4 it may not join at all (policies 13).
 
 use super::lifecycle::no_such_node;
 use crate::apply::Apply;
@@ -8,7 +9,7 @@ use crate::runtime::resources::recovery::count_recent;
 use crate::state::State;
 use model::Message;
 use model::message::CountUnit;
-use model::{ClusterTime, NodeId, Refused, Win32Code, message};
+use model::{ClusterTime, Feature, NodeId, Refused, Win32Code, message};
 
 /// Length of the sliding window in which unclean exits are counted.
 const WINDOW_MS: u64 = 3_600_000;
@@ -49,7 +50,7 @@ impl Apply<'_> {
         let Some(runtime) = self.state.runtime.nodes.get(&node) else { return };
         let ends = count_recent(&runtime.unclean_exits, WINDOW_MS, now);
         let duration_s = self.state.config.cluster.quarantine_duration_s;
-        if threshold == 0 || duration_s == Some(0) || ends < threshold {
+        if threshold == 0 || duration_s == Some(0) || ends < threshold || self.state.is_avoided_for_quarantine(node) {
             return;
         }
         let name = name_of_node(self.state, node);
@@ -90,6 +91,9 @@ impl Apply<'_> {
         });
         let text = message!(QuarantineEnds { node: name_of_node(self.state, node), why });
         self.record_node(Level::Information, node, "policies 13.6", text, Vec::new());
+        if self.state.supports(Feature::SoftQuarantine) {
+            self.fail_back_to_joined(node);
+        }
     }
 }
 
@@ -98,10 +102,18 @@ impl State {
         self.runtime.nodes.get(&node)?.quarantine
     }
 
-    /// Refuses a quarantined node with ERROR_CLUSTER_NODE_QUARANTINED (5985). Also refuses an unknown node.
+    pub fn is_kept_out_by_quarantine(&self, node: NodeId) -> bool {
+        self.quarantine_of(node).is_some() && !self.supports(Feature::SoftQuarantine)
+    }
+
+    pub(crate) fn is_avoided_for_quarantine(&self, node: NodeId) -> bool {
+        self.quarantine_of(node).is_some() && self.supports(Feature::SoftQuarantine)
+    }
+
+    /// Refuses a node that quarantine keeps out with ERROR_CLUSTER_NODE_QUARANTINED (5985). Also refuses an unknown node.
     pub(crate) fn check_not_quarantined(&self, node: NodeId) -> Result<(), Refused> {
         let Some(runtime) = self.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
-        let how_long = match runtime.quarantine {
+        let how_long = match runtime.quarantine.filter(|_| self.is_kept_out_by_quarantine(node)) {
             None => return Ok(()),
             Some(Quarantine::UntilCleared) => message!(UntilItIsCleared),
             Some(Quarantine::Until(at)) => {

@@ -68,16 +68,30 @@ impl State {
         self.plan(group, trigger, true)
     }
 
-    /// Chooses a failover target among the nodes that are connected to the networks of the group's addresses (policies
-    /// 16.22).
-    pub(super) fn plan_placement_with_networks(&self, group: GroupId) -> Placement {
+    /// Chooses a failover target among the nodes that have the group's preconditions (policies 16.22, 36).
+    pub(super) fn plan_placement_with_preconditions(&self, group: GroupId) -> Placement {
         self.plan_among_connected(group, PlacementTrigger::Failure)
     }
 
     pub(super) fn plan_among_connected(&self, group: GroupId, trigger: PlacementTrigger) -> Placement {
-        self.plan_among(group, trigger, false, |node| {
-            let network = self.network_missing_for(group, node)?;
-            Some(message!(HasNoInterfaceIn { network: self.config.networks[&network].name }))
+        self.plan_among(group, trigger, false, |node| Some(self.precondition_missing_for(group, node)?.describe()))
+    }
+
+    /// Chooses a failover target on which the group has not failed yet (policies 6.16).
+    pub(super) fn plan_among_untried(&self, group: GroupId) -> Placement {
+        self.plan_without(group, &self.group(group).failed_on)
+    }
+
+    /// Like [`State::plan_among_untried`], but falls back on the node whose failure is the oldest.
+    pub(super) fn plan_least_recently_failed(&self, group: GroupId) -> Option<Placement> {
+        let failed_on = &self.group(group).failed_on;
+        (0..=failed_on.len()).map(|oldest| self.plan_without(group, &failed_on[oldest..])).find(|it| it.node.is_some())
+    }
+
+    fn plan_without(&self, group: GroupId, failed_on: &[NodeId]) -> Placement {
+        self.plan_among(group, PlacementTrigger::Failure, false, |node| match failed_on.contains(&node) {
+            true => Some(message!(GroupHasFailedThere)),
+            false => Some(self.precondition_missing_for(group, node)?.describe()),
         })
     }
 

@@ -1,6 +1,6 @@
 //! Soft placement preferences: penalties that rank a suitable node below others (policies 9.21, 9.24, 9.37, 9.38).
 //!
-//! Health weighs most, then AvoidPlacement, anti-affinity that is not enforced, and sites. Candidate order breaks ties.
+//! Health weighs most, then quarantine, AvoidPlacement, anti-affinity that is not enforced, and sites. Candidate order breaks ties.
 
 use super::{Health, HealthProblem, PlacementTrigger, Unreported};
 use crate::runtime::placement::occupancy::Allocation;
@@ -24,6 +24,7 @@ pub(super) struct Penalty {
     /// Total penalty; lower is better.
     pub weight: (Health, u32),
     problem: Option<HealthProblem>,
+    quarantined: bool,
     avoid: bool,
     anti_affine: bool,
 }
@@ -35,6 +36,7 @@ impl Penalty {
             return problem.rule();
         }
         match (self.avoid, self.anti_affine) {
+            _ if self.quarantined => "policies 13.14",
             (true, _) => "policies 9.21",
             (_, true) => "policies 9.24",
             _ => "policies 9.37",
@@ -42,6 +44,7 @@ impl Penalty {
     }
 }
 
+const QUARANTINE_WEIGHT: u32 = 1 << 24;
 const AVOID_PLACEMENT_WEIGHT: u32 = 1 << 16;
 const ANTI_AFFINITY_WEIGHT: u32 = 1 << 8;
 
@@ -60,13 +63,15 @@ impl<'a> Preference<'a> {
         let anti_affine =
             self.classes.is_some_and(|allocation| self.state.conflicting_class(allocation, entry.node).is_some());
         let rank = self.sites.iter().position(|(site, _)| entry.site == Some(*site)).unwrap_or(self.sites.len());
-        let weight = if entry.avoid { AVOID_PLACEMENT_WEIGHT } else { 0 }
+        let weight = if entry.quarantined { QUARANTINE_WEIGHT } else { 0 }
+            + if entry.avoid { AVOID_PLACEMENT_WEIGHT } else { 0 }
             + if anti_affine { ANTI_AFFINITY_WEIGHT } else { 0 }
             + rank as u32;
         let (health, problem) = self.state.assess_health(self.group, entry.node, Unreported::Fails);
         (weight > 0 || problem.is_some()).then_some(Penalty {
             weight: (health, weight),
             problem,
+            quarantined: entry.quarantined,
             avoid: entry.avoid,
             anti_affine,
         })
@@ -74,13 +79,16 @@ impl<'a> Preference<'a> {
 
     /// Returns whether the node has no penalty other than its site and its health.
     pub fn has_only_site_penalty(&self, entry: &RosterEntry) -> bool {
-        self.penalty(entry).is_none_or(|penalty| !penalty.avoid && !penalty.anti_affine)
+        self.penalty(entry).is_none_or(|penalty| !penalty.quarantined && !penalty.avoid && !penalty.anti_affine)
     }
 
     /// Describes the penalty as the end of a sentence that starts with the node.
     pub fn describe(&self, penalty: &Penalty, node: NodeId) -> Message {
         if let Some(problem) = &penalty.problem {
             return problem.describe();
+        }
+        if penalty.quarantined {
+            return message!(IsQuarantined);
         }
         if penalty.avoid {
             return message!(HasAvoidPlacement);

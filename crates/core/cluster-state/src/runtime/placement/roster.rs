@@ -21,6 +21,7 @@ pub(crate) struct RosterEntry {
     pub stopping: bool,
     /// The node has the AvoidPlacement status.
     pub avoid: bool,
+    pub quarantined: bool,
     pub site: Option<FaultDomainId>,
     pub outermost: Outermost,
 }
@@ -33,6 +34,7 @@ pub(crate) fn build_roster(config: &Config, runtime: &Runtime) -> Roster {
             state: node_runtime.map_or(NodeState::Down, |node_runtime| node_runtime.state),
             stopping: node_runtime.is_some_and(|node_runtime| node_runtime.stopping),
             avoid: node_runtime.is_some_and(|node_runtime| node_runtime.avoid_placement),
+            quarantined: node_runtime.is_some_and(|node_runtime| node_runtime.quarantine.is_some()),
             site: config.site_of_node(*node),
             outermost: config.outermost_of_node(*node),
         }

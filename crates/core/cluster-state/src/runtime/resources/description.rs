@@ -8,7 +8,7 @@ use crate::outcome::{Level, Reply};
 use crate::runtime::events::{name_of_node, name_of_resource};
 use crate::state::State;
 use model::release::STOP_FAILED;
-use model::{Incarnation, Message, NodeId, Refused, ResourceState, Version, message};
+use model::{Feature, Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, Version, message};
 
 impl Apply<'_> {
     /// Applies a description. Ignores one from another incarnation or attempt.
@@ -41,8 +41,20 @@ impl Apply<'_> {
             let (resource, node) = (name_of_resource(self.state, id), name_of_node(self.state, node));
             let text = message!(ResourceSays { resource, node, text: text.without_full_stop() });
             self.record_resource(level, id, "policies 28.2", text, Vec::new());
+            self.watch_carrier(self.state.config.resource(id).group);
         }
         Ok(Reply::Done)
+    }
+
+    /// Records that a stop cuts the run of a task short, so that plans show it too (policies 12.44).
+    pub(crate) fn record_interrupted_task(&mut self, id: ResourceId) {
+        if self.state.supports(Feature::OrderedShutdown) && self.state.is_task_running(id) {
+            let owner = self.state.group(self.state.config.resource(id).group).owner;
+            let is_old = self.state.host_of(owner).is_some_and(|host| host.version < Feature::OrderedShutdown.since());
+            let how = if is_old { message!(OldHostKillsTask) } else { message!(TaskGetsStopSignal) };
+            let text = message!(TaskIsInterrupted { resource: name_of_resource(self.state, id), how });
+            self.record_resource(Level::Warning, id, "policies 12.44", text, Vec::new());
+        }
     }
 
     /// Stores why `terminate` has failed. Only the first failure is an event (policies 3.10).

@@ -1,6 +1,6 @@
 //! Handles a resource failure: executes the restart or failover that `recovery` chooses, and records the events.
 
-use super::super::{MoveCause, Recovery};
+use super::super::Recovery;
 use super::recovery::{self, Failure, RecoveryAction};
 use crate::apply::Apply;
 use crate::config::ResourceConfig;
@@ -10,10 +10,9 @@ use crate::runtime::events::{counted, duration, name_of_group, name_of_node};
 use crate::runtime::placement::{Placement, PlacementTrigger};
 use crate::state::State;
 use model::Message;
-use model::flags::MoveFlags;
 use model::message::CountUnit;
 use model::message::NamedObject;
-use model::{ClusterTime, GroupId, NodeState, ResourceId, ResourceState, Version, Win32Code, message};
+use model::{ClusterTime, Feature, GroupId, NodeState, ResourceId, ResourceState, Version, Win32Code, message};
 use std::collections::BTreeSet;
 
 /// An observed resource failure.
@@ -78,21 +77,42 @@ impl Apply<'_> {
         if defer {
             return self.defer_recovery(&config, &what);
         }
-        if self.recover_without_network(&config, &what) {
+        if self.recover_without_precondition(&config, &what) || self.poll_precondition(&config, &what) {
             return;
+        }
+        let is_retry = self.state.resource(id).retry_count() > 0 && self.state.uses_backoff(&config);
+        let skips_restarts = is_retry && !self.state.has_restart_limit(id);
+        if !is_retry {
+            self.forget_earlier_incident(&config);
         }
         let failover = self.state.check_failover(config.group);
         let plan = recovery::plan_recovery(Failure {
             resource: &config,
             restarts: &self.state.resource(id).restarts,
+            skips_restarts,
             now: self.state.time,
             owner_paused: self.state.node_state(group.owner) == NodeState::Paused,
             can_fail_over: failover.obstacle.is_none(),
         });
         match plan {
             RecoveryAction::Restart { at, number } => self.restart_in_place(&config, at, number, &what),
+            _ if is_retry && self.retry_elsewhere(&config) => {}
+            // The round is complete, so a failover would only repeat a node.
+            RecoveryAction::FailOver { .. } if is_retry && !group.failed_on.is_empty() => {
+                self.stay_failed(&config, failover, &what)
+            }
             RecoveryAction::FailOver { paused } => self.fail_over(&config, paused, failover.choice, &what),
-            RecoveryAction::Stay { retry_at } => self.stay_failed(&config, retry_at, failover, &what),
+            RecoveryAction::Stay => self.stay_failed(&config, failover, &what),
+        }
+    }
+
+    /// A node counts as tried only while the failovers of that time count too.
+    fn forget_earlier_incident(&mut self, config: &ResourceConfig) {
+        self.change_resource(config.id, |resource| resource.retries = None);
+        let (group, settings) = (self.state.group(config.group), self.state.config.group(config.group));
+        let is_over = recovery::recent_failovers(settings, &group.failovers, self.state.time) == 0;
+        if is_over && !group.failed_on.is_empty() && !self.state.is_being_retried(config.group) {
+            self.change_group(config.group, |group| group.failed_on.clear());
         }
     }
 
@@ -135,23 +155,11 @@ impl Apply<'_> {
         let why = if paused { message!(NothingStartsOnPausedNode) } else { restarts_exhausted(config) };
         let text = message!(ResourceFailsOver { what, why, group, target });
         self.record_resource(Level::Warning, config.id, "policies 5.3", text, choice.refused);
-        self.start_move(config.group, to, MoveCause::ResourceFailed(config.id), MoveFlags::NONE);
+        self.leave_after_failure(config, to);
     }
 
     /// Leaves the resource Failed, possibly with a later retry (policies 5.1, 5.3, 5.4).
-    fn stay_failed(
-        &mut self,
-        config: &ResourceConfig,
-        retry_at: Option<ClusterTime>,
-        failover: FailoverCheck,
-        what: &Message,
-    ) {
-        let recovery = retry_at.map_or(Recovery::StayFailed, Recovery::RetryAt);
-        self.change_resource(config.id, |resource| resource.recovery = recovery);
-        let retry = match config.retry_period_ms.filter(|_| retry_at.is_some()) {
-            Some(period_ms) => message!(TriedAgainIn { period: duration(period_ms.into()) }),
-            None => message!(OnlyARequestStartsIt),
-        };
+    fn stay_failed(&mut self, config: &ResourceConfig, failover: FailoverCheck, what: &Message) {
         let (rule, why, refused) = match (config.restart_action, failover.obstacle) {
             (recovery::DONT_RESTART, _) => ("policies 5.1", message!(ItsRestartActionIsZero), Vec::new()),
             (recovery::RESTART_NO_NOTIFY, _) | (_, None) => {
@@ -162,6 +170,17 @@ impl Apply<'_> {
                 message!(AndObstacle { why: restarts_exhausted(config), obstacle }),
                 failover.choice.refused,
             ),
+        };
+        if self.state.may_retry(config) {
+            return self.pause_retries(config, what, why, refused);
+        }
+        match config.restart_action {
+            recovery::DONT_RESTART => self.change_resource(config.id, |it| it.recovery = Recovery::StayFailed),
+            _ => self.wait_for_retry_period(config),
+        }
+        let retry = match self.state.resource(config.id).recovery.due() {
+            Some(at) => message!(TriedAgainIn { period: duration(at.since_ms(self.state.time)) }),
+            None => message!(OnlyARequestStartsIt),
         };
         let text = message!(ResourceStaysFailed { what, why, retry });
         self.record_resource(Level::Error, config.id, rule, text, refused);
@@ -189,16 +208,12 @@ impl Apply<'_> {
         }
     }
 
-    /// Handles a failover that found no target: the resource stays Failed on its node until RetryPeriodOnFailure has
-    /// passed (policies 5.4).
+    /// Handles a failover that found no target: the resource stays Failed on its node until it is retried (policies 5.4).
     pub(crate) fn abandon_failover(&mut self, id: ResourceId) {
-        if !self.state.config.resources.contains_key(&id) {
-            return;
+        if let Some(config) = self.state.config.resources.get(&id).cloned() {
+            self.wait_for_retry_period(&config);
+            self.hasten_retry(id);
         }
-        let retry_at = recovery::retry_at(self.state.config.resource(id), self.state.time);
-        self.change_resource(id, |resource| {
-            resource.recovery = retry_at.map_or(Recovery::StayFailed, Recovery::RetryAt);
-        });
     }
 }
 
@@ -220,7 +235,7 @@ impl State {
     pub(crate) fn is_recoverable(&self, id: ResourceId) -> bool {
         let group = self.group(self.config.resource(id).group);
         let starts_anyway = self.resource(id).hold.is_some() || group.moving.is_some() || group.preempted_by.is_some();
-        !starts_anyway && self.persistent_online(id) && self.desired_online(id)
+        !starts_anyway && !self.is_going_offline(group.owner) && self.persistent_online(id) && self.desired_online(id)
     }
 
     fn check_failover(&self, id: GroupId) -> FailoverCheck {
@@ -240,7 +255,8 @@ impl State {
             };
             return FailoverCheck { choice: Placement::default(), obstacle: Some(obstacle) };
         }
-        let choice = self.plan_placement(id, PlacementTrigger::Failure);
+        let untried = self.supports(Feature::RetryBackoff).then(|| self.plan_least_recently_failed(id));
+        let choice = untried.flatten().unwrap_or_else(|| self.plan_placement(id, PlacementTrigger::Failure));
         let obstacle = choice.node.is_none().then(|| message!(NoOtherNodeForGroup { group: name }));
         FailoverCheck { choice, obstacle }
     }

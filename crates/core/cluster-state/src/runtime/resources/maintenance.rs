@@ -15,7 +15,7 @@ use crate::outcome::{Level, Reply};
 use crate::runtime::events::{name_of_node, name_of_resource};
 use crate::state::State;
 use model::Message;
-use model::{Refused, ResourceId, ResourceState, message};
+use model::{Feature, Refused, ResourceId, ResourceState, message};
 
 impl Apply<'_> {
     /// Turns maintenance mode on or off. Idempotent.
@@ -60,6 +60,10 @@ impl Apply<'_> {
 
     /// Runs the recovery that was deferred during maintenance mode, if any.
     fn run_deferred_recovery(&mut self, id: ResourceId) {
+        if !self.state.ignores_failures(id) {
+            self.change_resource(id, |resource| resource.is_unhealthy = false);
+            self.watch_carrier(self.state.config.resource(id).group);
+        }
         let resource = self.state.resource(id);
         if resource.recovery != Recovery::AfterMaintenance || self.state.ignores_failures(id) {
             return;
@@ -73,6 +77,7 @@ impl Apply<'_> {
         self.change_resource(id, |resource| resource.recovery = Recovery::Free);
         if failed {
             self.recover(id, &failure, false);
+            self.hasten_retry(id);
         }
     }
 
@@ -105,6 +110,9 @@ impl Apply<'_> {
                 (Level::Warning, text)
             }
         };
+        if self.state.supports(Feature::PausesInMaintenance) {
+            self.change_resource(id, |resource| resource.is_unhealthy = !good);
+        }
         self.record_resource(level, id, "policies 4.11", text, Vec::new());
     }
 }

@@ -17,6 +17,8 @@ pub struct Failure<'a> {
     pub resource: &'a ResourceConfig,
     /// Times of earlier restarts in place, oldest first.
     pub restarts: &'a Vector<ClusterTime>,
+    /// A retry starts the resource only once on each node.
+    pub skips_restarts: bool,
     pub now: ClusterTime,
     /// Nothing may go online on a paused node (policies 12).
     pub owner_paused: bool,
@@ -31,7 +33,7 @@ pub enum RecoveryAction {
     /// Fail the group over. `paused` means that restarts are left but the owner is paused.
     FailOver { paused: bool },
     /// Stay Failed.
-    Stay { retry_at: Option<ClusterTime> },
+    Stay,
 }
 
 /// Chooses the recovery (policies 5, steps 1 to 4). On a paused owner the group fails over immediately if it can,
@@ -39,18 +41,18 @@ pub enum RecoveryAction {
 pub fn plan_recovery(failure: Failure<'_>) -> RecoveryAction {
     let Failure { resource, now, .. } = failure;
     if resource.restart_action == DONT_RESTART {
-        return RecoveryAction::Stay { retry_at: None };
+        return RecoveryAction::Stay;
     }
     let may_fail_over = resource.restart_action != RESTART_NO_NOTIFY && failure.can_fail_over;
     let counted = count_recent(failure.restarts, u64::from(resource.restart_period_ms), now);
-    let restarts_left = counted < resource.restart_threshold as usize;
+    let restarts_left = !failure.skips_restarts && counted < resource.restart_threshold as usize;
     if restarts_left && !(failure.owner_paused && may_fail_over) {
         return RecoveryAction::Restart { at: now.plus_ms(u64::from(resource.restart_delay_ms)), number: counted + 1 };
     }
     if may_fail_over {
         return RecoveryAction::FailOver { paused: restarts_left };
     }
-    RecoveryAction::Stay { retry_at: retry_at(resource, now) }
+    RecoveryAction::Stay
 }
 
 /// Returns the time of the next retry: RetryPeriodOnFailure from now (policies 5.4).

@@ -36,6 +36,7 @@ impl Apply<'_> {
         self.change_resource(id, |resource| resource.report_sequence = report.sequence);
         match report.status {
             ReportStatus::Progress { checkpoint } => self.progressed(id, checkpoint),
+            ReportStatus::Online if self.state.is_shared_volume(id) => self.change_volumes(|it| it.came_online(report)),
             ReportStatus::Online => self.came_online(report),
             ReportStatus::Offline => self.attempt_ended(id, report, message!(ItStoppedByItself)),
             ReportStatus::HandedOver => {

@@ -100,6 +100,7 @@ impl Apply<'_> {
         self.change_resource(resource, |resource| {
             resource.hold = None;
             resource.recovery = Recovery::Free;
+            resource.retries = None;
             resource.force_stop = force && is_active(resource.state);
         });
         match self.state.resource(resource).state {
@@ -185,7 +186,7 @@ impl State {
         let config = self.config.resource(resource);
         self.check_not_deleting(config.group)?;
         let state = self.resource(resource).state;
-        if state.is_pending() {
+        if state.is_pending() && !self.is_being_retried(config.group) {
             let message = message!(ResourceIsInState { resource: config.name, state });
             let next = resource_command("show", &config.name);
             return Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(next));

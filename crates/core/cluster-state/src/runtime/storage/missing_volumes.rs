@@ -24,7 +24,7 @@ impl Apply<'_> {
         if before == missing {
             return Ok(Reply::Done);
         }
-        self.change_node(node, |runtime| runtime.missing_volumes = missing.clone());
+        self.change_volumes(|apply| apply.change_node(node, |runtime| runtime.missing_volumes = missing.clone()));
         let touched: BTreeSet<ResourceId> = before.keys().chain(missing.keys()).copied().collect();
         for disk in touched {
             // Skip a disk that is no longer a shared volume.

@@ -90,7 +90,7 @@ impl State {
         self.is_volume_group(config.group) && fold::equals(&config.type_name, PHYSICAL_DISK)
     }
 
-    fn is_volume_group(&self, group: GroupId) -> bool {
+    pub(crate) fn is_volume_group(&self, group: GroupId) -> bool {
         self.config.groups.get(&group).is_some_and(|group| group.group_type == OF_VOLUMES)
     }
 

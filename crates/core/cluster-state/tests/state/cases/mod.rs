@@ -7,6 +7,7 @@
 //! The runner replays the steps and compares the whole text. `UPDATE_CASES=1` rewrites the files; review the diff
 //! before committing it.
 
+mod broken_application;
 mod checkpoints;
 mod command;
 mod descriptions;

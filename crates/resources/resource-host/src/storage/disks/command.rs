@@ -116,6 +116,9 @@ pub(super) fn to_failure(context: &Context, DiskError { kind, message }: DiskErr
         }
         DiskErrorKind::Configuration => (Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message),
         DiskErrorKind::NoLease => return crate::process::attempt::no_lease(),
+        DiskErrorKind::Unreachable if context.start.level >= model::Feature::Preconditions.since().level.into() => {
+            (Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED, message)
+        }
         DiskErrorKind::Failed | DiskErrorKind::Busy | DiskErrorKind::Unreachable | DiskErrorKind::Unsupported => {
             (Win32Code::ERROR_RESOURCE_FAILED, message)
         }

@@ -5,8 +5,8 @@ use super::multipath_key::MultipathKey;
 use super::{AttemptDisks, key, mount_points, peers};
 use block_device::operation::PathReport;
 use block_device::{Disk, DiskError, DiskErrorKind, DiskOperation, PathState, Stack, multipathd};
-use model::{Version, Win32Code};
-use resource_types::{Context, DiskSpec, Failure, Stream};
+use model::{Feature, Version, Win32Code};
+use resource_types::{Context, DiskSpec, Failure, Stopwatch, Stream};
 use std::cell::{Cell, RefCell};
 use std::future::pending;
 use std::path::Path;
@@ -120,14 +120,7 @@ impl AttemptDisks {
     }
 
     pub(super) async fn check(&self, context: &Context, spec: &DiskSpec) -> Result<(), Failure> {
-        let output = Rc::new(DiskOutput::default());
-        let result = tokio::select! {
-            biased;
-            result = self.query(context, spec, &output) => result,
-            error = self.without_path() => Err(error),
-            error = silence(&output) => Err(error),
-            error = self.reachable_only_elsewhere(context, &output) => Err(error),
-        };
+        let result = self.check_while_nobody_has_a_path(context, spec).await;
         self.health.has_failed.set(result.is_err());
         match result {
             Ok(()) => self.recover().await,
@@ -137,6 +130,39 @@ impl AttemptDisks {
             Err(error) => return Err(to_failure(context, error)),
         }
         Ok(())
+    }
+
+    /// Repeats a check that has timed out while I/O is queued, unless another node reaches the disk (policies 36.4).
+    /// DeadlockTimeout limits the wait.
+    async fn check_while_nobody_has_a_path(&self, context: &Context, spec: &DiskSpec) -> Result<(), DiskError> {
+        let may_wait = context.start.level >= Feature::Preconditions.since().level.into() && !self.health.is_lost.get();
+        let (total, mut was_lost_everywhere) = (Stopwatch::start(), false);
+        loop {
+            let (output, attempt) = (Rc::new(DiskOutput::default()), Stopwatch::start());
+            let result = tokio::select! {
+                biased;
+                result = self.query(context, spec, &output) => result,
+                error = self.without_path() => Err(error),
+                error = silence(&output) => Err(error),
+                error = self.reachable_only_elsewhere(context, &output) => return Err(error),
+            };
+            let is_queued = result.as_ref().is_err_and(|error| error.kind == DiskErrorKind::Unreachable)
+                && attempt.elapsed().as_secs() >= u64::from(NO_PATH_TIMEOUT_S / 2)
+                && self.check_mounts(spec).is_ok();
+            // The check has to end by itself, so that the queued I/O is failed.
+            let has_time =
+                total.elapsed() + 2 * Duration::from_secs(SILENCE_TIMEOUT_S.into()) < context.start.call_timeout();
+            if !may_wait || !is_queued || !has_time {
+                return result;
+            }
+            // An array does not return to all nodes at the same instant, so this one gets another turn then.
+            let is_lost_everywhere = !peers::can_reach(context, &self.ids()[0]).await;
+            if !std::mem::replace(&mut was_lost_everywhere, is_lost_everywhere) && !is_lost_everywhere {
+                return result;
+            }
+            context.log(Stream::Host, "the disk has not answered on any node, so this one keeps waiting for it");
+            self.health.no_path_ticks.set(0);
+        }
     }
 
     async fn query(&self, context: &Context, spec: &DiskSpec, output: &Rc<DiskOutput>) -> Result<(), DiskError> {

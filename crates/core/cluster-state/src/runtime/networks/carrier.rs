@@ -1,0 +1,48 @@
+//! Moves a running group whose owner has lost the carrier, or its own address in the clients' subnet, once another node
+//! has been better off for a moment (policies 36.2). The address stays online meanwhile, so that a restart of the switch
+//! stops nothing.
+
+use crate::apply::Apply;
+use crate::runtime::resources::preconditions::OWNER_GRACE_MS;
+use crate::state::State;
+use model::{Feature, GroupId, ResourceId, ResourceState};
+
+impl Apply<'_> {
+    /// Starts or cancels the grace periods, after a change of adapters or of the nodes that could take a group.
+    pub(crate) fn watch_carriers(&mut self) {
+        if self.state.supports(Feature::Preconditions) {
+            for group in Vec::from_iter(self.state.runtime.groups.keys().copied()) {
+                self.watch_carrier(group);
+            }
+        }
+    }
+
+    pub(crate) fn watch_carrier(&mut self, id: GroupId) {
+        let cut_off = self.state.address_without_carrier(id).filter(|_| self.state.supports(Feature::Preconditions));
+        let can_move = cut_off.is_some_and(|(address, _)| self.state.plan_for_cut_off(address).node.is_some());
+        if can_move != self.state.group(id).leave_at.is_some()
+            && !self.state.is_about_to_stop(self.state.group(id).owner)
+        {
+            // A needless move of a bare address costs little.
+            let grace_ms = if self.state.move_stops_application(id) { OWNER_GRACE_MS } else { OWNER_GRACE_MS / 2 };
+            let at = can_move.then(|| self.state.time.plus_ms(grace_ms));
+            self.change_group(id, |group| group.leave_at = at);
+        }
+    }
+
+    pub(crate) fn carrier_grace_expired(&mut self, id: GroupId) {
+        self.change_group(id, |group| group.leave_at = None);
+        if let Some((address, network)) = self.state.address_without_carrier(id) {
+            self.move_cut_off_address(address, &network, "policies 36.2");
+        }
+    }
+}
+
+impl State {
+    fn address_without_carrier(&self, group: GroupId) -> Option<(ResourceId, String)> {
+        let owner = self.group(group).owner;
+        let mut online =
+            self.resources_of(group).iter().filter(|id| self.resource(**id).state == ResourceState::Online);
+        online.find_map(|id| Some((*id, self.missing_link(self.config.resource(*id), owner)?)))
+    }
+}
