@@ -3,6 +3,7 @@
 
 use crate::libraries::AttemptLibrary;
 use crate::monitor::context_factory::ContextFactory;
+use crate::monitor::maintenance::Maintenance;
 use crate::monitor::reporter::AttemptReporter;
 use crate::monitor::terminations::Terminations;
 use crate::monitor::{Completion, Monitor};
@@ -24,6 +25,8 @@ use tokio::time::timeout;
 /// Time for the processes to exit if other nodes rely on the `terminate` that follows. They may be waiting for a shared
 /// volume, which only a release abandons.
 pub(super) const KILL_TIMEOUT: Duration = Duration::from_secs(1);
+/// Time for a last check in maintenance mode. It is part of `KILL_TIMEOUT`.
+const CHECK_TIMEOUT: Duration = Duration::from_millis(500);
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum AbortError {
@@ -44,6 +47,7 @@ pub(super) struct RunningAttempt {
     library: Rc<AttemptLibrary>,
     reporter: Rc<AttemptReporter>,
     completion: Rc<Completion>,
+    maintenance: Rc<Maintenance>,
 }
 
 impl RunningAttempt {
@@ -59,6 +63,7 @@ impl RunningAttempt {
             library: Rc::clone(&monitor.library),
             reporter: Rc::clone(&monitor.reporter),
             completion: Rc::clone(&monitor.completion),
+            maintenance: Rc::clone(&monitor.maintenance),
             task: tasks
                 .spawn_local(async move { processes.lease().suspend_while_expired(Box::pin(monitor.run())).await }),
         }
@@ -89,7 +94,18 @@ impl RunningAttempt {
         }
     }
 
+    /// The administrator may have stopped the service since its last check, and the cluster must not start it again then
+    /// (policies 13.15).
+    async fn report_if_stopped_by_hand(&self, terminations: &Terminations) {
+        if self.maintenance.is_on()
+            && let Some(failure) = terminations.check_stopped(&self.start, CHECK_TIMEOUT).await
+        {
+            self.reporter.report_unhealthy(&failure);
+        }
+    }
+
     async fn kill(self, terminations: Rc<Terminations>) -> RunningAttempt {
+        self.report_if_stopped_by_hand(&terminations).await;
         let addresses = async {
             if self.retain_addresses(&terminations).await.is_empty() {
                 self.addresses.remove_all().await;

@@ -18,9 +18,11 @@ use crate::process::children::Owner;
 use host_proto::attempts_to_wire;
 use host_proto::host::from_host;
 use model::release::TERMINATE_TIMEOUT_MS;
-use model::{GroupId, ResourceId};
+use model::{GroupId, ResourceId, Win32Code, fold};
 use os::write_queue;
 use resource_schema::Start;
+use resource_schema::ocf::AgentName;
+use resource_schema::types::generic_script;
 use resource_types::{Call, Context, Failure, ResourceType};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -122,6 +124,22 @@ impl Terminations {
             self.outbox.log_host(&format!("a service that runs outside the cluster cannot be recorded: {error}"));
         }
         true
+    }
+
+    /// Asks a recorded script or agent without processes whether its service runs, and returns the failure if it says no.
+    pub(crate) async fn check_stopped(&self, start: &Start, limit: Duration) -> Option<Failure> {
+        let is_external = self.is_recorded(start.resource)
+            && !self.context_factory.spawner.children.has_processes(start.resource)
+            && (fold::equals(&start.type_name, generic_script::TYPE.name)
+                || AgentName::parse(&start.type_name).is_ok());
+        if !is_external {
+            return None;
+        }
+        match self.call(start.clone(), limit, |it, context| it.is_alive(context)).await {
+            Err(CallError::Failed(message)) => Some(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)),
+            // Without an answer in time, the last regular check stands.
+            Ok(()) | Err(CallError::TimedOut(_)) => None,
+        }
     }
 
     /// Lets the next round call `terminate` again where it has failed.

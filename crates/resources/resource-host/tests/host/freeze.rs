@@ -140,6 +140,20 @@ async fn group_that_needs_terminate_is_aborted() {
 }
 
 #[tokio::test(flavor = "current_thread")]
+async fn service_that_was_just_stopped_in_maintenance_is_reported_before_its_abort() {
+    let Some((node, mut host, _)) = writer().await else { return };
+    let start = needs_terminate(&node, "test $1 != is-alive || test ! -e $D/stopped");
+    host.bring_online(Start { is_alive_ms: 3_600_000, looks_alive_ms: 3_600_000, ..start }).await;
+    host.send_maintain(2, 1, true).await;
+    fs::write(node.file("stopped"), "").unwrap();
+    host.expire().await;
+    host.send(Message::StayFrozen(Nothing {})).await;
+    assert_eq!(status(&host.report(2).await), "unhealthy");
+    host.receive_until(|host| !host.aborted.is_empty()).await;
+    assert!(calls(&node).ends_with(&["is-alive".into(), "terminate".into()]));
+}
+
+#[tokio::test(flavor = "current_thread")]
 async fn host_releases_if_others_wait_and_its_service_hangs() {
     let Some((node, mut host, pid)) = writer().await else { return };
     host.bring_online(needs_terminate(&node, "exit 0")).await;
