@@ -4,7 +4,13 @@ use super::call::{Call, Output};
 use crate::boundary::Win32Result;
 use crate::properties::encoding::{self, Selection};
 use client::PropertyScope::{self, Common, Private};
-use client::Reply;
+use client::{PropertyChange, PropertyView, Reply};
+use model::fold;
+use proto::command::value_from_wire;
+
+/// Once one of these is set, even to its default, it restricts the cluster's retries (policies 5.14, 5.17).
+const LIMITS: [&str; 5] =
+    ["FailoverPeriod", "FailoverThreshold", "RestartPeriod", "RestartThreshold", "RetryPeriodOnFailure"];
 
 macro_rules! answers {
     ($($(#[$doc:meta])* $name:ident: $what:ident($scope:ident $(, $asked:ident)?);)*) => {$(
@@ -37,8 +43,29 @@ fn list(call: &Call<'_>, scope: PropertyScope, selection: Selection) -> Win32Res
 }
 
 fn set(call: &Call<'_>, scope: PropertyScope) -> Win32Result<Output> {
-    let changes = encoding::parse_changes(call.input)?;
+    let mut changes = encoding::parse_changes(call.input)?;
+    if scope == Common && changes.iter().any(is_limit) && !changes.iter().all(is_limit) {
+        let views = call.query(async |client| client.properties(call.object, scope).await)?;
+        drop_written_back_limits(&mut changes, &views);
+    }
     call.change(async |client| client.set_properties(call.object, scope, changes).await).map(Output::Empty)
+}
+
+fn is_limit(change: &PropertyChange) -> bool {
+    LIMITS.iter().any(|limit| fold::equals(limit, &change.name))
+}
+
+/// Many programs read all properties, change one, and write the whole list back. That must not set the limits.
+fn drop_written_back_limits(changes: &mut Vec<PropertyChange>, views: &[PropertyView]) {
+    let is_listed = |view: &PropertyView| changes.iter().any(|change| fold::equals(&change.name, &view.name));
+    if !views.iter().all(|view| view.read_only || is_listed(view)) {
+        return;
+    }
+    let keeps_default = |change: &PropertyChange| {
+        let view = views.iter().find(|view| view.is_default && fold::equals(&change.name, &view.name));
+        view.and_then(|view| value_from_wire(view.value.clone()?).ok()).is_some_and(|it| change.value == Some(it))
+    };
+    changes.retain(|change| !is_limit(change) || !keeps_default(change));
 }
 
 /// Fails exactly when setting the properties would. Properties that would only take effect at the next start are valid.

@@ -88,6 +88,24 @@ fn validate_reports_the_errors_of_set_without_changes() {
 }
 
 #[test]
+fn list_that_is_written_back_sets_no_limit() {
+    let group = group("Written Back");
+    let target = Target::Resource(resource(group, "Written Back Application"));
+    let is_default = || {
+        let properties = cli_list(&["resource", "properties", "Written Back Application"]);
+        properties.iter().find(|it| it["name"] == "RestartThreshold").unwrap()["is_default"] == true
+    };
+    let set = CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES.number();
+    assert_eq!(target.send(set, &target.query(CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES.number(), &[])), 0);
+    assert!(is_default());
+    let chosen = property_list(&[("RestartThreshold", number_value(3)), ("RestartDelay", number_value(500))]);
+    assert_eq!(target.send(set, &chosen), 0);
+    assert!(!is_default());
+    // SAFETY: the handle is open.
+    assert!([0, ERROR_IO_PENDING.0].contains(&unsafe { DestroyClusterGroup(group) }));
+}
+
+#[test]
 fn registry_checkpoints_are_stored() {
     let group = group("Kept Keys");
     let resource = resource(group, "Kept Keys Application");
