@@ -101,10 +101,6 @@ impl<'a> Administrator<'a> {
         if self.command.drains() {
             cluster.retry(|| match cluster.run(&["node", "resume", self.node]) {
                 Err(Skip(error)) if error.contains(Win32Code::ERROR_CLUSTER_NODE_NOT_PAUSED.name()) => Ok(()),
-                // A node has to join before it can be resumed.
-                Err(Skip(error)) if error.contains(Win32Code::ERROR_CLUSTER_NODE_DOWN.name()) => {
-                    cluster.run(&["node", "clear-quarantine", self.node]).and(Err(Skip(error)))
-                }
                 result => result,
             })?;
         }

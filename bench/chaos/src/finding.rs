@@ -20,27 +20,6 @@ pub enum Kind {
     CommitLost,
     Panic,
 
-    // Causes of `RunsTwice`.
-    TerminateBeginsAgain,
-    HungDiskBlocksTerminate,
-
-    // Causes of `MajorityDoesNotServe` and `NoRecovery`.
-    QuarantineCostsMajority,
-    QuarantineBlocksFailover,
-    StartWaitsForQuarantinedNode,
-    SlowDisksElectNoLeader,
-    HeldLockLeavesGroupFailed,
-    CarrierLossLeavesGroupFailed,
-    AbandonedDrainLeavesGroupOffline,
-
-    // Causes of `PauseRestartsProcess`.
-    CarrierLossRestartsApplication,
-    PauseFailsNodeCheck,
-    SecondPauseKillsNode,
-
-    // A cause of `StartInMaintenance`.
-    PauseStartsScriptInMaintenance,
-
     // A cause of `RestoreFails`.
     RestoreFailsAfterTaskRun,
 }

@@ -112,10 +112,10 @@ mod tests {
 
     #[test]
     fn expected_cause_does_not_excuse_its_symptom() {
-        let mut report = Report::new([Kind::TerminateBeginsAgain].into());
-        report.add([Finding::new(Kind::TerminateBeginsAgain, "")]);
+        let mut report = Report::new([Kind::RestoreFailsAfterTaskRun].into());
+        report.add([Finding::new(Kind::RestoreFailsAfterTaskRun, "")]);
         assert_eq!(report.unexpected(), 0);
-        report.add([Finding::new(Kind::RunsTwice, "")]);
+        report.add([Finding::new(Kind::RestoreFails, "")]);
         assert_eq!(report.unexpected(), 1);
     }
 

@@ -159,7 +159,7 @@ impl<'a> Driver<'a> {
     }
 
     fn judge_service(&mut self, demand: &Demand) -> Result<bool, Skip> {
-        let findings = self.poll(demand, |driver| judge::service::judge(&driver.scenario, demand, &driver.latest))?;
+        let findings = self.poll(demand, |driver| judge::service::judge(demand, &driver.latest))?;
         let serves = findings.is_empty();
         self.had_outage |= !serves;
         self.report.add(findings);
@@ -201,9 +201,7 @@ impl<'a> Driver<'a> {
             self.had_outage |= !findings.is_empty();
             self.report.add(findings);
         }
-        if let Some(findings) =
-            judge::pause::judge(&self.scenario, &self.latest, &self.observer.terminate_calls.instances)
-        {
+        if let Some(findings) = judge::pause::judge(&self.scenario, &self.latest) {
             self.report.count("pauses judged", 1);
             self.report.add(findings);
         }
@@ -222,11 +220,7 @@ impl<'a> Driver<'a> {
     }
 
     fn judge_history(&mut self, repaired_ns: u64) -> Result<(), Skip> {
-        let exclusion = Exclusion {
-            scenario: &self.scenario,
-            repaired_ns,
-            terminate_calls: &self.observer.terminate_calls.instances,
-        };
+        let exclusion = Exclusion { scenario: &self.scenario, repaired_ns };
         for (workload, ledger) in &self.observer.ledgers {
             self.report.add(exclusion.judge(*workload, &ledger.instances));
         }
@@ -250,8 +244,15 @@ impl<'a> Driver<'a> {
     fn settle(&mut self) -> Result<Vec<Finding>, Skip> {
         let demand = Demand::settled(&self.scenario);
         let mut newest_start_ns = monotonic_ns();
+        // The leader returns the witness's vote a little more than a lease after the repair (docs/pauses.md). If it were
+        // lost before that, the other node could not take over.
+        let vote_time = if self.scenario.has_witness { 2 * self.cluster.lease } else { Duration::ZERO };
+        let vote_is_free_at = Instant::now() + vote_time;
         self.poll(&demand, |driver| {
-            let mut findings = judge::service::judge(&driver.scenario, &demand, &driver.latest);
+            let mut findings = judge::service::judge(&demand, &driver.latest);
+            if findings.is_empty() && Instant::now() < vote_is_free_at {
+                findings.push(Finding::new(Kind::NoRecovery, "the leader may still hold the witness's vote"));
+            }
             let services = driver.observer.ledgers.iter().filter(|(workload, _)| **workload != Workload::Task);
             let instances = services.flat_map(|(_, ledger)| &ledger.instances);
             newest_start_ns = instances.map(|instance| instance.started_ns).fold(newest_start_ns, u64::max);

@@ -5,7 +5,6 @@ use crate::fault::Fault;
 use crate::finding::{Finding, Kind};
 use crate::observe::address::Ownership;
 use crate::observe::ledger::Instance;
-use crate::programs::engine::TERMINATE_TIME;
 use crate::workload::Workload;
 
 /// Time that the daemons of a machine that has stood still get to stop the applications, which wake up with them.
@@ -14,7 +13,6 @@ const WAKE_UP_NS: u64 = 1_000_000_000;
 pub struct Exclusion<'a> {
     pub scenario: &'a Scenario,
     pub repaired_ns: u64,
-    pub terminate_calls: &'a [Instance],
 }
 
 impl Exclusion<'_> {
@@ -32,7 +30,7 @@ impl Exclusion<'_> {
                 let overlap_ms = (old.last_ns - new.started_ns) / 1_000_000;
                 let detail =
                     format!("{workload:?} ran on {} until {overlap_ms} ms after its start on {}", old.node, new.node);
-                findings.push(Finding::new(self.cause(workload, old, new), detail));
+                findings.push(Finding::new(Kind::RunsTwice, detail));
             }
         }
         findings
@@ -49,24 +47,6 @@ impl Exclusion<'_> {
                     .any(|fault| self.scenario.has_at(&old.node, *fault));
         }
         was_suspended && old.last_ns <= self.repaired_ns + WAKE_UP_NS
-    }
-
-    fn cause(&self, workload: Workload, old: &Instance, new: &Instance) -> Kind {
-        if workload != Workload::Script {
-            return Kind::RunsTwice;
-        }
-        let is_for_old =
-            |call: &&Instance| call.node == old.node && (old.started_ns..old.last_ns).contains(&call.started_ns);
-        let calls: Vec<&Instance> = self.terminate_calls.iter().filter(is_for_old).collect();
-        let began_in_time =
-            calls.first().is_some_and(|call| call.started_ns + TERMINATE_TIME.as_nanos() as u64 <= new.started_ns);
-        if began_in_time && calls.len() > 1 {
-            Kind::TerminateBeginsAgain
-        } else if !began_in_time && self.scenario.has_at(&old.node, Fault::DiskHangs) {
-            Kind::HungDiskBlocksTerminate
-        } else {
-            Kind::RunsTwice
-        }
     }
 }
 

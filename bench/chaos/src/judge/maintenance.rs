@@ -1,6 +1,6 @@
 //! What an administrator has stopped in maintenance mode stays stopped.
 
-use super::{Scenario, event};
+use super::Scenario;
 use crate::fault::Fault;
 use crate::finding::{Finding, Kind};
 use crate::observe::ledger::Instance;
@@ -21,14 +21,8 @@ pub fn judge(
     if scenario.before.nodes_running(workload).iter().any(has_left) {
         return None;
     }
-    let was_aborted = now.events_of(workload).any(|event| event.number == event::RESOURCE_WAS_ABORTED);
-    let kind = if workload == Workload::Script && was_aborted {
-        Kind::PauseStartsScriptInMaintenance
-    } else {
-        Kind::StartInMaintenance
-    };
     Some(Finding::new(
-        kind,
+        Kind::StartInMaintenance,
         format!("{workload:?} was stopped by hand, and the cluster started it on {}", started.node),
     ))
 }

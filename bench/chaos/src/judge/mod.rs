@@ -17,13 +17,8 @@ use crate::fault::{Fault, Injection};
 use crate::observe::snapshot::Snapshot;
 use crate::workload::Workload;
 
-/// Numbers of the cluster's events, which unlike their texts never change (docs/events.md).
-mod event {
-    pub const MOVE_WAS_ABANDONED: u32 = 102;
-    pub const RESOURCE_STAYS_FAILED: u32 = 197;
-    pub const NODE_IS_ISOLATED: u32 = 864;
-    pub const RESOURCE_WAS_ABORTED: u32 = 868;
-}
+/// The number of an event, which unlike its text never changes (docs/events.md).
+const NODE_IS_ISOLATED: u32 = 864;
 
 /// A cluster, and what a round has done to it.
 #[derive(Clone, Default)]
@@ -51,7 +46,6 @@ impl Scenario {
     fn has_lost(&self, node: &str, now: &Snapshot) -> bool {
         let is_replaced =
             self.before.node(node).zip(now.node(node)).is_some_and(|(old, new)| old.incarnation != new.incarnation);
-        is_replaced
-            || now.events.iter().any(|event| event.number == event::NODE_IS_ISOLATED && event.subject_name == node)
+        is_replaced || now.events.iter().any(|event| event.number == NODE_IS_ISOLATED && event.subject_name == node)
     }
 }

@@ -1,14 +1,12 @@
 //! A pause that the nodes survive keeps the process IDs.
 
 use super::Scenario;
-use crate::fault::Fault;
 use crate::finding::{Finding, Kind};
-use crate::observe::ledger::Instance;
 use crate::observe::snapshot::Snapshot;
 use crate::workload::Workload;
 
 /// Returns `None` if the round was no such pause.
-pub fn judge(scenario: &Scenario, now: &Snapshot, terminate_calls: &[Instance]) -> Option<Vec<Finding>> {
+pub fn judge(scenario: &Scenario, now: &Snapshot) -> Option<Vec<Finding>> {
     if scenario.has(|fault| !fault.is_pause()) {
         return None;
     }
@@ -29,22 +27,8 @@ pub fn judge(scenario: &Scenario, now: &Snapshot, terminate_calls: &[Instance]) 
         let after = now.processes.get(workload).cloned().unwrap_or_default();
         for (node, pid) in before.difference(&after) {
             let detail = format!("{workload:?} had process {pid} on {node}, and now has {after:?}");
-            findings.push(Finding::new(cause(scenario, now, terminate_calls, *workload, node), detail));
+            findings.push(Finding::new(Kind::PauseRestartsProcess, detail));
         }
     }
     Some(findings)
-}
-
-fn cause(scenario: &Scenario, now: &Snapshot, terminate_calls: &[Instance], workload: Workload, node: &str) -> Kind {
-    let has_event = |text: &str| now.events_of(workload).any(|event| event.text.contains(text));
-    let was_terminate_killed = terminate_calls.iter().filter(|call| call.node == node).count() > 1;
-    if scenario.has(|fault| fault == Fault::NetworkFlaps) && was_terminate_killed && scenario.has_lost(node, now) {
-        Kind::SecondPauseKillsNode
-    } else if workload == Workload::NodeChecks && has_event("check") {
-        Kind::PauseFailsNodeCheck
-    } else if scenario.has(|fault| fault == Fault::AllLinksDown) && has_event("carrier") {
-        Kind::CarrierLossRestartsApplication
-    } else {
-        Kind::PauseRestartsProcess
-    }
 }

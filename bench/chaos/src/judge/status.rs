@@ -60,9 +60,7 @@ pub fn judge(scenario: &Scenario, demand: &Demand, now: &Snapshot, status: &Stat
         }
         for node in &scenario.nodes {
             let is_off = demand.stage == Stage::DuringFault && scenario.has_at(node, Fault::PowerLost);
-            let is_up = demand.stage == Stage::Settled
-                && now.views.get(node).is_some_and(|view| view.is_member)
-                && !now.is_quarantined(node);
+            let is_up = demand.stage == Stage::Settled && now.views.get(node).is_some_and(|view| view.is_member);
             match reports("node", node) {
                 false if is_off => errors.push(format!("{node} is well, but it has no power")),
                 true if is_up => errors.push(format!("{node} has a problem, but it is a healthy member")),

@@ -7,9 +7,9 @@ use super::*;
 use crate::finding::{Finding, Kind};
 use crate::observe::address::AddressHistory;
 use crate::observe::ledger::Instance;
-use crate::observe::snapshot::{QUARANTINED, View};
+use crate::observe::snapshot::View;
 use clap::ValueEnum;
-use client::{EventView, GroupView, NodeView, ReplicaView};
+use client::{GroupView, NodeView, ReplicaView};
 use lab::{NODES, ProbeResponse, Skip, Stream};
 
 const SECOND_NS: u64 = 1_000_000_000;
@@ -48,15 +48,6 @@ fn change_n1(snapshot: &mut Snapshot, change: impl Fn(&mut NodeView)) {
     snapshot.views.values_mut().for_each(|view| change(&mut view.nodes[0]));
 }
 
-fn add_event(snapshot: &mut Snapshot, workload: Workload, number: u32, text: &str) {
-    snapshot.events.push(EventView {
-        subject_name: workload.group(),
-        number,
-        text: text.into(),
-        ..EventView::default()
-    });
-}
-
 fn scenario(faults: &[(Fault, &'static str)]) -> Scenario {
     Scenario {
         nodes: NODES.to_vec(),
@@ -76,14 +67,14 @@ fn kinds(findings: impl IntoIterator<Item = Finding>) -> Vec<Kind> {
 }
 
 /// Judges a fault at n1 that is repaired after 30 s.
-fn overlaps(fault: Fault, workload: Workload, instances: &[Instance], terminate_calls: &[Instance]) -> Vec<Kind> {
+fn overlaps(fault: Fault, workload: Workload, instances: &[Instance]) -> Vec<Kind> {
     let scenario = &scenario(&[(fault, "n1")]);
-    kinds(Exclusion { scenario, repaired_ns: 30 * SECOND_NS, terminate_calls }.judge(workload, instances))
+    kinds(Exclusion { scenario, repaired_ns: 30 * SECOND_NS }.judge(workload, instances))
 }
 
 #[test]
 fn overlap_or_reused_epoch_is_found() {
-    let judge = |workload, second| overlaps(Fault::CutOff, workload, &[instance(3, "n1", 0, 10), second], &[]);
+    let judge = |workload, second| overlaps(Fault::CutOff, workload, &[instance(3, "n1", 0, 10), second]);
     assert_eq!(judge(Workload::Plain, instance(4, "n2", 11, 20)), []);
     assert_eq!(judge(Workload::Plain, instance(3, "n1", 11, 20)), []);
     for second in
@@ -96,23 +87,20 @@ fn overlap_or_reused_epoch_is_found() {
 }
 
 #[test]
-fn known_causes_of_an_overlap_apply_only_to_the_script() {
+fn only_the_script_may_overlap_without_its_daemons() {
     let both = [instance(3, "n1", 0, 24), instance(4, "n2", 20, 40)];
-    let calls = [instance(3, "n1", 10, 15), instance(3, "n1", 16, 24)];
-    assert_eq!(overlaps(Fault::CutOff, Workload::Script, &both, &calls), [Kind::TerminateBeginsAgain]);
-    assert_eq!(overlaps(Fault::CutOff, Workload::Script, &both, &calls[1..]), [Kind::RunsTwice]);
-    assert_eq!(overlaps(Fault::DiskHangs, Workload::Script, &both, &[]), [Kind::HungDiskBlocksTerminate]);
-    assert_eq!(overlaps(Fault::HostFrozen, Workload::Script, &both, &[]), []);
+    assert_eq!(overlaps(Fault::DiskHangs, Workload::Script, &both), [Kind::RunsTwice]);
+    assert_eq!(overlaps(Fault::HostFrozen, Workload::Script, &both), []);
     for fault in [Fault::CutOff, Fault::DiskHangs, Fault::HostFrozen, Fault::DaemonsKilled] {
-        assert_eq!(overlaps(fault, Workload::Plain, &both, &calls), [Kind::RunsTwice]);
+        assert_eq!(overlaps(fault, Workload::Plain, &both), [Kind::RunsTwice]);
     }
 }
 
 #[test]
 fn woken_machine_has_to_stop_its_applications_at_once() {
     let until = |last_s| [instance(3, "n1", 0, last_s), instance(4, "n2", 20, 40)];
-    assert_eq!(overlaps(Fault::MachineFrozen, Workload::Plain, &until(30), &[]), []);
-    assert_eq!(overlaps(Fault::MachineFrozen, Workload::Plain, &until(32), &[]), [Kind::RunsTwice]);
+    assert_eq!(overlaps(Fault::MachineFrozen, Workload::Plain, &until(30)), []);
+    assert_eq!(overlaps(Fault::MachineFrozen, Workload::Plain, &until(32)), [Kind::RunsTwice]);
 }
 
 #[test]
@@ -152,23 +140,18 @@ fn service_is_demanded_of_a_healthy_majority_only() {
 }
 
 #[test]
-fn majority_that_does_not_serve_is_found_with_its_cause() {
+fn majority_that_does_not_serve_is_found() {
     let scenario = scenario(&[(Fault::AllDisksSlow, "n3"), (Fault::PowerLost, "n3")]);
-    let judge = |now: &Snapshot| kinds(service::judge(&scenario, &Demand::during_fault(&scenario).unwrap(), now));
+    let judge = |now: &Snapshot| kinds(service::judge(&Demand::during_fault(&scenario).unwrap(), now));
     let mut now = healthy();
     assert_eq!(judge(&now), []);
     now.writable.clear();
-    change_n1(&mut now, |node| node.status_information = QUARANTINED);
     assert_eq!(judge(&now), [Kind::MajorityDoesNotServe]);
-    now.views.values_mut().for_each(|view| view.term = 9);
-    assert_eq!(judge(&now), [Kind::SlowDisksElectNoLeader]);
-    change_n1(&mut now, |node| node.is_voter = false);
-    assert_eq!(judge(&now), [Kind::QuarantineCostsMajority]);
 }
 
 fn recovery(now: &Snapshot) -> Vec<Kind> {
     let scenario = scenario(&[(Fault::AllLinksDown, "n1")]);
-    kinds(service::judge(&scenario, &Demand::settled(&scenario), now))
+    kinds(service::judge(&Demand::settled(&scenario), now))
 }
 
 #[test]
@@ -194,51 +177,13 @@ fn recovery_needs_processes_and_packets_whatever_the_cluster_says() {
 }
 
 #[test]
-fn failed_group_is_classified_by_its_last_failure() {
-    let judge = |workload: Workload, failure| {
-        let mut now = healthy();
-        now.views.values_mut().for_each(|view| view.groups[workload as usize].state = "Failed".into());
-        add_event(&mut now, workload, event::RESOURCE_STAYS_FAILED, failure);
-        recovery(&now)
-    };
-    assert_eq!(judge(Workload::Lock, "cannot lock the file"), [Kind::HeldLockLeavesGroupFailed]);
-    assert_eq!(judge(Workload::Address, "eth0 has no carrier"), [Kind::CarrierLossLeavesGroupFailed]);
-    assert_eq!(judge(Workload::Lock, "permission denied"), [Kind::NoRecovery]);
-}
-
-#[test]
-fn group_that_a_drain_leaves_behind_is_found() {
-    let scenario = Scenario { command: Some((Command::Drain, "n1")), ..scenario(&[(Fault::CutOff, "n2")]) };
-    let judge = |now: &Snapshot| kinds(service::judge(&scenario, &Demand::repaired(&scenario), now));
-    let mut now = healthy();
-    now.views.values_mut().for_each(|view| view.groups[Workload::Slow as usize].state = "Offline".into());
-    assert_eq!(judge(&now), [Kind::NoRecovery]);
-    add_event(&mut now, Workload::Slow, event::MOVE_WAS_ABANDONED, "");
-    assert_eq!(judge(&now), [Kind::AbandonedDrainLeavesGroupOffline]);
-}
-
-#[test]
-fn wait_for_a_node_is_blamed_on_quarantine_only_if_that_node_is_quarantined() {
-    let mut now = healthy();
-    for view in now.views.values_mut() {
-        view.groups[0].state = "Offline".into();
-        view.groups[0].waiting = "it prefers n1, which is down".into();
-    }
-    assert_eq!(recovery(&now), [Kind::NoRecovery]);
-    change_n1(&mut now, |node| node.status_information = QUARANTINED);
-    assert_eq!(recovery(&now), [Kind::StartWaitsForQuarantinedNode]);
-}
-
-#[test]
 fn new_process_after_a_pause_is_found() {
-    let judge = |fault, now: &Snapshot| pause::judge(&scenario(&[(fault, "n1")]), now, &[]).map(kinds);
+    let judge = |fault, now: &Snapshot| pause::judge(&scenario(&[(fault, "n1")]), now).map(kinds);
     let mut now = healthy();
     assert_eq!(judge(Fault::NetworkPause, &now), Some(vec![]));
     now.processes.insert(Workload::Address, [("n1".into(), 8)].into());
     assert_eq!(judge(Fault::CutOff, &now), None);
     assert_eq!(judge(Fault::AllLinksDown, &now), Some(vec![Kind::PauseRestartsProcess]));
-    add_event(&mut now, Workload::Address, 0, "eth0 has lost its carrier");
-    assert_eq!(judge(Fault::AllLinksDown, &now), Some(vec![Kind::CarrierLossRestartsApplication]));
     change_n1(&mut now, |node| node.incarnation = "new".into());
     assert_eq!(judge(Fault::NetworkPause, &now), Some(vec![Kind::PauseRestartsProcess]));
 }
@@ -278,8 +223,6 @@ fn start_in_maintenance_is_found_unless_the_node_was_lost() {
     let mut now = healthy();
     assert_eq!(judge(&now, Workload::Script, 9), []);
     assert_eq!(judge(&now, Workload::Script, 11), [Kind::StartInMaintenance]);
-    add_event(&mut now, Workload::Script, event::RESOURCE_WAS_ABORTED, "");
-    assert_eq!(judge(&now, Workload::Script, 11), [Kind::PauseStartsScriptInMaintenance]);
     assert_eq!(judge(&now, Workload::Plain, 11), [Kind::StartInMaintenance]);
     change_n1(&mut now, |node| node.incarnation = "new".into());
     assert_eq!(judge(&now, Workload::Plain, 11), []);

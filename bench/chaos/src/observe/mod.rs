@@ -108,7 +108,6 @@ impl<'a> Observer<'a> {
             let status = client.status().await?;
             let view = View {
                 is_member: status.member,
-                term: status.term,
                 applied_index: status.applied_index,
                 nodes: client.nodes().await?,
                 groups: client.groups().await?,

@@ -4,9 +4,6 @@ use crate::workload::Workload;
 use client::{EventView, GroupView, NodeView, ReplicaView};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The bit in a node's StatusInformation.
-pub const QUARANTINED: u32 = 2;
-
 #[derive(Clone, Default, Debug)]
 pub struct Snapshot {
     /// The node and the ID of each process that runs.
@@ -29,7 +26,6 @@ pub struct Snapshot {
 #[derive(Clone, Default, Debug)]
 pub struct View {
     pub is_member: bool,
-    pub term: u64,
     pub applied_index: u64,
     pub nodes: Vec<NodeView>,
     pub groups: Vec<GroupView>,
@@ -53,19 +49,11 @@ impl Snapshot {
         self.newest_view()?.groups.iter().find(|group| group.name == name)
     }
 
-    pub fn is_quarantined(&self, name: &str) -> bool {
-        self.node(name).is_some_and(|node| node.status_information & QUARANTINED != 0)
-    }
-
     pub fn is_online_but_silent(&self, workload: Workload) -> bool {
         let is_silent = match workload {
             Workload::Postgres => !self.commits,
             _ => workload.is_singleton() && self.nodes_running(workload).is_empty(),
         };
         is_silent && self.group(&workload.group()).is_some_and(|group| group.state == "Online")
-    }
-
-    pub fn events_of(&self, workload: Workload) -> impl DoubleEndedIterator<Item = &EventView> {
-        self.events.iter().filter(move |event| workload.includes(&event.subject_name))
     }
 }

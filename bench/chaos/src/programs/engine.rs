@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 /// Each node has its own `/run`.
 const SOCKET: &str = "/run/chaos-engine.sock";
 /// Time that `terminate` needs for a running service. It is within the default TerminateTimeout of 10 s.
-pub const TERMINATE_TIME: Duration = Duration::from_secs(8);
+const TERMINATE_TIME: Duration = Duration::from_secs(8);
 
 /// Executes the requests `start NODE EPOCH`, `stop` and `status`. Each response says whether the service runs.
 pub fn serve(ledger: &Path) -> io::Result<()> {

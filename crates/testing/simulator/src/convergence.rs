@@ -5,7 +5,6 @@ use crate::actors::administrator::counter_of;
 use crate::event::Event;
 use crate::fact::Fact;
 use crate::machine::clock::MS;
-use crate::progress::waits_for_quarantined_node;
 use crate::world::World;
 use cluster_state::State;
 use cluster_state::runtime::Recovery;
@@ -24,8 +23,6 @@ const STABLE_MS: u64 = 2_000;
 pub(crate) struct Convergence {
     faults_ended_at: u64,
     converged_since: Option<u64>,
-    /// The cluster has converged by itself. Now quarantine is cleared, and those nodes have to return too.
-    has_recovered: bool,
     /// End of the grace period after a cluster shutdown, in which a node that has already restarted may lose quorum as
     /// the others stop.
     pub(crate) shutdown_grace_until: u64,
@@ -63,21 +60,19 @@ impl World {
         self.unblock_hung_processes();
         self.resume_nodes();
         let waited_ms = (self.now - self.convergence.faults_ended_at) / MS;
-        let deadline = self.oracle.state().time().plus_ms(TIMEOUT_MS.saturating_sub(waited_ms));
+        let timeout_ms = TIMEOUT_MS + 4 * self.disk_allowance_ms();
+        let deadline = self.oracle.state().time().plus_ms(timeout_ms.saturating_sub(waited_ms));
         let retry_reason = || self.awaits_retry(deadline).then(|| "a resource has failed".into());
         match self.unconverged_reason().or_else(retry_reason).or_else(|| self.pending_removal_reason(waited_ms)) {
             None => {
                 let since = *self.convergence.converged_since.get_or_insert(self.now);
                 if self.now - since >= STABLE_MS * MS {
-                    if self.convergence.has_recovered {
-                        return self.finish();
-                    }
                     self.counts.rest_ms = (since - self.convergence.faults_ended_at) / MS;
-                    self.convergence.has_recovered = true;
                     self.check_everything_recovered();
+                    return self.finish();
                 }
             }
-            Some(_) if waited_ms < TIMEOUT_MS => self.convergence.converged_since = None,
+            Some(_) if waited_ms < timeout_ms => self.convergence.converged_since = None,
             Some(reason) => {
                 let text = format!("{waited_ms} ms after the last fault: {reason}");
                 return self.fail("converges", text);
@@ -86,16 +81,13 @@ impl World {
         self.schedule(self.now + POLL_INTERVAL, Event::CheckConvergence);
     }
 
-    /// Resumes a paused node or clears a quarantine, as an administrator would.
+    /// Resumes a paused node, as an administrator would.
     fn resume_nodes(&mut self) {
         use cluster_state::command::{Command, NodeCommand};
         let state = self.oracle.state();
         let paused = |node: &NodeId| state.node_runtime(*node).is_some_and(|node| node.state == NodeState::Paused);
         let paused = state.config().nodes.keys().copied().find(paused);
-        let quarantined = state.config().nodes.keys().copied().find(|node| state.quarantine_of(*node).is_some());
-        let quarantined = quarantined.filter(|_| self.convergence.has_recovered);
-        let resume = paused.map(|node| NodeCommand::Resume { node: node.to_string(), failback: 0 });
-        let command = resume.or(quarantined.map(|node| NodeCommand::ClearQuarantine { node: node.to_string() }));
+        let command = paused.map(|node| NodeCommand::Resume { node: node.to_string(), failback: 0 });
         let client = self.clients.iter().position(crate::actors::client::Client::is_idle);
         if let (Some(command), Some(client)) = (command, client) {
             self.start_command(client, Command::Node(command).into());
@@ -124,8 +116,7 @@ impl World {
         for node in state.config().nodes.keys() {
             let service = self.computers.get(node).and_then(|computer| computer.service.as_ref());
             let Some(service) = service else { return Some(format!("the service of node {node} does not run")) };
-            let may_be_down = state.quarantine_of(*node).is_some() && !self.convergence.has_recovered;
-            if state.active_incarnation(*node) != Some(service.incarnation) && !may_be_down {
+            if state.active_incarnation(*node) != Some(service.incarnation) {
                 return Some(format!("node {node} is not Up"));
             }
             if service.stopping || service.host_finished {
@@ -202,10 +193,6 @@ fn unsettled_reason(state: &State, id: ResourceId) -> Option<String> {
     }
     if group.moving.is_some() {
         return Some(format!("group \"{}\" is moving", group_config.name));
-    }
-    // `check_everything_recovered` reports this under its own name.
-    if waits_for_quarantined_node(state, group_config) {
-        return None;
     }
     if group.parked && state.config().nodes.keys().any(|node| state.obstacle(config.group, *node, false).is_none()) {
         return Some(format!("group \"{}\" is kept offline although a node can run it", group_config.name));

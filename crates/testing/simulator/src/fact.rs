@@ -132,6 +132,8 @@ pub(crate) enum Fact<'a> {
 
 /// Read-only view of the simulated world at the time of a fact.
 pub(crate) struct Scene<'a> {
+    /// The time that slow disks add to any limit.
+    pub disk_allowance_ms: u64,
     /// Real time in nanoseconds.
     pub now: u64,
     pub computers: &'a BTreeMap<NodeId, Computer>,

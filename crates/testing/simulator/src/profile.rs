@@ -222,6 +222,9 @@ impl Profile {
         for rare in conditions.always.iter().filter(|rare| RARE_PERCENT.iter().all(|(drawn, _)| drawn != *rare)) {
             profile.add(*rare);
         }
+        if profile.disk_latency_ms > 0 {
+            profile.disk_latency_ms = scenario_random.pick(&[SLOW_DISK_MS, 1_000, 2_000]);
+        }
         conditions.canary.adjust_profile(&mut profile);
         profile
     }

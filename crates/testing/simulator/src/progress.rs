@@ -6,14 +6,13 @@ use crate::fact::Scene;
 use crate::invariants::{can_elect, healthy_nodes};
 use crate::machine::clock::MS;
 use crate::world::World;
-use cluster_state::State;
-use cluster_state::config::GroupConfig;
 use cluster_state::runtime::Recovery;
-use cluster_state::runtime::groups::waiting::WaitReason;
 use model::{ClusterTime, NodeId};
 
 /// Longest time for which a healthy majority may leave requests unanswered. It covers the removal of a hung leader.
 const STALL_MS_MAX: u64 = 15_000;
+
+const WRITES_PER_RECOVERY: u64 = 20;
 
 #[derive(Default)]
 pub(crate) struct Progress {
@@ -30,18 +29,19 @@ impl World {
         }
         let World { now, computers, network, quorum_witness, .. } = &*self;
         let state = self.oracle.state();
-        let scene = Scene { now: *now, computers, network, quorum_witness, state };
+        let scene =
+            Scene { now: *now, computers, network, quorum_witness, state, disk_allowance_ms: self.disk_allowance_ms() };
         let healthy = healthy_nodes(&scene);
         let has_votes = can_elect(&scene, &healthy);
         // A node that has only just returned may have lost its vote to dynamic quorum. Quarantine is no such excuse.
-        let is_quarantined = healthy.iter().any(|node| state.quarantine_of(*node).is_some());
+        let is_quarantined = healthy.iter().any(|node| state.is_kept_out_by_quarantine(*node));
         let must_serve = healthy.len() * 2 > state.config().nodes.len() && (has_votes || is_quarantined);
         let is_stalled = state.index() == self.progress.index && !self.clients.iter().all(Client::is_idle);
         if !must_serve || !is_stalled || healthy != self.progress.healthy {
             self.progress = Progress { index: state.index(), healthy, stalled_since: self.now };
             return;
         }
-        if self.now - self.progress.stalled_since <= STALL_MS_MAX * MS {
+        if self.now - self.progress.stalled_since <= (STALL_MS_MAX + self.disk_allowance_ms()) * MS {
             return;
         }
         self.progress.stalled_since = self.now;
@@ -49,9 +49,9 @@ impl World {
         self.fail(if has_votes { "majority_serves" } else { "majority-lost-to-quarantine" }, text);
     }
 
-    /// Returns whether the violation is a lack of progress on disks that stay slow. Such a run cannot converge.
-    pub(crate) fn is_stalled_by_slow_disks(&self, invariant: &str) -> bool {
-        self.disk_latency() > 0 && matches!(invariant, "majority_serves" | "restarted_in_time" | "converges")
+    /// Returns the time that slow disks add to an election and the commits after it.
+    pub(crate) fn disk_allowance_ms(&self) -> u64 {
+        WRITES_PER_RECOVERY * self.profile.disk_latency_ms
     }
 
     /// Returns whether a failed resource will be tried again before the deadline.
@@ -72,22 +72,5 @@ impl World {
                 self.fail("stays-failed", format!("\"{}\" is not tried again in time: {recovery:?}", resource.name));
             }
         }
-        for group in state.config().groups.values().filter(|group| waits_for_quarantined_node(&state, group)) {
-            self.fail("waits-for-quarantined-node", format!("\"{}\" waits for a healthy node", group.name));
-        }
-    }
-}
-
-/// Returns whether the group does not start because its preferred node, or every possible owner, is quarantined.
-pub(crate) fn waits_for_quarantined_node(state: &State, group: &GroupConfig) -> bool {
-    let is_quarantined = |node: &NodeId| state.quarantine_of(*node).is_some();
-    let may_own = |node: &&NodeId| group.resources.iter().all(|id| state.possible_owners(*id).contains(node));
-    match state.waiting(group.id) {
-        Some(WaitReason::ForNode { node, .. }) => is_quarantined(&node),
-        Some(WaitReason::Parked) => {
-            let mut owners = state.config().nodes.keys().filter(may_own).peekable();
-            owners.peek().is_some() && owners.all(is_quarantined)
-        }
-        _ => false,
     }
 }

@@ -244,10 +244,6 @@ impl World {
 
     /// Records the first unexpected violation. Under a canary, a violation of another invariant only ends the run.
     pub(crate) fn fail(&mut self, invariant: &str, description: String) {
-        if self.is_stalled_by_slow_disks(invariant) {
-            self.finished = true;
-            return self.fail("no-progress-with-slow-disks", description);
-        }
         self.log(format!("VIOLATION of {invariant}: {description}"));
         if self.expected_failures.iter().any(|name| name == invariant) {
             self.counts.expected_failures += 1;
@@ -260,7 +256,14 @@ impl World {
 
     pub(crate) fn observe(&mut self, fact: &Fact<'_>) {
         let (quorum_witness, state) = (&self.quorum_witness, self.oracle.state());
-        let scene = Scene { now: self.now, computers: &self.computers, network: &self.network, quorum_witness, state };
+        let scene = Scene {
+            now: self.now,
+            computers: &self.computers,
+            network: &self.network,
+            quorum_witness,
+            state,
+            disk_allowance_ms: self.disk_allowance_ms(),
+        };
         if let Err((invariant, description)) = self.invariants.observe(&scene, fact) {
             self.fail(invariant, description);
         }

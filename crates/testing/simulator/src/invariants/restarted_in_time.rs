@@ -50,7 +50,11 @@ impl Invariant for RestartedInTime {
         }
         for (id, (since, _)) in &self.dead {
             let waited_ms = (scene.now - self.healthy_since.max(*since)) / MS;
-            if waited_ms > LIMIT_MS + 2 * scene.state.members().longest_lease_ms.saturating_sub(LEASE_MS) {
+            if waited_ms
+                > LIMIT_MS
+                    + scene.disk_allowance_ms
+                    + 2 * scene.state.members().longest_lease_ms.saturating_sub(LEASE_MS)
+            {
                 let name = &scene.state.config().resources[id].name;
                 let reported = scene.state.resource_runtime(*id).map(|resource| resource.state.to_string());
                 let (reported, healthy) = (reported.unwrap_or_default(), &self.majority);

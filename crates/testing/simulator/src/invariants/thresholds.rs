@@ -59,7 +59,10 @@ impl Thresholds {
             if matches!(old.recovery, Recovery::RetryAt(_)) && new.recovery == Recovery::Free {
                 self.restarts.remove(&id);
             }
-            if !restarts_in_place(before, after, config.group, id) || reports_abort(command, id) {
+            if !restarts_in_place(before, after, config.group, id)
+                || reports_abort(command, id)
+                || new.retries == Some(0)
+            {
                 continue;
             }
             let period_ms = u64::from(config.restart_period_ms);
@@ -102,7 +105,10 @@ impl Thresholds {
                 continue;
             }
             let immediate = || old.epoch != new.epoch && failed_over(before, after, &id.to_string());
-            if moving(old) || !(moving(new) || immediate()) {
+            // Retries are not counted (policies 5.15, 36.5).
+            let is_retry =
+                config.resources.iter().filter_map(|id| after.resource_runtime(*id)).any(|it| it.retries.is_some());
+            if is_retry || moving(old) || !(moving(new) || immediate()) {
                 continue;
             }
             let window_ms = recovery::failover_window_ms(config);

@@ -146,7 +146,8 @@ impl World {
 
     fn check_cluster_shutdown(&mut self, node: NodeId) {
         let Some(service) = self.service(node) else { return };
-        if service.node.state().is_shut_down(node) && service.node.is_member() && !service.stopping {
+        let state = service.node.state();
+        if state.is_shut_down(node) && state.is_ready_to_stop(node) && service.node.is_member() && !service.stopping {
             service.stops_with_cluster = true;
             self.convergence.shutdown_grace_until = self.now + SHUTDOWN_GRACE;
             self.stop_service(node);

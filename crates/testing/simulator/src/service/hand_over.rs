@@ -319,7 +319,8 @@ impl World {
             }
         };
         core.inject_faults(self.canary.node_faults(node));
-        core.set_comparison_interval(COMPARISON_INTERVAL_MS);
+        // The log has to come to rest between two comparisons.
+        core.set_comparison_interval(COMPARISON_INTERVAL_MS + self.disk_allowance_ms());
         core.set_response_retention(self.profile.response_retention());
         if let Some(entries) = self.profile.snapshot_entries {
             core.set_snapshot_interval(entries, entries / 2);

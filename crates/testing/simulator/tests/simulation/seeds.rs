@@ -114,14 +114,19 @@ fn cluster_with_default_policies_recovers_by_itself() {
     assert!(counts.removals > 60, "{counts:?}");
 }
 
+#[test]
+fn cluster_with_slow_disks_elects_leaders_and_recovers() {
+    let counts = run(6, simulator::run::CHAOS_MS, &[Rare::SlowDisks]);
+    assert!(counts.removals > 0, "{counts:?}");
+}
+
 /// A line that excuses nothing any more would hide the return of its fault.
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn every_expected_failure_still_occurs() {
     let usual = Conditions::new(2 * simulator::run::CHAOS_MS, Canary::None);
     for name in &usual.expected_failures {
-        let scenario = if name.ends_with("slow-disks") { Rare::SlowDisks } else { Rare::DefaultPolicies };
-        let mut conditions = Conditions { always: vec![scenario], ..usual.clone() };
+        let mut conditions = Conditions { always: vec![Rare::DefaultPolicies], ..usual.clone() };
         conditions.expected_failures.retain(|other| other != name);
         let found = run_seeds(0, 300, &conditions, threads()).failure.map(|failure| failure.violation.invariant);
         assert_eq!(found.as_ref(), Some(name));

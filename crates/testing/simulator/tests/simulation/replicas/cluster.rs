@@ -26,10 +26,6 @@ impl Cluster {
     pub fn new(nodes: u32) -> Cluster {
         let (mut state, scope) = (joined(nodes), PropertyScope::Common);
         let mut run = |command: Command| drop(apply_ok(&mut state, command));
-        run(Command::Cluster(cluster_state::command::ClusterCommand::SetProperties {
-            scope,
-            changes: numbers(&[("QuarantineThreshold", 0)]),
-        }));
         for (number, name, type_name) in
             [(1, "Replica", "PostgreSQL Replica"), (2, "DB", "Primary Role"), (3, "Read", "Standby Role")]
         {
