@@ -244,10 +244,7 @@ impl<'a> Driver<'a> {
     fn settle(&mut self) -> Result<Vec<Finding>, Skip> {
         let demand = Demand::settled(&self.scenario);
         let mut newest_start_ns = monotonic_ns();
-        // The leader returns the witness's vote a little more than a lease after the repair (docs/pauses.md). If it were
-        // lost before that, the other node could not take over.
-        let vote_time = if self.scenario.has_witness { 2 * self.cluster.lease } else { Duration::ZERO };
-        let vote_is_free_at = Instant::now() + vote_time;
+        let vote_is_free_at = Instant::now() + self.scenario.witness_hold_time(self.cluster.lease);
         self.poll(&demand, |driver| {
             let mut findings = judge::service::judge(&demand, &driver.latest);
             if findings.is_empty() && Instant::now() < vote_is_free_at {
