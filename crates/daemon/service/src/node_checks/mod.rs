@@ -1,7 +1,6 @@
 //! Runs the node checks on this node, and reports each change of a result to the cluster (policies 32.2).
 //!
-//! Every check has its own task, so that a probe which hangs delays no other. No check runs while the node is
-//! frozen, because it would take the frozen programs for failed ones.
+//! Every check has its own task, so that a probe which hangs delays no other. All of them rest during a pause.
 
 mod hysteresis;
 mod probe;
@@ -9,6 +8,7 @@ mod probe;
 use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use crate::runtime::key_watcher::KeyWatcher;
+use crate::runtime::published_state::PublishedState;
 use api::node_check::{NODE_CHECKS, NodeCheck, REASON_CHARS_MAX};
 use cluster_state::State;
 use cluster_state::command::{CheckResults, MemberCommand};
@@ -48,7 +48,7 @@ pub async fn watch(api: ClientApi) {
         let published = latest.get();
         // Before the node has joined, its state may have checks that were deleted long ago.
         let is_member = published.state.active_incarnation(api.me()) == Some(api.incarnation);
-        if published.is_frozen {
+        if is_paused(&published) {
             running.clear();
             definitions = KeyWatcher::new([NODE_CHECKS]);
         } else if is_member && definitions.has_changed(&published.state) {
@@ -57,10 +57,11 @@ pub async fn watch(api: ClientApi) {
         let results = if is_member { unreported(&api, &published.state, &running) } else { Vec::new() };
         drop(published);
         if !results.is_empty() {
-            let mut frozen = latest.clone();
+            let mut updates = latest.clone();
+            let paused = async { while !is_paused(&updates.get()) && updates.changed().await {} };
             tokio::select! {
                 () = report(&api, results) => {}
-                () = async { while !frozen.get().is_frozen && frozen.changed().await {} } => sleep(REPORT_INTERVAL).await,
+                () = paused => sleep(REPORT_INTERVAL).await,
             }
             continue;
         }
@@ -69,6 +70,12 @@ pub async fn watch(api: ClientApi) {
             is_open = async { sleep(REPORT_INTERVAL).await; latest.changed().await } => if !is_open { return },
         }
     }
+}
+
+/// A check would take frozen programs for failed ones. Without a leader, its result would arrive after the network is
+/// back, and move groups for a fault that all nodes had and that is over.
+fn is_paused(published: &PublishedState) -> bool {
+    published.is_frozen || published.status.leader.is_none()
 }
 
 fn restart_changed(api: &ClientApi, state: &State, running: &mut Vec<RunningCheck>, changed: &Arc<Notify>) {
