@@ -13,6 +13,8 @@ use std::collections::BTreeSet;
 
 /// A write that takes this much longer than on another node counts as hung. If all disks are slow, no leader is better.
 const DISK_TIMEOUT_MS: u64 = 2_000;
+/// Least time without a response after which a leader that is no member steps aside. No lease of its own is at stake.
+const IDLE_SILENCE_MS_MIN: u64 = 4_000;
 
 /// Observations that the shell collects at each tick.
 pub struct HealthSample {
@@ -20,6 +22,8 @@ pub struct HealthSample {
     pub is_leader: bool,
     /// The node considers itself a member, and therefore requests its own lease.
     pub is_member: bool,
+    /// The leader starts rounds even if nobody asks it for a lease (leases 31).
+    pub has_idle_rounds: bool,
     /// Start of the latest lease round that a quorum acknowledged; 0 if there is none yet.
     pub quorum_confirmed: BootTime,
     /// Submission time of the oldest batch that is not on disk yet.
@@ -40,8 +44,9 @@ pub enum LeaderFault {
 pub struct LeaderHealth {
     /// Start of the observation period: when the node became leader, or was last found unhealthy.
     since: Option<BootTime>,
-    /// Like `since`, but for lease rounds, which the node only starts once it is a member.
+    /// Like `since`, but for lease rounds, which a node may not start before it is a member.
     rounds_since: Option<BootTime>,
+    was_member: bool,
     /// The submission time of the oldest unwritten batch, and when a follower was first seen ahead of it.
     overtaken: Option<(BootTime, BootTime)>,
     /// Nodes that were already asked to take over. Cleared once all have been tried.
@@ -56,11 +61,20 @@ impl LeaderHealth {
             return None;
         }
         let since = *self.since.get_or_insert(sample.now);
-        self.rounds_since = self.rounds_since.or(Some(sample.now)).filter(|_| sample.is_member);
+        self.rounds_since =
+            self.rounds_since.or(Some(sample.now)).filter(|_| sample.is_member || sample.has_idle_rounds);
+        // A leader that has just joined gets the full time for the round of its first renewal.
+        if !std::mem::replace(&mut self.was_member, sample.is_member) && sample.is_member {
+            self.rounds_since = Some(sample.now);
+        }
         let waited_ms = |from: BootTime| sample.now.since_ns(from) / 1_000_000;
         // Waiting half a lease leaves the other half for the transfer. The leader's own renewal starts a round once per
         // delay.
-        let silence_timeout_ms = (sample.lease_ms / 2).max(2 * sample.delay_ms);
+        let silence_timeout_ms = match sample.is_member {
+            true => (sample.lease_ms / 2).max(2 * sample.delay_ms),
+            // Without UDP it could never remove its own earlier incarnation, and no node would get a lease again.
+            false => (2 * sample.lease_ms).max(IDLE_SILENCE_MS_MIN),
+        };
         let silent_ms =
             self.rounds_since.map_or(0, |rounds_start| waited_ms(sample.quorum_confirmed.max(rounds_start)));
         let batch = sample.unwritten_since.filter(|_| sample.is_behind_a_follower);
@@ -98,6 +112,10 @@ impl LeaderHealth {
 }
 
 impl Node {
+    pub fn has_idle_rounds(&self) -> bool {
+        self.state.config().cluster.freeze_timeout_ms > 0
+    }
+
     pub fn is_behind_a_follower(&self) -> bool {
         self.consensus.is_behind_a_follower()
     }
@@ -124,6 +142,7 @@ mod tests {
             now: at(now_ms),
             is_leader: true,
             is_member: true,
+            has_idle_rounds: true,
             quorum_confirmed: at(confirmed_ms),
             unwritten_since: unwritten_ms.map(at),
             is_behind_a_follower: true,
@@ -141,6 +160,16 @@ mod tests {
         assert_eq!(health.check(&sample(10_501, 3_000, None)), Some(LeaderFault::NoQuorumResponse { silent_ms: 501 }));
         assert_eq!(health.check(&sample(10_900, 3_000, None)), None, "the next node is given its time");
         assert_eq!(health.check(&sample(11_002, 3_000, None)), Some(LeaderFault::NoQuorumResponse { silent_ms: 501 }));
+    }
+
+    #[test]
+    fn leader_that_cannot_join_without_responses_is_unhealthy() {
+        let mut health = LeaderHealth::default();
+        let outsider = |now| HealthSample { is_member: false, ..sample(now, 0, None) };
+        assert_eq!(health.check(&outsider(10_000)), None);
+        assert_eq!(health.check(&outsider(14_000)), None);
+        assert_eq!(health.check(&outsider(14_001)), Some(LeaderFault::NoQuorumResponse { silent_ms: 4_001 }));
+        assert_eq!(health.check(&sample(17_000, 0, None)), None, "it has joined");
     }
 
     #[test]

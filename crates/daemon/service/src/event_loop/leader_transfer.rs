@@ -11,6 +11,7 @@ impl EventLoop {
             now: now.boot,
             is_leader: self.node.is_leader(),
             is_member: self.node.is_member(),
+            has_idle_rounds: self.node.has_idle_rounds(),
             quorum_confirmed: self.heartbeats.contacts().quorum_confirmed(),
             unwritten_since: health.unwritten.front().map(|(_, since)| *since),
             is_behind_a_follower: self.node.is_behind_a_follower(),

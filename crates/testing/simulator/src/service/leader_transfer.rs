@@ -16,6 +16,7 @@ impl World {
             now,
             is_leader: service.node.is_leader(),
             is_member: service.node.is_member(),
+            has_idle_rounds: service.node.has_idle_rounds(),
             quorum_confirmed: service.lease_machine.quorum_confirmed().unwrap_or(BootTime(0)),
             unwritten_since,
             is_behind_a_follower: service.node.is_behind_a_follower(),
