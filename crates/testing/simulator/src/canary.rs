@@ -255,6 +255,7 @@ impl Canary {
                 | Canary::SecondProcess
         );
         profile.children |= self == Canary::ForgetChildren;
+        profile.needs_resets |= self == Canary::FeedWhileTerminateFails;
         profile.late_retries |= self == Canary::RetryAsNew;
         match self {
             Canary::ForgetLostLease => profile.freeze_timeout_s = 0,

@@ -60,6 +60,8 @@ pub(crate) struct Profile {
     pub witness_failover: bool,
     /// A node is quarantined after one unclean exit.
     pub quarantine_after_one_crash: bool,
+    /// Every `terminate` fails, and a node that loses its datagrams loses its links too, until after its reset is due.
+    pub needs_resets: bool,
     /// The witness responds to one write of each failover with 503.
     pub busy_witness: bool,
     /// A clone of a node runs for a while at another address.
@@ -364,6 +366,7 @@ impl Profile {
             unmounted_share: false,
             witness_failover: false,
             quarantine_after_one_crash: false,
+            needs_resets: false,
             busy_witness: false,
             cloned_node: false,
             hung_share: false,

@@ -75,6 +75,7 @@ impl World {
         let (shortest_ms, longest_ms) = if kind == LastingFault::Pause { (500, 20_000) } else { (6_000, 30_000) };
         // A shorter loss would end before `progress` demands anything.
         let shortest_ms = if self.loses_a_node() { 20_000 } else { shortest_ms };
+        let shortest_ms = if self.profile.needs_resets { longest_ms } else { shortest_ms };
         let length = self.random.between(shortest_ms, longest_ms) * MS;
         self.counts.faults += 1;
         self.log(format!("lasting fault: {kind:?} at node {node} for {} ms", length / MS));
@@ -87,7 +88,12 @@ impl World {
         match kind {
             LastingFault::HungDisk => self.computer(node).disk.hangs_until = until,
             LastingFault::CutLinks => self.cut_channel(Channel::Links, node, until),
-            LastingFault::CutDatagrams => self.cut_channel(Channel::Datagrams, node, until),
+            LastingFault::CutDatagrams => {
+                self.cut_channel(Channel::Datagrams, node, until);
+                if self.profile.needs_resets {
+                    self.cut_channel(Channel::Links, node, until);
+                }
+            }
             LastingFault::Frozen => self.freeze(node, until),
             // The machine boots when the fault phase ends at the latest, because the time limit for recovery begins then.
             LastingFault::PowerOff if self.loses_a_node() => {
