@@ -67,3 +67,6 @@ pub use text_encoding::saved_text;
 pub use time::{BootTime, ClusterTime, LocalTime, WallTime};
 pub use value::Value;
 pub use votes::VOTERS_MAX;
+
+/// The directory under which every node mounts the shared volumes, each by its name.
+pub const SHARED_VOLUMES_ROOT: &str = "/ClusterStorage";

@@ -25,6 +25,13 @@ use crate::value::Value;
 use bytes::Bytes;
 use std::fmt;
 
+/// Once one of these properties is set, even to its default, it restricts the cluster's retries (policies 5.14, 5.17).
+pub const RESTART_LIMITS: [&str; 2] = ["RestartThreshold", "RestartPeriod"];
+/// See [`RESTART_LIMITS`].
+pub const FAILOVER_LIMITS: [&str; 2] = ["FailoverThreshold", "FailoverPeriod"];
+/// See [`RESTART_LIMITS`].
+pub const RETRY_PERIOD: &str = "RetryPeriodOnFailure";
+
 /// Definition of one property.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Property {

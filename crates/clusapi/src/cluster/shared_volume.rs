@@ -121,12 +121,9 @@ exported! {
 /// Directory of udev's device links by file system UUID.
 const BY_UUID: &str = "/dev/disk/by-uuid";
 
-/// Directory under which every node mounts the shared volumes.
-const SHARED_VOLUMES: &str = "/ClusterStorage";
-
 /// Returns the mount point of the shared volume that contains `path`, if any.
 pub fn shared_volume_of(path: &Path) -> Option<PathBuf> {
-    mount_point(path).ok().filter(|point| point.parent() == Some(Path::new(SHARED_VOLUMES)))
+    mount_point(path).ok().filter(|point| point.parent() == Some(Path::new(model::SHARED_VOLUMES_ROOT)))
 }
 
 unsafe fn read_path(path: PCWSTR) -> Win32Result<PathBuf> {

@@ -6,11 +6,8 @@ use crate::properties::encoding::{self, Selection};
 use client::PropertyScope::{self, Common, Private};
 use client::{PropertyChange, PropertyView, Reply};
 use model::fold;
+use model::property::{FAILOVER_LIMITS, RESTART_LIMITS, RETRY_PERIOD};
 use proto::command::value_from_wire;
-
-/// Once one of these is set, even to its default, it restricts the cluster's retries (policies 5.14, 5.17).
-const LIMITS: [&str; 5] =
-    ["FailoverPeriod", "FailoverThreshold", "RestartPeriod", "RestartThreshold", "RetryPeriodOnFailure"];
 
 macro_rules! answers {
     ($($(#[$doc:meta])* $name:ident: $what:ident($scope:ident $(, $asked:ident)?);)*) => {$(
@@ -52,7 +49,7 @@ fn set(call: &Call<'_>, scope: PropertyScope) -> Win32Result<Output> {
 }
 
 fn is_limit(change: &PropertyChange) -> bool {
-    LIMITS.iter().any(|limit| fold::equals(limit, &change.name))
+    RESTART_LIMITS.iter().chain(&FAILOVER_LIMITS).chain(&[RETRY_PERIOD]).any(|limit| fold::equals(limit, &change.name))
 }
 
 /// Many programs read all properties, change one, and write the whole list back. That must not set the limits.

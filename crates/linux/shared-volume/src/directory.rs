@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 /// The directory under which programs find each volume by its name.
-pub const ROOT: &str = "/ClusterStorage";
+pub const ROOT: &str = model::SHARED_VOLUMES_ROOT;
 
 /// A volume's private directory on this node. Its path is the same in every incarnation, so that a later one can find
 /// the leftovers.

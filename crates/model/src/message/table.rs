@@ -735,4 +735,6 @@ message_table! {
     1033 InterfaceIsMissing {} "the node has no working interface for it";
     1034 TaskGetsStopSignal {} "it gets its stop signal";
     1035 OldHostKillsTask {} "it is killed, because its resource host is from an earlier release";
+    1036 NetworkIsUnavailable { network } "network \"{network}\" is unavailable there";
+    1037 VolumeIsUnavailableThere { volume } "volume \"{volume}\" is unavailable there";
 }

@@ -29,7 +29,7 @@ impl Apply<'_> {
                 Timer::StartLevel => self.level_wait_expired(),
                 Timer::StartDelay(group) => self.start_delay_expired(group),
                 Timer::Resiliency(node) => self.resiliency_period_expired(node),
-                Timer::LeaveOwner(group) => self.carrier_grace_expired(group),
+                Timer::LeaveOwner(group) => self.leave_owner_due(group),
                 Timer::LocalHour => self.handle_full_hour(),
                 Timer::LeftoverWait(group) => self.leftover_wait_expired(group),
             }

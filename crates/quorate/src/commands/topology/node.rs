@@ -14,7 +14,7 @@ use crate::view::{DoneView, JoinCodeView, NodeView};
 use crate::wait;
 use client::{Object, Reply};
 use model::flags::{DrainFlags, ResumeFailback};
-use model::{GroupState, Win32Code};
+use model::{GroupState, Refusal, Win32Code};
 use std::path::Path;
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
@@ -244,11 +244,14 @@ async fn announce_drain(
     const SIDE_EFFECTS: [u32; 2] = [1030, 1031];
     let trial = session.client.clone().planning();
     // The drain itself reports a refusal, and the first release has no dry runs.
-    let plan = async {
-        trial.drain_node(node, options.target.as_deref(), flags).await?;
-        trial.plan().await
+    let plan = match trial.drain_node(node, options.target.as_deref(), flags).await {
+        Ok(_) => trial.plan().await,
+        Err(refusal) if refusal.code == Win32Code::ERROR_TIMEOUT => Err(refusal),
+        Err(_) => return Ok(Vec::new()),
     };
-    let Ok(plan) = plan.await else { return Ok(Vec::new()) };
+    let warn =
+        |refusal: &Refusal| session.output.warn(&format!("What the drain interrupts is unknown: {}", refusal.message));
+    let Ok(plan) = plan.inspect_err(warn) else { return Ok(Vec::new()) };
     // A copy stops on its own node, as it should.
     let stopped = plan.groups.into_iter().filter(|group| group.effect == "stops" && group.from != group.to);
     let stopped = Vec::from_iter(stopped.map(|group| group.name));

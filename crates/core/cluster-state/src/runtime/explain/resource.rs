@@ -1,6 +1,7 @@
 //! Explains a resource's state. Its placement is that of its group.
 
 use super::{Explanation, Statement, rounded_duration, with_period};
+use crate::config::ResourceConfig;
 use crate::next_command::resource_command;
 use crate::outcome::{Event, Level, ObjectKind};
 use crate::runtime::resources::recovery::{DONT_RESTART, RESTART_NO_NOTIFY};
@@ -8,7 +9,7 @@ use crate::runtime::{Recovery, ResourceRuntime};
 use crate::state::State;
 use api::keys::Object;
 use model::message::MessageKind;
-use model::{ResourceId, ResourceState, Win32Code};
+use model::{Feature, ResourceId, ResourceState, Win32Code};
 
 impl State {
     pub(super) fn explain_resource(&self, id: ResourceId) -> Explanation {
@@ -124,12 +125,40 @@ impl State {
             _ => event.level >= Level::Warning,
         };
         let bad = self.latest_about(ObjectKind::Resource, &id.to_string(), is_failure);
-        let statement = bad.map(Statement::from_event).unwrap_or_else(|| {
+        let statement = bad.map(|event| self.last_failure_statement(config, event)).unwrap_or_else(|| {
             let status = runtime.status_string();
             let because = if status.is_empty() { String::new() } else { format!(": {status}") };
             Statement::new(with_period(&format!("Resource \"{name}\" has failed{because}"))).with_rule("policies 5")
         });
         statement.next(next.unwrap_or_else(|| resource_command("show", name)))
+    }
+
+    /// Quotes the event of a failure. During retries its pause is out of date, and a later round gives no cause.
+    fn last_failure_statement(&self, config: &ResourceConfig, event: &Event) -> Statement {
+        let text = match (event.text.id(), self.unmet_precondition(config)) {
+            _ if self.resource(config.id).retries.is_none() => return Statement::from_event(event),
+            (MessageKind::ResourceStaysFailed { what, why, .. }, _) => {
+                format!("{what}. It stays Failed, because {why}.")
+            }
+            (MessageKind::RetryHasFailed { what, .. }, Some(missing)) => {
+                format!("{what}. It stays Failed, because {}.", missing.describe(self))
+            }
+            (MessageKind::RetryHasFailed { what, .. }, None) => format!("{what}. It still does not run."),
+            _ => return Statement::from_event(event),
+        };
+        Statement::new(text).with_rule(event.rule.clone())
+    }
+
+    /// Names the settings because of which the resource waits for RetryPeriodOnFailure, as the end of a sentence.
+    fn why_no_backoff(&self, config: &ResourceConfig) -> String {
+        let limits = self.retry_limits(config);
+        match limits.as_slice() {
+            _ if !self.supports(Feature::RetryBackoff) || self.unmet_precondition(config).is_some() => String::new(),
+            _ if !self.config.cluster.retry_backoff => ", and no sooner because the cluster's RetryBackoff is 0".into(),
+            [] => String::new(),
+            [only] => format!(", and no sooner because {only} is set"),
+            [others @ .., last] => format!(", and no sooner because {} and {last} are set", others.join(", ")),
+        }
     }
 
     /// Returns a required provider that is neither online nor pending.
@@ -158,7 +187,10 @@ impl State {
                 upcoming.push(Statement::new(text).with_rule("policies 5.14").due_in(at.since_ms(self.time)));
             }
             Recovery::RetryAt(at) => {
-                let text = format!("Resource \"{name}\" is retried with a fresh restart budget.");
+                let text = format!(
+                    "Resource \"{name}\" is retried with a fresh restart budget{}.",
+                    self.why_no_backoff(config)
+                );
                 upcoming.push(Statement::new(text).with_rule("policies 5.4").due_in(at.since_ms(self.time)));
             }
             _ => {}

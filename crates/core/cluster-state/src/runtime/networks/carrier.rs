@@ -30,7 +30,9 @@ impl Apply<'_> {
         }
     }
 
-    pub(crate) fn carrier_grace_expired(&mut self, id: GroupId) {
+    /// Handles [`GroupRuntime::leave_at`](crate::runtime::GroupRuntime::leave_at). On a stopping node, the drain then
+    /// moves the group.
+    pub(crate) fn leave_owner_due(&mut self, id: GroupId) {
         self.change_group(id, |group| group.leave_at = None);
         if let Some((address, network)) = self.state.address_without_carrier(id) {
             self.move_cut_off_address(address, &network, "policies 36.2");

@@ -199,6 +199,9 @@ impl Apply<'_> {
     ) -> Result<Reply, Refused> {
         let has_leftovers =
             self.state.supports(Feature::StopConfirmation) && groups.iter().any(|(_, epoch)| *epoch == NOT_RELEASED);
+        // A stopping service that gives up on `terminate` exits before its host has released anything.
+        let gave_up = has_leftovers && cause == ReleaseCause::ServiceDied && self.state.is_about_to_stop(node);
+        let cause = if gave_up { ReleaseCause::Stopped } else { cause };
         let end = |state: &State| describe_release(&name_of_node(state, node), cause, has_leftovers);
         if self.state.is_active(node, incarnation) && self.state.accounts_for_all(node, groups) {
             self.end_incarnation(node, end(self.state), 0, Some(groups));

@@ -74,7 +74,7 @@ impl State {
     }
 
     pub(super) fn plan_among_connected(&self, group: GroupId, trigger: PlacementTrigger) -> Placement {
-        self.plan_among(group, trigger, false, |node| Some(self.precondition_missing_for(group, node)?.describe()))
+        self.plan_among(group, trigger, false, |node| self.precondition_missing_for(group, node))
     }
 
     /// Chooses a failover target on which the group has not failed yet (policies 6.16).
@@ -91,7 +91,7 @@ impl State {
     fn plan_without(&self, group: GroupId, failed_on: &[NodeId]) -> Placement {
         self.plan_among(group, PlacementTrigger::Failure, false, |node| match failed_on.contains(&node) {
             true => Some(message!(GroupHasFailedThere)),
-            false => Some(self.precondition_missing_for(group, node)?.describe()),
+            false => self.precondition_missing_for(group, node),
         })
     }
 

@@ -77,7 +77,7 @@ impl Apply<'_> {
         if defer {
             return self.defer_recovery(&config, &what);
         }
-        if self.recover_without_precondition(&config, &what) || self.poll_precondition(&config, &what) {
+        if self.recover_without_precondition(&config, &what) {
             return;
         }
         let is_retry = self.state.resource(id).retry_count() > 0 && self.state.uses_backoff(&config);

@@ -9,6 +9,7 @@ pub(crate) mod maintenance;
 mod move_cost;
 mod pending_restart;
 pub(crate) mod preconditions;
+mod reachability;
 pub mod recovery;
 pub(crate) mod reports;
 pub(crate) mod requests;

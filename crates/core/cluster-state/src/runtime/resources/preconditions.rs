@@ -1,38 +1,62 @@
-//! Recovers resources that fail for lack of something that the nodes report: a network, a carrier or a shared volume
-//! (policies 16.21 to 16.23, 36). A restart cannot fix a switch, so these failures use up no restart or failover: the group
-//! moves to a node that has the precondition, or waits until it is back. `retries` has those that no node reports.
+//! Recovers resources that fail for lack of a precondition (policies 16.21 to 16.23, 36). A restart cannot fix a switch or
+//! an array, so these failures use up no restart or failover: the group moves to a node that has the precondition, or
+//! waits until it is back.
+//!
+//! Nodes report their networks and volumes (`reachability`). The other preconditions are polled with `retries`.
 
 use super::super::{MoveCause, Recovery};
+use crate::admin::network::is_address;
 use crate::apply::Apply;
-use crate::command::Adapter;
 use crate::config::ResourceConfig;
 use crate::outcome::Level;
 use crate::runtime::events::{duration, name_of_group, name_of_node};
 use crate::runtime::placement::Placement;
 use crate::runtime::resources::recovery;
 use crate::state::State;
-use api::keys::Object;
 use model::flags::MoveFlags;
-use model::{Feature, GroupId, Message, NetworkId, NodeId, ResourceId, ResourceState, Subnet, Version, message};
+use model::{Feature, GroupId, Message, NodeId, ResourceId, ResourceState, Version, Win32Code, message};
 
 /// Grace period for the owner before its group moves to a node whose interface is already Up. A switch recovers for all
 /// nodes, but not at the same instant.
 pub(crate) const OWNER_GRACE_MS: u64 = 1_000;
-/// The directory in which every node mounts the shared volumes.
-const VOLUMES_PREFIX: &str = "/ClusterStorage/";
+/// The codes with which an address fails on a node that has no working interface for it.
+const NO_INTERFACE: [Win32Code; 3] = [
+    Win32Code::ERROR_NETWORK_NOT_AVAILABLE,
+    Win32Code::ERROR_CLUSTER_NETWORK_NOT_FOUND,
+    Win32Code::ERROR_CLUSTER_NETWORK_NOT_FOUND_FOR_IP,
+];
+/// A lock makes a program fail as it starts. A failure after this time has another cause.
+const STARTING_MS: u64 = 10_000;
 
 pub(crate) enum Precondition {
     /// The name of a network of the cluster, or of an interface that belongs to none.
     Network(String),
     Volume(String),
+    Disk,
+    /// Nodes report the carrier of an interface, but not every interface or subnet that they lack.
+    Interface,
+    /// The group is frozen on this lost node, with any locks that it holds.
+    Predecessor(NodeId),
 }
 
 impl Precondition {
-    /// Describes its absence as the end of a sentence that starts with the node.
-    pub(crate) fn describe(&self) -> Message {
+    pub(crate) fn rule(&self) -> &'static str {
         match self {
-            Precondition::Network(network) => message!(HasNoInterfaceIn { network }),
-            Precondition::Volume(volume) => message!(LacksVolume { volume }),
+            Precondition::Network(_) => "policies 16.21",
+            Precondition::Volume(_) => "policies 36.3",
+            Precondition::Disk | Precondition::Interface => "policies 36.4",
+            Precondition::Predecessor(_) => "policies 36.5",
+        }
+    }
+
+    /// Describes its absence as a clause about the resource.
+    pub(crate) fn describe(&self, state: &State) -> Message {
+        match self {
+            Precondition::Network(network) => message!(NetworkIsUnavailable { network }),
+            Precondition::Volume(volume) => message!(VolumeIsUnavailableThere { volume }),
+            Precondition::Disk => message!(DiskIsUnreachable),
+            Precondition::Interface => message!(InterfaceIsMissing),
+            Precondition::Predecessor(node) => message!(PredecessorMayBeFrozen { node: name_of_node(state, *node) }),
         }
     }
 }
@@ -40,14 +64,18 @@ impl Precondition {
 impl Apply<'_> {
     /// Handles a failure caused by a missing precondition. Returns `false` for any other failure.
     pub(crate) fn recover_without_precondition(&mut self, config: &ResourceConfig, what: &Message) -> bool {
-        let missing = self.state.missing_precondition(config, self.state.group(config.group).owner);
-        let Some(missing) = missing.filter(|_| config.restart_action != recovery::DONT_RESTART) else { return false };
+        let Some(missing) = self.state.unmet_precondition(config) else { return false };
+        self.move_or_wait(config, what, &missing);
+        true
+    }
+
+    /// Moves the group to a node that reports the precondition, or else waits for it.
+    fn move_or_wait(&mut self, config: &ResourceConfig, what: &Message, missing: &Precondition) {
         let choice = self.state.plan_move_for(config);
         // A path in a property does not prove that the resource needs that volume, so it is retried meanwhile.
         let is_retried = matches!(missing, Precondition::Volume(_)) && self.state.may_retry_in_place(config);
         if is_retried && choice.node.is_none() && self.state.resource(config.id).retry_count() > 0 {
-            self.repeat_retry(config, what, "policies 36.3", choice.refused);
-            return true;
+            return self.repeat_retry(config, what, missing.rule(), choice.refused);
         }
         let group = name_of_group(self.state, config.group);
         let target = choice.node.map(|to| name_of_node(self.state, to));
@@ -56,18 +84,18 @@ impl Apply<'_> {
                 ("policies 16.22", message!(GroupGoesToNetwork { what, network, group, target }))
             }
             (Precondition::Network(network), None) => {
-                ("policies 16.21", message!(GroupWaitsForNetwork { what, network }))
+                (missing.rule(), message!(GroupWaitsForNetwork { what, network }))
             }
             (Precondition::Volume(volume), Some(target)) => {
-                ("policies 36.3", message!(GroupGoesToVolume { what, volume, group, target }))
+                (missing.rule(), message!(GroupGoesToVolume { what, volume, group, target }))
             }
-            (Precondition::Volume(volume), None) => ("policies 36.3", message!(GroupWaitsForVolume { what, volume })),
+            (Precondition::Volume(volume), None) => (missing.rule(), message!(GroupWaitsForVolume { what, volume })),
+            _ => return self.poll(config, what, missing),
         };
         self.record_resource(Level::Warning, config.id, rule, text, choice.refused);
         self.change_resource(config.id, |resource| resource.retries = None);
         if let Some(to) = choice.node {
-            self.start_move(config.group, to, MoveCause::ResourceFailed(config.id), MoveFlags::NONE);
-            return true;
+            return self.start_move(config.group, to, MoveCause::ResourceFailed(config.id), MoveFlags::NONE);
         }
         if is_retried {
             self.schedule_retry(config);
@@ -76,7 +104,31 @@ impl Apply<'_> {
             self.wait_for_retry_period(config);
         }
         self.mark_dependents_blocked(config);
-        true
+    }
+
+    /// Starts the resource again in place, and then in rounds on all nodes.
+    fn poll(&mut self, config: &ResourceConfig, what: &Message, missing: &Precondition) {
+        let why = missing.describe(self.state);
+        if self.state.resource(config.id).retries.is_none() {
+            let at = self.state.time.plus_ms(config.restart_delay_ms.into());
+            self.set_recovery(config.id, Recovery::RestartAt(at), Some(0));
+            self.change_group(config.group, |group| group.failed_on.clear());
+            let text = message!(FailureIsNotCounted { what, why });
+            self.record_resource(Level::Warning, config.id, missing.rule(), text, Vec::new());
+        } else if !self.retry_elsewhere(config) {
+            self.pause_retries(config, what, why, Vec::new());
+        }
+    }
+
+    /// Remembers that a group which is leaving a silent node may stay frozen there for FreezeTimeout.
+    pub(crate) fn note_frozen_predecessor(&mut self, id: GroupId) {
+        let (state, timeout_ms) = (&*self.state, self.state.config.cluster.freeze_timeout_ms);
+        let mut running = state.resources_of(id).iter().filter(|it| state.resource(**it).may_be_running).peekable();
+        let applies = state.supports(Feature::Preconditions) && timeout_ms > 0 && state.config.is_ordinary(id);
+        if applies && running.peek().is_some() && running.all(|it| state.is_freezable(*it)) {
+            let until = state.time.plus_ms(timeout_ms);
+            self.change_group(id, |group| group.frozen_on = Some((group.owner, until)));
+        }
     }
 
     /// Restarts the resources whose preconditions are back on the node. `missed` is the result of
@@ -107,7 +159,7 @@ impl Apply<'_> {
                     Precondition::Network(_) => {
                         ("policies 16.23", message!(NetworkIsBackElsewhere { resource, node_name, owner, wait }))
                     }
-                    Precondition::Volume(_) => ("policies 36.3", message!(VolumeIsBack { resource, node: node_name })),
+                    _ => ("policies 36.3", message!(VolumeIsBack { resource, node: node_name })),
                 }
             } else {
                 continue;
@@ -148,68 +200,38 @@ impl State {
             && self.plan_move_for(resource).node.is_none()
     }
 
-    pub(crate) fn missing_precondition(&self, resource: &ResourceConfig, node: NodeId) -> Option<Precondition> {
+    /// Returns the missing precondition that explains why the resource has failed on its owner.
+    pub(crate) fn unmet_precondition(&self, resource: &ResourceConfig) -> Option<Precondition> {
+        let reported = self.missing_precondition(resource, self.group(resource.group).owner);
+        let unmet = reported.or_else(|| self.polled_precondition(resource));
+        unmet.filter(|_| resource.restart_action != recovery::DONT_RESTART)
+    }
+
+    /// Returns a precondition that explains the resource's failure, and whose return only a start can show.
+    pub(super) fn polled_precondition(&self, config: &ResourceConfig) -> Option<Precondition> {
+        let resource = self.resource(config.id);
+        if !self.supports(Feature::Preconditions) || config.restart_action == recovery::DONT_RESTART {
+            return None;
+        }
+        if resource.status_code == Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED.number() {
+            return Some(Precondition::Disk);
+        }
+        if is_address(config) && NO_INTERFACE.iter().any(|code| code.number() == resource.status_code) {
+            return Some(Precondition::Interface);
+        }
+        let (node, until) = self.group(config.group).frozen_on?;
+        let started_at = resource.durations.pending_since;
+        let is_suspect = self.removed_incarnation(node).is_some() && self.time.since_ms(started_at) < STARTING_MS;
+        // A pause ends in a start, even if the node has returned meanwhile.
+        let is_pausing = resource.retries.is_some() && matches!(resource.recovery, Recovery::RetryAt(_));
+        (started_at < until && (is_suspect || is_pausing) && !config.is_infrastructure())
+            .then_some(Precondition::Predecessor(node))
+    }
+
+    /// Returns a precondition of the resource that the node reports as missing.
+    fn missing_precondition(&self, resource: &ResourceConfig, node: NodeId) -> Option<Precondition> {
         let network = self.missing_link(resource, node).map(Precondition::Network);
         network.or_else(|| self.missing_volume(resource, node).map(Precondition::Volume))
-    }
-
-    /// Returns the name of the network or interface that an address needs, if it does not work on the node.
-    pub(crate) fn missing_link(&self, resource: &ResourceConfig, node: NodeId) -> Option<String> {
-        if let Some(network) = self.missing_network(resource, node) {
-            return Some(self.config.networks[&network].name.clone());
-        }
-        let name = self.interface_of_address(resource).filter(|_| self.supports(Feature::Preconditions))?;
-        let is_named = |adapter: &&Adapter| match name.parse::<Subnet>() {
-            Ok(subnet) => adapter.addresses.iter().any(|own| own.contains(subnet.address)),
-            Err(_) => adapter.name == name,
-        };
-        let has_carrier = self.adapters_of(node)?.iter().filter(is_named).map(|adapter| adapter.ready).max()?;
-        (!has_carrier).then(|| name.to_owned())
-    }
-
-    /// Returns the network of the resource's address, if the node has reported its adapters and none of them works in
-    /// that network.
-    pub(crate) fn missing_network(&self, resource: &ResourceConfig, node: NodeId) -> Option<NetworkId> {
-        if self.config.cluster.version < Version::SECOND {
-            return None;
-        }
-        let network = self.network_of_address(resource)?;
-        let adapters = self.adapters_of(node)?;
-        let interface = self.config.interface_between(node, network);
-        let is_up = interface.is_some_and(|interface| self.serves_clients(interface));
-        // An adapter may get its IPv4 and IPv6 addresses back at different times.
-        let has_family = self.configured_address(resource.id).is_none_or(|address| {
-            let name = interface.map(|interface| interface.adapter.as_str());
-            let own = adapters.iter().filter(|adapter| Some(adapter.name.as_str()) == name);
-            own.flat_map(|adapter| &adapter.addresses).any(|own| own.address.is_ipv4() == address.is_ipv4())
-        });
-        (!is_up || !has_family).then_some(network)
-    }
-
-    /// Returns a volume that the resource's private properties name in a path, and that the node cannot use.
-    fn missing_volume(&self, resource: &ResourceConfig, node: NodeId) -> Option<String> {
-        if !self.supports(Feature::Preconditions) || resource.is_infrastructure() {
-            return None;
-        }
-        let key = self.hive.key(&Object::Resource(resource.id).parameters_path())?;
-        let texts = key.values().flat_map(|(_, value)| value.texts());
-        let mut names = texts.flat_map(|text| text.split(VOLUMES_PREFIX).skip(1)).flat_map(|path| {
-            // A name may contain spaces, and so may what follows it in a command line.
-            [&['/', '"', '\'', '<'][..], &['/', ' ']].map(|ends| path.split(ends).next().unwrap_or(path))
-        });
-        let is_missing = |disk: &ResourceId| {
-            self.is_shared_volume(*disk)
-                && (self.coordinator(*disk).is_none() || self.missing_volumes(node).contains_key(disk))
-        };
-        names
-            .find(|name| self.resolve_group(name).is_ok_and(|id| self.resources_of(id).iter().any(is_missing)))
-            .map(str::to_owned)
-    }
-
-    /// Returns a precondition of the group that the node lacks.
-    pub(crate) fn precondition_missing_for(&self, group: GroupId, node: NodeId) -> Option<Precondition> {
-        let resources = self.resources_of(group).iter().map(|id| self.config.resource(*id));
-        resources.filter(|resource| self.desired_online(resource.id)).find_map(|it| self.missing_precondition(it, node))
     }
 
     /// Returns the failed resources that should be online and lack a precondition on the node.

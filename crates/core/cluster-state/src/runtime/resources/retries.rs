@@ -5,67 +5,29 @@
 //! pause is an error, and a later round records two events, so that a broken application floods neither alerts nor log.
 
 use super::move_cost::MoveCost;
+use super::preconditions::Precondition;
 use super::recovery::{self, DONT_RESTART};
-use crate::admin::network::is_address;
 use crate::apply::Apply;
 use crate::config::ResourceConfig;
 use crate::outcome::Level;
-use crate::runtime::events::{duration, name_of_node, name_of_resource};
+use crate::runtime::events::{duration, name_of_resource};
 use crate::runtime::{MoveCause, Recovery, ResourceRuntime, Timer};
 use crate::state::State;
 use api::keys::Object;
 use model::flags::MoveFlags;
-use model::{ClusterTime, Feature, GroupId, Message, NodeId, NodeState, ResourceId, ResourceState, Win32Code, message};
+use model::property::{FAILOVER_LIMITS, RESTART_LIMITS, RETRY_PERIOD};
+use model::{ClusterTime, Feature, GroupId, Message, NodeId, NodeState, ResourceId, ResourceState, message};
 
 /// After the first few, no pause is longer than half of the outage before it.
 const PAUSES_S: [u64; 14] = [3, 4, 6, 8, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300];
 /// Looking for a disk or an interface is cheap, so each pause is used this often.
 const DEVICE_PAUSE_REPEATS: u32 = 4;
-/// The codes with which an address fails on a node that has no working interface for it.
-const NO_INTERFACE: [Win32Code; 3] = [
-    Win32Code::ERROR_NETWORK_NOT_AVAILABLE,
-    Win32Code::ERROR_CLUSTER_NETWORK_NOT_FOUND,
-    Win32Code::ERROR_CLUSTER_NETWORK_NOT_FOUND_FOR_IP,
-];
 /// After this time online, the next failure is a new one.
 const STABLE_MS: u64 = 30_000;
-/// A lock makes a program fail as it starts. A failure after this time has another cause.
-const STARTING_MS: u64 = 10_000;
 /// Delay of a retry after a change, in which the rest of that change arrives.
 const DEBOUNCE_MS: u64 = 500;
 
-/// A precondition whose return no node reports.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Polled {
-    Disk,
-    /// Nodes report the carrier of an interface, but not every interface or subnet that they lack.
-    Interface,
-    /// The group is frozen on this lost node, with any locks that it holds.
-    Predecessor(NodeId),
-}
-
 impl Apply<'_> {
-    /// Handles a failure that a missing disk or interface, or a frozen predecessor, explains without counting it. Returns `false` for
-    /// any other failure.
-    pub(super) fn poll_precondition(&mut self, config: &ResourceConfig, what: &Message) -> bool {
-        let Some(polled) = self.state.polled_precondition(config) else { return false };
-        let why = match polled {
-            Polled::Disk => message!(DiskIsUnreachable),
-            Polled::Interface => message!(InterfaceIsMissing),
-            Polled::Predecessor(node) => message!(PredecessorMayBeFrozen { node: name_of_node(self.state, node) }),
-        };
-        if self.state.resource(config.id).retries.is_none() {
-            let at = self.state.time.plus_ms(config.restart_delay_ms.into());
-            self.set_recovery(config.id, Recovery::RestartAt(at), Some(0));
-            self.change_group(config.group, |group| group.failed_on.clear());
-            let text = message!(FailureIsNotCounted { what, why });
-            self.record_resource(Level::Warning, config.id, polled.rule(), text, Vec::new());
-        } else if !self.retry_elsewhere(config) {
-            self.pause_retries(config, what, why, Vec::new());
-        }
-        true
-    }
-
     /// Continues a round on the next node. Returns whether there is one.
     pub(super) fn retry_elsewhere(&mut self, config: &ResourceConfig) -> bool {
         let choice = self.state.may_retry_elsewhere(config).then(|| self.state.plan_among_untried(config.group));
@@ -92,7 +54,7 @@ impl Apply<'_> {
         why: Message,
         refused: Vec<(NodeId, Message)>,
     ) {
-        let rule = self.state.polled_precondition(config).map_or("policies 5.14", Polled::rule);
+        let rule = self.state.polled_precondition(config).map_or("policies 5.14", |missing| missing.rule());
         if self.state.resource(config.id).retry_count() > 0 {
             return self.repeat_retry(config, what, rule, refused);
         }
@@ -125,8 +87,8 @@ impl Apply<'_> {
         let done = self.state.resource(config.id).retry_count();
         let (step, retries) = match self.state.polled_precondition(config) {
             // The pauses begin to grow when the predecessor is gone.
-            Some(Polled::Predecessor(_)) => (0, done.min(1) + 1),
-            Some(Polled::Disk | Polled::Interface) => (done / DEVICE_PAUSE_REPEATS, done.saturating_add(1)),
+            Some(Precondition::Predecessor(_)) => (0, done.min(1) + 1),
+            Some(_) => (done / DEVICE_PAUSE_REPEATS, done.saturating_add(1)),
             None => (done, done.saturating_add(1)),
         };
         let pause_ms = PAUSES_S[(step as usize).min(PAUSES_S.len() - 1)] * 1_000;
@@ -134,7 +96,7 @@ impl Apply<'_> {
         message!(TriedAgainIn { period: duration(pause_ms) })
     }
 
-    fn set_recovery(&mut self, id: ResourceId, recovery: Recovery, retries: Option<u32>) {
+    pub(super) fn set_recovery(&mut self, id: ResourceId, recovery: Recovery, retries: Option<u32>) {
         self.change_resource(id, |resource| {
             resource.recovery = recovery;
             resource.retries = retries;
@@ -154,7 +116,10 @@ impl Apply<'_> {
             return self.retry_in_place(id);
         }
         let round = self.state.resource(id).retry_count();
-        if self.state.has_failover_limit(config.group) || self.state.move_cost(&config).allows_round(round) {
+        // Under a limit of the user's, a move is a counted failover, which may repeat a node.
+        let is_limited =
+            self.state.has_failover_limit(config.group) && self.state.polled_precondition(&config).is_none();
+        if is_limited || self.state.move_cost(&config).allows_round(round) {
             self.change_group(config.group, |group| group.failed_on.clear());
         }
         if self.state.may_retry_in_place(&config) {
@@ -181,8 +146,12 @@ impl Apply<'_> {
         self.set_recovery(config.id, recovery, None);
     }
 
-    /// Counts a node that has joined or was resumed as untried, because it may have been repaired.
+    /// Counts a node that has joined or was resumed as untried, because it may have been repaired. That does not apply
+    /// to a node that is quarantined for leaving and joining too often.
     pub(crate) fn forget_failures_on(&mut self, node: NodeId) {
+        if self.state.quarantine_of(node).is_some() {
+            return;
+        }
         let tried = self.state.runtime.groups.iter().filter(|(_, group)| group.failed_on.contains(&node));
         for id in Vec::from_iter(tried.map(|(id, _)| *id)) {
             self.change_group(id, |group| group.failed_on.retain(|other| *other != node));
@@ -212,17 +181,6 @@ impl Apply<'_> {
             self.set_recovery(id, Recovery::RetryAt(at.min(self.state.time.plus_ms(DEBOUNCE_MS))), Some(retries));
         }
     }
-
-    /// Remembers that a group which is leaving a silent node may stay frozen there for FreezeTimeout.
-    pub(crate) fn note_frozen_predecessor(&mut self, id: GroupId) {
-        let (state, timeout_ms) = (&*self.state, self.state.config.cluster.freeze_timeout_ms);
-        let mut running = state.resources_of(id).iter().filter(|it| state.resource(**it).may_be_running).peekable();
-        let applies = state.supports(Feature::Preconditions) && timeout_ms > 0 && state.config.is_ordinary(id);
-        if applies && running.peek().is_some() && running.all(|it| state.is_freezable(*it)) {
-            let until = state.time.plus_ms(timeout_ms);
-            self.change_group(id, |group| group.frozen_on = Some((group.owner, until)));
-        }
-    }
 }
 
 impl State {
@@ -230,7 +188,7 @@ impl State {
     pub(crate) fn uses_backoff(&self, config: &ResourceConfig) -> bool {
         self.config.cluster.retry_backoff
             && config.restart_action != DONT_RESTART
-            && !self.is_any_set(&Object::Resource(config.id), &["RetryPeriodOnFailure"])
+            && !self.is_any_set(&Object::Resource(config.id), &[RETRY_PERIOD])
     }
 
     /// Returns whether a round would start the resource on any node.
@@ -246,11 +204,11 @@ impl State {
     }
 
     pub(super) fn has_restart_limit(&self, id: ResourceId) -> bool {
-        self.is_any_set(&Object::Resource(id), &["RestartThreshold", "RestartPeriod"])
+        self.is_any_set(&Object::Resource(id), &RESTART_LIMITS)
     }
 
     fn has_failover_limit(&self, group: GroupId) -> bool {
-        self.is_any_set(&Object::Group(group), &["FailoverThreshold", "FailoverPeriod"])
+        self.is_any_set(&Object::Group(group), &FAILOVER_LIMITS)
     }
 
     pub(super) fn may_retry_in_place(&self, config: &ResourceConfig) -> bool {
@@ -266,24 +224,16 @@ impl State {
             && (is_unlimited || self.polled_precondition(config).is_some())
     }
 
-    fn polled_precondition(&self, config: &ResourceConfig) -> Option<Polled> {
-        let resource = self.resource(config.id);
-        if !self.supports(Feature::Preconditions) || config.restart_action == DONT_RESTART {
-            return None;
-        }
-        if resource.status_code == Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED.number() {
-            return Some(Polled::Disk);
-        }
-        if is_address(config) && NO_INTERFACE.iter().any(|code| code.number() == resource.status_code) {
-            return Some(Polled::Interface);
-        }
-        let (node, until) = self.group(config.group).frozen_on?;
-        let started_at = resource.durations.pending_since;
-        let is_suspect = self.removed_incarnation(node).is_some() && self.time.since_ms(started_at) < STARTING_MS;
-        // A pause ends in a start, even if the node has returned meanwhile.
-        let is_pausing = resource.retries.is_some() && matches!(resource.recovery, Recovery::RetryAt(_));
-        (started_at < until && (is_suspect || is_pausing) && !config.is_infrastructure())
-            .then_some(Polled::Predecessor(node))
+    /// Returns the properties that the user has set, and that restrict the resource's retries.
+    pub(crate) fn retry_limits(&self, config: &ResourceConfig) -> Vec<&'static str> {
+        let of_resource =
+            RESTART_LIMITS.into_iter().chain([RETRY_PERIOD]).map(|name| (Object::Resource(config.id), name));
+        let of_group = FAILOVER_LIMITS.map(|name| (Object::Group(config.group), name));
+        of_resource
+            .chain(of_group)
+            .filter(|(object, name)| self.is_any_set(object, &[name]))
+            .map(|(_, name)| name)
+            .collect()
     }
 
     fn is_any_set(&self, object: &Object, names: &[&str]) -> bool {
@@ -300,14 +250,5 @@ impl ResourceRuntime {
     pub(crate) fn end_retries_if_stable(&mut self, now: ClusterTime) {
         let online_since = self.durations.pending_since.plus_ms(self.durations.start_ms.unwrap_or(0).into());
         self.retries.take_if(|_| now.since_ms(online_since) >= STABLE_MS);
-    }
-}
-
-impl Polled {
-    fn rule(self) -> &'static str {
-        match self {
-            Polled::Disk | Polled::Interface => "policies 36.4",
-            Polled::Predecessor(_) => "policies 36.5",
-        }
     }
 }
