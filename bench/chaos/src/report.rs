@@ -3,6 +3,7 @@
 use crate::fault::{Fault, Injection};
 use crate::finding::{Finding, Kind};
 use crate::options::name;
+use crate::workload::Workload;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::time::{Duration, UNIX_EPOCH};
@@ -16,6 +17,7 @@ pub struct Report {
     recoveries: Recoveries,
     recoveries_by_fault: BTreeMap<Fault, Recoveries>,
     /// How much was judged, which tells a clean run from an idle one.
+    outages: BTreeMap<Workload, Recoveries>,
     counters: BTreeMap<&'static str, usize>,
 }
 
@@ -67,6 +69,12 @@ impl Report {
         }
     }
 
+    /// Records when a workload that was down after the repair came back.
+    pub fn add_outage(&mut self, workload: Workload, time: Duration) {
+        self.log(&format!("{} was back after {:.1} s", name(&workload), time.as_secs_f64()));
+        self.outages.entry(workload).or_default().0.push(Some(time));
+    }
+
     pub fn is_expected(&self, kind: Kind) -> bool {
         self.expected.contains(&kind)
     }
@@ -94,9 +102,14 @@ impl fmt::Display for Recoveries {
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "\nfrom repair to service: {}", self.recoveries)?;
+        writeln!(f, "\nfrom repair to all nodes and workloads in service: {}", self.recoveries)?;
         for (fault, recoveries) in &self.recoveries_by_fault {
             writeln!(f, "  {:<27} {recoveries}", name(fault))?;
+        }
+        let outages = Recoveries(self.outages.values().flat_map(|outages| outages.0.clone()).collect());
+        writeln!(f, "from repair to the return of a workload that was down: {outages}")?;
+        for (workload, outages) in &self.outages {
+            writeln!(f, "  {:<27} {outages}", name(workload))?;
         }
         writeln!(f, "rounds: {}", self.rounds)?;
         for (counter, count) in &self.counters {

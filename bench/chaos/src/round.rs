@@ -77,7 +77,7 @@ impl<'a> Driver<'a> {
         nemesis.repair()?;
         let repaired_ns = monotonic_ns();
         self.report.log("repaired");
-        let has_recovered = self.judge_recovery()?;
+        let has_recovered = self.judge_recovery(repaired_ns)?;
         self.judge_maintenance(started_ns)?;
 
         let has_succeeded = administrator.as_mut().map(Administrator::wait).transpose()? == Some(true);
@@ -148,12 +148,17 @@ impl<'a> Driver<'a> {
         Ok(())
     }
 
-    fn judge_recovery(&mut self) -> Result<bool, Skip> {
+    fn judge_recovery(&mut self, repaired_ns: u64) -> Result<bool, Skip> {
         let repaired_at = Instant::now();
         let demand = Demand::repaired(&self.scenario);
         let recovery = self.judge_service(&demand)?.then(|| repaired_at.elapsed());
         if !demand.workloads.is_empty() {
             self.report.add_recovery(&self.scenario.injections, recovery);
+        }
+        for workload in demand.workloads.iter().filter(|workload| recovery.is_some() && workload.is_singleton()) {
+            if let Some(outage_ns) = self.observer.resumed_ns(*workload).checked_sub(repaired_ns) {
+                self.report.add_outage(*workload, Duration::from_nanos(outage_ns));
+            }
         }
         Ok(recovery.is_some())
     }

@@ -48,6 +48,8 @@ fn check_workload(workload: Workload, stage: Stage, hosts: &[&str], now: &Snapsh
     let group = now.group(&workload.group()).filter(|group| group.state == "Online").ok_or(&location)?;
     let owner = group.owner.as_str();
     require(workload == Workload::Task || running.contains(&owner), format!("{location}, not on its owner {owner}"))?;
+    let is_terminated = workload == Workload::Script && now.terminating.iter().any(|node| node == owner);
+    require(!is_terminated, format!("is being terminated on {owner}"))?;
     for address in workload.addresses() {
         let nodes = now.addresses.get(address).ok_or_else(|| format!("does not answer at {address}"))?;
         require(

@@ -1,5 +1,6 @@
 //! Which nodes answered the pings for one address, and when.
 
+use super::activity::Activity;
 use lab::{ProbeResponse, Stream};
 
 /// A period in which one node answered every ping. It reaches from the receipt of the first response to the sending
@@ -15,15 +16,15 @@ pub struct Ownership {
 #[derive(Default)]
 pub struct AddressHistory {
     pub ownerships: Vec<Ownership>,
-    /// When the ordinary client, which relies on ARP and neighbour discovery, last sent a ping that was answered.
-    pub reached_ns: u64,
+    /// When the ordinary client, which relies on ARP and neighbour discovery, sent pings that were answered.
+    pub reached: Activity,
 }
 
 impl AddressHistory {
     pub fn add(&mut self, response: ProbeResponse) {
         let ProbeResponse { stream, node, sequence, sent_ns, received_ns, .. } = response;
         if stream == Stream::Client {
-            self.reached_ns = self.reached_ns.max(sent_ns);
+            self.reached.record(sent_ns);
             return;
         }
         match self.ownerships.iter_mut().rfind(|known| known.node == node) {

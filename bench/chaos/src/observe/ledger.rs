@@ -1,6 +1,7 @@
 //! A ledger is a file to which every process of a workload, on whichever node, appends a line every 10 ms. It shows
 //! when each of them really ran: a frozen process writes nothing.
 
+use super::activity::Activity;
 use lab::{Tail, monotonic_ns};
 use std::fs::File;
 use std::io::{self, Write};
@@ -54,11 +55,12 @@ impl Instance {
 pub struct Ledger {
     tail: Tail,
     pub instances: Vec<Instance>,
+    pub activity: Activity,
 }
 
 impl Ledger {
     pub fn new(path: PathBuf) -> Ledger {
-        Ledger { tail: Tail::new(path), instances: Vec::new() }
+        Ledger { tail: Tail::new(path), instances: Vec::new(), activity: Activity::default() }
     }
 
     pub fn update(&mut self) -> io::Result<()> {
@@ -70,6 +72,7 @@ impl Ledger {
         for line in lines.lines().filter_map(|line| line.strip_suffix('.')) {
             let seen =
                 Instance::parse(line).ok_or_else(|| io::Error::other(format!("bad line in a ledger: {line}")))?;
+            self.activity.record(seen.last_ns);
             match self
                 .instances
                 .iter_mut()

@@ -1,5 +1,6 @@
 //! Observes the processes and packets of the workloads, and asks the nodes for their view.
 
+mod activity;
 pub mod address;
 pub mod ledger;
 pub mod snapshot;
@@ -67,6 +68,14 @@ impl<'a> Observer<'a> {
         self.first_event_of_round = self.events.len();
     }
 
+    /// Returns when the last outage of the workload's processes or addresses ended.
+    pub fn resumed_ns(&self, workload: Workload) -> u64 {
+        let addresses = self.addresses.iter().filter(|(address, _)| workload.addresses().contains(address));
+        addresses
+            .map(|(_, history)| history.reached.resumed_ns)
+            .fold(self.ledgers[&workload].activity.resumed_ns, u64::max)
+    }
+
     /// Returns what the services have logged since the last call.
     pub fn new_log_lines(&mut self) -> io::Result<String> {
         self.service_logs.iter_mut().map(Tail::read).collect()
@@ -120,6 +129,8 @@ impl<'a> Observer<'a> {
 
     fn sample_ledgers(&mut self, since_ns: u64, snapshot: &mut Snapshot) -> io::Result<()> {
         self.terminate_calls.update()?;
+        let terminating = self.terminate_calls.instances.iter().filter(|call| call.last_ns >= since_ns);
+        snapshot.terminating = terminating.map(|call| call.node.clone()).collect();
         for (workload, ledger) in &mut self.ledgers {
             ledger.update()?;
             let running = ledger.instances.iter().filter(|instance| instance.last_ns >= since_ns);
@@ -149,7 +160,7 @@ impl<'a> Observer<'a> {
                 self.addresses[response.target].1.add(response);
             }
         }
-        for (address, history) in self.addresses.iter().filter(|(_, history)| history.reached_ns >= since_ns) {
+        for (address, history) in self.addresses.iter().filter(|(_, history)| history.reached.last_ns >= since_ns) {
             let current = history.ownerships.iter().filter(|ownership| ownership.to_ns >= since_ns);
             snapshot.addresses.insert(address, current.map(|ownership| ownership.node.clone()).collect());
         }

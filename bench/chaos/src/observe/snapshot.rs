@@ -8,6 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Snapshot {
     /// The node and the ID of each process that runs.
     pub processes: BTreeMap<Workload, BTreeSet<(String, u32)>>,
+    /// The nodes on which the script's `terminate` is at work.
+    pub terminating: Vec<String>,
     /// The nodes that answer for each address. An address that the ordinary client does not reach is absent.
     pub addresses: BTreeMap<&'static str, BTreeSet<String>>,
     /// Whether PostgreSQL commits for the client at its address.
