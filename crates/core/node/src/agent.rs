@@ -282,6 +282,9 @@ impl Agent {
         if node != self.me || state.active_incarnation(self.me) != Some(self.incarnation) {
             return;
         }
+        if self.external_leftovers.contains(&resource) {
+            return; // The next host does not know the attempt, and would call it gone before `terminate` has succeeded.
+        }
         let known = self.attempts.get(&resource).map(|known| known.attempt);
         if known.is_some_and(|attempt| attempt > wanted.attempt) {
             return; // Defensive: the state never goes back to an older attempt.
