@@ -5,7 +5,7 @@ use crate::storage::disk::{DISK, DiskPurpose};
 use crate::storage::shared_volume::{check_available, move_to_group};
 use crate::{Client, Object, PropertyChange, PropertyScope, ResourceView};
 use model::{Refusal, Value, Win32Code, group_type};
-use proto::client::{Disk, DisksReply, WitnessView};
+use proto::client::{Disk, DisksReply, Severity, ValidateRequest, WitnessView};
 use proto::command::Command;
 use proto::command::types::ClusterCommand;
 use std::time::Duration;
@@ -141,12 +141,20 @@ impl Client {
     /// Waits until the votes have been adjusted, then removes the previous witness.
     pub async fn set_file_share_witness(&self, directory: &str, timeout: Duration) -> Result<(), Refusal> {
         let cluster = self.cluster().await?;
-        // If the witness has lost its record, it has no vote, and setting it again creates a new record.
-        if cluster.witness.is_some_and(|old| old.place == directory && (old.votes || cluster.voters % 2 == 1)) {
+        // If the witness has lost its record, setting it again creates a new one.
+        if let Some(old) = cluster.witness.filter(|old| old.place == directory)
+            && (cluster.voters % 2 == 1 || old.votes && self.finds_witness_record().await?)
+        {
             return Ok(());
         }
         let properties = vec![("SharePath", directory.to_owned())];
         self.replace_witness(FILE_SHARE, directory, properties, None, timeout).await
+    }
+
+    /// Has the node read the record now. The leader checks only once a minute, and until then the witness keeps its vote.
+    async fn finds_witness_record(&self) -> Result<bool, Refusal> {
+        let findings = self.findings(ValidateRequest { alone: true, ..ValidateRequest::default() }).await?;
+        Ok(findings.iter().any(|finding| finding.check == "witness" && finding.severity() != Severity::Error))
     }
 
     /// Like [`Client::set_file_share_witness`], for a cloud bucket. The cluster encrypts the secret before storing it,

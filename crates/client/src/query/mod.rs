@@ -96,7 +96,7 @@ impl Client {
         self.findings(ValidateRequest { recent: true, ..ValidateRequest::default() }).await
     }
 
-    async fn findings(&self, request: ValidateRequest) -> Result<Vec<Finding>, Refusal> {
+    pub(crate) async fn findings(&self, request: ValidateRequest) -> Result<Vec<Finding>, Refusal> {
         let reply = self.call(|mut rpc| async move { rpc.validate(request).await }).await?;
         Ok(reply.findings)
     }

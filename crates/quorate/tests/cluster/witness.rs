@@ -119,6 +119,24 @@ fn cluster_survives_loss_of_witness() {
 }
 
 #[test]
+fn setting_the_same_share_replaces_only_a_lost_record() {
+    let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let mut services = bootstrap_with_short_lease(dir.path(), 2);
+    set_up_witness(share.path(), &services);
+    let records = || Vec::from_iter(std::fs::read_dir(share.path()).unwrap().map(|entry| entry.unwrap().path()));
+    let set_again = || services.json(1, &["quorum", "set", "--file-share", share.path().to_str().unwrap()]);
+    let before = records();
+    set_again();
+    assert_eq!(records(), before);
+    before.iter().for_each(|record| std::fs::remove_dir_all(record).unwrap());
+    set_again();
+    assert!(!records().is_empty());
+    wait_for_free_witness(share.path());
+    services.node(1).kill_all();
+    wait_online_at(&services, 2);
+}
+
+#[test]
 fn cloud_witness_provides_quorum() {
     for kind in kinds::kinds() {
         let kinds::Kind::Cloud { bucket, .. } = &kind else { continue };
