@@ -575,6 +575,10 @@ impl Consensus {
                 self.voters.push((entry.index, convert::voters_from_engine(&voters)));
                 self.update_extra_voter();
             }
+            if self.is_leader() {
+                // A new voter got few heartbeats as a learner, so it needs a full interval before the next quorum check.
+                self.engine.raft.election_elapsed = 0;
+            }
             if self.is_leader() && !self.current_voters().voters.contains(&self.me) {
                 let term = self.engine.raft.term;
                 self.engine.raft.become_follower(term, raft::INVALID_ID);

@@ -50,6 +50,24 @@ fn learner_catches_up_and_becomes_voter() {
     assert_eq!(cluster.leader(), None);
 }
 
+/// A learner gets few heartbeats, and on a slow disk it has not acknowledged its promotion yet.
+#[test]
+fn leader_survives_the_promotion_of_a_quiet_learner() {
+    for phase in 0..20 {
+        let (mut cluster, leader) = Cluster::with_leader(&[1], 2);
+        cluster.add(2, Voters::default());
+        change(&mut cluster, VoterChange::AddLearner(voter(2)));
+        cluster.wait_until_all_applied();
+        let term = cluster.node(leader).status().term;
+        cluster.isolate(voter(2));
+        cluster.run(40 + phase);
+        change(&mut cluster, VoterChange::AddVoter(voter(2)));
+        cluster.heal();
+        cluster.run(60);
+        assert_eq!((cluster.leader(), cluster.node(leader).status().term), (Some(leader), term), "phase {phase}");
+    }
+}
+
 #[test]
 fn cluster_grows_to_five_and_shrinks_to_one() {
     let (mut cluster, _) = Cluster::with_leader(&[1], 2);
