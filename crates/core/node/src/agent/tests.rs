@@ -419,7 +419,7 @@ fn script_of_dead_host_fails_once_next_host_is_ready() {
     fixture.host_reports(1, 1, ReportStatus::Online);
     fixture.due();
     fixture.agent.handle_host(HostEvent::Died);
-    let commands = fixture.apply(Command::Resource(ResourceCommand::Offline { resource: "r".into(), flags: 0 }));
+    let commands = fixture.apply(Command::Resource(ResourceCommand::Fail { resource: "r".into() }));
     assert_eq!(commands, [], "the next host knows nothing of this attempt");
     assert_eq!(fixture.due(), []);
     fixture.agent.handle_host(HostEvent::Ready);

@@ -52,7 +52,10 @@ impl Thresholds {
         for config in after.config().resources.values().filter(|it| !after.config().is_template(it.group)) {
             let (id, now) = (config.id, after.time());
             let (Some(old), Some(new)) = (before.resource_runtime(id), after.resource_runtime(id)) else { continue };
-            if requested && old != new || owner_changed(before, after, config.group) {
+            // A copy keeps its owner, whose isolation may also end by a timer.
+            let has_lost_owner =
+                after.group_runtime(config.group).is_some_and(|group| after.active_incarnation(group.owner).is_none());
+            if (requested || has_lost_owner) && old != new || owner_changed(before, after, config.group) {
                 self.restarts.remove(&id);
                 continue;
             }
