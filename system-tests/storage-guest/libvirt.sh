@@ -189,13 +189,16 @@ host_dies() {
     ask_another_than n1
     kill -STOP "$service"
     kill -KILL "$(program_of n1 resource-host)"
-    await 30 "QEMU has ended" has_ended "$qemu"
+    await 30 "QEMU is killed" is_exiting "$qemu"
     fails_over 1 mail "$start"
     kill -KILL "$service"
     kill -CONT "$(libvirtd_of 1)"
     returns 1 mail "$start"
     await 120 "every node has the volume" has_everywhere
+    has_ended "$qemu" || fail "the old QEMU is still there"
 }
+# Without its resource host, a killed process waits in the kernel to close its files on the volume. 4 is PF_EXITING.
+is_exiting() { has_ended "$1" || [ $(($(sed 's/.*) //' "/proc/$1/stat" | cut -d' ' -f7) & 4)) != 0 ]; }
 program_of() { for process in $(processes_of "$1"); do grep -lzx -e "$2" "/proc/$process/cmdline"; done 2>/dev/null | cut -d/ -f3 | head -1; }
 
 broken_moves() {
