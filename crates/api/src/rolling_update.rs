@@ -1,8 +1,9 @@
-//! The state of a rolling update, as the cluster database stores it. A client starts the run, and the services advance
-//! it; every write is conditional on the previous revision.
+//! The state of a rolling update, as the cluster database stores it. A client starts or cancels a run with a write that
+//! is conditional on the previous revision, and the cluster advances it.
 
 use crate::command::{BatchStep, Command, RegistryCommand};
 use model::Value;
+use model::hive::Hive;
 
 pub const KEY: &str = "ClusterUpdateRun";
 /// Id of the health fault that reports a failed run.
@@ -46,6 +47,8 @@ pub struct UpdateRun {
     pub retries: u64,
     pub step_timeout_ms: u64,
     pub reboot_timeout_ms: u64,
+    /// How long the workloads of a node have to run without a failure; `None` for [`UpdateRun::DEFAULT_SETTLE_MS`].
+    pub settle_ms: Option<u64>,
     /// Names of the nodes that are updated, and of those to come, beginning with the current one.
     pub done: Vec<String>,
     pub pending: Vec<String>,
@@ -60,6 +63,13 @@ pub struct UpdateRun {
 
 impl UpdateRun {
     pub const DEFAULT_REBOOT: &str = "systemctl reboot";
+    pub const DEFAULT_SETTLE_MS: u64 = 10_000;
+
+    /// Returns whether a run is in progress. Unlike [`UpdateRun::read`], this copies nothing.
+    pub fn is_stored_as_active(hive: &Hive) -> bool {
+        let texts = |name: &str| hive.value(KEY, name).map_or(&[][..], Value::texts);
+        !texts("Pending").is_empty() && texts("Error").iter().all(String::is_empty)
+    }
 
     /// Returns the node whose turn it is, unless the run has ended.
     pub fn current_node(&self) -> Option<&str> {
@@ -104,6 +114,7 @@ impl UpdateRun {
             retries: number("Retries")?,
             step_timeout_ms: number("StepTimeout")?,
             reboot_timeout_ms: number("RebootTimeout")?,
+            settle_ms: number("SettleTime"),
             done: list("Done"),
             pending: list("Pending"),
             step: UpdateStep::ALL.into_iter().find(|step| step.name() == text("Step"))?,
@@ -113,10 +124,10 @@ impl UpdateRun {
         })
     }
 
-    /// Returns the command that stores the run, unless somebody else has written it since `revision`.
-    pub fn store_command(&self) -> Command {
-        let values = [
-            (REVISION, Value::Qword(self.revision + 1)),
+    /// Returns the values of [`KEY`] for the next revision.
+    pub fn values(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            (REVISION, Value::Qword(self.revision.wrapping_add(1))),
             ("Before", Value::Sz(self.before.clone())),
             ("Command", Value::Sz(self.command.clone())),
             ("Reboot", Value::Sz(self.reboot.clone())),
@@ -124,19 +135,24 @@ impl UpdateRun {
             ("Retries", Value::Qword(self.retries)),
             ("StepTimeout", Value::Qword(self.step_timeout_ms)),
             ("RebootTimeout", Value::Qword(self.reboot_timeout_ms)),
+            ("SettleTime", Value::Qword(self.settle_ms.unwrap_or(Self::DEFAULT_SETTLE_MS))),
             ("Done", Value::MultiSz(self.done.clone())),
             ("Pending", Value::MultiSz(self.pending.clone())),
             ("Step", Value::Sz(self.step.name().into())),
             ("Failures", Value::Qword(self.failures)),
             ("Groups", Value::MultiSz(self.groups.clone())),
             ("Error", Value::Sz(self.error.clone())),
-        ];
+        ]
+    }
+
+    /// Returns the command that stores the run, unless somebody else has written it since `revision`.
+    pub fn store_command(&self) -> Command {
         let is_unchanged = match self.revision {
             0 => BatchStep::ValueNotExists { name: REVISION.into() },
             revision => BatchStep::ValueEquals { name: REVISION.into(), value: Value::Qword(revision) },
         };
         let mut steps = vec![BatchStep::CreateKey { path: KEY.into() }, is_unchanged];
-        steps.extend(values.map(|(name, value)| BatchStep::SetValue { name: name.into(), value }));
+        steps.extend(self.values().into_iter().map(|(name, value)| BatchStep::SetValue { name: name.into(), value }));
         Command::Registry(RegistryCommand::Batch { root: String::new(), steps })
     }
 }

@@ -51,6 +51,14 @@ pub enum Feature {
     PausesInMaintenance,
     /// The state machine stops the groups of stopping nodes, and says what a drain interrupts (policies 12.42 to 12.45).
     OrderedShutdown,
+    /// The state machine advances rolling updates (policies 37).
+    RollingUpdates,
+    /// A rolling restart waits until each copy has proved healthy (policies 37.7).
+    RestartHealthGate,
+    /// A transaction may refer to a secret that it creates.
+    SecretsInTransactions,
+    /// Every node refuses a token that has expired.
+    TokenExpiry,
 }
 
 impl Feature {
@@ -65,7 +73,11 @@ impl Feature {
             | Feature::RetryBackoff
             | Feature::SoftQuarantine
             | Feature::PausesInMaintenance
-            | Feature::OrderedShutdown => Version::FOURTH,
+            | Feature::OrderedShutdown
+            | Feature::RollingUpdates
+            | Feature::RestartHealthGate
+            | Feature::SecretsInTransactions
+            | Feature::TokenExpiry => Version::FOURTH,
         }
     }
 }

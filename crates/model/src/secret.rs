@@ -68,6 +68,44 @@ pub fn mask_variable(item: &str) -> String {
     password_variable(item).map_or_else(|| item.to_owned(), |(name, _)| format!("{name}={MASK}"))
 }
 
+/// Masks the passwords within a text: those of URLs, and the values of words such as `password=x` or `--token=x`.
+pub fn mask_embedded(text: &str) -> String {
+    let is_separator = |c: char| c.is_whitespace() || "\"'\\".contains(c);
+    let mut masked = String::with_capacity(text.len());
+    for piece in text.split_inclusive(is_separator) {
+        let word = piece.trim_end_matches(is_separator);
+        let parameters = mask_url(word);
+        for parameter in parameters.split_inclusive(['?', '&', ';']) {
+            let assignment = parameter.trim_end_matches(['?', '&', ';']);
+            masked.extend([&mask_assignment(assignment), &parameter[assignment.len()..]]);
+        }
+        masked.push_str(&piece[word.len()..]);
+    }
+    masked
+}
+
+fn mask_url(word: &str) -> String {
+    let masked = || {
+        let (scheme, rest) = word.split_once("://")?;
+        let (credentials, host) = rest.rsplit_once('@')?;
+        let (user, password) = credentials.split_once(':')?;
+        is_password("password", password).then(|| format!("{scheme}://{user}:{MASK}@{host}"))
+    };
+    masked().unwrap_or_else(|| word.to_owned())
+}
+
+/// Also handles nested assignments, such as `DSN=password=x`.
+fn mask_assignment(text: &str) -> String {
+    let mut start = 0;
+    for (at, _) in text.match_indices('=') {
+        if !text[start..at].contains('/') && is_password(&text[start..at], &text[at + 1..]) {
+            return format!("{}={MASK}", &text[..at]);
+        }
+        start = at + 1;
+    }
+    text.to_owned()
+}
+
 /// Returns a property's value for display: without its strings, if they are passwords.
 pub fn masked(name: &str, value: &Value) -> Value {
     let mut value = value.clone();
@@ -85,6 +123,21 @@ mod tests {
         assert_eq!(expanded("a${secret:db.pw}b${secret:${secret:c}"), "a<db.pw${secret:x}>b${secret:<c${secret:x}>");
         for text in ["${secret:-default}", "${secret:0:3}", "${secret:}", "${secret:open", "$secret"] {
             assert_eq!((expanded(text).as_str(), references(text).count()), (text, 0));
+        }
+    }
+
+    #[test]
+    fn passwords_within_a_text_are_masked() {
+        for (text, expected) in [
+            (r#""URL=postgres://shop:a@b@db/shop", x"#, r#""URL=postgres://shop:(secret)@db/shop", x"#),
+            ("redis://:pw@cache", "redis://:(secret)@cache"),
+            ("DSN=host=db password=x port=1", "DSN=host=db password=(secret) port=1"),
+            ("curl --token=x https://h/?a=1&api_key=2&b", "curl --token=(secret) https://h/?a=1&api_key=(secret)&b"),
+        ] {
+            assert_eq!(mask_embedded(text), expected);
+        }
+        for text in ["https://ada@host:80/", "postgres://a:${secret:db}@h", "PASSWORD=${secret:db} ä\n"] {
+            assert_eq!(mask_embedded(text), text);
         }
     }
 

@@ -67,6 +67,7 @@ impl State {
         apply.sync_copies();
         // Another group may have been waiting for a deleted group, or for the capacity that it used.
         apply.reconcile_dirty();
+        apply.advance_update();
         let Apply { notifications, touched, batch, .. } = apply;
         if let (Some(request), Some(result)) = (entry.request, &reply) {
             let cached =

@@ -71,6 +71,7 @@ impl Apply<'_> {
             MemberCommand::Replica(command) => self.apply_replica_command(command),
             MemberCommand::Host(report) => self.apply_host_report(report),
             MemberCommand::Leftovers(report) => self.apply_leftover_report(report),
+            MemberCommand::UpdateStep(report) => self.apply_update_step_report(report),
             MemberCommand::StopOverdue { node } => self.block_overdue_stops(*node),
             MemberCommand::Compare => self.start_comparison(),
             MemberCommand::Digest { node, incarnation, index, digest } => {

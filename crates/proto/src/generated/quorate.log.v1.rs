@@ -504,12 +504,28 @@ pub struct MissingVolume {
 pub struct NodeCommand {
     #[prost(
         oneof = "node_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774, 860, 861, 862, 900, 901, 902, 1000, 1001, 1002"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774, 860, 861, 862, 900, 901, 902, 1000, 1001, 1002, 1003"
     )]
     pub command: ::core::option::Option<node_command::Command>,
 }
 /// Nested message and enum types in `NodeCommand`.
 pub mod node_command {
+    /// The result of a step of a rolling update that a node has performed.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct UpdateStepReport {
+        #[prost(uint32, tag = "1")]
+        pub node: u32,
+        #[prost(uint64, tag = "2")]
+        pub incarnation: u64,
+        /// The revision of the run that asked for the step.
+        #[prost(uint64, tag = "3")]
+        pub revision: u64,
+        /// Absent if the step has succeeded.
+        #[prost(string, optional, tag = "4")]
+        pub failure: ::core::option::Option<::prost::alloc::string::String>,
+        #[prost(bool, tag = "5")]
+        pub may_retry: bool,
+    }
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct HostReport {
         #[prost(uint32, tag = "1")]
@@ -915,6 +931,8 @@ pub mod node_command {
         /// The id of a node that responds although it has not confirmed a stop in time.
         #[prost(uint32, tag = "1002")]
         StopOverdue(u32),
+        #[prost(message, tag = "1003")]
+        UpdateStep(UpdateStepReport),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -6,6 +6,7 @@ use super::Draft;
 use crate::apply::Apply;
 use crate::command::PropertyScope;
 use api::keys::{self, Object};
+use api::rolling_update::{self, UpdateRun};
 use model::property::Access;
 use model::{GroupId, NodeId, Refused, ResourceId, Value};
 
@@ -73,6 +74,16 @@ impl Apply<'_> {
         }
         if any_changed {
             self.commit(draft);
+        }
+    }
+
+    /// Stores the next revision of a rolling update. A run that a client has made too large to store is deleted.
+    pub(crate) fn write_update_run(&mut self, run: &UpdateRun) {
+        let mut draft = Draft::new(self.state);
+        let mut values = run.values().into_iter();
+        match values.try_for_each(|(name, value)| draft.change_value(rolling_update::KEY, name, Some(value))) {
+            Ok(()) => drop(self.commit(draft)),
+            Err(_) => self.write(|draft| draft.delete_key(rolling_update::KEY, true)),
         }
     }
 

@@ -3,6 +3,7 @@
 mod adapter;
 mod fencing;
 pub(crate) mod report;
+mod rolling_update;
 pub(crate) mod vault;
 
 pub use crate::command::report::{Description, ReportAges, ReportStatus, Reports, ResourceReport};
@@ -11,6 +12,7 @@ pub use crate::runtime::Digest;
 pub use adapter::{ADAPTERS_MAX, ADDRESSES_MAX, Adapter};
 pub use api::command::*;
 pub use fencing::{HostInfo, HostReport, LeftoverReport};
+pub use rolling_update::{StepOutcome, UpdateStepReport};
 
 use bytes::Bytes;
 use model::{
@@ -102,6 +104,7 @@ impl LogCommand {
             LogCommand::Member(MemberCommand::Leftovers(_) | MemberCommand::StopOverdue { .. }) => {
                 Feature::StopConfirmation.since()
             }
+            LogCommand::Member(MemberCommand::UpdateStep(_)) => Feature::RollingUpdates.since(),
             _ => Version::FIRST,
         }
     }
@@ -259,6 +262,7 @@ pub enum MemberCommand {
     Replica(ReplicaCommand),
     Host(HostReport),
     Leftovers(LeftoverReport),
+    UpdateStep(UpdateStepReport),
     /// The leader hears this node, although the time that it had to confirm a stop is over (leases 34).
     StopOverdue {
         node: NodeId,

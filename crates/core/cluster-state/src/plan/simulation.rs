@@ -287,9 +287,13 @@ fn may_start_something(timer: Timer) -> bool {
         | Timer::StartDelay(_)
         | Timer::Resiliency(_)
         | Timer::LeaveOwner(_)
+        | Timer::RestartGate(_)
         | Timer::LeftoverWait(_) => true,
-        Timer::Pending(_) | Timer::LeaseLength | Timer::HandOverLease(_) | Timer::Quarantine(_) | Timer::LocalHour => {
-            false
-        }
+        Timer::Pending(_)
+        | Timer::LeaseLength
+        | Timer::HandOverLease(_)
+        | Timer::Quarantine(_)
+        | Timer::LocalHour
+        | Timer::Update => false,
     }
 }

@@ -84,6 +84,7 @@ impl ResourceRuntime {
             needs_restart: false,
             awaited_terminate_ms: 0,
             rolling_restart: None,
+            restart_gate: None,
             replication: None,
             durations: Durations::default(),
         }
@@ -128,6 +129,7 @@ impl Apply<'_> {
         if let Some(runtime) = self.state.runtime.resources.remove(&resource) {
             self.move_timer(Timer::Pending(resource), runtime.pending_until, None);
             self.move_timer(Timer::Recovery(resource), runtime.recovery.due(), None);
+            self.move_timer(Timer::RestartGate(resource), runtime.restart_gate_due(), None);
         }
         self.forget_migration(resource);
         self.touch(resource);

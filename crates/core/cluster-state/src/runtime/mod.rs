@@ -20,12 +20,14 @@ mod config_hooks;
 mod copies;
 mod events;
 pub mod groups;
+mod health_gate;
 mod mutation;
 pub(crate) mod networks;
 pub(crate) mod nodes;
 mod reconcile;
 pub(crate) mod replicas;
 pub mod resources;
+mod rolling_update;
 mod state_notifications;
 mod steady_state;
 pub(crate) mod storage;
@@ -45,6 +47,7 @@ pub use groups::failback::Failback;
 pub use groups::failover_phases::{Phase, PhaseTimes};
 pub use groups::leftovers::{LeftoverCause, LeftoverWait};
 pub use groups::live_migration::{Migration, MigrationStage};
+pub use health_gate::HealthGate;
 use imbl::{OrdMap, OrdSet, Vector};
 use model::Message;
 use model::flags::MoveFlags;
@@ -62,6 +65,7 @@ pub use placement::preemption::Preemption;
 pub(crate) use placement::roster::{Roster, build_roster};
 pub use replicas::{ReplicaRole, ReplicaState};
 pub use resources::durations::Durations;
+pub use rolling_update::{UpdateDecision, UpdateProgress};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -86,6 +90,8 @@ pub struct Runtime {
     pub comparison: Option<Comparison>,
     /// Live migrations of virtual machines (policies 31).
     pub migrations: OrdMap<ResourceId, Migration>,
+    /// Progress of the current step of a rolling update (policies 37).
+    pub update: Option<UpdateProgress>,
     /// The time at which `local` reaches the next full hour; set while a group waits for its failback window (policies
     /// 7.6).
     pub next_hour: Option<ClusterTime>,
@@ -138,6 +144,10 @@ pub enum Timer {
     Resiliency(NodeId),
     /// See [`GroupRuntime::leave_at`].
     LeaveOwner(GroupId),
+    /// A step of the rolling update times out, or its settling time ends (policies 37).
+    Update,
+    /// The settling time of a restarted copy ends (policies 37.7).
+    RestartGate(ResourceId),
 }
 
 /// The longest current lease length L, and the previous one while such a lease may still be valid (0002 leases, words).
@@ -389,6 +399,8 @@ pub struct ResourceRuntime {
     pub awaited_terminate_ms: u32,
     /// The part of a copy in the restart of all copies (policies 33.9).
     pub rolling_restart: Option<RestartStage>,
+    /// Set for the copy whose restart is in progress (policies 37.7).
+    pub restart_gate: Option<Box<HealthGate>>,
     /// The record of a replicated resource in a template.
     pub replication: Option<Arc<replication::Record>>,
     /// Durations of the last start and stop.
@@ -477,6 +489,7 @@ impl Runtime {
             if let Some(at) = resource.recovery.due() {
                 self.timers.insert((at, Timer::Recovery(id)));
             }
+            self.timers.extend(resource.restart_gate_due().map(|at| (at, Timer::RestartGate(id))));
         }
         for (&id, node) in &self.nodes {
             if let Some(own) = node.hand_over_lease {
@@ -495,5 +508,6 @@ impl Runtime {
         self.timers.extend(self.startup.preferred_until.map(|at| (at, Timer::PreferredWait)));
         self.timers.extend(self.startup.level_until.map(|at| (at, Timer::StartLevel)));
         self.timers.extend(self.next_hour.map(|at| (at, Timer::LocalHour)));
+        self.timers.extend(self.update.as_ref().and_then(|update| update.gate.due).map(|at| (at, Timer::Update)));
     }
 }

@@ -20,7 +20,9 @@ impl Apply<'_> {
         let (state, pending, due) = (resource.state, resource.pending_until, resource.recovery.due());
         let allocation_inputs = |resource: &ResourceRuntime| (resource.may_be_running, resource.hold);
         let inputs_before = allocation_inputs(resource);
+        let gate_due = resource.restart_gate_due();
         change(resource);
+        let gate_due_now = resource.restart_gate_due();
         if !resource.may_be_running {
             (resource.stop_failure, resource.needs_restart, resource.awaited_terminate_ms) = (None, false, 0);
             resource.is_unhealthy = false;
@@ -40,6 +42,7 @@ impl Apply<'_> {
         let allocation_changed = allocation_inputs(resource) != inputs_before;
         self.move_timer(Timer::Pending(id), pending, pending_now);
         self.move_timer(Timer::Recovery(id), due, due_now);
+        self.move_timer(Timer::RestartGate(id), gate_due, gate_due_now);
         self.touch(id);
         if let Some(config) = self.state.config.resources.get(&id) {
             let group = config.group;

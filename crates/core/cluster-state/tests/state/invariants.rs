@@ -325,6 +325,8 @@ fn next_due_matches_object_timers(after: &State) {
         .chain(wait_timers)
         .chain(leftover_timers)
         .chain(sets)
+        .chain(after.update_due())
+        .chain(after.config().resources.keys().filter_map(|id| after.resource_runtime(*id)?.restart_gate_due()))
         .chain(groups().filter_map(|group| group.leave_at));
     let due = resource_timers
         .chain(node_timers)

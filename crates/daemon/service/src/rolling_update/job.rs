@@ -1,14 +1,16 @@
 //! Runs the command of one step at most once. An update may replace or restart this very service, so the command runs
 //! apart from it, and leaves its output and exit status in files.
 
-use super::decision::{Decision, missing_node};
 use crate::api_handle::ClientApi;
 use api::rolling_update::{UpdateRun, UpdateStep};
 use cluster_state::State;
+use cluster_state::command::StepOutcome;
 use model::NodeId;
 use os::process::boot_id;
+use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::{self, Write};
+use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -29,6 +31,13 @@ pub(super) struct Job {
     incarnation: String,
 }
 
+#[derive(PartialEq, Debug)]
+enum Progress {
+    NotStarted,
+    Running,
+    Ended(StepOutcome),
+}
+
 impl Job {
     pub(super) fn new(api: &ClientApi, run: &UpdateRun) -> Job {
         let name = format!("{}-{}", run.revision, run.step.name());
@@ -41,51 +50,69 @@ impl Job {
         }
     }
 
-    pub(super) fn poll(&self, command: &str, step: UpdateStep, state: &State) -> Decision {
+    /// Starts the command if necessary. Returns `None` until it has ended.
+    pub(super) fn poll(&self, command: &str, step: UpdateStep, state: &State) -> Option<StepOutcome> {
         match self.progress(command, step) {
-            Ok(Some(decision)) => decision,
-            Ok(None) => self
-                .obstacle(step, state)
+            Ok(Progress::Ended(outcome)) => Some(outcome),
+            Ok(Progress::Running) => None,
+            Ok(Progress::NotStarted) => state
+                .obstacle_to_update_command(step, self.node)
                 .or_else(|| Some(format!("its command cannot be started: {}", self.start(command).err()?)))
-                .map_or(Decision::Wait, Decision::Fail),
-            Err(error) => Decision::Fail(format!(
+                .map(StepOutcome::Failed),
+            Err(error) => Some(StepOutcome::Failed(format!(
                 "the result of its command is unknown ({error}); see {}",
                 self.directory.display()
-            )),
+            ))),
         }
     }
 
-    /// Returns `None` if the command has not been started.
-    fn progress(&self, command: &str, step: UpdateStep) -> io::Result<Option<Decision>> {
-        let Some(started_by) = self.read("started")? else { return Ok(None) };
+    /// Fails while the command of an earlier run is still changing this machine: a timeout does not end it.
+    pub(super) fn check_no_earlier_job(&self) -> Option<StepOutcome> {
+        Some(StepOutcome::Failed(match self.find_running_command() {
+            Ok(pid) => format!("the command of an earlier update is still running there, as process {}", pid?),
+            Err(error) => format!("it is unknown whether the command of an earlier update has ended ({error})"),
+        }))
+    }
+
+    fn find_running_command(&self) -> io::Result<Option<i32>> {
+        let all_jobs = match self.directory.parent().unwrap_or(&self.directory).canonicalize() {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            found => found?,
+        };
+        for pid in os::process::all_pids()? {
+            let script = os::process::argument(pid, 1)?.unwrap_or_default();
+            let script = Path::new(OsStr::from_bytes(&script));
+            if script.starts_with(&all_jobs) && script.ends_with("command") {
+                return Ok(Some(pid));
+            }
+        }
+        Ok(None)
+    }
+
+    fn progress(&self, command: &str, step: UpdateStep) -> io::Result<Progress> {
+        let Some(started_by) = self.read("started")? else { return Ok(Progress::NotStarted) };
         let has_booted = !started_by.starts_with(&boot_id()?);
         let status = match self.read("status")?.map(|status| status.trim().parse::<u8>()).transpose() {
             // A hard reboot may have emptied the file.
             Err(_) if has_booted => None,
             status => status.map_err(io::Error::other)?,
         };
-        Ok(Some(match (step, status) {
-            (UpdateStep::Reboot, _) if has_booted => Decision::Advance,
+        Ok(Progress::Ended(match (step, status) {
+            (UpdateStep::Reboot, _) if has_booted => StepOutcome::Succeeded,
             // Another command may restart no more than the service or its container, which keeps the boot id. So any
             // restart has to count. A command that fails before the restart has already ended the run.
             (UpdateStep::Reboot, _)
                 if command != UpdateRun::DEFAULT_REBOOT && !started_by.ends_with(&self.incarnation) =>
             {
-                Decision::Advance
+                StepOutcome::Succeeded
             }
-            (UpdateStep::Reboot, Some(0 | SIGNALLED..)) => Decision::Wait,
-            (_, None) if has_booted => Decision::Fail("the machine restarted before its command had ended".into()),
-            (_, None) => Decision::Wait,
-            (_, Some(0)) => Decision::Advance,
-            (UpdateStep::Update, Some(status)) => Decision::Retry(self.describe_failure(status)),
-            (_, Some(status)) => Decision::Fail(self.describe_failure(status)),
+            (UpdateStep::Reboot, Some(0 | SIGNALLED..)) => return Ok(Progress::Running),
+            (_, None) if has_booted => StepOutcome::Failed("the machine restarted before its command had ended".into()),
+            (_, None) => return Ok(Progress::Running),
+            (_, Some(0)) => StepOutcome::Succeeded,
+            (UpdateStep::Update, Some(status)) => StepOutcome::Retryable(self.describe_failure(status)),
+            (_, Some(status)) => StepOutcome::Failed(self.describe_failure(status)),
         }))
-    }
-
-    /// Returns what has changed since the node was checked and drained, which can be an hour ago.
-    fn obstacle(&self, step: UpdateStep, state: &State) -> Option<String> {
-        let is_resumed = || (!state.config().nodes[&self.node].paused).then(|| "somebody has resumed it".into());
-        missing_node(state).or_else(is_resumed).filter(|_| matches!(step, UpdateStep::Update | UpdateStep::Reboot))
     }
 
     fn read(&self, file: &str) -> io::Result<Option<String>> {
@@ -143,9 +170,9 @@ mod tests {
             job.progress("restart-container", UpdateStep::Reboot)
         };
         let boot = boot_id().unwrap();
-        assert!(matches!(progress(&boot, "0\n"), Ok(Some(Decision::Advance))));
-        assert!(matches!(progress(&boot, "1\n"), Ok(Some(Decision::Advance))));
+        assert!(matches!(progress(&boot, "0\n"), Ok(Progress::Ended(StepOutcome::Succeeded))));
+        assert!(matches!(progress(&boot, "1\n"), Ok(Progress::Ended(StepOutcome::Succeeded))));
         assert!(progress(&boot, "").is_err());
-        assert!(matches!(progress("earlier", ""), Ok(Some(Decision::Advance))));
+        assert!(matches!(progress("earlier", ""), Ok(Progress::Ended(StepOutcome::Succeeded))));
     }
 }

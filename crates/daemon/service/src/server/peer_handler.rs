@@ -178,6 +178,7 @@ fn allowed_origin(command: &LogCommand) -> AllowedOrigin {
         LogCommand::Member(MemberCommand::CheckResults(report)) => AllowedOrigin::Node(report.node),
         LogCommand::Member(MemberCommand::Host(report)) => AllowedOrigin::Node(report.node),
         LogCommand::Member(MemberCommand::Leftovers(report)) => AllowedOrigin::Node(report.node),
+        LogCommand::Member(MemberCommand::UpdateStep(report)) => AllowedOrigin::Node(report.node),
         LogCommand::Member(MemberCommand::Replica(_)) => AllowedOrigin::Any,
         LogCommand::Member(MemberCommand::HookFailed(failure)) => AllowedOrigin::Node(failure.node),
         LogCommand::Member(MemberCommand::Thawed(thawed)) => AllowedOrigin::Node(thawed.node),

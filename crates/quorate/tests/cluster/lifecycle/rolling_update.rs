@@ -39,3 +39,30 @@ fn update_outlives_the_restart_of_every_service() {
     }
     sh.prints("quorate cluster update --status", "Updated n1, n2, n3");
 }
+
+#[test]
+fn bad_update_leaves_the_service_on_the_untouched_node() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let sh = Shell(&services);
+    sh.ok("app G 'test -e new-$QUORATE_NODE || exec sleep 1000; sleep 1; exit 127'; quorate group online G --node n1");
+    sh.fails("quorate cluster update --command \"touch $PWD/new-\"'$QUORATE_NODE'", "group G has failed");
+    sh.ok("quorate wait G n1 --on n1; test ! -e new-n1");
+    sh.prints("quorate events --limit 0 | grep 'A rolling update of n2, n1'", "root");
+}
+
+#[test]
+fn update_does_not_start_beside_an_earlier_command() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let sh = Shell(&services);
+    let update = "quorate cluster update --nodes n2 --no-wait --command";
+    sh.ok(&format!("{update} \"touch $PWD/began; while test -e $PWD/began; do sleep 0.1; done\""));
+    sh.eventually("test -e began");
+    sh.fails(
+        &format!("quorate cluster update --cancel; {update} true; quorate cluster update --status"),
+        "still running",
+    );
+    sh.ok("rm began");
+    sh.eventually("quorate cluster update --nodes n2 --command true");
+}

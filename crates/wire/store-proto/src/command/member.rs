@@ -1,7 +1,7 @@
 //! Wire conversions of membership commands, and of the reports that nodes make about themselves.
 
 use super::adapters::{adapters_from_wire, adapters_to_wire};
-use super::{fencing, version_from_wire};
+use super::{fencing, rolling_update, version_from_wire};
 use crate::replica;
 use cluster_state::command::{
     CheckResults, Description, Digest, DownCause, HookFailure, LogCommand, MemberCommand, NewNode, Rejoin, Thawed,
@@ -92,6 +92,7 @@ fn variant_to_wire(command: &MemberCommand) -> Wire {
         MemberCommand::Replica(command) => Wire::Replica(replica::command_to_wire(command)),
         MemberCommand::Host(report) => Wire::HostReport(fencing::host_report_to_wire(report)),
         MemberCommand::Leftovers(report) => Wire::LeftoverReport(fencing::leftover_report_to_wire(report)),
+        MemberCommand::UpdateStep(report) => Wire::UpdateStep(rolling_update::report_to_wire(report)),
         MemberCommand::StopOverdue { node } => Wire::StopOverdue(node.0),
         MemberCommand::Compare => Wire::Compare(Compare {}),
         MemberCommand::Digest { node, incarnation, index, digest } => {
@@ -203,6 +204,7 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, Decode
         Wire::Replica(command) => MemberCommand::Replica(replica::command_from_wire(&command)?),
         Wire::HostReport(report) => MemberCommand::Host(fencing::host_report_from_wire(report)?),
         Wire::LeftoverReport(report) => MemberCommand::Leftovers(fencing::leftover_report_from_wire(report)?),
+        Wire::UpdateStep(report) => MemberCommand::UpdateStep(rolling_update::report_from_wire(report)),
         Wire::StopOverdue(node) => MemberCommand::StopOverdue { node: NodeId(node) },
         Wire::Compare(Compare {}) => MemberCommand::Compare,
         Wire::Digest(report) => digest_from_wire(report),

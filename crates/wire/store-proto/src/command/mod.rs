@@ -4,6 +4,7 @@ mod adapters;
 pub(crate) mod fencing;
 mod member;
 mod reports;
+mod rolling_update;
 mod vault;
 
 #[cfg(test)]

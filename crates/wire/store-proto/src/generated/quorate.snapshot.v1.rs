@@ -80,6 +80,29 @@ pub struct Header {
     /// By resource. From functional level 2 on.
     #[prost(message, repeated, tag = "850")]
     pub migrations: ::prost::alloc::vec::Vec<Migration>,
+    /// From functional level 4 on.
+    #[prost(message, optional, tag = "1000")]
+    pub update: ::core::option::Option<UpdateProgress>,
+}
+/// The current step of a rolling update.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateProgress {
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    #[prost(message, optional, tag = "2")]
+    pub gate: ::core::option::Option<HealthGate>,
+}
+/// The wait for a node to prove healthy. All times are cluster time.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct HealthGate {
+    #[prost(uint64, tag = "1")]
+    pub started_ms: u64,
+    #[prost(string, repeated, tag = "2")]
+    pub checks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint64, optional, tag = "3")]
+    pub stable_since_ms: ::core::option::Option<u64>,
+    #[prost(uint64, optional, tag = "4")]
+    pub due_ms: ::core::option::Option<u64>,
 }
 /// A live migration of a virtual machine.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -537,6 +560,9 @@ pub struct Resource {
     /// From functional level 4 on: the time that its host allows for a `terminate` that other nodes wait for.
     #[prost(uint32, tag = "1001")]
     pub awaited_terminate_ms: u32,
+    /// From functional level 4 on.
+    #[prost(message, optional, tag = "1050")]
+    pub restart_gate: ::core::option::Option<HealthGate>,
     /// From functional level 4 on.
     #[prost(uint32, optional, tag = "1020")]
     pub retries: ::core::option::Option<u32>,

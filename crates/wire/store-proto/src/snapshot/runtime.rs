@@ -239,6 +239,7 @@ pub(super) fn resource_to_wire(id: ResourceId, resource: &ResourceRuntime) -> wi
         retries: resource.retries,
         is_unhealthy: resource.is_unhealthy,
         replication: resource.replication.as_deref().map(replica::record_to_wire),
+        restart_gate: resource.restart_gate.as_deref().map(super::health_gate::to_wire),
         restart_in_progress: resource.rolling_restart.map(|stage| stage == RestartStage::InProgress),
         status_said,
         asked: resource.requested_online,
@@ -274,6 +275,7 @@ pub(super) fn resource_from_wire(resource: wire::Resource) -> Result<(ResourceId
         retries: resource.retries,
         is_unhealthy: resource.is_unhealthy,
         status_text: Some(status_text).filter(|text| !text.is_empty()),
+        restart_gate: resource.restart_gate.map(super::health_gate::from_wire).map(Box::new),
         rolling_restart: resource
             .restart_in_progress
             .map(|now| if now { RestartStage::InProgress } else { RestartStage::Queued }),

@@ -25,6 +25,7 @@ fn resource(state: ResourceState, recovery: Recovery, hold: Option<Hold>) -> Arc
     Arc::new(ResourceRuntime {
         replication: Some(Arc::new(replication::Record::Streaming(Default::default()))),
         rolling_restart: Some(cluster_state::runtime::RestartStage::InProgress),
+        restart_gate: Some(Box::new(health_gate())),
         state,
         state_sequence: 7,
         state_changed: WallTime(1_700_000_000_003),
@@ -170,6 +171,7 @@ fn add_runtime(runtime: &mut Runtime) {
         runtime.group_sets.insert(GroupSetId(id(number)), GroupSetRuntime { readiness });
     }
     runtime.last_eviction = Some(ClusterTime(13));
+    runtime.update = Some(cluster_state::runtime::UpdateProgress { revision: 3, gate: health_gate() });
     runtime.used_storage = (7..40).map(|node| (NodeId(node), 3_u32)).collect();
     let resources = [
         resource(ResourceState::Online, Recovery::Free, None),
@@ -465,4 +467,13 @@ fn digest_covers_everything_around_the_wording() {
 #[test]
 fn digest_version_differs_from_the_program_version() {
     assert_eq!(digest_version("0.1.0"), "0.1.0+digest.2");
+}
+
+fn health_gate() -> cluster_state::runtime::HealthGate {
+    cluster_state::runtime::HealthGate {
+        started: ClusterTime(1),
+        checks: vec!["proxy".into()],
+        stable_since: Some(ClusterTime(2)),
+        due: Some(ClusterTime(3)),
+    }
 }

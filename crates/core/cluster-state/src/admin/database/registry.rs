@@ -58,7 +58,7 @@ impl Apply<'_> {
             RegistryCommand::Batch { root, steps } => self.batch = Some(self.apply_batch(root, steps)?),
         }
         // Plain data changes record no event, unless the caller gave a reason.
-        if self.reason.is_some() && self.state.next_event == before {
+        if self.reason.is_some() && self.state.next_event == before && !self.state.is_update_requested() {
             let subject = self.state.subject(&Object::Cluster);
             self.record(Level::Information, subject, "", describe_data_change(command), Vec::new());
         }

@@ -2,12 +2,15 @@
 
 use crate::apply::Apply;
 use crate::outcome::{Level, Reply};
-use crate::runtime::Hold;
 use crate::runtime::events::{name_of_node, name_of_resource};
+use crate::runtime::health_gate::{Verdict, Workloads};
+use crate::runtime::{HealthGate, Hold, ResourceRuntime};
 use crate::state::State;
-use model::{GroupId, GroupState, NodeId, Refused, ResourceId, ResourceState, message};
+use model::{ClusterTime, Feature, GroupId, GroupState, NodeId, Refused, ResourceId, ResourceState, message};
 
 const RULE: &str = "policies 33.9";
+/// How long a restarted copy has to run without a failure before the next one is restarted.
+const SETTLE_MS: u64 = 5_000;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RestartStage {
@@ -60,13 +63,26 @@ impl Apply<'_> {
                     let text = message!(RollingRestartWasAborted { resource, node: name_of_node(self.state, node) });
                     return self.record_resource(Level::Error, original, RULE, text, Vec::new());
                 }
-                true if !self.state.is_restart_over(template, copy) => return,
+                true => match self.assess_restart(template, node, copy) {
+                    Verdict::Pending => return,
+                    Verdict::Healthy => self.set_restart_stage(copy, None),
+                    Verdict::Unhealthy(why) => {
+                        remaining.iter().for_each(|(_, copy)| self.set_restart_stage(*copy, None));
+                        let node = name_of_node(self.state, node);
+                        let text = message!(RestartedCopyIsUnhealthy { resource, node, why });
+                        return self.record_resource(Level::Error, original, "policies 37.7", text, Vec::new());
+                    }
+                },
                 false if self.state.stays_online(copy) => {
                     self.set_restart_stage(copy, Some(RestartStage::InProgress));
-                    return self.change_resource(copy, |copy| copy.hold = Some(Hold::Restarting));
+                    let gate = self.state.new_restart_gate(template, node);
+                    return self.change_resource(copy, |copy| {
+                        copy.hold = Some(Hold::Restarting);
+                        copy.restart_gate = gate;
+                    });
                 }
-                // It is back, or it has stopped meanwhile and starts afresh anyway.
-                _ => self.set_restart_stage(copy, None),
+                // It has stopped meanwhile, and starts afresh anyway.
+                false => self.set_restart_stage(copy, None),
             }
         }
         // Clients recognize a completed restart by its new attempt.
@@ -81,11 +97,46 @@ impl Apply<'_> {
     }
 
     fn set_restart_stage(&mut self, copy: ResourceId, stage: Option<RestartStage>) {
-        self.change_resource(copy, |copy| copy.rolling_restart = stage);
+        self.change_resource(copy, |copy| {
+            copy.rolling_restart = stage;
+            copy.restart_gate = None;
+        });
+    }
+
+    fn assess_restart(&mut self, template: GroupId, node: NodeId, copy: ResourceId) -> Verdict {
+        if !self.state.is_restart_over(template, copy) {
+            return Verdict::Pending;
+        }
+        let Some(mut gate) = self.state.resource(copy).restart_gate.clone() else { return Verdict::Healthy };
+        let groups = [self.state.config.resource(copy).group];
+        let workloads = Workloads { groups: &groups, node: Some(node), settle_ms: SETTLE_MS };
+        let verdict = self.state.evaluate_gate(&mut gate, &workloads, self.state.time);
+        // Every change marks the copy for another pass.
+        if self.state.resource(copy).restart_gate.as_ref() != Some(&gate) {
+            self.change_resource(copy, |copy| copy.restart_gate = Some(gate));
+        }
+        verdict
+    }
+
+    pub(crate) fn restart_gate_timer_expired(&mut self, copy: ResourceId) {
+        self.change_resource(copy, |copy| copy.restart_gate.iter_mut().for_each(|gate| gate.due = None));
+    }
+}
+
+impl ResourceRuntime {
+    pub fn restart_gate_due(&self) -> Option<ClusterTime> {
+        self.restart_gate.as_ref()?.due
     }
 }
 
 impl State {
+    /// The checks that matter are those of the groups that use the copies.
+    fn new_restart_gate(&self, template: GroupId, node: NodeId) -> Option<Box<HealthGate>> {
+        let checks = self.passing_checks(node, self.config.template_dependents(template).into_iter().chain([template]));
+        let gate = HealthGate { started: self.time, checks, ..HealthGate::default() };
+        self.supports(Feature::RestartHealthGate).then(|| Box::new(gate))
+    }
+
     fn stays_online(&self, id: ResourceId) -> bool {
         self.resource(id).state == ResourceState::Online && self.resource(id).hold.is_none() && self.desired_online(id)
     }

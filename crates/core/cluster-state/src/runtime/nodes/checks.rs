@@ -9,7 +9,7 @@ use crate::state::State;
 use api::node_check::{NODE_CHECKS, NodeCheck, REASON_CHARS_MAX};
 use model::fold::Probe;
 use model::hive::Key;
-use model::{GroupId, Message, NodeId, Refused, Version, WallTime, message};
+use model::{Feature, GroupId, Message, NodeId, Refused, Version, WallTime, message};
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CheckResult {
@@ -39,6 +39,9 @@ impl Apply<'_> {
             for group in Vec::from_iter(self.state.config.groups_with_check(name).map(|group| group.id)) {
                 let affected = [vec![group], self.state.same_node_groups(group, |_| true)].concat();
                 self.dirty.extend(&affected);
+                // A rolling restart may be waiting for this result.
+                let templates = self.state.config.required_templates(group);
+                self.dirty.extend(templates.into_iter().filter(|_| self.state.supports(Feature::RestartHealthGate)));
                 recovered.extend(affected.iter().filter(|_| failure.is_none()));
             }
             let result = CheckResult { failure, since: self.state.wall };

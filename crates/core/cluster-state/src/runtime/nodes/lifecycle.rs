@@ -400,7 +400,7 @@ impl Apply<'_> {
 }
 
 impl State {
-    pub(super) fn is_active(&self, node: NodeId, incarnation: Incarnation) -> bool {
+    pub(crate) fn is_active(&self, node: NodeId, incarnation: Incarnation) -> bool {
         self.runtime.nodes.get(&node).is_some_and(|node| node.incarnation == Some(incarnation))
     }
 

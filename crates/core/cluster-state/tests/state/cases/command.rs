@@ -56,6 +56,7 @@ pub(crate) fn parse(world: &mut World, first: &str, tokens: &mut Tokens) -> Pars
             Ok(MemberCommand::WitnessLatency { ms }.into())
         }
         "tick" => Ok(LogCommand::Tick),
+        "update" => Ok(super::rolling_update::request(world, tokens).into()),
         "compare" => Ok(LogCommand::Member(MemberCommand::Compare)),
         "node" => node(world, tokens),
         "vault" => sets::vault(world, tokens),
@@ -137,6 +138,7 @@ fn node(world: &mut World, tokens: &mut Tokens) -> Parsed<LogCommand> {
         }
         "watchdog" => super::fencing::watchdog(world, world.node(&name)?, tokens)?,
         "unterminated" => super::fencing::unterminated(world, world.node(&name)?, tokens)?,
+        "update-step" => super::rolling_update::step_report(world, world.node(&name)?, tokens)?,
         "stop-overdue" => MemberCommand::StopOverdue { node: world.node(&name)? },
         "describes" => descriptions::describes(world, world.node(&name)?, tokens)?,
         "ran-beside" => services::ran_beside(world, world.node(&name)?, tokens)?,

@@ -18,6 +18,7 @@ mod next_command;
 mod node_checks;
 mod registry;
 mod replicas;
+mod rolling_update;
 mod rules;
 pub(crate) mod script;
 mod services;

@@ -74,6 +74,7 @@ impl Generator<'_> {
             4 => Host(self.host_report(node, incarnation)),
             2 => Leftovers(self.leftover_report(node)),
             2 => StopOverdue { node },
+            3 => UpdateStep(self.update_step_report(node, incarnation)),
             1 => Compare {},
             3 => Digest { node, incarnation, index, digest: Digest { version, parts: vec![number / 3; PARTS] } },
         })
@@ -85,6 +86,13 @@ impl Generator<'_> {
         let version = self.pick([SUPPORTED_VERSIONS.lowest, SUPPORTED_VERSIONS.highest]);
         let number = self.state.host_reports(node) + u64::from(self.chance(90));
         HostReport { node, incarnation, number, host: HostInfo { version, watchdog } }
+    }
+
+    fn update_step_report(&mut self, node: NodeId, incarnation: Incarnation) -> UpdateStepReport {
+        let failures = [StepOutcome::Retryable(self.text()), StepOutcome::Failed(self.text())];
+        let outcome = if self.chance(80) { StepOutcome::Succeeded } else { self.pick(failures) };
+        let revision = self.state.active_update().map_or(0, |run| run.revision);
+        UpdateStepReport { node, incarnation, revision, outcome }
     }
 
     fn leftover_report(&mut self, node: NodeId) -> LeftoverReport {

@@ -111,7 +111,7 @@ fn adapter() -> impl Strategy<Value = Adapter> {
 }
 
 fn fencing_command() -> impl Strategy<Value = MemberCommand> {
-    use cluster_state::command::{HostInfo, HostReport, LeftoverReport};
+    use cluster_state::command::{HostInfo, HostReport, LeftoverReport, StepOutcome, UpdateStepReport};
     use model::watchdog::{WatchdogStatus, WatchdogTimes};
     let armed =
         any::<(u32, u64)>().prop_map(|(timeout, stop)| WatchdogStatus::Armed(WatchdogTimes::new(timeout, stop)));
@@ -125,6 +125,11 @@ fn fencing_command() -> impl Strategy<Value = MemberCommand> {
             |(node, index, unterminated)| MemberCommand::Leftovers(LeftoverReport { node, index, unterminated })
         ),
         node_id().prop_map(|node| MemberCommand::StopOverdue { node }),
+        (node_id(), incarnation(), any::<u64>(), 0..3_usize).prop_map(|(node, incarnation, revision, kind)| {
+            let outcomes =
+                [StepOutcome::Succeeded, StepOutcome::Retryable("a".into()), StepOutcome::Failed(String::new())];
+            MemberCommand::UpdateStep(UpdateStepReport { node, incarnation, revision, outcome: outcomes[kind].clone() })
+        }),
     ]
 }
 
