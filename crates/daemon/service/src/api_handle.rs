@@ -25,6 +25,8 @@ pub struct ValidationCache {
     /// Locked while a validation runs.
     pub time: Arc<Mutex<Option<BootTime>>>,
     pub reply: watch::Sender<ValidateReply>,
+    /// Why the latest automatic backup of this node has failed.
+    pub backup_error: watch::Sender<Option<String>>,
 }
 
 /// The volumes that this node could not mount, with the reasons.

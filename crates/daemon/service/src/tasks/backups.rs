@@ -44,8 +44,17 @@ pub async fn watch(api: ClientApi) {
         let (directory, started) = (api.settings.state_dir.join(DIRECTORY), Instant::now());
         last = Some((state.next_event(), started));
         let name = format!("{}-{}", jiff::Timestamp::now().strftime("%Y-%m-%d"), state.config().cluster.instance);
-        if let Ok(Err(error)) = tokio::task::spawn_blocking(move || store(&directory, &name, &encode(&state))).await {
-            tracing::warn!(%error, "the automatic backup cannot be written");
+        let stored = tokio::task::spawn_blocking(move || store(&directory, &name, &encode(&state))).await;
+        let error = stored.unwrap_or_else(|error| Err(io::Error::other(error))).err().map(|error| {
+            format!(
+                "the automatic backup cannot be written to {}: {error}",
+                api.settings.state_dir.join(DIRECTORY).display()
+            )
+        });
+        last = last.filter(|_| error.is_none());
+        if api.last_validation.backup_error.send_replace(error.clone()) != error {
+            error.inspect(|error| tracing::warn!("{error}"));
+            *api.last_validation.time.lock().await = None;
         }
         sleep((started.elapsed() * PAUSE_FACTOR).min(REFRESH_INTERVAL)).await;
     }

@@ -89,6 +89,8 @@ fn check_votes(published: &PublishedState) -> Finding {
 fn check_possible_owners(state: &State, group: GroupId) -> Option<Finding> {
     let config = state.config();
     let group = config.groups.get(&group).filter(|group| !group.resources.is_empty() && config.nodes.len() > 1)?;
+    // A copy belongs to its node, and the other nodes have theirs.
+    let group = Some(group).filter(|group| !config.is_copy(group.id))?;
     let owners = state.possible_owners_of_group(group.id);
     let text = match owners.as_slice() {
         [] => format!("no node may run all resources of group {}", group.name),

@@ -8,6 +8,7 @@ use cluster_state::config::ResourceConfig;
 use model::{NetInterfaceState, ResourceState, WallTime, shell_word};
 use proto::client::Finding;
 use proto::client::Severity::Warning;
+use resource_schema::types::scheduled_task;
 use std::collections::BTreeMap;
 
 /// A resource is flapping if it has failed this often within the period.
@@ -106,7 +107,8 @@ fn of_resource(state: &State, resource: &ResourceConfig, failures: usize) -> Vec
         add("pending restart", "needs a restart for a change to take effect", "restart");
     }
     if runtime.status_code != 0 {
-        add("resource status", &format!("reports: {}", runtime.status_string()), "show");
+        let check = if resource.type_name == scheduled_task::TYPE.name { "task" } else { "resource status" };
+        add(check, &format!("reports: {}", runtime.status_string()), "show");
     }
     found
 }

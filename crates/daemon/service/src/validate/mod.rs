@@ -95,6 +95,9 @@ impl ClientApi {
             reply.findings.extend(requirements::findings(&published.state, self.me()).await);
             reply.findings.extend(fencing::of_this_node(&published, self.me()));
             reply.findings.extend(domains::findings(&published.state, self.me()).await);
+            let failed =
+                |text| finding(Severity::Warning, &self.settings.node_name, "backup", text, "quorate validate");
+            reply.findings.extend(self.last_validation.backup_error.borrow().clone().map(failed));
         }
         if !request.only_facts && published.state.hive().key(api::https::KEY).is_some() {
             let warning = |text| {

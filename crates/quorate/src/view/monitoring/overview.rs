@@ -183,7 +183,7 @@ impl Problem {
     pub(crate) fn of_finding(finding: &wire::Finding) -> Option<Problem> {
         let is_degraded = match finding.check.as_str() {
             "witness" | "terminate" | model::watchdog::CHECK => finding.severity() == wire::Severity::Error,
-            check => ["interface", "flapping", "node check", "replica"].contains(&check),
+            check => ["interface", "flapping", "node check", "replica", "task", "backup"].contains(&check),
         };
         let text =
             if finding.node.is_empty() { finding.text.clone() } else { format!("{}: {}", finding.node, finding.text) };

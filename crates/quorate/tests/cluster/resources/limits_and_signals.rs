@@ -59,4 +59,6 @@ fn limits_hold_and_usage_is_shown() {
     sh.ok("quorate group online G");
     sh.eventually("grep -x 137 status");
     sh.eventually("quorate resource show G-app | grep -E '^Processes:? +1$'");
+    sh.ok("app Big 'exec dd if=/dev/zero of=/dev/null bs=200M' MemoryLimit=50; quorate group online Big --no-wait");
+    sh.eventually("quorate events Big | grep 'MemoryLimit of 50 MB'");
 }

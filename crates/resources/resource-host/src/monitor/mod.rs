@@ -29,6 +29,7 @@ use model::Win32Code;
 use os::write_queue;
 use property_updates::{Properties, PropertyUpdates};
 use reporter::{AttemptReporter, Status, progress_interval};
+use resource_types::context::process::Processes;
 use resource_types::{Call, Context, Failure, Reporter, ResourceType, Stream};
 use slow_wait::log_if_slow;
 use std::cell::Cell;
@@ -234,12 +235,17 @@ impl Monitor {
             let failure = Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, error.to_string());
             return self.reporter.report_failed(&failure, true);
         }
-        let (opened, outcome) = match self.call(resource_type, EntryPoint::Open).await {
+        let (opened, mut outcome) = match self.call(resource_type, EntryPoint::Open).await {
             Ok(()) => (true, self.run_online(resource_type).await),
             Err(error) => (false, error.into_start_outcome()),
         };
         if opened && matches!(outcome, Outcome::Cancelled) {
             resource_type.cancel(&self.context).await;
+        }
+        if let Outcome::Failed(failure) | Outcome::Unhealthy(failure) = &mut outcome
+            && let Some(limit) = Processes::take_memory_kill(&*self.processes)
+        {
+            failure.message = format!("{limit}; {}", failure.message);
         }
         let resource_type = opened.then_some(resource_type);
         let (disks, reporter) = (Rc::clone(&self.disks), Rc::clone(&self.reporter));

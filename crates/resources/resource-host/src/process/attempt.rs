@@ -204,6 +204,11 @@ impl Processes for AttemptProcesses {
         self.quota.set(quota);
     }
 
+    fn take_memory_kill(&self) -> Option<String> {
+        let has_killed = self.quota_cgroups.borrow_mut().as_mut()?.take_memory_kill();
+        has_killed.then(|| format!("a process exceeded the MemoryLimit of {} MB", self.quota.get().memory_mb))
+    }
+
     fn detect_escape(&self) -> bool {
         let has_escaped = self.have_kept_exited();
         self.spawner.escaped.borrow_mut().extend(has_escaped.then_some(self.owner.resource));

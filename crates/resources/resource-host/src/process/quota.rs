@@ -15,9 +15,14 @@ const CPU_PERCENT_US: u64 = 1_000;
 /// Attempts to empty a cgroup whose processes may be forking.
 const MOVE_ATTEMPTS: usize = 10;
 
-/// The v1 cgroups that the attempt's processes have to enter too. They are removed on drop.
 #[derive(Default)]
-pub(super) struct QuotaCgroups(Vec<PathBuf>);
+pub(super) struct QuotaCgroups {
+    /// The v1 cgroups that the attempt's processes have to enter too. They are removed on drop.
+    v1: Vec<PathBuf>,
+    /// The file in which the kernel counts the processes that it has killed for lack of memory.
+    memory_events: Option<PathBuf>,
+    known_memory_kills: u64,
+}
 
 impl QuotaCgroups {
     pub(super) fn enforce(quota: Quota, own: Option<&Cgroup>, resource: ResourceId) -> io::Result<QuotaCgroups> {
@@ -27,10 +32,13 @@ impl QuotaCgroups {
         ];
         let mut cgroups = QuotaCgroups::default();
         for (controller, v2_file, v1_file, limit) in limits.into_iter().filter(|(.., limit)| *limit > 0) {
+            let is_memory = controller == "memory";
             if let Some(parent) = v1_directory(controller)? {
                 let path = parent.join(format!("quorate-{resource}"));
                 fs::create_dir_all(&path)?;
-                cgroups.0.push(path.clone());
+                cgroups.v1.push(path.clone());
+                cgroups.memory_events =
+                    cgroups.memory_events.take().or(is_memory.then(|| path.join("memory.oom_control")));
                 fs::write(path.join(v1_file), limit.to_string())?;
             } else {
                 let own = own.ok_or_else(|| io::Error::other("the service has no cgroup of its own"))?.path();
@@ -39,20 +47,30 @@ impl QuotaCgroups {
                     .into_iter()
                     .try_for_each(|above| enable(&own.join(above).canonicalize()?, controller))?;
                 fs::write(own.join(v2_file), limit.to_string())?;
+                cgroups.memory_events = cgroups.memory_events.take().or(is_memory.then(|| own.join("memory.events")));
             }
         }
+        // A v1 cgroup may be left from an earlier attempt.
+        cgroups.take_memory_kill();
         Ok(cgroups)
     }
 
+    /// Returns whether the count has risen since the last call. This only adds to a message, so an error means no.
+    pub(super) fn take_memory_kill(&mut self) -> bool {
+        let events = self.memory_events.as_ref().and_then(|file| fs::read_to_string(file).ok()).unwrap_or_default();
+        let count = events.lines().find_map(|line| line.strip_prefix("oom_kill ")?.parse().ok());
+        count.is_some_and(|count| std::mem::replace(&mut self.known_memory_kills, count) < count)
+    }
+
     pub(super) fn paths(&self) -> impl Iterator<Item = &Path> {
-        self.0.iter().map(PathBuf::as_path)
+        self.v1.iter().map(PathBuf::as_path)
     }
 }
 
 impl Drop for QuotaCgroups {
     fn drop(&mut self) {
         // One that stays is used again by the resource's next start.
-        self.0.iter().for_each(|path| drop(fs::remove_dir(path)));
+        self.v1.iter().for_each(|path| drop(fs::remove_dir(path)));
     }
 }
 

@@ -70,6 +70,9 @@ pub trait Processes {
     /// Limits the memory and CPU time that the programs started from now on use together.
     fn set_quota(&self, quota: Quota);
 
+    /// Names the memory limit, if the kernel has killed a process for exceeding it since the last call.
+    fn take_memory_kill(&self) -> Option<String>;
+
     /// Call it when a health check has passed. Returns true if all background processes that were [kept](Process::keep)
     /// have exited, so that the check must have found an instance that somebody else has started.
     fn detect_escape(&self) -> bool;

@@ -7,6 +7,25 @@ use std::rc::Rc;
 /// An error that is followed by more lines than this is taken for one that the process has survived.
 const LINES_AFTER_ERROR_MAX: usize = 20;
 const ERROR_WORDS: [&str; 8] = ["fatal", "panic", "emerg", "alert", "crit", "critical", "error", "exception"];
+/// Errors of the system that commonly keep a server from starting, as `strerror(3)` words them.
+const SYSTEM_ERRORS: [&str; 8] = [
+    "address already in use",
+    "cannot assign requested address",
+    "permission denied",
+    "no such file or directory",
+    "no space left on device",
+    "read-only file system",
+    "too many open files",
+    "cannot allocate memory",
+];
+/// An error that follows a system error within this many lines only states its consequence.
+const LINES_AFTER_CAUSE_MAX: usize = 3;
+
+fn has_system_error(line: &str) -> bool {
+    let contains =
+        |error: &str| line.as_bytes().windows(error.len()).any(|it| it.eq_ignore_ascii_case(error.as_bytes()));
+    SYSTEM_ERRORS.into_iter().any(contains)
+}
 
 /// Recognises a log level or the name of an exception: `FATAL`, `[emerg]`, `level=error`, `ValueError:`.
 fn is_error(line: &str) -> bool {
@@ -30,6 +49,23 @@ struct LastLines {
     error: RefCell<Option<(String, usize)>>,
 }
 
+impl LastLines {
+    fn update_error(&self, line: &str) {
+        self.error.replace_with(|known| match known.take() {
+            Some((cause, age))
+                if is_error(line)
+                    && age < LINES_AFTER_CAUSE_MAX
+                    && has_system_error(&cause)
+                    && !has_system_error(line) =>
+            {
+                Some((cause, age + 1))
+            }
+            _ if is_error(line) => Some((line.trim_end().to_owned(), 0)),
+            known => known.map(|(error, age)| (error, age + 1)).filter(|(_, age)| *age <= LINES_AFTER_ERROR_MAX),
+        });
+    }
+}
+
 impl OutputTail {
     /// Returns a receiver that records each line and forwards it to `next`.
     pub(crate) fn record(&self, next: LineReceiver) -> LineReceiver {
@@ -38,12 +74,7 @@ impl OutputTail {
             let stored = if stream == Stream::Stderr { &last_lines.stderr } else { &last_lines.stdout };
             if !line.trim().is_empty() {
                 line.trim_end().clone_into(&mut stored.borrow_mut());
-                last_lines.error.replace_with(|known| match known.take() {
-                    _ if is_error(line) => Some((line.trim_end().to_owned(), 0)),
-                    known => {
-                        known.map(|(error, age)| (error, age + 1)).filter(|(_, age)| *age <= LINES_AFTER_ERROR_MAX)
-                    }
-                });
+                last_lines.update_error(line);
             }
             next(stream, line);
         })
@@ -86,6 +117,17 @@ mod tests {
             (0..LINES_AFTER_ERROR_MAX).for_each(|_| receive(Stream::Stderr, "serving"));
             assert_eq!(tail.cause(), "serving");
         }
+    }
+
+    #[test]
+    fn cause_counts_more_than_its_consequence() {
+        let tail = OutputTail::default();
+        let receive = tail.record(Rc::new(|_, _| {}));
+        let cause = "[emerg] bind() to 0.0.0.0:80 failed (98: Address already in use)";
+        [cause, "[emerg] still could not bind()"].into_iter().for_each(|line| receive(Stream::Stderr, line));
+        assert_eq!(tail.cause(), cause);
+        ["serving", "serving", "[emerg] later"].into_iter().for_each(|line| receive(Stream::Stderr, line));
+        assert_eq!(tail.cause(), "[emerg] later");
     }
 
     #[test]

@@ -7,7 +7,7 @@ use crate::context::process::{Process, Signal};
 use crate::exec::output_tail::OutputTail;
 use crate::exec::process_settings::ProcessSettings;
 use crate::{Call, Context, Failure, ResourceType, StatusUpdate, Stopwatch};
-use chrono::{DateTime, Local, SecondsFormat, SubsecRound};
+use chrono::{DateTime, FixedOffset, Local, SecondsFormat, SubsecRound};
 use croner::Cron;
 use model::name::truncate;
 use model::{Value, Win32Code};
@@ -114,7 +114,7 @@ impl ScheduledTask {
         // This node's clock may be behind that of the node which made the last run.
         let last_start = self.results.last().and_then(|last| last.split(' ').next()?.parse::<DateTime<Local>>().ok());
         let after = Local::now().max(last_start.unwrap_or_default()).trunc_subsecs(0);
-        self.due = self.schedule.as_ref().and_then(|schedule| schedule.find_next_occurrence(&after, false).ok());
+        self.due = self.schedule.as_ref().and_then(|schedule| next_run(schedule, after));
         self.report(
             context,
             &self.due.map_or("no further run is scheduled".into(), |due| format!("next run at {due}")),
@@ -137,6 +137,8 @@ impl ScheduledTask {
         loop {
             if let Some(run) = &mut self.run {
                 let result = run.finish(context.start.dword(RUN_TIMEOUT, 0)).await;
+                let over_limit = context.processes().take_memory_kill();
+                let result = result.map_err(|why| over_limit.map_or(why.clone(), |limit| format!("{why} ({limit})")));
                 self.end_run(context, result.err().as_deref().unwrap_or(SUCCEEDED));
             }
             match self.due.map_or(Ok(Duration::MAX), |due| (due - Local::now()).to_std()) {
@@ -145,6 +147,29 @@ impl ScheduledTask {
             }
         }
     }
+}
+
+/// As under cron, a schedule with `*` for its minute or hour follows real time when the clocks change. Any other runs
+/// once at each of its times.
+fn next_run(schedule: &Cron, after: DateTime<Local>) -> Option<DateTime<Local>> {
+    let fields = Vec::from_iter(schedule.as_str().split_whitespace());
+    let clock_fields = &fields[..fields.len().min(if fields.len() > 5 { 3 } else { 2 })];
+    if !clock_fields.iter().any(|field| field.starts_with('*') || field.eq_ignore_ascii_case("@hourly")) {
+        return schedule.find_next_occurrence(&after, false).ok();
+    }
+    let offset_at = |time: DateTime<FixedOffset>| *time.with_timezone(&Local).offset();
+    next_in_real_time(schedule, after.fixed_offset(), offset_at).map(|time| time.with_timezone(&Local))
+}
+
+fn next_in_real_time(
+    schedule: &Cron,
+    after: DateTime<FixedOffset>,
+    offset_at: impl Fn(DateTime<FixedOffset>) -> FixedOffset,
+) -> Option<DateTime<FixedOffset>> {
+    let next = |time: &DateTime<FixedOffset>| schedule.find_next_occurrence(time, false).ok();
+    // If the offset is another one by then, the search is repeated in that offset.
+    let offset = offset_at(next(&after)?);
+    std::iter::successors(next(&after.with_timezone(&offset)), next).find(|time| offset_at(*time) == offset)
 }
 
 fn result_of(run: &str) -> Option<&str> {
@@ -204,5 +229,26 @@ impl ResourceType for ScheduledTask {
             self.start_run(context);
             Ok(())
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn frequent_task_runs_through_a_change_of_the_clocks() {
+        let time = |text: &str| DateTime::parse_from_rfc3339(&format!("2026-10-25T{text}")).unwrap();
+        let offset_at =
+            |at| *if at < time("01:00:00Z") { time("00:00:00+02:00") } else { time("00:00:00+01:00") }.offset();
+        for (schedule, after, expected) in [
+            ("* * * * *", "02:30:00+02:00", "02:31:00+02:00"),
+            ("* * * * *", "02:59:00+02:00", "02:00:00+01:00"),
+            ("15 * * * *", "02:15:00+02:00", "02:15:00+01:00"),
+            ("*/20 4 * * *", "02:15:00+02:00", "04:00:00+01:00"),
+        ] {
+            let next = next_in_real_time(&schedule.parse().unwrap(), time(after), offset_at);
+            assert_eq!(next, Some(time(expected)), "{schedule} after {after}");
+        }
     }
 }
